@@ -52,7 +52,7 @@ class AgentNetworksTest {
   }
 
   @Test
-  void partsAreHandedOnAsOne() {
+  void mergesMultipartUpdates() {
     dispatcher.firstNetworks =
         List.of(message(true, true, 7, network("a", 1)), message(false, false, 7, network("b", 1)));
     start();
@@ -64,7 +64,7 @@ class AgentNetworksTest {
   }
 
   @Test
-  void aManagerThatTellsNothingIsAsGoodAsAnyOther() {
+  void toleratesManagerWithoutNetworkUpdates() {
     dispatcher.knowsNetworks = false;
     start();
     environment.runFor(Duration.ofMinutes(1));
@@ -74,7 +74,7 @@ class AgentNetworksTest {
   }
 
   @Test
-  void theEndOfTheStreamIsNotTheSessions() {
+  void sessionSurvivesStreamEnd() {
     dispatcher.firstNetworks = List.of(message(true, false, 7, network("a", 1)));
     start();
     dispatcher.breakNetworks();
@@ -84,7 +84,7 @@ class AgentNetworksTest {
   }
 
   @Test
-  void withoutManagersTheLastWordStaysInForce() {
+  void keepsLastStateWithoutManagers() {
     dispatcher.firstNetworks = List.of(message(true, false, 7, network("a", 1)));
     start();
     dispatcher.sessionMood = FakeDispatcher.Mood.FAILS;
@@ -103,14 +103,14 @@ class AgentNetworksTest {
   }
 
   /** A manager whose networks change while streams and sessions break, often between the parts of one update. */
-  private final class Teller {
+  private final class FlakyManager {
 
     final Random random;
     final Map<Long, Map<String, Integer>> history = new HashMap<>();
     final TreeMap<String, Integer> networks = new TreeMap<>();
     long version = 1;
 
-    Teller(long seed) {
+    FlakyManager(long seed) {
       random = new Random(seed);
       remember();
     }
@@ -163,8 +163,8 @@ class AgentNetworksTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Tag(Seeds.TAG)
-  void theExecutorKnowsWhatWasTold(long seed) {
-    Teller teller = new Teller(seed);
+  void executorReceivesAllUpdates(long seed) {
+    FlakyManager teller = new FlakyManager(seed);
     start();
     for (int step = 0; step < STEPS; step++) {
       teller.step();

@@ -1,7 +1,7 @@
 package io.swarmd.agent;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -134,7 +134,7 @@ class AgentRestartTest {
     assertThat(second.agent.ready()).isNotDone();
 
     managers.complete(null);
-    assertThat(second.agent.ready()).succeedsWithin(PATIENCE);
+    assertThat(second.agent.ready()).succeedsWithin(WAIT_TIMEOUT);
     second.agent.stop(Duration.ZERO).join();
   }
 

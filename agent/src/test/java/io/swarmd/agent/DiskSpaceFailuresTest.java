@@ -28,7 +28,7 @@ class DiskSpaceFailuresTest {
   }
 
   @Test
-  void aTaskThatCannotBeginSendsTheNextOnesElsewhereForAWhile() {
+  void failedStartMarksDiskFullTemporarily() {
     assertThat(inspect(TaskState.FAILED, "task: non-zero exit (1): dockerexec: unhealthy container: No space left on device"))
         .as("its own volume may be full").isFalse();
     assertThat(isFull()).isFalse();

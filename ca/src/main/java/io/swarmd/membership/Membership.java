@@ -90,7 +90,7 @@ public final class Membership implements AutoCloseable {
       requireManager(nodeId);
       String reachable = JoinAddress.of(address, remoteAddress);
       Optional<Member> known = group.members().stream().filter(m -> m.nodeId().equals(nodeId)).findFirst();
-      known.flatMap(_ -> UpgradeGate.refusalUnderPolicy(store.view(), release)).ifPresent(why -> {
+      known.flatMap(_ -> UpgradeGate.rejectionUnderPolicy(store.view(), release)).ifPresent(why -> {
         throw new MembershipException(Reason.TOO_OLD, "this node cannot be a manager: " + why);
       });
       known.ifPresent(member -> pendingIds.remove(nodeId));
@@ -113,7 +113,7 @@ public final class Membership implements AutoCloseable {
       // Only a description shows the difference between the first two releases. A promoted worker has one.
       Release release = node.flatMap(known -> Release.of(known.getDescription()))
           .filter(described -> requested.equals(Release.FIRST) && described.equals(Release.SECOND)).orElse(requested);
-      Optional<String> refusal = UpgradeGate.refusalAsManager(tx, release);
+      Optional<String> refusal = UpgradeGate.rejectionAsManager(tx, release);
       if (refusal.isEmpty()) {
         node.filter(known -> !known.hasDescription()).ifPresent(known -> tx.update(Table.NODE, known.toBuilder()
             .setDescription(NodeDescription.newBuilder().setCanManage(true).setRelease(release.number())).build()));

@@ -82,7 +82,7 @@ final class Presence {
 
   private void lookForManagers(ReconnectGrace grace, Duration in) {
     context.loop().schedule(in, () -> {
-      grace.silentManagers().stream().map(registry::find).flatMap(Optional::stream)
+      grace.unreachableManagers().stream().map(registry::find).flatMap(Optional::stream)
           .filter(record -> !record.isRegistered()).forEach(gone -> {
             gone.lease().end();
             down(gone);

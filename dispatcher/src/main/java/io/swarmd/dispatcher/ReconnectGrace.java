@@ -36,20 +36,20 @@ record ReconnectGrace(ManagerGroup group, boolean seamless) {
   /**
    * How long to wait for a node.
    *
-   * @param usual for a node that may have been connected until a moment ago
-   * @param least the time that a node needs to find the new leader
+   * @param normal for a node that may have been connected until a moment ago
+   * @param minimum the time that a node needs to find the new leader
    */
-  Duration timeout(Node node, Instant now, Duration usual, Duration least) {
+  Duration timeout(Node node, Instant now, Duration normal, Duration minimum) {
     if (!seamless || node.getStatus().getState() != NodeStatus.State.UNKNOWN) {
-      return usual;
+      return normal;
     }
     Duration silent = Duration.between(WireTime.instant(node.getMeta().getUpdatedAt()), now);
-    Duration left = silent.isNegative() ? usual : usual.minus(silent);
-    return left.compareTo(least) < 0 ? least : left;
+    Duration left = silent.isNegative() ? normal : normal.minus(silent);
+    return left.compareTo(minimum) < 0 ? minimum : left;
   }
 
   /** The managers that do not respond to this leader in Raft. */
-  List<String> silentManagers() {
+  List<String> unreachableManagers() {
     return group.members().stream().filter(member -> !member.reachable()).map(Member::nodeId).toList();
   }
 }

@@ -37,7 +37,7 @@ class ReconnectGraceTest {
   }
 
   @Test
-  void aManagerThatNeitherComesNorAnswersInRaftIsDownAfterTwoPeriods() {
+  void managerWithoutSessionOrRaftContactIsDownAfterTwoPeriods() {
     registerAll();
     manager2(false);
     leaderChanges(Duration.ofSeconds(2));
@@ -47,7 +47,7 @@ class ReconnectGraceTest {
   }
 
   @Test
-  void oneThatFallsSilentInRaftLaterIsDownSoonAfter() {
+  void managerLosingRaftContactLaterIsDownSoonAfter() {
     registerAll();
     manager2(true);
     leaderChanges(Duration.ofSeconds(2));
@@ -57,7 +57,7 @@ class ReconnectGraceTest {
   }
 
   @Test
-  void aManagerThatAnswersInRaftHasTheTimeOfAnyNode() {
+  void managerWithRaftContactGetsFullGracePeriod() {
     registerAll();
     manager2(true);
     leaderChanges(Duration.ofSeconds(2));
@@ -66,7 +66,7 @@ class ReconnectGraceTest {
   }
 
   @Test
-  void aManagerThatCameInTimeIsReadyWhateverRaftSays() {
+  void reconnectedManagerIsReadyRegardlessOfRaft() {
     registerAll();
     manager2(false);
     leaderChanges(Duration.ofSeconds(2));
@@ -77,7 +77,7 @@ class ReconnectGraceTest {
 
   /** The machines may be starting one after the other. */
   @Test
-  void afterATimeWithoutLeaderManagersHaveTheTimeOfAnyNode() {
+  void managersGetFullGracePeriodAfterLeaderlessTime() {
     registerAll();
     manager2(false);
     leaderChanges(Duration.ofMinutes(1));
@@ -85,7 +85,7 @@ class ReconnectGraceTest {
   }
 
   @Test
-  void theNextLeaderDoesNotCountANodesSilenceAnew() {
+  void nextLeaderDoesNotRestartGracePeriod() {
     registerAll();
     leaderChanges(Duration.ofSeconds(1));
     assertThat(stateAfter("w1", 12)).isEqualTo(NodeStatus.State.UNKNOWN);

@@ -40,7 +40,7 @@ class SchedulingDelayTest {
   }
 
   @Test
-  void aTaskIsMeasuredOnceFromItsMakingUntilItRuns() {
+  void taskIsMeasuredOnceFromCreationUntilRunning() {
     store.commit(Samples.task("web", "n1", TaskState.ASSIGNED));
     environment.runFor(Duration.ofSeconds(3));
     report(TaskState.STARTING, "starting");

@@ -53,10 +53,10 @@ class VolumeAssignmentsTest {
 
   private List<String> after(RecordingOutlet<AssignmentsMessage> outlet, Volume volume) {
     fixture.commit(volume);
-    return told(outlet);
+    return sentChanges(outlet);
   }
 
-  private List<String> told(RecordingOutlet<AssignmentsMessage> outlet) {
+  private List<String> sentChanges(RecordingOutlet<AssignmentsMessage> outlet) {
     fixture.environment.runFor(Duration.ofMillis(250));
     return outlet.take().stream().flatMap(message -> message.getChangesList().stream()).map(change -> change.getAction() + " "
         + change.getAssignment().getItemCase()).toList();
@@ -69,9 +69,9 @@ class VolumeAssignmentsTest {
 
   @Test
   @Tag("dispatch-37")
-  void aNodeHearsOfAVolumeWhenItIsAttachedAndWhenItHasToGo() {
+  void nodeIsNotifiedOfAttachAndUnpublish() {
     RecordingOutlet<AssignmentsMessage> outlet = fixture.assignments("n1", session);
-    told(outlet);
+    sentChanges(outlet);
     assertThat(after(outlet, volume(on("n1", State.PENDING_PUBLISH)))).isEmpty();
     assertThat(after(outlet, volume(on("n1", State.PUBLISHED))))
         .containsExactly("UPDATE SECRET", "UPDATE SECRET", "UPDATE VOLUME");
@@ -94,12 +94,12 @@ class VolumeAssignmentsTest {
   }
 
   @Test
-  void aVolumeRemovedByForceIsTakenBack() {
+  void forceRemovedVolumeIsUnassigned() {
     fixture.commit(volume(on("n1", State.PUBLISHED)));
     RecordingOutlet<AssignmentsMessage> outlet = fixture.assignments("n1", session);
-    told(outlet);
+    sentChanges(outlet);
     fixture.store.delete(Table.VOLUME, "v1");
-    assertThat(told(outlet)).containsExactly("REMOVE VOLUME", "REMOVE SECRET", "REMOVE SECRET");
+    assertThat(sentChanges(outlet)).containsExactly("REMOVE VOLUME", "REMOVE SECRET", "REMOVE SECRET");
   }
 
   /** The name that the Engine itself reports, or it would not find the driver. */
@@ -121,7 +121,7 @@ class VolumeAssignmentsTest {
   }
 
   @Test
-  void onlyAVolumeThatHasToGoIsReleased() {
+  void releasesOnlyVolumePendingUnpublish() {
     assertThat(reported(volume(on("n1", State.PENDING_NODE_UNPUBLISH)))).isEqualTo(State.PENDING_UNPUBLISH);
     assertThat(reported(volume(on("n1", State.PUBLISHED)))).as("an old report").isEqualTo(State.PUBLISHED);
     assertThat(reported(volume(on("n2", State.PENDING_NODE_UNPUBLISH)))).isEqualTo(State.PENDING_NODE_UNPUBLISH);

@@ -25,7 +25,7 @@ public interface AuditReporter {
   AuditReporter NONE = event -> {};
 
   /** Texts of events are cut to this many characters. */
-  int LONGEST_TEXT = 300;
+  int MAX_TEXT_LENGTH = 300;
 
   void report(AuditEvent event);
 
@@ -33,7 +33,7 @@ public interface AuditReporter {
    * @param user {@link CallingUser#UNKNOWN} with the address, if nothing more is known
    * @param call such as {@code POST /containers/create}, without the query
    */
-  default void refused(User user, String call, String reason) {
+  default void rejected(User user, String call, String reason) {
     report(AuditEvent.newBuilder().setAction(Action.REFUSED).setUser(user).setCall(call).setDetail(reason).build());
   }
 
@@ -44,43 +44,43 @@ public interface AuditReporter {
 
   /** @param manager a channel to a control socket. Its calls must name no user: users may not write the audit log. */
   static AuditReporter to(Channel manager) {
-    return new Calling(manager);
+    return new GrpcReporter(manager);
   }
 
   /** Returns the event within the limits of its size. */
   static AuditEvent shortened(AuditEvent event) {
-    AuditEvent.Builder cut = AuditEvent.newBuilder().setActionValue(event.getActionValue()).setCall(cut(event.getCall()))
-        .setKind(cut(event.getKind())).setName(cut(event.getName())).setStack(cut(event.getStack()))
-        .setDetail(cut(event.getDetail())).setCount(event.getCount()).setNodeId(cut(event.getNodeId()));
+    AuditEvent.Builder cut = AuditEvent.newBuilder().setActionValue(event.getActionValue()).setCall(truncate(event.getCall()))
+        .setKind(truncate(event.getKind())).setName(truncate(event.getName())).setStack(truncate(event.getStack()))
+        .setDetail(truncate(event.getDetail())).setCount(event.getCount()).setNodeId(truncate(event.getNodeId()));
     if (event.hasUser()) {
       User user = event.getUser();
-      cut.setUser(User.newBuilder().setName(cut(user.getName())).setWayValue(user.getWayValue())
-          .setAddress(cut(user.getAddress())));
+      cut.setUser(User.newBuilder().setName(truncate(user.getName())).setWayValue(user.getWayValue())
+          .setAddress(truncate(user.getAddress())));
     }
     return cut.build();
   }
 
-  /** Returns the text within {@link #LONGEST_TEXT}. */
-  static String cut(String text) {
-    return text.codePointCount(0, text.length()) <= LONGEST_TEXT ? text
-        : text.substring(0, text.offsetByCodePoints(0, LONGEST_TEXT - 3)) + "...";
+  /** Returns the text within {@link #MAX_TEXT_LENGTH}. */
+  static String truncate(String text) {
+    return text.codePointCount(0, text.length()) <= MAX_TEXT_LENGTH ? text
+        : text.substring(0, text.offsetByCodePoints(0, MAX_TEXT_LENGTH - 3)) + "...";
   }
 
   /** Keeps a few calls in flight per action, and only counts further events. So a flood of rejections hides no login. */
-  final class Calling implements AuditReporter {
+  final class GrpcReporter implements AuditReporter {
 
-    private static final int MOST_UNDER_WAY = 16;
+    private static final int MAX_IN_FLIGHT = 16;
     private static final int TIMEOUT_SECONDS = 30;
 
     private static final class Lane {
-      private int underWay;
+      private int inFlight;
       private long counted;
     }
 
     private final Channel manager;
     private final Map<Action, Lane> lanes = new EnumMap<>(Action.class);
 
-    private Calling(Channel manager) {
+    private GrpcReporter(Channel manager) {
       this.manager = manager;
       for (Action action : Action.values()) {
         lanes.put(action, new Lane());
@@ -91,11 +91,11 @@ public interface AuditReporter {
     public void report(AuditEvent event) {
       Lane lane = lanes.get(event.getAction());
       synchronized (lane) {
-        if (lane.underWay == MOST_UNDER_WAY) {
+        if (lane.inFlight == MAX_IN_FLIGHT) {
           lane.counted += Math.max(1, event.getCount());
           return;
         }
-        lane.underWay++;
+        lane.inFlight++;
       }
       send(lane, shortened(event));
     }
@@ -105,12 +105,12 @@ public interface AuditReporter {
       Context.ROOT.run(() -> AuditReportsGrpc.newStub(manager).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .reportEvent(event, new StreamObserver<>() {
             @Override
-            public void onNext(ReportEventResponse taken) {}
+            public void onNext(ReportEventResponse response) {}
 
             @Override
             public void onError(Throwable failure) {
               synchronized (lane) {
-                lane.underWay--;
+                lane.inFlight--;
                 lane.counted += Math.max(1, event.getCount()); // sent after the next report that arrives
               }
             }
@@ -128,7 +128,7 @@ public interface AuditReporter {
         counted = lane.counted;
         lane.counted = 0;
         if (counted == 0) {
-          lane.underWay--;
+          lane.inFlight--;
           return;
         }
       }

@@ -46,15 +46,15 @@ public record CallFrame(Kind kind, byte[] content) {
   }
 
   /** @throws io.grpc.StatusRuntimeException when the frame is malformed or exceeds the size limit */
-  public static CallFrame read(InputStream in, int most) throws IOException {
+  public static CallFrame read(InputStream in, int maxBytes) throws IOException {
     DataInputStream data = new DataInputStream(in);
     int kind = data.readUnsignedByte();
     int length = data.readInt();
     if (kind >= KINDS.size() || length < 0) {
       throw Status.INTERNAL.withDescription("a frame of the call is malformed").asRuntimeException();
     }
-    if (length > most) {
-      throw Status.RESOURCE_EXHAUSTED.withDescription("the request is larger than " + most + " bytes").asRuntimeException();
+    if (length > maxBytes) {
+      throw Status.RESOURCE_EXHAUSTED.withDescription("the request is larger than " + maxBytes + " bytes").asRuntimeException();
     }
     byte[] content = data.readNBytes(length);
     if (content.length < length) {

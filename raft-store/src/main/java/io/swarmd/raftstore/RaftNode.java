@@ -249,7 +249,7 @@ final class RaftNode implements Incoming.Host {
   public RequestVoteReplyProto voting(RequestVoteRequestProto request, RequestVoteReplyProto ratis)
       throws IOException, InterruptedException {
     RunningNode now = running;
-    RequestVoteReplyProto reply = now == null ? ratis : now.elections().answer(request, ratis);
+    RequestVoteReplyProto reply = now == null ? ratis : now.elections().respond(request, ratis);
     if (now != null && reply.getServerReply().getSuccess()) {
       updateMark(() -> mark.answering(reply.getTerm()));
     }
@@ -287,7 +287,7 @@ final class RaftNode implements Incoming.Host {
   public void heardFrom(PeerId peer, String address) {
     running().ifPresent(now -> {
       now.outgoing().heardFrom(peer, address);
-      now.elections().heardFrom(peer);
+      now.elections().recordContact(peer);
     });
   }
 

@@ -38,7 +38,7 @@ public record EngineSwarm(Cluster cluster, List<Stored> objects, long version, K
    *
    * @param running the Engine that still uses them, if there is one; the last changes may then be missing
    * @param unfinished whether the last record is incomplete and ignored
-   * @param unsettled the number of entries at the end that are ignored, because other managers may have others
+   * @param uncommitted the number of entries at the end that are ignored, because other managers may have others
    */
-  public record State(Optional<RunningEngine> running, boolean unfinished, int unsettled) {}
+  public record State(Optional<RunningEngine> running, boolean unfinished, int uncommitted) {}
 }

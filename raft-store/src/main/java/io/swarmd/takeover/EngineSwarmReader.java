@@ -167,7 +167,7 @@ public final class EngineSwarmReader {
     private static final String CERTIFICATES = "certificates";
     private static final String RAFT = "raft";
     /** Where the directory may be, below one that an administrator gave. */
-    private static final List<String> BELOW = List.of("swarm", "docker/swarm", "_data/swarm", "_data");
+    private static final List<String> SUBDIRECTORIES = List.of("swarm", "docker/swarm", "_data/swarm", "_data");
     private static final List<String> PARTS = List.of(CERTIFICATES, RAFT, "worker");
     private static final List<String> UNENCRYPTED = List.of("wal-v3", "snap-v3", "wal", "snap");
 
@@ -182,7 +182,7 @@ public final class EngineSwarmReader {
         throw new TakeOverException(path + " is a state directory of swarmd itself: give it with --state-dir");
       }
       if (!names.contains(CERTIFICATES)) {
-        throw new TakeOverException(elsewhere(path).map(right -> path + " is not the directory itself: give " + right)
+        throw new TakeOverException(findNearby(path).map(right -> path + " is not the directory itself: give " + right)
             .orElse(path + " holds no swarm: give the directory of an Engine that manages one, usually "
                 + "/var/lib/docker/swarm"));
       }
@@ -209,9 +209,9 @@ public final class EngineSwarmReader {
           + (failure instanceof java.nio.file.AccessDeniedException ? ": run swarmd as root" : ""));
     }
 
-    private static Optional<Path> elsewhere(Path path) {
+    private static Optional<Path> findNearby(Path path) {
       Path whole = path.toAbsolutePath().normalize();
-      return Stream.concat(BELOW.stream().map(whole::resolve),
+      return Stream.concat(SUBDIRECTORIES.stream().map(whole::resolve),
               PARTS.stream().anyMatch(whole::endsWith) ? Stream.ofNullable(whole.getParent()) : Stream.empty())
           .filter(other -> Files.isDirectory(other.resolve(CERTIFICATES))).findFirst();
     }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public record RunningEngine(String stop) {
 
-  private static final RunningEngine USUAL = new RunningEngine("systemctl stop docker.socket docker");
+  private static final RunningEngine DEFAULT = new RunningEngine("systemctl stop docker.socket docker");
   private static final Path PROCESSES = Path.of("/proc");
   private static final String PROGRAM = "dockerd";
   private static final Pattern CONTAINER = Pattern.compile("\\b([0-9a-f]{12})[0-9a-f]{52}\\b");
@@ -31,9 +31,9 @@ public record RunningEngine(String stop) {
         }
       }
     } catch (IOException | RuntimeException hidden) {
-      return USUAL;
+      return DEFAULT;
     }
-    return USUAL;
+    return DEFAULT;
   }
 
   private static boolean hasOpen(Path process, Path file) {
@@ -63,6 +63,6 @@ public record RunningEngine(String stop) {
     return SERVICE.matcher(cgroups).results().findFirst().filter(service -> !service.group().equals("/docker.service"))
         .map(service -> (service.group(1) == null ? "systemctl stop " : "systemctl --user stop ") + service.group(2))
         .map(RunningEngine::new)
-        .orElse(USUAL);
+        .orElse(DEFAULT);
   }
 }

@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -63,7 +63,7 @@ class AdoptionTest {
   }
 
   private static Status.Code refusal(CompletableFuture<Void> answer) throws Exception {
-    return answer.handle((done, failure) -> Status.fromThrowable(failure).getCode()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return answer.handle((done, failure) -> Status.fromThrowable(failure).getCode()).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test
@@ -74,7 +74,7 @@ class AdoptionTest {
       assertThat(refusal(greet(waiting, "a1.node1", false))).isEqualTo(Status.Code.UNAVAILABLE);
       assertThat(refusal(greet(waiting, "a1.node2", true))).isEqualTo(Status.Code.FAILED_PRECONDITION);
       assertThat(waiting.raft.group().ownRaftId()).isZero();
-      greet(waiting, "a1.node1", true).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      greet(waiting, "a1.node1", true).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       assertThat(waiting.raft.group().ownRaftId()).isEqualTo(0xa1);
     }
   }
@@ -85,7 +85,7 @@ class AdoptionTest {
     try (TestCluster cluster = new TestCluster(root).start(1)) {
       TestNode joining = cluster.node(1, new RaftSettings.Start.Join()).start();
       cluster.nodes.add(joining);
-      greet(joining, "b1.node1", true).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      greet(joining, "b1.node1", true).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       joining.close();
       joining.start();
       assertThat(joining.raft.group().ownRaftId()).isEqualTo(0xb1);

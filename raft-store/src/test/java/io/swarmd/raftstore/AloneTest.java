@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -99,7 +99,7 @@ class AloneTest {
       TestNode newcomer = cluster.node(7, new RaftSettings.Start.Join()).start();
       CompletableFuture<Void> adding = leader.raft.group()
           .add(new Member(0xa7, newcomer.nodeId, newcomer.address(), false, true));
-      await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5))
+      await().atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(5))
           .until(() -> newcomer.raft.group().ownRaftId() != 0 || adding.isDone());
       assertThat(value).isNotDone();
       leader.close();

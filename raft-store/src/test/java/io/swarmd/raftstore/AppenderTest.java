@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,7 +49,7 @@ class AppenderTest {
       }
       TestNode leader = cluster.leader();
       await().until(() -> snapshotIndex(leader) > 20);
-      leader.raft.group().add(member(follower)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      leader.raft.group().add(member(follower)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       long sent = follower.chunks.getFirst().getSnapshotChunk().getTermIndex().getIndex();
       AppendEntriesRequestProto first = follower.batches.getFirst();
       assertThat(first.getEntries(0).getIndex()).isEqualTo(sent + 1);
@@ -69,7 +69,7 @@ class AppenderTest {
       for (int i = 0; i < 30; i++) {
         cluster.put("a" + i, "some value");
       }
-      cluster.leader().raft.group().add(member(follower)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      cluster.leader().raft.group().add(member(follower)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       assertThat(follower.batches).allSatisfy(batch -> assertThat(batch.getEntriesCount()).isPositive());
       assertThat(follower.batches.get(5).getEntries(0).getIndex()).isZero();
       assertThat(follower.batches.size()).isLessThan(30);
@@ -88,7 +88,7 @@ class AppenderTest {
           return ScriptedFollower.taken(batch);
         }, chunk -> InstallSnapshotReplyProto.newBuilder())) {
       cluster.put("a", "1");
-      cluster.leader().raft.group().add(member(follower)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      cluster.leader().raft.group().add(member(follower)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       assertThat(follower.batches.get(3).getEntries(0).getIndex()).isZero();
     }
   }
@@ -105,7 +105,7 @@ class AppenderTest {
         return ScriptedFollower.taken(batch);
       }, chunk -> InstallSnapshotReplyProto.newBuilder());
       try (ScriptedFollower closing = follower[0]) {
-        cluster.leader().raft.group().add(member(closing)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        cluster.leader().raft.group().add(member(closing)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(greeted.get()).isPositive();
       }
     }
@@ -116,7 +116,7 @@ class AppenderTest {
     try (TestCluster cluster = new TestCluster(root).start(1);
         ScriptedFollower follower =
             new ScriptedFollower(ScriptedFollower::taken, chunk -> InstallSnapshotReplyProto.newBuilder())) {
-      cluster.leader().raft.group().add(member(follower)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      cluster.leader().raft.group().add(member(follower)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       int before = follower.heartbeats.get();
       long began = System.nanoTime();
       await().until(() -> follower.heartbeats.get() >= before + 10);

@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -151,7 +151,7 @@ class DamageTest {
   @MethodSource
   void recovered(String what, Damage damage) throws Exception {
     startOn(damage);
-    await().atMost(PATIENCE).until(() -> node.store.leadsIn != 0);
+    await().atMost(WAIT_TIMEOUT).until(() -> node.store.leadsIn != 0);
     assertThat(node.store.values()).isEqualTo(written);
   }
 
@@ -164,7 +164,7 @@ class DamageTest {
         mark.truncating(mark.mark().index());
       }
     });
-    await().atMost(PATIENCE).until(() -> node.store.leadsIn != 0);
+    await().atMost(WAIT_TIMEOUT).until(() -> node.store.leadsIn != 0);
     Map<String, String> before = new TreeMap<>(written);
     before.remove("life" + LIVES + "-" + (PUTS - 1));
     assertThat(node.store.values()).isEqualTo(before);

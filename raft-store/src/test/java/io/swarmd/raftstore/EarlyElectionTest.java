@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("longer")
 class EarlyElectionTest {
 
-  private static final Duration TOO_LATE = PATIENCE.multipliedBy(3);
+  private static final Duration TOO_LATE = WAIT_TIMEOUT.multipliedBy(3);
 
   @TempDir Path root;
 
@@ -69,14 +69,14 @@ class EarlyElectionTest {
   }
 
   @Test
-  void aLeaderThatLivesLeadsOnHoweverOftenConnectionsBreak() throws Exception {
+  void liveLeaderSurvivesBrokenConnections() throws Exception {
     AtomicInteger broken = new AtomicInteger();
     try (TestCluster cluster = new TestCluster(root, settings -> settings.withElectionTimeout(TOO_LATE))) {
       cluster.wires = node -> Optional.of(new BreakingWire(new PlainWire(Optional.of(node)), broken));
       cluster.start(3);
       long term = cluster.leader().store.leadsIn;
       int before = broken.get();
-      await().atMost(PATIENCE).until(() -> broken.get() > before + 20);
+      await().atMost(WAIT_TIMEOUT).until(() -> broken.get() > before + 20);
       cluster.put("a", "1");
       assertThat(cluster.leader().store.leadsIn).isEqualTo(term);
     }
@@ -113,7 +113,7 @@ class EarlyElectionTest {
 
   /** Each vote request delays an election of their own. */
   @Test
-  void managersOfTheFirstReleaseAreAskedForNoVotesBeforeTheTimeout() throws Exception {
+  void firstReleaseManagersGetNoVoteRequestsBeforeTimeout() throws Exception {
     AtomicInteger questions = new AtomicInteger();
     AtomicInteger votes = new AtomicInteger();
     try (TestCluster cluster = new TestCluster(root, settings -> settings.withElectionTimeout(TOO_LATE))) {
@@ -124,7 +124,7 @@ class EarlyElectionTest {
       TestNode leader = cluster.leader();
       cluster.nodes.remove(leader);
       leader.close();
-      await().atMost(PATIENCE).until(() -> questions.get() > 5);
+      await().atMost(WAIT_TIMEOUT).until(() -> questions.get() > 5);
       assertThat(votes).hasValue(before);
     }
   }

@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -34,16 +34,16 @@ class FailureTest {
       TestNode node = cluster.leader();
       long term = node.store.leadsIn;
       Entry large = new Entry(term, 0, new byte[ReplicatedLog.MAX_ENTRY_BYTES + 1], null);
-      assertThatThrownBy(() -> node.raft.log().append(large).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> node.raft.log().append(large).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
           .hasMessageContaining("is over the limit of 1572864");
       for (int i = 0; i < 2 * RatisAppender.MAX_IN_FLIGHT; i++) {
         Entry stale = MapStore.entry(term - 1, 0, "x", "1", null);
-        assertThatThrownBy(() -> node.raft.log().append(stale).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> node.raft.log().append(stale).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
             .hasMessageContaining("does not lead in term " + (term - 1));
       }
       byte[] largest = new byte[ReplicatedLog.MAX_ENTRY_BYTES];
       System.arraycopy(MapStore.entry(term, 0, "a", "1", null).bytes(), 0, largest, 0, 15);
-      node.raft.log().append(new Entry(term, 0, largest, null)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      node.raft.log().append(new Entry(term, 0, largest, null)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       cluster.put("b", "1");
       assertThat(node.store.leadsIn).isEqualTo(term);
     }
@@ -55,7 +55,7 @@ class FailureTest {
       TestNode leader = cluster.leader();
       byte[] largest = new byte[ReplicatedLog.MAX_ENTRY_BYTES];
       System.arraycopy(MapStore.entry(1, 0, "a", "1", null).bytes(), 0, largest, 0, 15);
-      leader.raft.log().append(new Entry(leader.store.leadsIn, 0, largest, null)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      leader.raft.log().append(new Entry(leader.store.leadsIn, 0, largest, null)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       cluster.awaitEqual();
     }
   }
@@ -71,15 +71,16 @@ class FailureTest {
         }
         cluster.leader().raft.stepDown().handle((done, already) -> null).join();
         for (CompletableFuture<Void> one : pending) {
-          one.handle((done, failure) -> null).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+          one.handle((done, failure) -> null).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
         cluster.restartBase();
         cluster.leader();
       }
       // A6: each term has its own client id, so no new entry is taken for an old one.
-      await().atMost(PATIENCE).until(() -> {
+      await().atMost(WAIT_TIMEOUT).until(() -> {
         cluster.restartBase();
-        return cluster.putAsync("last", "1").handle((done, failure) -> failure == null).get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        return cluster.putAsync("last", "1").handle((done, failure) -> failure == null).get(WAIT_TIMEOUT_SECONDS,
+            TimeUnit.SECONDS)
             && cluster.leader().store.values().containsKey("last");
       });
       cluster.awaitEqual();
@@ -91,9 +92,9 @@ class FailureTest {
     try (TestCluster cluster = new TestCluster(root).start(1)) {
       TestNode node = cluster.leader();
       CompletableFuture<Void> answer = node.raft.log().append(MapStore.poison(node.store.leadsIn, 0));
-      await().atMost(PATIENCE).until(() -> node.store.failure != null);
+      await().atMost(WAIT_TIMEOUT).until(() -> node.store.failure != null);
       assertThat(node.store.failure).hasMessage("an entry that does not decode");
-      assertThatThrownBy(() -> answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
+      assertThatThrownBy(() -> answer.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -73,11 +73,11 @@ class FullDiskTest {
       assertThat(manager.store.failure).hasMessage("the Raft log in " + manager.directory + " cannot be written: no space left "
           + "on device: free disk space for this node to continue; acknowledged writes are kept");
       manager.close();
-      assertThatThrownBy(() -> refused.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
+      assertThatThrownBy(() -> refused.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
 
       Files.delete(disk.resolve("fill"));
       manager.start();
-      await().atMost(PATIENCE).until(() -> manager.store.leadsIn != 0);
+      await().atMost(WAIT_TIMEOUT).until(() -> manager.store.leadsIn != 0);
       assertThat(manager.store.values()).containsAllEntriesOf(acknowledged);
       cluster.restartBase();
       cluster.put("after", "1");
@@ -90,7 +90,7 @@ class FullDiskTest {
     String value = "v".repeat(VALUE_BYTES);
     for (int i = 0; i < ENOUGH; i++) {
       CompletableFuture<Void> answer = cluster.putAsync("id" + i, value);
-      await().atMost(PATIENCE).until(() -> answer.isDone() || store.failure != null);
+      await().atMost(WAIT_TIMEOUT).until(() -> answer.isDone() || store.failure != null);
       if (store.failure != null) {
         return answer;
       }

@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +36,7 @@ class GroupTest {
       TestNode leader = cluster.leader();
       for (TestNode node : cluster.nodes) {
         ManagerGroup group = node.raft.group();
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(NoSuchElementException.class).untilAsserted(() -> {
+        await().atMost(WAIT_TIMEOUT).ignoreExceptionsInstanceOf(NoSuchElementException.class).untilAsserted(() -> {
           assertThat(group.members()).extracting(Member::raftId).containsExactlyInAnyOrder(0xa0L, 0xa1L, 0xa2L);
           assertThat(group.leader().orElseThrow().nodeId()).isEqualTo(leader.nodeId);
           assertThat(group.leaderlessSinceNanos()).isEmpty();
@@ -54,10 +54,10 @@ class GroupTest {
       FutureTask<List<Member>> members = new FutureTask<>(group::members);
       synchronized (group) {
         Thread reader = Thread.ofPlatform().start(members);
-        await().atMost(PATIENCE).until(() -> members.isDone() || reader.getState() == Thread.State.BLOCKED);
+        await().atMost(WAIT_TIMEOUT).until(() -> members.isDone() || reader.getState() == Thread.State.BLOCKED);
         assertThat(members).isNotDone();
       }
-      assertThat(members.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).hasSize(1);
+      assertThat(members.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasSize(1);
     }
   }
 
@@ -70,7 +70,7 @@ class GroupTest {
       assertThat(waiting.raft.group().ownRaftId()).isZero();
       assertThat(waiting.raft.group().leaderlessSinceNanos()).isPresent();
       assertThat(waiting.store.events).containsExactly("installed 0");
-      assertThatThrownBy(() -> waiting.raft.log().readBarrier().get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> waiting.raft.log().readBarrier().get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
           .hasMessageContaining("not part of the group yet");
     }
   }
@@ -80,7 +80,7 @@ class GroupTest {
     try (TestCluster cluster = new TestCluster(root).start(1)) {
       TestNode late = cluster.node(1, new RaftSettings.Start.Join());
       Member nowhere = new Member(0xa1, "node1", "127.0.0.1:1", false, true);
-      assertThatThrownBy(() -> cluster.leader().raft.group().add(nowhere).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+      assertThatThrownBy(() -> cluster.leader().raft.group().add(nowhere).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
           .hasMessageContaining("raft: cannot add a1.node1: ");
       assertThat(cluster.leader().raft.group().members()).hasSize(1);
       cluster.nodes.add(late.start());
@@ -108,10 +108,10 @@ class GroupTest {
   void aRemovedManagerIsGoneAndTheOthersGoOn() throws Exception {
     try (TestCluster cluster = noticingSoon().start(3)) {
       TestNode removed = cluster.followers().getFirst();
-      cluster.leader().raft.group().remove(removed.raft.group().ownRaftId()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      cluster.leader().raft.group().remove(removed.raft.group().ownRaftId()).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       assertThat(cluster.leader().raft.group().members()).hasSize(2);
       // It starts elections without success and learns of its removal.
-      await().atMost(PATIENCE).until(() -> removed.store.failure != null);
+      await().atMost(WAIT_TIMEOUT).until(() -> removed.store.failure != null);
       assertThat(removed.store.failure).hasMessage("raft: member was removed from the cluster");
       removed.close();
       cluster.put("a", "1");
@@ -123,9 +123,9 @@ class GroupTest {
     try (TestCluster cluster = new TestCluster(root).start(3)) {
       TestNode old = cluster.leader();
       TestNode next = cluster.followers().getFirst();
-      old.raft.group().transferLeadership(next.raft.group().ownRaftId()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      await().atMost(PATIENCE).until(() -> cluster.leader() == next);
-      assertThatThrownBy(() -> old.raft.group().transferLeadership(0xa0).get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+      old.raft.group().transferLeadership(next.raft.group().ownRaftId()).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      await().atMost(WAIT_TIMEOUT).until(() -> cluster.leader() == next);
+      assertThatThrownBy(() -> old.raft.group().transferLeadership(0xa0).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
           .hasMessageContaining("node lost leader status");
     }
   }
@@ -137,9 +137,9 @@ class GroupTest {
       long raftId = moved.raft.group().ownRaftId();
       moved.close();
       moved.startElsewhere();
-      cluster.leader().raft.group().updateAddress(raftId, moved.address()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      cluster.leader().raft.group().updateAddress(raftId, moved.address()).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       for (TestNode node : cluster.nodes) {
-        await().atMost(PATIENCE).until(() -> node.raft.group().members().stream()
+        await().atMost(WAIT_TIMEOUT).until(() -> node.raft.group().members().stream()
             .anyMatch(member -> member.raftId() == raftId && member.address().equals(moved.address())));
       }
       cluster.put("a", "1");
@@ -156,11 +156,11 @@ class GroupTest {
       group.onChange(() -> reported.set(group.members().size()));
       TestNode joining = cluster.node(1, new RaftSettings.Start.Join()).start();
       cluster.nodes.add(joining);
-      Thread asking = Thread.ofPlatform().start(() -> await().atMost(PATIENCE)
+      Thread asking = Thread.ofPlatform().start(() -> await().atMost(WAIT_TIMEOUT)
           .pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2)).until(() -> group.members().size() == 2));
       cluster.add(joining, 0xa1);
       asking.join();
-      await().atMost(PATIENCE).until(() -> reported.get() == 2);
+      await().atMost(WAIT_TIMEOUT).until(() -> reported.get() == 2);
     }
   }
 
@@ -173,16 +173,16 @@ class GroupTest {
       TestNode second = cluster.followers().getLast();
       second.raft.group().onChange(changes::incrementAndGet);
       first.close();
-      await().atMost(PATIENCE).until(() -> leader.raft.group().members().stream()
+      await().atMost(WAIT_TIMEOUT).until(() -> leader.raft.group().members().stream()
           .anyMatch(member -> member.nodeId().equals(first.nodeId) && !member.reachable()));
       leader.close();
-      await().atMost(PATIENCE).until(() -> second.raft.group().leaderlessSinceNanos().isPresent());
+      await().atMost(WAIT_TIMEOUT).until(() -> second.raft.group().leaderlessSinceNanos().isPresent());
       assertThat(second.raft.group().leader()).isEmpty();
-      await().atMost(PATIENCE).until(() -> changes.get() > 0);
-      await().atMost(PATIENCE).until(() -> reachable(second).equals(List.of(second.nodeId)));
+      await().atMost(WAIT_TIMEOUT).until(() -> changes.get() > 0);
+      await().atMost(WAIT_TIMEOUT).until(() -> reachable(second).equals(List.of(second.nodeId)));
       leader.start();
       cluster.leader();
-      await().atMost(PATIENCE).until(() -> reachable(second).contains(leader.nodeId));
+      await().atMost(WAIT_TIMEOUT).until(() -> reachable(second).contains(leader.nodeId));
       assertThat(cluster.leader().raft.group().leaderlessSinceNanos()).isEmpty();
     }
   }

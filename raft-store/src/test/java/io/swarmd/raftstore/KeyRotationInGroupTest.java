@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -48,7 +48,7 @@ class KeyRotationInGroupTest {
   }
 
   private KeyRing awaitRotated(List<TestNode> nodes, int keys) {
-    await().atMost(PATIENCE).until(() -> nodes.stream().allMatch(node ->
+    await().atMost(WAIT_TIMEOUT).until(() -> nodes.stream().allMatch(node ->
         Rings.settled(node.keys.read()) && Rings.count(node.keys.read().ring()) == keys));
     KeyRing ring = nodes.getFirst().keys.read().ring();
     assertThat(nodes).allMatch(node -> node.keys.read().ring().equals(ring));
@@ -57,7 +57,7 @@ class KeyRotationInGroupTest {
 
   /** Waits for a newest snapshot that needs only the current key. */
   private void awaitSnapshotOf(TestNode node, KeyRing ring) {
-    await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> {
       List<Path> snapshots = snapshots(node);
       assertThat(snapshots).hasSize(1);
       assertThat(StoredStates.count(snapshots.getFirst(), new Sealer(Rings.withoutOlder(ring)), root.resolve("copy")))

@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -85,11 +85,12 @@ class MutualTlsTest {
           NodeChannels.toManager(new NodeIdentity(credentials("node7", Role.WORKER)), address).build();
       ManagedChannel manager = NodeChannels.toManager(identity("node8"), address).build();
       try {
-        assertThatThrownBy(() -> RaftTransportGrpc.newBlockingStub(worker).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        assertThatThrownBy(() -> RaftTransportGrpc.newBlockingStub(worker).withDeadlineAfter(WAIT_TIMEOUT_SECONDS,
+            TimeUnit.SECONDS)
             .requestVote(RaftFrame.getDefaultInstance())).hasMessageContaining("PERMISSION_DENIED");
-        assertThatThrownBy(() -> KeyRingService.fetch(worker, PATIENCE))
+        assertThatThrownBy(() -> KeyRingService.fetch(worker, WAIT_TIMEOUT))
             .hasMessageContaining("PERMISSION_DENIED");
-        KeyRing fetched = KeyRingService.fetch(manager, PATIENCE);
+        KeyRing fetched = KeyRingService.fetch(manager, WAIT_TIMEOUT);
         assertThat(fetched.current().bytes()).isEqualTo(cluster.keys.current().bytes());
       } finally {
         worker.shutdownNow();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class NoOpRatisMetricsTest {
 
   @Test
-  void ratisTakesIt() {
+  void isLoadedByRatis() {
     assertThat(MetricRegistries.global()).isInstanceOf(NoOpRatisMetrics.class);
   }
 }

@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Field;
@@ -22,7 +22,7 @@ class PauseTest {
   @TempDir Path root;
 
   /** Makes the leader's Ratis react as its own pause monitor would after such a pause. */
-  private static void stoodStill(TestNode node) throws Exception {
+  private static void simulatePause(TestNode node) throws Exception {
     RaftServer server = ((RaftNode) field(node.raft.group(), "node")).running().orElseThrow().server();
     @SuppressWarnings("unchecked")
     var handler = (CheckedConsumer<TimeDuration, Exception>) field(field(server, "pauseMonitor"), "handler");
@@ -36,11 +36,11 @@ class PauseTest {
   }
 
   @Test
-  void theOnlyManagerLeadsOnWhetherTheGroupIsNewOrHasShrunk() throws Exception {
+  void soleManagerStaysLeaderInNewOrShrunkGroup() throws Exception {
     try (TestCluster cluster = new TestCluster(root).start(1)) {
       TestNode leader = cluster.leader();
       long term = leader.store.leadsIn;
-      stoodStill(leader);
+      simulatePause(leader);
       cluster.put("a", "1");
       assertThat(leader.store.leadsIn).isEqualTo(term);
 
@@ -48,12 +48,12 @@ class PauseTest {
       cluster.put("b", "1");
       TestNode stays = cluster.leader();
       TestNode goes = cluster.followers().getFirst();
-      stays.raft.group().remove(goes.raft.group().ownRaftId()).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      stays.raft.group().remove(goes.raft.group().ownRaftId()).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       cluster.nodes.remove(goes);
       goes.close();
       cluster.put("c", "1");
       long aloneIn = cluster.leader().store.leadsIn;
-      stoodStill(stays);
+      simulatePause(stays);
       cluster.put("d", "1");
       assertThat(stays.store.leadsIn).isEqualTo(aloneIn);
     }

@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -48,7 +48,7 @@ class RaftLogTest {
         pending.add(cluster.putAsync("id" + i % 50, "value " + i));
       }
       for (CompletableFuture<Void> one : pending) {
-        one.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        one.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
       cluster.awaitEqual();
       assertThat(cluster.nodes).allSatisfy(node -> assertThat(node.store.version()).isEqualTo(500));
@@ -61,7 +61,7 @@ class RaftLogTest {
       TestNode leader = cluster.leader();
       Object decoded = new Object();
       leader.raft.log().append(MapStore.entry(leader.store.leadsIn, 0, "a", "1", decoded))
-          .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+          .get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       cluster.awaitEqual();
       assertThat(leader.store.decoded).containsExactly(decoded);
       assertThat(cluster.followers().getFirst().store.decoded).containsExactly((Object) null);
@@ -78,7 +78,7 @@ class RaftLogTest {
       assertThat(next).isNotSameAs(old);
       cluster.put("b", "2");
       old.start();
-      await().atMost(PATIENCE).until(() -> old.store.values().containsKey("b"));
+      await().atMost(WAIT_TIMEOUT).until(() -> old.store.values().containsKey("b"));
       cluster.awaitEqual();
     }
   }

@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.RealEnvironment;
@@ -99,7 +99,7 @@ class RatisLogContractTest extends ReplicatedLogContract {
     @Override
     public void await(String what, BooleanSupplier condition) {
       if (!condition.getAsBoolean()) {
-        Awaitility.await(what).atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(condition::getAsBoolean);
+        Awaitility.await(what).atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(2)).until(condition::getAsBoolean);
       }
     }
 

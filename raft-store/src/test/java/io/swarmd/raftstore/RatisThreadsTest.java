@@ -30,7 +30,7 @@ class RatisThreadsTest {
   };
 
   @Test
-  void aThreadThatFindsTheLogClosedEndsInSilenceAndNoOtherDoes() throws Exception {
+  void suppressesOnlyClosedLogExceptions() throws Exception {
     try (TestCluster cluster = new TestCluster(root)) {
       FutureTask<TestCluster> start = new FutureTask<>(() -> cluster.start(1));
       Thread.ofPlatform().group(program).start(start);

@@ -1,6 +1,6 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,35 +22,36 @@ class ReadTest {
 
   /** Ratis checks only once per index, and counts a rejection as a response. */
   @Test
-  void onceItsLeaseIsOverALeaderAsksItsFollowersEachTime() throws Exception {
+  void leaderConfirmsEachReadAfterLeaseExpires() throws Exception {
     try (TestCluster cluster = new TestCluster(root).start(1);
         ScriptedFollower follower =
             new ScriptedFollower(ScriptedFollower::taken, chunk -> InstallSnapshotReplyProto.newBuilder())) {
       TestNode leader = cluster.leader();
-      leader.raft.group().add(new Member(0xa1, "node1", follower.address(), false, true)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      leader.raft.group().add(new Member(0xa1, "node1", follower.address(), false, true)).get(WAIT_TIMEOUT_SECONDS,
+          TimeUnit.SECONDS);
       for (int round = 0; round < 2; round++) {
         follower.follows = false;
         CompletableFuture<Void> read =
             await().until(() -> leader.raft.log().readBarrier(), answered -> !answered.isDone());
         follower.follows = true;
-        read.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        read.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
     }
   }
 
   @Test
-  void aLeaderThatWasCutOffAnswersNoneWhileAnotherLeads() throws Exception {
+  void partitionedLeaderServesNoReadsWhileAnotherLeads() throws Exception {
     try (TestCluster cluster = new TestCluster(root).start(3)) {
       cluster.put("a", "1");
       TestNode former = cluster.leader();
-      former.raft.log().readBarrier().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      former.raft.log().readBarrier().get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       cluster.nodes.remove(former);
       former.disconnect();
       cluster.restartBase();
       cluster.put("a", "2");
       CompletableFuture<Void> read = former.raft.log().readBarrier();
       former.close();
-      assertThatThrownBy(() -> read.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("no longer leads");
+      assertThatThrownBy(() -> read.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("no longer leads");
     }
   }
 }

@@ -9,7 +9,7 @@ class RunningNodeTest {
 
   /** If this no longer holds, writes pass through two more threads: see {@link RunningNode#submit}. */
   @Test
-  void ratisMemberOfAGroupTakesRequestsItself() throws ClassNotFoundException {
+  void ratisDivisionAcceptsRequestsDirectly() throws ClassNotFoundException {
     assertThat(Class.forName("org.apache.ratis.server.impl.RaftServerImpl"))
         .isAssignableTo(RaftClientAsynchronousProtocol.class);
   }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class SealedEntryTest {
 
   @Test
-  void anEntryOfAnotherFormatIsRefusedByItsNumber() {
+  void rejectsUnknownFormatByNumber() {
     byte[] later = new byte[100];
     later[0] = 9;
     assertThatThrownBy(() -> SealedEntry.of(ByteString.copyFrom(later))).isInstanceOf(SealException.class)

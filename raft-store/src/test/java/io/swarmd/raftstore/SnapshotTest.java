@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,8 +40,8 @@ class SnapshotTest {
   private static void changeLeader(TestCluster cluster) throws Exception {
     long term = cluster.leader().store.leadsIn;
     long next = cluster.followers().getFirst().raft.group().ownRaftId();
-    cluster.leader().raft.group().transferLeadership(next).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    await().atMost(PATIENCE).until(() -> cluster.leader().store.leadsIn > term);
+    cluster.leader().raft.group().transferLeadership(next).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    await().atMost(WAIT_TIMEOUT).until(() -> cluster.leader().store.leadsIn > term);
     cluster.restartBase();
   }
 
@@ -58,7 +58,7 @@ class SnapshotTest {
       write(cluster, "last", 20);
       int more = writeUntilPurged(cluster);
       late.start();
-      await().atMost(PATIENCE).until(() -> late.store.installs == 2);
+      await().atMost(WAIT_TIMEOUT).until(() -> late.store.installs == 2);
       cluster.awaitEqual();
       assertThat(late.store.values()).hasSize(225 + more);
 
@@ -76,7 +76,7 @@ class SnapshotTest {
   private static int writeUntilPurged(TestCluster cluster) {
     Path log = cluster.leader().directory.resolve("log");
     AtomicInteger writes = new AtomicInteger();
-    await().atMost(PATIENCE).pollInSameThread().until(() -> {
+    await().atMost(WAIT_TIMEOUT).pollInSameThread().until(() -> {
       cluster.put("more" + writes.getAndIncrement(), "value");
       List<String> names = files(log).stream().map(file -> file.getFileName().toString()).toList();
       return !names.isEmpty() && names.stream().noneMatch(name -> name.matches("log_0-.*|log_inprogress_0"));
@@ -86,7 +86,7 @@ class SnapshotTest {
 
   /** Snapshots are taken beside the log: waits until the leader has one. */
   private static void awaitSnapshot(TestCluster cluster) {
-    await().atMost(PATIENCE).until(() -> files(cluster.leader().directory).stream()
+    await().atMost(WAIT_TIMEOUT).until(() -> files(cluster.leader().directory).stream()
         .anyMatch(file -> file.toString().matches(".*/sm/\\d+_\\d+/.*")));
   }
 

@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.raftstore.sealing.KeyRing;
@@ -71,7 +71,7 @@ final class TestCluster implements AutoCloseable {
   /** Adds a member, and asks the next leader if this one is lost meanwhile. The member knows the group when this returns. */
   static void addThroughAnyLeader(List<TestNode> nodes, TestNode added, long raftId) {
     Member member = new Member(raftId, added.nodeId, added.address(), false, true);
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).ignoreExceptionsInstanceOf(ExecutionException.class)
+    await().atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(10)).ignoreExceptionsInstanceOf(ExecutionException.class)
         .until(() -> {
           Optional<TestNode> leader = nodes.stream().filter(TestCluster::isLeader).findFirst();
           if (leader.isPresent()) {
@@ -79,17 +79,17 @@ final class TestCluster implements AutoCloseable {
           }
           return leader.isPresent();
         });
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10))
+    await().atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(10))
         .until(() -> added.raft.group().members().stream().anyMatch(known -> known.raftId() == raftId));
   }
 
   void add(TestNode node, long raftId) throws Exception {
     leader().raft.group().add(new Member(raftId, node.nodeId, node.address(), false, true))
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   TestNode leader() {
-    return leads().orElseGet(() -> await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10))
+    return leads().orElseGet(() -> await().atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(10))
         .until(this::leads, Optional::isPresent).orElseThrow());
   }
 
@@ -111,10 +111,10 @@ final class TestCluster implements AutoCloseable {
    * machine, it sets the value again through the next leader.
    */
   void put(String id, String value) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + WAIT_TIMEOUT.toNanos();
     while (true) {
       try {
-        putAsync(id, value).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        putAsync(id, value).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         return;
       } catch (ExecutionException failure) {
         if (System.nanoTime() > end) {
@@ -139,7 +139,7 @@ final class TestCluster implements AutoCloseable {
   /** Waits until all running managers have the leader's state. */
   void awaitEqual() {
     TestNode leader = leader();
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(() -> nodes.stream()
+    await().atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> nodes.stream()
         .filter(node -> node.raft != null)
         .allMatch(node -> node.store.version() == leader.store.version()
             && node.store.digest().equals(leader.store.digest())

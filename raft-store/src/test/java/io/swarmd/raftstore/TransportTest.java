@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -52,7 +52,7 @@ class TransportTest {
         pending.add(cluster.putAsync("id" + i % 100, "x".repeat(200)));
       }
       for (CompletableFuture<Void> one : pending) {
-        one.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        one.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
       long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
       // The commit index is sent at most every 25 ms, a plain heartbeat every 250 ms.
@@ -91,7 +91,7 @@ class TransportTest {
       moved.startElsewhere();
       assertThat(moved.address()).isNotEqualTo(before);
       cluster.put("a", "1");
-      await().atMost(PATIENCE).until(() -> moved.store.values().containsKey("a"));
+      await().atMost(WAIT_TIMEOUT).until(() -> moved.store.values().containsKey("a"));
     }
   }
 
@@ -124,7 +124,7 @@ class TransportTest {
                 .setReplyId(org.apache.ratis.thirdparty.com.google.protobuf.ByteString.copyFromUtf8("a0.node0")))
             .build().toByteArray());
     try {
-      assertThatThrownBy(() -> RaftTransportGrpc.newBlockingStub(as).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+      assertThatThrownBy(() -> RaftTransportGrpc.newBlockingStub(as).withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .requestVote(RaftFrame.newBuilder().setMessage(vote).build()))
           .satisfies(failure -> {
             Status status = Status.fromThrowable(failure);

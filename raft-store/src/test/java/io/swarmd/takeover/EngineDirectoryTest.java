@@ -27,66 +27,66 @@ class EngineDirectoryTest {
   private Path swarm;
 
   @BeforeEach
-  void found() {
+  void createSwarm() {
     swarm = docker.resolve("swarm");
     EngineFiles files = new EngineFiles(swarm, "thecluster", new KnownManager("self", "198.51.100.2:2377"));
-    refused(files.directory(), "holds no swarm yet");
+    assertRejected(files.directory(), "holds no swarm yet");
   }
 
-  private static void refused(Path path, String... parts) {
+  private static void assertRejected(Path path, String... parts) {
     assertThatThrownBy(() -> EngineSwarmReader.read(path, Optional.empty())).isInstanceOf(TakeOverException.class)
         .hasMessageContainingAll(parts).hasMessageNotContaining("\n");
   }
 
   @Test
-  void oneBesideTheRightOne() throws IOException {
-    refused(docker, "give " + swarm);
-    refused(docker.getParent(), "holds no swarm");
-    refused(swarm.resolve("raft"), "give " + swarm);
-    refused(swarm.resolve("certificates"), "give " + swarm);
+  void rejectsNearbyDirectory() throws IOException {
+    assertRejected(docker, "give " + swarm);
+    assertRejected(docker.getParent(), "holds no swarm");
+    assertRejected(swarm.resolve("raft"), "give " + swarm);
+    assertRejected(swarm.resolve("certificates"), "give " + swarm);
     Path volume = Files.createDirectories(docker.resolve("volumes/helper/_data"));
     Files.move(swarm, volume.resolve("swarm"));
-    refused(volume.getParent(), "give " + volume.resolve("swarm"));
+    assertRejected(volume.getParent(), "give " + volume.resolve("swarm"));
   }
 
   @Test
-  void noneAtAll() throws IOException {
-    refused(docker.resolve("missing"), "there is no directory " + docker.resolve("missing"));
-    refused(Files.createDirectory(docker.resolve("empty")), "holds no swarm", "/var/lib/docker/swarm");
-    refused(swarm.resolve("state.json"), "is a file");
+  void rejectsMissingDirectory() throws IOException {
+    assertRejected(docker.resolve("missing"), "there is no directory " + docker.resolve("missing"));
+    assertRejected(Files.createDirectory(docker.resolve("empty")), "holds no swarm", "/var/lib/docker/swarm");
+    assertRejected(swarm.resolve("state.json"), "is a file");
   }
 
   @Test
-  void aWorkers() throws IOException {
+  void rejectsWorkerDirectory() throws IOException {
     NodeCredentials worker = NodeCredentials.issue(CertificateAuthority.create(Instant.now()),
         new NodeSubject("self", Role.WORKER, "thecluster"), Duration.ofDays(1), Instant.now());
     Files.write(swarm.resolve("certificates/swarm-node.crt"), worker.chainPem());
-    refused(swarm, "is a worker's", "last manager");
+    assertRejected(swarm, "is a worker's", "last manager");
   }
 
   @Test
-  void oneOfSwarmdItself() throws IOException {
+  void rejectsSwarmdStateDirectory() throws IOException {
     Files.createFile(swarm.resolve("swarmd.lock"));
-    refused(swarm, "--state-dir");
+    assertRejected(swarm, "--state-dir");
   }
 
   @Test
-  void oneWithoutEncryptionOrLog() throws IOException {
+  void rejectsDirectoryWithoutEncryptionOrLog() throws IOException {
     Files.move(swarm.resolve("raft/wal-v3-encrypted"), swarm.resolve("raft/wal-v3"));
-    refused(swarm, "very old Engine");
+    assertRejected(swarm, "very old Engine");
     Files.delete(swarm.resolve("raft/wal-v3").resolve("0000000000000000-0000000000000000.wal"));
     Files.delete(swarm.resolve("raft/wal-v3"));
-    refused(swarm, "lacks the manager's log");
+    assertRejected(swarm, "lacks the manager's log");
   }
 
   @Test
   void damagedCertificatesAndKeys() throws IOException {
     Path key = swarm.resolve("certificates/swarm-node.key");
     Files.writeString(key, Files.readString(key).replaceFirst("raft-dek: .*", "raft-dek: EgJubw=="));
-    refused(swarm, "swarm-node.key is damaged");
+    assertRejected(swarm, "swarm-node.key is damaged");
     Files.write(key, new byte[20]);
-    refused(swarm, "swarm-node.key is damaged");
+    assertRejected(swarm, "swarm-node.key is damaged");
     Files.write(swarm.resolve("certificates/swarm-node.crt"), new byte[20]);
-    refused(swarm, "swarm-node.crt is damaged");
+    assertRejected(swarm, "swarm-node.crt is damaged");
   }
 }

@@ -50,7 +50,7 @@ public final class EngineFiles {
 
   private final Path directory;
   private final KnownManager self;
-  private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+  private final CertificateAuthority ca = CertificateAuthority.create(Instant.now());
   private final NodeCredentials credentials;
   private final CRC32C sum = new CRC32C();
   private final ByteArrayOutputStream segment = new ByteArrayOutputStream();
@@ -63,13 +63,13 @@ public final class EngineFiles {
   public EngineFiles(Path directory, String cluster, KnownManager self) {
     this.directory = directory;
     this.self = self;
-    credentials = NodeCredentials.issue(authority, new NodeSubject(self.nodeId(), Role.MANAGER, cluster),
+    credentials = NodeCredentials.issue(ca, new NodeSubject(self.nodeId(), Role.MANAGER, cluster),
         Duration.ofDays(90), Instant.now());
-    write("certificates/swarm-root-ca.crt", authority.roots().bundle());
+    write("certificates/swarm-root-ca.crt", ca.roots().bundle());
     write("certificates/swarm-node.crt", credentials.chainPem());
     lock(Optional.empty());
     managers(List.of(self));
-    cut();
+    rollSegment();
     member(ConfChangeType.ConfChangeAddNode, RAFT_ID, self);
   }
 
@@ -77,8 +77,8 @@ public final class EngineFiles {
     return directory;
   }
 
-  public CertificateAuthority authority() {
-    return authority;
+  public CertificateAuthority ca() {
+    return ca;
   }
 
   /** Sets or removes the encryption of the keys. */
@@ -156,7 +156,7 @@ public final class EngineFiles {
   }
 
   /** Starts a new file of the log. */
-  public EngineFiles cut() {
+  public EngineFiles rollSegment() {
     if (file != null) {
       write(directory.relativize(file).toString(), segment.toByteArray());
     }

@@ -40,7 +40,7 @@ class EngineSwarmReaderTest {
   private EngineFiles files;
 
   @BeforeEach
-  void found() {
+  void createSwarm() {
     files = new EngineFiles(base.resolve("swarm"), CLUSTER.getId(), SELF).create(CLUSTER);
   }
 
@@ -83,7 +83,7 @@ class EngineSwarmReaderTest {
 
   @Test
   @Tag("takeover-2")
-  void entriesBehindASnapshotAreAddedToItAndThoseBeforeStaySealed() {
+  void replaysOnlyEntriesAfterSnapshot() {
     files.create(secret("before")).changeDataKey();
     files.snapshot(Snapshot.newBuilder()
         .setMembership(ClusterSnapshot.newBuilder().addMembers(RaftMember.newBuilder().setRaftId(7).setNodeId("self")))
@@ -93,7 +93,7 @@ class EngineSwarmReaderTest {
   }
 
   @Test
-  void aSnapshotWhoseWritingBrokeOffGivesWayToTheOneBefore() throws IOException {
+  void incompleteSnapshotFallsBackToPrevious() throws IOException {
     StoreSnapshot state = StoreSnapshot.newBuilder().addClusters(CLUSTER).build();
     files.snapshot(Snapshot.newBuilder().setStore(state).build()).create(secret("later"))
         .snapshot(Snapshot.newBuilder().setStore(state).build());
@@ -101,32 +101,32 @@ class EngineSwarmReaderTest {
     Files.write(newest, Arrays.copyOf(Files.readAllBytes(newest), 40));
     assertThat(secrets()).containsExactly("later");
     Files.write(files.snapshots().getFirst(), new byte[9]);
-    refused(newest.toString(), "checksum");
+    assertRejected(newest.toString(), "checksum");
   }
 
   @Test
   @Tag("takeover-4")
-  void theChecksumRunsOnFromFileToFile() throws IOException {
-    files.create(secret("first")).cut().create(secret("second")).cut().create(secret("third"));
+  void checksumContinuesAcrossFiles() throws IOException {
+    files.create(secret("first")).rollSegment().create(secret("second")).rollSegment().create(secret("third"));
     assertThat(secrets()).containsExactly("first", "second", "third");
     Path middle = files.log().get(1);
     byte[] whole = Files.readAllBytes(middle);
     whole[150] ^= 4;
     Files.write(middle, whole);
-    refused(middle.toString(), "at byte ");
+    assertRejected(middle.toString(), "at byte ");
     Files.delete(middle);
-    refused(files.log().getLast().toString(), "the file before it is missing");
+    assertRejected(files.log().getLast().toString(), "the file before it is missing");
   }
 
   @Test
-  void aFileThatIsCutOffIsRefusedAndAnUnfinishedLastRecordIsLeftOut() throws IOException {
+  void rejectsTruncatedFileAndSkipsTornLastRecord() throws IOException {
     files.create(secret("whole"));
     int used = files.used();
     files.append(files.last() + 1, StoreActionKind.STORE_ACTION_CREATE, secret("torn", "x".repeat(3 * SECTOR)));
     Path log = files.log().getLast();
     byte[] whole = Files.readAllBytes(log);
     Files.write(log, Arrays.copyOf(whole, used + SECTOR));
-    refused(log.toString(), "at byte " + used);
+    assertRejected(log.toString(), "at byte " + used);
     int unwritten = (used / SECTOR + 2) * SECTOR;
     Arrays.fill(whole, unwritten, unwritten + SECTOR, (byte) 0);
     Files.write(log, whole);
@@ -137,7 +137,7 @@ class EngineSwarmReaderTest {
 
   @Test
   @Tag("takeover-6")
-  void aRewrittenEntryTakesThePlaceOfAllFromThereOn() {
+  void rewrittenEntryReplacesAllLaterOnes() {
     files.create(secret("stays"));
     long next = files.last() + 1;
     files.append(next, StoreActionKind.STORE_ACTION_CREATE, secret("lost1"))
@@ -148,20 +148,20 @@ class EngineSwarmReaderTest {
 
   @Test
   @Tag("takeover-6")
-  void whatIsNotConfirmedCountsForASoleManagerOnly() {
+  void uncommittedEntriesApplyOnlyToSoleManager() {
     files.create(secret("confirmed")).append(files.last() + 1, StoreActionKind.STORE_ACTION_CREATE, secret("not"));
     assertThat(secrets()).containsExactly("confirmed", "not");
     files.member(ConfChangeType.ConfChangeAddNode, 8, OTHER)
         .append(files.last() + 1, StoreActionKind.STORE_ACTION_CREATE, secret("open"));
     EngineSwarm swarm = read();
     assertThat(secrets(swarm)).containsExactly("confirmed", "not");
-    assertThat(swarm.state().unsettled()).isEqualTo(1);
+    assertThat(swarm.state().uncommitted()).isEqualTo(1);
     assertThat(swarm.version()).isEqualTo(files.last() - 1);
   }
 
   @Test
   @Tag("takeover-8")
-  void otherManagersAreKnownFromTheLogAndFromWhatTheAgentHeard() {
+  void findsOtherManagersInLogAndAgentState() {
     files.member(ConfChangeType.ConfChangeAddNode, 8, OTHER);
     assertThat(read().others()).containsExactly(OTHER);
     files.member(ConfChangeType.ConfChangeRemoveNode, 8, OTHER);
@@ -176,19 +176,19 @@ class EngineSwarmReaderTest {
     UnlockKey key = UnlockKey.generate(new SecureRandom());
     files.create(secret("hidden")).lock(Optional.of(key));
     assertThat(secrets(EngineSwarmReader.read(files.directory(), Optional.of(key)))).containsExactly("hidden");
-    refused("the swarm is locked: give its key with --unlock-key");
+    assertRejected("the swarm is locked: give its key with --unlock-key");
     assertThatThrownBy(() ->
         EngineSwarmReader.read(files.directory(), Optional.of(UnlockKey.generate(new SecureRandom()))))
         .isInstanceOf(TakeOverException.class).hasMessageContaining("with another key than that of --unlock-key");
   }
 
   @Test
-  void entriesOfAnotherKeyAreRefused() {
+  void rejectsEntriesOfAnotherKey() {
     files.create(secret("old")).changeDataKey().create(secret("new"));
-    refused(files.log().getLast().toString(), "does not open with the keys in swarm-node.key");
+    assertRejected(files.log().getLast().toString(), "does not open with the keys in swarm-node.key");
   }
 
-  private void refused(String... parts) {
+  private void assertRejected(String... parts) {
     assertThatThrownBy(this::read).isInstanceOf(TakeOverException.class).hasMessageContainingAll(parts)
         .hasMessageNotContaining("\n");
   }

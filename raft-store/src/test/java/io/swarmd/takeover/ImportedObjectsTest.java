@@ -75,7 +75,7 @@ class ImportedObjectsTest {
   }
 
   @Test
-  void aManagerThatGoesOnAsTheSameNodeTakesNoTasks() {
+  void managerKeepingItsIdentityIsDrained() {
     assertThat(nodes(ImportedObjects.of(swarm, "m1"))).extracting(Node::getId, Node::getRole,
         node -> node.getSpec().getAvailability()).containsExactly(
             tuple("m1", NodeRole.MANAGER, NodeSpec.Availability.DRAIN),

@@ -32,7 +32,7 @@ class RecordedSwarmTest {
 
   @Test
   @Tag("takeover-1")
-  void aYoungSwarmWithAllThatWasAnswered() {
+  void newSwarmHasAllAcknowledgedWrites() {
     EngineSwarm swarm = EngineSwarmReader.read(RECORDED.resolve("young"), Optional.empty());
     assertThat(all(swarm, Secret.class)).extracting(Secret::getId)
         .containsExactly("jj2rzh8dysfyxnfo6vnx4x8w7", "t3at6i1753a2xl4o1cdn1b4ko");

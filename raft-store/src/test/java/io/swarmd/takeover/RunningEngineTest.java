@@ -14,7 +14,7 @@ class RunningEngineTest {
   }
 
   @Test
-  void theMachinesOwn() {
+  void hostEngine() {
     assertThat(stop("0::/system.slice/docker.service\n")).isEqualTo("systemctl stop docker.socket docker");
     assertThat(stop("5:cpu:/system.slice/docker.service\n1:name=systemd:/system.slice/docker.service\n"))
         .isEqualTo("systemctl stop docker.socket docker");
@@ -22,7 +22,7 @@ class RunningEngineTest {
   }
 
   @Test
-  void oneInAContainer() {
+  void engineInContainer() {
     assertThat(stop("0::/system.slice/docker-" + ID + ".scope/init\n")).isEqualTo("docker stop 1e603713c32b");
     assertThat(stop("5:cpu:/docker/" + ID + "\n0::/system.slice/containerd.service\n")).isEqualTo("docker stop 1e603713c32b");
   }

@@ -82,7 +82,7 @@ final class PreassignedTasks {
   }
 
   /** Why the task does not fit on its node; empty when it fits. */
-  Optional<String> refusal(Task task, Host host) {
+  Optional<String> rejectionReason(Task task, Host host) {
     Filters rules = filtersOf(task);
     int failed = rules.firstFailed(host);
     if (failed < 0) {

@@ -75,7 +75,7 @@ final class Quotas {
   }
 
   /** Tasks that are to stop count only while their node is up. */
-  void take(Change<?> change) {
+  void update(Change<?> change) {
     if (hasPolicy && change.object() instanceof Node node && !(change instanceof Change.Updated<?> updated
         && NodeFitness.down((Node) updated.old()) == NodeFitness.down(node))) {
       view.find(Index.TASK_BY_NODE, node.getId()).stream().filter(task -> Standing.of(task) == Standing.PLACED)
@@ -156,8 +156,8 @@ final class Quotas {
   }
 
   /** Why the team has no room for the task; empty if it has. */
-  Optional<String> refusal(Task task) {
-    return teamOf(task).filter(QuotaUse::isLimited).flatMap(team -> account(team).used.refusal(team, need(task)));
+  Optional<String> rejectionReason(Task task) {
+    return teamOf(task).filter(QuotaUse::isLimited).flatMap(team -> account(team).used.rejection(team, need(task)));
   }
 
   /** Keeps a task that has this error until {@link #release} returns it. */
@@ -181,7 +181,7 @@ final class Quotas {
       if (!addFitting(account, released)) {
         changed.remove(account);
         account.held.forEach((kind, ids) -> {
-          if (!account.used.refusal(account.team, kind.need).equals(Optional.of(kind.error))) {
+          if (!account.used.rejection(account.team, kind.need).equals(Optional.of(kind.error))) {
             released.addAll(ids);
           }
         });
@@ -196,7 +196,7 @@ final class Quotas {
     boolean any = false;
     for (Map.Entry<Kind, Set<String>> queue : account.held.entrySet()) {
       for (String taskId : queue.getValue()) {
-        if (planned.refusal(account.team, queue.getKey().need).isPresent()) {
+        if (planned.rejection(account.team, queue.getKey().need).isPresent()) {
           break;
         }
         planned = planned.plus(queue.getKey().need);

@@ -96,7 +96,7 @@ public final class Scheduler implements ControlLoop {
     current = snapshot;
     reset();
     snapshot.all(Table.NODE).forEach(hosts::describe);
-    snapshot.all(Table.VOLUME).forEach(volumes::describe);
+    snapshot.all(Table.VOLUME).forEach(volumes::update);
     sticky.start(snapshot);
     snapshot.all(Table.TASK).forEach(task -> observe(task, now));
     return decide(snapshot, now);
@@ -178,7 +178,7 @@ public final class Scheduler implements ControlLoop {
 
   /** Whether the task's team has room for it. If not, the task is held back with the reason. */
   private boolean admit(Task task, Instant now) {
-    Optional<String> refusal = quotas.refusal(task);
+    Optional<String> refusal = quotas.rejectionReason(task);
     if (refusal.isEmpty()) {
       return true;
     }
@@ -192,14 +192,14 @@ public final class Scheduler implements ControlLoop {
   }
 
   private void take(Change<?> change, Instant now) {
-    sticky.take(change);
-    quotas.take(change);
+    sticky.update(change);
+    quotas.update(change);
     switch (change.object()) {
       case Node node when change instanceof Change.Deleted<?> -> hosts.remove(node.getId());
       case Node node -> hosts.describe(node);
       case Service service -> waiting.stir(service.getId());
       case Volume volume when change instanceof Change.Deleted<?> -> volumes.remove(volume);
-      case Volume volume -> volumes.describe(volume);
+      case Volume volume -> volumes.update(volume);
       case Task task when inFlight.containsKey(task.getId()) -> chargeIfPlaced(task);
       case Task task when change instanceof Change.Deleted<?> -> forget(task.getId());
       case Task task -> observe(task, now);
@@ -358,7 +358,7 @@ public final class Scheduler implements ControlLoop {
   }
 
   private void decidePreassigned(Task task, Host host, StoreView view, Instant now) {
-    Optional<String> refusal = preassigned.refusal(task, host);
+    Optional<String> refusal = preassigned.rejectionReason(task, host);
     if (refusal.isEmpty()) {
       preassigned.remove(task.getId());
       if (admit(task, now)) {
@@ -445,7 +445,7 @@ public final class Scheduler implements ControlLoop {
 
     private static Task withVolumes(Task task, Host host, Volumes volumes) {
       return VolumeChoice.of(task, volumes).map(choice -> task.toBuilder().clearVolumes().addAllVolumes(
-          ((VolumeChoice.Result.Chosen) choice.on(host)).volumes()).build()).orElse(task);
+          ((VolumeChoice.Result.Chosen) choice.selectOn(host)).volumes()).build()).orElse(task);
     }
 
     static Task explain(Task task, String reason, Instant now) {

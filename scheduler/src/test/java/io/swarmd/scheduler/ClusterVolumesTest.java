@@ -57,7 +57,7 @@ class ClusterVolumesTest {
     return volume(name, scope, sharing, volume -> { });
   }
 
-  private static Volume alone(String name) {
+  private static Volume exclusiveVolume(String name) {
     return volume(name, Scope.SINGLE_NODE, Sharing.NONE);
   }
 
@@ -104,8 +104,8 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("scheduling-60")
-  void theVolumeIsAskedForInTheSameUnitAsTheTaskIsPlaced() {
-    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, alone("data")).put(Table.TASK, writer("a", "data"));
+  void publishIsRequestedInPlacementUnit() {
+    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, exclusiveVolume("data")).put(Table.TASK, writer("a", "data"));
     assertThat(cluster.proposed()).hasSize(1);
     cluster.settle();
     assertThat(cluster.get(Table.TASK, "a").getVolumesList()).containsExactly(
@@ -127,7 +127,7 @@ class ClusterVolumesTest {
   @Tag("cluster-volumes-14")
   @Tag("scheduling-56")
   void aVolumeThatIsNotSharedHasOneUserAtATime() {
-    cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, alone("data"));
+    cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, exclusiveVolume("data"));
     cluster.put(Table.TASK, writer("a", "data"), writer("b", "data")).settle();
     assertThat(Stream.of("a", "b").filter(task -> !nodeOf(task).isEmpty())).containsExactly("a");
     assertThat(errorOf("b")).isEqualTo("no suitable node (volume data is in use by task .n1.a: "
@@ -174,13 +174,13 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("cluster-volumes-19")
-  void allVolumesOfATaskMustBeThere() {
-    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, alone("data"));
+  void allVolumesOfATaskMustBeAvailable() {
+    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, exclusiveVolume("data"));
     cluster.put(Table.TASK, task("a", mount("data", false), mount("logs", false))).settle();
     assertThat(errorOf("a")).isEqualTo(
         "no suitable node (there is no volume logs: cannot fulfill requested CSI volume mounts on 1 node)");
     assertThat(cluster.get(Table.VOLUME, "id-data").getPublishStatusList()).isEmpty();
-    cluster.put(Table.VOLUME, alone("logs")).settle();
+    cluster.put(Table.VOLUME, exclusiveVolume("logs")).settle();
     assertThat(volumesOf("a")).containsExactly("id-data", "id-logs");
   }
 
@@ -200,7 +200,7 @@ class ClusterVolumesTest {
 
   @Test
   void aGlobalTaskUsesItsVolumeAsOthersDo() {
-    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, alone("data"));
+    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, exclusiveVolume("data"));
     cluster.put(Table.TASK, writer("global", "data").toBuilder().setNodeId("n1").build()).settle();
     cluster.put(Table.TASK, writer("b", "data")).settle();
     assertThat(errorOf("b")).contains("volume data is in use by task .n1.global");
@@ -229,9 +229,9 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("cluster-volumes-23")
-  void aNodeTakesNoMoreVolumesThanItsDriverSays() {
+  void respectsDriverVolumeLimit() {
     cluster.put(Table.NODE, node("n1", info -> info.setMaxVolumesPerNode(1)), node("n2", info -> info.setMaxVolumesPerNode(1)));
-    cluster.put(Table.VOLUME, alone("v1"), alone("v2"), alone("v3"));
+    cluster.put(Table.VOLUME, exclusiveVolume("v1"), exclusiveVolume("v2"), exclusiveVolume("v3"));
     cluster.put(Table.TASK, writer("a", "v1")).settle();
     cluster.put(Table.TASK, writer("b", "v2")).settle();
     cluster.put(Table.TASK, writer("c", "v3")).settle();
@@ -259,7 +259,7 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("cluster-volumes-13")
-  void aVolumeForOneNodeLeavesItBeforeItGoesToAnother() {
+  void singleNodeVolumeIsDetachedBeforeMoving() {
     cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, volume("data", Scope.SINGLE_NODE, Sharing.ALL));
     cluster.put(Table.TASK, writer("a", "data")).settle();
     change("data", volume -> volume.getPublishStatusBuilder(0).setState(State.PENDING_NODE_UNPUBLISH));
@@ -274,7 +274,7 @@ class ClusterVolumesTest {
   @Test
   @Tag("cluster-volumes-31")
   void aNodeThatIsDownKeepsItsVolume() {
-    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, alone("data"));
+    cluster.put(Table.NODE, node("n1")).put(Table.VOLUME, exclusiveVolume("data"));
     cluster.put(Table.TASK, moved(writer("a", "data"), TaskState.PENDING)).settle();
     Node.Builder down = node("n1").toBuilder();
     down.getStatusBuilder().setState(NodeStatus.State.DOWN);
@@ -304,7 +304,7 @@ class ClusterVolumesTest {
 
   @Test
   void twoDecisionsInFlightNeverShareAVolume() {
-    cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, alone("data"));
+    cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, exclusiveVolume("data"));
     cluster.put(Table.TASK, writer("a", "data"));
     cluster.put(Table.TASK, writer("b", "data"));
     cluster.settle();
@@ -314,7 +314,8 @@ class ClusterVolumesTest {
 
   @Test
   void aDecisionOnAVolumeThatHasChangedIsRepeated() {
-    cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, alone("data")).put(Table.TASK, writer("a", "data"));
+    cluster.put(Table.NODE, node("n1"), node("n2")).put(Table.VOLUME, exclusiveVolume("data"))
+        .put(Table.TASK, writer("a", "data"));
     change("data", volume -> volume.getSpecBuilder().setAvailability(VolumeAvailability.DRAIN));
     assertThat(nodeOf("a")).isEmpty();
     assertThat(VolumeStates.on("n1", cluster.get(Table.VOLUME, "id-data"))).isEmpty();

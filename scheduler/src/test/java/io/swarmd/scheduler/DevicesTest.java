@@ -107,7 +107,7 @@ class DevicesTest {
   @Test
   @Tag("looks-after-itself-42")
   @Tag("looks-after-itself-43")
-  void aTaskWaitsForItsDeviceAndSaysWhy() {
+  void taskWaitsForDeviceAndReportsReason() {
     cluster.put(Table.NODE, having("n1", "/dev/kvm"), node("stock"));
     assertThat(decided(labelled(pending("a", "s"), 1, "devices", "/dev/dri")).getStatus().getErr())
         .isEqualTo("swarmd.devices=/dev/dri: no suitable node (no device /dev/dri: labels of the service not satisfied on 1 node;"

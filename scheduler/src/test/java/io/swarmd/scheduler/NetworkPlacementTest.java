@@ -111,7 +111,7 @@ class NetworkPlacementTest {
 
   /** The placement write fails, as the managers have rejected the key meanwhile. */
   @Test
-  void aTaskIsNotPlacedWhereTheKeyWasJustRefused() {
+  void taskIsNotPlacedWhereKeyWasJustRejected() {
     cluster.put(Table.NODE, withWireGuard("s1", ""));
     cluster.put(Table.SERVICE, service("web", 1));
     cluster.put(Table.TASK, tunnelled(many(1, "web", "secret")[0]));

@@ -46,29 +46,29 @@ class AccessCommandsTest {
     @Override
     public void applyPolicy(ApplyPolicyRequest request, StreamObserver<ApplyPolicyResponse> observer) {
       stored = request.getPolicy();
-      answer(observer, ApplyPolicyResponse.newBuilder().addAllWarnings(PolicyRisks.of(new Policy(stored))).build());
+      respond(observer, ApplyPolicyResponse.newBuilder().addAllWarnings(PolicyRisks.of(new Policy(stored))).build());
     }
 
     @Override
     public void getPolicy(GetPolicyRequest request, StreamObserver<GetPolicyResponse> observer) {
-      answer(observer, GetPolicyResponse.newBuilder().setPolicy(stored).build());
+      respond(observer, GetPolicyResponse.newBuilder().setPolicy(stored).build());
     }
 
     @Override
     public void removePolicy(RemovePolicyRequest request, StreamObserver<RemovePolicyResponse> observer) {
       stored = null;
-      answer(observer, RemovePolicyResponse.getDefaultInstance());
+      respond(observer, RemovePolicyResponse.getDefaultInstance());
     }
 
     @Override
     public void testDeployment(TestDeploymentRequest request, StreamObserver<TestDeploymentResponse> observer) {
       tested = request;
-      answer(observer, TestDeploymentResponse.newBuilder()
+      respond(observer, TestDeploymentResponse.newBuilder()
           .addObjects(TestedObject.newBuilder().setKind("service").setName("shop_web").setRefusal(refusal)).build());
     }
   });
 
-  private static <T> void answer(StreamObserver<T> observer, T response) {
+  private static <T> void respond(StreamObserver<T> observer, T response) {
     observer.onNext(response);
     observer.onCompleted();
   }
@@ -102,7 +102,7 @@ class AccessCommandsTest {
   }
 
   @Test
-  void whatShowPrintsIsAppliedAgain() throws IOException {
+  void showOutputCanBeApplied() throws IOException {
     AccessPolicy policy = apply(Files.readString(EXAMPLE) + """
           "007":
             members: ["no", "1e3", "a$b", 'Doe, "J" \\', "oidc:/x #y", "token:ci", Zoë]
@@ -142,22 +142,23 @@ class AccessCommandsTest {
       allow: {secrets: ["tls*"]}   | teams.pay.allow.secrets[0] is tls*, but there are no patterns
       """)
   void aMistakeNamesItsLineAndChangesNothing(String mistake, String message) {
-    refused("teams:\n  shop: {stacks: [shop]}\n  pay:\n    ports: 443\n    " + mistake, "5: " + message);
+    assertRejected("teams:\n  shop: {stacks: [shop]}\n  pay:\n    ports: 443\n    " + mistake, "5: " + message);
   }
 
   @Test
   void wholeFilesAreChecked() {
-    refused("# nothing\n", " this file is empty");
-    refused("admins: [a]\n---\nadmins: [b]", "3: a second document");
-    refused("teams:\n  a:\n    ports:\n    - 80\n    - 90-81", "5: teams.a.ports[1] must be ports from 1 to 65535");
-    refused("teams:\n  a:\n    ports: 80:81", "3: teams.a.ports[0] must be a port or a range");
-    refused("oidc:\n  client_id: a\n  issuer: http://id.example.com", "3: oidc.issuer must be an address that begins with https");
-    refused("tokens:\n  ci: " + "a".repeat(64), "2: tokens.ci must be sha256: and 64");
-    refused("admins: [" + "a,".repeat(1001) + "]", "1: admins has 1001 entries, and may have 1000");
-    refused("admins: [" + ("a".repeat(255) + ",").repeat(1100) + "]", " policy has 283800 bytes, and may have 262144");
+    assertRejected("# nothing\n", " this file is empty");
+    assertRejected("admins: [a]\n---\nadmins: [b]", "3: a second document");
+    assertRejected("teams:\n  a:\n    ports:\n    - 80\n    - 90-81", "5: teams.a.ports[1] must be ports from 1 to 65535");
+    assertRejected("teams:\n  a:\n    ports: 80:81", "3: teams.a.ports[0] must be a port or a range");
+    assertRejected("oidc:\n  client_id: a\n  issuer: http://id.example.com",
+        "3: oidc.issuer must be an address that begins with https");
+    assertRejected("tokens:\n  ci: " + "a".repeat(64), "2: tokens.ci must be sha256: and 64");
+    assertRejected("admins: [" + "a,".repeat(1001) + "]", "1: admins has 1001 entries, and may have 1000");
+    assertRejected("admins: [" + ("a".repeat(255) + ",").repeat(1100) + "]", " policy has 283800 bytes, and may have 262144");
   }
 
-  private void refused(String file, String message) {
+  private void assertRejected(String file, String message) {
     line.typed = file;
     assertThat(line.run("access", "apply", "-")).isEqualTo(255);
     assertThat(line.err).startsWith("Error: standard input:" + message).hasLineCount(1);
@@ -176,7 +177,7 @@ class AccessCommandsTest {
   }
 
   @Test
-  void offAsksFirst() {
+  void offPromptsForConfirmation() {
     apply("admins: erin");
     line.typed = "\n";
     assertThat(line.run("access", "off")).isEqualTo(255);
@@ -187,7 +188,7 @@ class AccessCommandsTest {
   }
 
   @Test
-  void aTestSendsTheStackAndExitsWithOneOnARefusal() throws IOException {
+  void testSendsStackAndExitsWithOneIfDenied() throws IOException {
     String file = Files.writeString(directory.resolve("shop.yml"), """
         services:
           web: {image: nginx, networks: [default, public], configs: [page]}

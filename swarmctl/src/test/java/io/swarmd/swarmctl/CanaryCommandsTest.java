@@ -106,7 +106,7 @@ class CanaryCommandsTest {
 
   @Test
   @Tag("looks-after-itself-25")
-  void waitingEndsWellUnlessTheVersionHasFailed() {
+  void waitSucceedsUnlessVersionFailed() {
     line.shows("service", "update", "web", "--image", "web:7", "--wait");
     assertThat(line.err).contains("service web waits: 1 of 2 tasks runs the new version", "swarmctl service promote web");
 
@@ -122,7 +122,7 @@ class CanaryCommandsTest {
   }
 
   @Test
-  void listsOfTasksMarkThem() {
+  void taskListsMarkCanaries() {
     assertThat(line.shows("service", "ps", "web", "--format", "{{.Name}}")).isEqualTo("web.1 (canary)\nweb.2\n");
     web.getRolloutBuilder().clearTrial().setServingSet(1).setNextSet(2).getKeptBuilder();
     store();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ComposeAttributesTest {
 
   private final CommandLineFixture line = new CommandLineFixture();
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @AfterEach
   void close() {
@@ -34,7 +34,7 @@ class ComposeAttributesTest {
   }
 
   private String file(String text) throws IOException {
-    return Files.writeString(folder.resolve("compose.yaml"), text).toString();
+    return Files.writeString(directory.resolve("compose.yaml"), text).toString();
   }
 
   private Map<String, ServiceSpec> deploy(String text) throws IOException {
@@ -53,7 +53,7 @@ class ComposeAttributesTest {
   }
 
   @Test
-  void networkOfTheNodeDropsPublishedPorts() throws IOException {
+  void hostNetworkDropsPublishedPorts() throws IOException {
     Network.Builder host = Network.newBuilder().setId("host-id");
     host.getSpecBuilder().getAnnotationsBuilder().setName("host");
     line.control.networks.add(host.build());
@@ -152,8 +152,9 @@ class ComposeAttributesTest {
 
   @Test
   void scriptsStayExecutable() throws IOException {
-    Files.setPosixFilePermissions(Files.writeString(folder.resolve("run"), "echo"), PosixFilePermissions.fromString("rwxr-xr-x"));
-    Files.setPosixFilePermissions(Files.writeString(folder.resolve("key"), "k"), PosixFilePermissions.fromString("rw-------"));
+    Files.setPosixFilePermissions(Files.writeString(directory.resolve("run"), "echo"),
+        PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.setPosixFilePermissions(Files.writeString(directory.resolve("key"), "k"), PosixFilePermissions.fromString("rw-------"));
 
     ContainerSpec container = deploy("""
         services: {web: {image: x, configs: [run], secrets: [key]}}
@@ -166,7 +167,7 @@ class ComposeAttributesTest {
   }
 
   @Test
-  void usualTmpfsOptionsAreTaken() throws IOException {
+  void acceptsCommonTmpfsOptions() throws IOException {
     ContainerSpec container = container("tmpfs: ['/a:rw,noexec,nosuid,nodev,size=64m', '/b:exec,uid=1000,size=10%']");
 
     assertThat(container.getMountsList()).map(mount -> mount.getTmpfsOptions().getOptions())
@@ -175,8 +176,8 @@ class ComposeAttributesTest {
   }
 
   @Test
-  void usualSecurityOptionsAreTaken() throws IOException {
-    Files.writeString(folder.resolve("p.json"), "\ufeff{\r\n  \"defaultAction\": \"SCMP_ACT_ALLOW\"\r\n}\r\n");
+  void acceptsCommonSecurityOptions() throws IOException {
+    Files.writeString(directory.resolve("p.json"), "\ufeff{\r\n  \"defaultAction\": \"SCMP_ACT_ALLOW\"\r\n}\r\n");
 
     Privileges privileges =
         container("security_opt: [apparmor=docker-default, seccomp=./p.json, 'label:type:x', 'label=level:s0:c1']")

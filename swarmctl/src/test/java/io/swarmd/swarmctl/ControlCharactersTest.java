@@ -45,7 +45,7 @@ class ControlCharactersTest {
   }
 
   @BeforeEach
-  void objectsFullOfIt() {
+  void createObjectsWithControlCharacters() {
     line.control.nodes.add((Node) filled(Node.getDefaultInstance()));
     line.control.services.add((Service) filled(Service.getDefaultInstance()));
     line.control.tasks.add((Task) filled(Task.getDefaultInstance()));

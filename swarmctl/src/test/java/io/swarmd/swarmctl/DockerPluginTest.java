@@ -24,25 +24,25 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("longer")
 class DockerPluginTest {
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private FakeManager manager;
   private Path plugin;
   private String file;
 
-  private record Ended(int status, String out, String err) {}
+  private record ProcessResult(int status, String out, String err) {}
 
   @BeforeEach
   void start() throws IOException {
-    manager = new FakeManager(folder.resolve("m.sock"));
-    Path program = folder.resolve("swarmctl");
+    manager = new FakeManager(directory.resolve("m.sock"));
+    Path program = directory.resolve("swarmctl");
     Files.writeString(program, "#!/bin/sh\nexec '" + Path.of(System.getProperty("java.home"), "bin", "java")
         + "' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '" + System.getProperty("java.class.path")
         + "' io.swarmd.swarmctl.SwarmctlMain \"$@\"\n").toFile().setExecutable(true);
-    plugin = Files.copy(Checkout.file("bin/docker-deploy"), folder.resolve("docker-deploy"));
+    plugin = Files.copy(Checkout.file("bin/docker-deploy"), directory.resolve("docker-deploy"));
     plugin.toFile().setExecutable(true);
-    Files.createDirectories(folder.resolve("config/cli-plugins"));
-    Files.createSymbolicLink(folder.resolve("config/cli-plugins/docker-deploy"), plugin);
-    file = Files.writeString(folder.resolve("compose.yaml"), "services: {web: {image: nginx}}\n").toString();
+    Files.createDirectories(directory.resolve("config/cli-plugins"));
+    Files.createSymbolicLink(directory.resolve("config/cli-plugins/docker-deploy"), plugin);
+    file = Files.writeString(directory.resolve("compose.yaml"), "services: {web: {image: nginx}}\n").toString();
   }
 
   @AfterEach
@@ -50,19 +50,21 @@ class DockerPluginTest {
     manager.close();
   }
 
-  private Ended run(Map<String, String> variables, String... command) throws Exception {
-    Path out = folder.resolve("out");
-    Path err = folder.resolve("err");
+  private ProcessResult run(Map<String, String> variables, String... command) throws Exception {
+    Path out = directory.resolve("out");
+    Path err = directory.resolve("err");
     ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("DOCKER_") || name.equals("SWARM_SOCKET"));
-    builder.environment().put("DOCKER_CONFIG", folder.resolve("config").toString());
+    builder.environment().put("DOCKER_CONFIG", directory.resolve("config").toString());
     builder.environment().putAll(variables);
     int status = builder.start().waitFor();
-    return new Ended(status, Files.readString(out, StandardCharsets.UTF_8), Files.readString(err, StandardCharsets.UTF_8));
+    return new ProcessResult(status, Files.readString(out, StandardCharsets.UTF_8),
+        Files.readString(err, StandardCharsets.UTF_8));
   }
 
-  private Ended run(String... command) throws Exception {
-    return run(Map.of("DOCKER_HOST", "unix://" + folder.resolve("none"), "SWARM_SOCKET", folder.resolve("m.sock").toString()),
+  private ProcessResult run(String... command) throws Exception {
+    return run(Map.of("DOCKER_HOST", "unix://" + directory.resolve("none"), "SWARM_SOCKET",
+        directory.resolve("m.sock").toString()),
         command);
   }
 
@@ -70,12 +72,12 @@ class DockerPluginTest {
   @Needs("docker")
   @Tag("compose-files-4")
   void dockerDeployIsSwarmctlStackDeploy() throws Exception {
-    Ended deployed = run("docker", "deploy", "-c", file, "shop");
-    assertThat(deployed).isEqualTo(new Ended(0, "Creating network shop_default\nCreating service shop_web\n", ""));
+    ProcessResult deployed = run("docker", "deploy", "-c", file, "shop");
+    assertThat(deployed).isEqualTo(new ProcessResult(0, "Creating network shop_default\nCreating service shop_web\n", ""));
     assertThat(manager.control.changes).hasAtLeastOneElementOfType(CreateServiceRequest.class);
 
     for (String[] wrong : new String[][] {{"deploy", "-c", file + "x", "shop"}, {"deploy", "--often", "shop"}, {"deploy"}}) {
-      Ended direct = run(Stream.concat(Stream.of(folder.resolve("swarmctl").toString(), "stack"), Arrays.stream(wrong))
+      ProcessResult direct = run(Stream.concat(Stream.of(directory.resolve("swarmctl").toString(), "stack"), Arrays.stream(wrong))
           .toArray(String[]::new));
       assertThat(direct.status).isNotZero();
       assertThat(run(Stream.concat(Stream.of("docker"), Arrays.stream(wrong)).toArray(String[]::new))).isEqualTo(direct);
@@ -97,14 +99,14 @@ class DockerPluginTest {
   }
 
   @Test
-  void theClusterOfAnotherMachineIsRefused() throws Exception {
+  void rejectsRemoteCluster() throws Exception {
     assertThat(run(Map.of(), plugin.toString(), "--host", "ssh://machine.test", "deploy", "-c", file, "shop"))
-        .isEqualTo(new Ended(255, "", "Error: docker deploy works on a manager's machine, and docker is set to "
+        .isEqualTo(new ProcessResult(255, "", "Error: docker deploy works on a manager's machine, and docker is set to "
             + "ssh://machine.test: run it there\n"));
   }
 
   @Test
-  void afterDockerStackDeployItSaysWhatItCanDo() throws Exception {
+  void printsHintAfterDockerStackDeploy() throws Exception {
     assertThat(run(plugin.toString(), "deploy", "docker-cli-plugin-hooks", "{}").out).startsWith("{\"Type\":0,\"Template\":\"");
   }
 }

@@ -58,7 +58,7 @@ class ImageCommandsTest {
   }
 
   @Test
-  void eachNodeIsShownWithWhatItHas() {
+  void listsImagesPerNode() {
     assertThat(line.shows("image", "ls")).isEqualTo("""
         Node  Image                  ID            Size     In Use  Created
         ----  -----                  --            ----     ------  -------
@@ -71,7 +71,7 @@ class ImageCommandsTest {
   }
 
   @Test
-  void nothingIsRemovedWithoutAYes() {
+  void pruneRequiresConfirmation() {
     assertThat(line.run("image", "prune")).isEqualTo(255);
     assertThat(line.err).endsWith("Continue? [y/N] Error: nothing was removed\n");
     assertThat(prunes).isEmpty();

@@ -23,7 +23,7 @@ class LostOutputTest {
   }
 
   @Test
-  void readerThatHasEnoughIsNoFailure() throws IOException, InterruptedException {
+  void closedPipeIsNotAFailure() throws IOException, InterruptedException {
     Process process = version.start();
     process.getInputStream().close();
     assertThat(process.waitFor()).isZero();

@@ -72,8 +72,8 @@ class ManagerWarningsTest {
   }
 
   @Test
-  void labelsOfStacksAreChecked(@TempDir Path folder) throws IOException {
-    Path file = Files.writeString(folder.resolve("compose.yaml"), """
+  void labelsOfStacksAreChecked(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("compose.yaml"), """
         services:
           db: {image: host, labels: {swarmd.sticky: "true"}}
         networks:

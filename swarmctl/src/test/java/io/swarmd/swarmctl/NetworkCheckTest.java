@@ -32,17 +32,17 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(TEST_SECONDS)
 class NetworkCheckTest {
 
-  private final PlayedNodes played = new PlayedNodes();
+  private final FakeNodes played = new FakeNodes();
   private final CommandLineFixture line = new CommandLineFixture(played);
 
   /** Nodes whose tasks answer small and large packets, unless the test says otherwise. */
-  private static final class PlayedNodes extends TaskConnectionsGrpc.TaskConnectionsImplBase {
+  private static final class FakeNodes extends TaskConnectionsGrpc.TaskConnectionsImplBase {
 
     private final Map<String, OpenConnection> asked = new ConcurrentHashMap<>();
     /** Responses by target task. */
-    private final Map<String, ProbeAnswer> answers = new TreeMap<>();
+    private final Map<String, ProbeAnswer> probeResponses = new TreeMap<>();
     /** Rejections by sending task. */
-    private final Map<String, Status> refusals = new TreeMap<>();
+    private final Map<String, Status> rejections = new TreeMap<>();
 
     @Override
     public StreamObserver<ToTask> connect(StreamObserver<FromTask> node) {
@@ -50,14 +50,14 @@ class NetworkCheckTest {
         @Override
         public void onNext(ToTask said) {
           asked.put(said.getOpen().getTaskId(), said.getOpen());
-          Status refusal = refusals.get(said.getOpen().getTaskId());
+          Status refusal = rejections.get(said.getOpen().getTaskId());
           if (refusal != null) {
             node.onError(refusal.asRuntimeException());
             return;
           }
           NetworkProbeResult.Builder result = NetworkProbeResult.newBuilder().setMtu(1450);
           for (ProbeTarget target : said.getOpen().getProbe().getTargetsList()) {
-            result.addAnswers(answers.getOrDefault(target.getTaskId(), ProbeAnswer.newBuilder().setSmallAnswered(true)
+            result.addAnswers(probeResponses.getOrDefault(target.getTaskId(), ProbeAnswer.newBuilder().setSmallAnswered(true)
                 .setLargeAnswered(true).setMicroseconds(340).build()).toBuilder().setTaskId(target.getTaskId()));
           }
           node.onNext(FromTask.newBuilder().setOpened(ConnectionOpened.getDefaultInstance()).build());
@@ -108,7 +108,7 @@ class NetworkCheckTest {
   }
 
   @Test
-  void eachNodeTestsTheWaysToAllOthers() {
+  void eachNodeTestsPathsToAllOthers() {
     nodeWithTasks("m1", 2);
     nodeWithTasks("w1", 1);
     nodeWithTasks("w2", 0);
@@ -136,9 +136,9 @@ class NetworkCheckTest {
   }
 
   @Test
-  void faultyWayHasItsCauseAndExitCodeOne() {
+  void faultyPathReportsCauseAndExitsWithOne() {
     List.of("m1", "w1", "w2").forEach(name -> nodeWithTasks(name, 1));
-    played.answers.put("w20", ProbeAnswer.newBuilder().setSmallAnswered(true).setMicroseconds(1200).build());
+    played.probeResponses.put("w20", ProbeAnswer.newBuilder().setSmallAnswered(true).setMicroseconds(1200).build());
 
     assertThat(line.run("network", "check", "back")).isEqualTo(1);
     assertThat(line.out).isEqualTo("""
@@ -161,7 +161,7 @@ class NetworkCheckTest {
   @Test
   void scriptsGetJsonAndTemplates() {
     List.of("m1", "w1").forEach(name -> nodeWithTasks(name, 1));
-    played.answers.put("w10", ProbeAnswer.getDefaultInstance());
+    played.probeResponses.put("w10", ProbeAnswer.getDefaultInstance());
 
     assertThat(line.run("network", "check", "back", "--format", "json")).isEqualTo(1);
     assertThat(line.out).contains("\"networkName\": \"back\"", "\"state\": \"CARRIES\"", "\"state\": \"NO_ANSWER\"",
@@ -178,7 +178,7 @@ class NetworkCheckTest {
     engine.getDescriptionBuilder().clearEngine();
     line.control.nodes.add(engine.build());
     addTask("e1", 0, TaskState.RUNNING);
-    played.refusals.put("w10", Status.FAILED_PRECONDITION.withDescription(
+    played.rejections.put("w10", Status.FAILED_PRECONDITION.withDescription(
         "this node does not support this kind of connection: upgrade its swarmd"));
 
     assertThat(line.shows("network", "check", "back")).contains("m1    e1  0.3 ms  ok\n", "m1    w1  0.3 ms  ok\n").endsWith("""
@@ -190,9 +190,9 @@ class NetworkCheckTest {
   }
 
   @Test
-  void largeNetworkShowsOnlyFaultyWays() {
+  void largeNetworkShowsOnlyFaultyPaths() {
     IntStream.range(10, 30).forEach(number -> nodeWithTasks("n" + number, 1));
-    played.answers.put("n290", ProbeAnswer.getDefaultInstance());
+    played.probeResponses.put("n290", ProbeAnswer.getDefaultInstance());
 
     assertThat(line.run("network", "check", "back")).isEqualTo(1);
     assertThat(line.out.lines().filter(row -> row.contains("no answer") && row.contains("n29"))).hasSize(20);
@@ -208,7 +208,7 @@ class NetworkCheckTest {
     line.fails("network ID missing", "network", "check");
 
     nodeWithTasks("w1", 1);
-    played.refusals.put("m10", Status.INVALID_ARGUMENT.withDescription("the first message must say what to connect to"));
+    played.rejections.put("m10", Status.INVALID_ARGUMENT.withDescription("the first message must say what to connect to"));
     line.fails("this manager is of an earlier release of swarmd, which cannot test networks: upgrade it, or ask another one",
         "network", "check", "back");
     try (CommandLineFixture stock = new CommandLineFixture()) {

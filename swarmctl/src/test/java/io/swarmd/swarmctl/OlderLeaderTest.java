@@ -41,7 +41,7 @@ class OlderLeaderTest {
   @ParameterizedTest
   @ValueSource(strings = {"service create --name nightly --mode replicated-job --schedule @daily host true",
       "service update web --canary 1", "service stop web", "service rollback web --to 1"})
-  void whatItWouldIgnoreIsRefused(String command) {
+  void rejectsLabelsThatLeaderWouldIgnore(String command) {
     leader(true);
     assertThat(line.run(command.split(" ", -1))).isNotZero();
     assertThat(line.err).contains("needs a newer swarmd on all managers: upgrade m1 (0.1) first");
@@ -58,7 +58,7 @@ class OlderLeaderTest {
       "service create --name new --label swarmd.secret-env=WORD=word host",
       "service create --name new --mode replicated-job --label swarmd.one-off=web host",
       "service create --name new --label swarmd.unpack=/conf host"})
-  void whatALeaderOfTheThirdReleaseLacksIsRefused(String command, @TempDir Path directory) throws IOException {
+  void rejectsFeaturesMissingInThirdRelease(String command, @TempDir Path directory) throws IOException {
     leader(true);
     line.control.nodes.replaceAll(node -> node.toBuilder().setDescription(node.getDescription().toBuilder().setKnowsTeams(true))
         .build());
@@ -73,7 +73,7 @@ class OlderLeaderTest {
   }
 
   @Test
-  void aDockerEngineGetsItAsBefore() {
+  void dockerEngineLeaderIsNotChecked() {
     leader(false);
     assertThat(line.run("service", "update", "web", "--canary", "1")).isZero();
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(TEST_SECONDS)
 class ReachCommandsTest {
 
-  private final PlayedTask task = new PlayedTask();
+  private final FakeTask task = new FakeTask();
   private final CommandLineFixture line = new CommandLineFixture(task);
 
   @AfterEach
@@ -32,7 +32,7 @@ class ReachCommandsTest {
   }
 
   /** Returns what it receives, and then the exit code. */
-  private static final class PlayedTask extends TaskConnectionsGrpc.TaskConnectionsImplBase {
+  private static final class FakeTask extends TaskConnectionsGrpc.TaskConnectionsImplBase {
 
     private final List<OpenConnection> opened = new ArrayList<>();
 
@@ -98,7 +98,7 @@ class ReachCommandsTest {
   }
 
   @Test
-  void invalidArgumentsAreRefusedFirst() {
+  void invalidArgumentsAreRejectedFirst() {
     line.fails("task missing", "task", "exec");
     line.fails("command missing", "task", "exec", "web.1");
     line.fails("task web.9 not found", "task", "exec", "web.9", "sh");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RealComposeFilesTest {
 
   private final CommandLineFixture line = new CommandLineFixture();
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @AfterEach
   void close() {
@@ -33,14 +33,14 @@ class RealComposeFilesTest {
   }
 
   private void file(String name, String text) throws IOException {
-    Files.writeString(folder.resolve(name), text);
+    Files.writeString(directory.resolve(name), text);
   }
 
   /** The new services by their names in the file. */
   private Map<String, ServiceSpec> deploy(String compose, String... flags) throws IOException {
     file("compose.yaml", compose);
     line.shows(Stream.concat(
-        Stream.of("stack", "deploy", "-c", folder.resolve("compose.yaml").toString(), "app"),
+        Stream.of("stack", "deploy", "-c", directory.resolve("compose.yaml").toString(), "app"),
         Stream.of(flags)).toArray(String[]::new));
     return line.control.changes.stream().filter(CreateServiceRequest.class::isInstance)
         .map(change -> ((CreateServiceRequest) change).getSpec())
@@ -60,7 +60,7 @@ class RealComposeFilesTest {
   }
 
   @Test
-  void photosWithTheirFoldersInVariablesAndAnotherFileForTheGpu() throws IOException {
+  void photosWithTheirDirectoriesInVariablesAndAnotherFileForTheGpu() throws IOException {
     file(".env", "PICTURES=./pictures\nVERSION=v2\nDB_PASSWORD=pass\n");
     file("gpu.yaml", """
         services:
@@ -90,7 +90,7 @@ class RealComposeFilesTest {
     ServiceSpec server = services.get("server");
     assertThat(container(server).getImage()).isEqualTo("example.com/photos/server:v2");
     assertThat(container(server).getEnvList()).contains("DB_PASSWORD=pass", "PICTURES=./pictures");
-    assertThat(container(server).getMounts(0).getSource()).isEqualTo(folder.resolve("pictures").toString());
+    assertThat(container(server).getMounts(0).getSource()).isEqualTo(directory.resolve("pictures").toString());
     assertThat(aliases(server)).contains("server", "photos_server");
     assertThat(label(server, "swarmd.depends-on")).isEqualTo("database:service_started");
     assertThat(label(server, "swarmd.gpus")).contains("1", "driver=nvidia");
@@ -140,12 +140,12 @@ class RealComposeFilesTest {
             environment: {PASSWORD: "${PG_PASS:?database password required}"}
         """;
     file("compose.yaml", compose);
-    String file = folder.resolve("compose.yaml").toString();
+    String file = directory.resolve("compose.yaml").toString();
     line.fails(file + ":4: services.login.environment.PASSWORD cannot be interpolated: required variable PG_PASS is missing a "
         + "value: database password required", "stack", "deploy", "-c", file, "app");
 
     file("passwords", "PG_PASS=secret\n");
-    assertThat(container(deploy(compose, "--env-file", folder.resolve("passwords").toString()).get("login")).getEnvList())
+    assertThat(container(deploy(compose, "--env-file", directory.resolve("passwords").toString()).get("login")).getEnvList())
         .containsExactly("PASSWORD=secret");
   }
 
@@ -211,7 +211,7 @@ class RealComposeFilesTest {
     assertThat(container(services.get("worker")).getEnvList()).containsExactly("QUEUE=mail", "SETTINGS=/etc/tracker.conf");
     assertThat(label(services.get("worker"), "swarmd.depends-on")).isEqualTo("redis:service_healthy,web:service_started");
     assertThat(container(services.get("web")).getMountsList()).extracting(Mount::getSource)
-        .containsExactly("data", folder.resolve("tracker").toString());
+        .containsExactly("data", directory.resolve("tracker").toString());
     assertThat(services.get("web").getTask().getPlacement().getPlatforms(0).getArchitecture()).isEqualTo("amd64");
     assertThat(container(services.get("redis")).getUlimits(0).getHard()).isEqualTo(10_032);
   }
@@ -240,7 +240,7 @@ class RealComposeFilesTest {
   /** The data of a config goes to the nodes as it is: tasks get it unchanged. */
   @Test
   @Tag("compose-files-16")
-  void settingsThatStandInTheComposeFile() throws IOException {
+  void inlineConfigContent() throws IOException {
     file(".env", "DOMAIN=example.com\n");
     ServiceSpec stats = deploy("""
         services:

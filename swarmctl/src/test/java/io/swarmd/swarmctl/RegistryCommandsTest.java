@@ -43,7 +43,7 @@ class RegistryCommandsTest {
   }
 
   @Test
-  void aLaterLoginTakesThePlaceOfTheFirst() throws Exception {
+  void laterLoginReplacesFirst() throws Exception {
     present("s1", "docker.io");
     line.environment.put("DOCKER_AUTH_CONFIG", "{\"auths\":{\"https://index.docker.io/v1/\":{\"auth\":\""
         + Base64.getEncoder().encodeToString("ann:hush".getBytes(StandardCharsets.UTF_8)) + "\"}}}");
@@ -54,7 +54,7 @@ class RegistryCommandsTest {
   }
 
   @Test
-  void whatIsMissingIsSaid() {
+  void reportsMissingInput() {
     line.environment.put("DOCKER_CONFIG", "/nonexistent");
     line.fails("the docker command line has no login for registry.example: run 'docker login' first, or use --username and "
         + "--password-stdin", "registry", "login", "registry.example");

@@ -31,7 +31,7 @@ class ReleasedCommandsTest {
     List<Flag> flags = place.path().isEmpty() ? place.flags() : place.ownFlags();
     return Stream.of(Stream.of(typed), flags.stream().flatMap(flag -> lines(typed, flag)),
         place.entries().stream().flatMap(entry -> names(entry).flatMap(
-            name -> lines(typed + " " + name, place.below(entry))))).flatMap(some -> some);
+            name -> lines(typed + " " + name, place.child(entry))))).flatMap(some -> some);
   }
 
   private static Stream<String> names(Entry entry) {

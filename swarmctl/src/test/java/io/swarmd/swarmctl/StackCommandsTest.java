@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StackCommandsTest {
 
   private final CommandLineFixture line = new CommandLineFixture();
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @AfterEach
   void close() {
@@ -35,7 +35,7 @@ class StackCommandsTest {
   }
 
   private String file(String name, String text) throws IOException {
-    return Files.writeString(folder.resolve(name), text).toString();
+    return Files.writeString(directory.resolve(name), text).toString();
   }
 
   @Test

@@ -43,7 +43,7 @@ class StackDeploymentTest {
   private static final Path BY_DOCKER = Path.of("src/test/resources/stack");
 
   private final CommandLineFixture line = new CommandLineFixture();
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @AfterEach
   void close() {
@@ -51,7 +51,7 @@ class StackDeploymentTest {
   }
 
   private String file(String services) throws IOException {
-    return Files.writeString(folder.resolve("compose.yaml"), "services:\n" + services.indent(2)).toString();
+    return Files.writeString(directory.resolve("compose.yaml"), "services:\n" + services.indent(2)).toString();
   }
 
   private <T extends Message> List<T> changes(Class<T> kind) {
@@ -108,7 +108,7 @@ class StackDeploymentTest {
   }
 
   @Test
-  void whatNoFileSaysStays() throws IOException {
+  void keepsFieldsThatNoFileSets() throws IOException {
     ServiceSpec first = deployed("web: {image: nginx}");
     ServiceSpec.Builder stored = first.toBuilder();
     stored.getTaskBuilder().setForceUpdate(3).getContainerBuilder().setImage("nginx:latest@sha256:1").getPullOptionsBuilder()
@@ -127,7 +127,7 @@ class StackDeploymentTest {
   @Test
   void nodesGetLoginsOnRequest() throws IOException {
     line.environment.put("DOCKER_AUTH_CONFIG", "{\"auths\": {\"registry.test\": {\"auth\": \"YW5uOnB3\"}}}");
-    line.environment.put("DOCKER_CONFIG", folder.toString());
+    line.environment.put("DOCKER_CONFIG", directory.toString());
     String file = file("web: {image: registry.test/web}");
 
     line.shows("stack", "deploy", "-c", file, "shop");
@@ -138,12 +138,12 @@ class StackDeploymentTest {
   }
 
   @Test
-  void existingSecretsGetTheDataOfNow() throws IOException {
+  void existingSecretsGetCurrentData() throws IOException {
     Secret.Builder secret = Secret.newBuilder().setId("old-id");
     secret.getSpecBuilder().getAnnotationsBuilder().setName("shop_key");
     line.control.secrets.add(secret.build());
-    Files.writeString(folder.resolve("key"), "new");
-    String file = Files.writeString(folder.resolve("compose.yaml"),
+    Files.writeString(directory.resolve("key"), "new");
+    String file = Files.writeString(directory.resolve("compose.yaml"),
         "services: {web: {image: nginx, secrets: [key]}}\nsecrets: {key: {file: key}}\n").toString();
 
     line.shows("stack", "deploy", "-c", file, "shop");
@@ -180,7 +180,7 @@ class StackDeploymentTest {
       "'ports: [\"9000-9005:99\"]' | services.web.ports.0 publishes one port at a range, which does not work on a cluster: "
           + "name one port",
       "security_opt: [apparmor=x] | services.web.security_opt has apparmor=x, which does not work on a cluster yet: remove it"})
-  void whatAClusterCannotDoIsRefusedBeforeAnythingIsMade(String attribute, String problem) throws IOException {
+  void rejectsUnsupportedAttributesUpFront(String attribute, String problem) throws IOException {
     String file = file("web:\n  image: nginx\n  " + attribute);
 
     line.fails(file + ":4: " + problem, "stack", "deploy", "-c", file, "shop");
@@ -189,7 +189,7 @@ class StackDeploymentTest {
 
   @Test
   @Tag("compose-files-24")
-  void theNetworkOfAnotherContainerIsRefused() throws IOException {
+  void rejectsContainerNetworkMode() throws IOException {
     String file = file("web: {image: nginx, network_mode: 'service:db'}\ndb: {image: postgres}");
 
     line.fails(file + ":2: services.web.network_mode cannot be service:db on a cluster: that container may run on another node; "
@@ -199,8 +199,8 @@ class StackDeploymentTest {
 
   @Test
   @Tag("compose-files-49")
-  void aMissingExternalNetworkIsNamedBeforeAnythingIsMade() throws IOException {
-    String file = Files.writeString(folder.resolve("compose.yaml"),
+  void reportsMissingExternalNetworkUpFront() throws IOException {
+    String file = Files.writeString(directory.resolve("compose.yaml"),
         "services: {web: {image: nginx, networks: [own, far]}}\nnetworks:\n  own:\n  far: {external: true}\n").toString();
 
     line.fails(file + ":4: networks.far is external, but there is no network far: create it first by "
@@ -211,7 +211,7 @@ class StackDeploymentTest {
 
   @Test
   @Tag("compose-files-29")
-  void foldersOfThisMachineAreNamedWhenThereAreOthers() throws IOException {
+  void warnsOfLocalDirectoriesWithMultipleNodes() throws IOException {
     line.control.nodes.add(Node.newBuilder().setId("one").build());
     deployed("web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}");
     assertThat(line.err).isEmpty();
@@ -219,7 +219,7 @@ class StackDeploymentTest {
     line.control.nodes.add(Node.newBuilder().setId("two").build());
     String file = file("web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}");
     line.shows("stack", "deploy", "-c", file, "--resolve-image", "never", "shop");
-    assertThat(line.err).isEqualTo("Warning: shop_web mounts " + folder.resolve("site")
+    assertThat(line.err).isEqualTo("Warning: shop_web mounts " + directory.resolve("site")
         + " of the node that runs the task: each node has its own data there\n");
   }
 
@@ -267,7 +267,7 @@ class StackDeploymentTest {
       "volumes: ['/a:/b:z', '/c:/d']           | swarmd.selinux             | /b:z",
       "volumes: ['./new:/b', '/no:/c', '.:/d'] | swarmd.create-host-path    | /b",
       "{shm_size: 1g, deploy: {labels: {swarmd.shm-size: 2g}}} | swarmd.shm-size | 2g"})
-  void whatDockersServicesLackBecomesALabel(String attribute, String label, String value) throws IOException {
+  void attributesWithoutApiFieldBecomeLabels(String attribute, String label, String value) throws IOException {
     String more = attribute.startsWith("{") ? attribute.substring(1, attribute.length() - 1) : attribute;
     Map<String, String> labels = deployed("web: {image: nginx, " + more + "}").getAnnotations().getLabelsMap();
 
@@ -345,7 +345,7 @@ class StackDeploymentTest {
 
   @Test
   void volumesFromCopiesTheMountsOfTheOtherService() throws IOException {
-    String file = Files.writeString(folder.resolve("compose.yaml"), """
+    String file = Files.writeString(directory.resolve("compose.yaml"), """
         services:
           web: {image: nginx, volumes: ['/own:/both'], volumes_from: ['db:ro']}
           db: {image: postgres, volumes: ['data:/data', '/x:/both'], tmpfs: /t}
@@ -361,7 +361,7 @@ class StackDeploymentTest {
 
   @Test
   void aBridgeBecomesAnOverlayNetworkWithAWarning() throws IOException {
-    String file = Files.writeString(folder.resolve("compose.yaml"),
+    String file = Files.writeString(directory.resolve("compose.yaml"),
         "services: {web: {image: nginx, networks: [own]}}\nnetworks:\n  own:\n    driver: bridge\n").toString();
     line.shows("stack", "deploy", "-c", file, "shop");
 
@@ -371,7 +371,7 @@ class StackDeploymentTest {
   }
 
   private String clusterVolume(String spec) throws IOException {
-    return Files.writeString(folder.resolve("compose.yaml"), """
+    return Files.writeString(directory.resolve("compose.yaml"), """
         services:
           web: {image: nginx, volumes: ['data:/data', {type: cluster, source: 'group:g', target: /g}]}
         secrets: {key: {file: compose.yaml}}
@@ -386,7 +386,7 @@ class StackDeploymentTest {
 
   @Test
   @Tag("cluster-volumes-39")
-  void clusterVolumesAreMadeBeforeTheServices() throws IOException {
+  void createsClusterVolumesBeforeServices() throws IOException {
     String file = clusterVolume("""
         group: g
         access_mode: {scope: multi, sharing: onewriter, mount_volume: {fs_type: ext4, mount_flags: [noatime]}}
@@ -420,7 +420,7 @@ class StackDeploymentTest {
       "access_mode: {scope: many}   | access_mode.scope is many: write multi, single",
       "access_mode: multi           | access_mode must have attributes below it, not multi",
       "capacity_range: {limit_bytes: big} | capacity_range.limit_bytes is big: write a size as 1G or 500M"})
-  void whatIsWrongWithAClusterVolumeIsNamed(String spec, String problem) throws IOException {
+  void reportsInvalidClusterVolume(String spec, String problem) throws IOException {
     String file = clusterVolume(spec);
 
     line.fails(file + ":10: volumes.data.x-cluster-spec." + problem, "stack", "deploy", "-c", file, "shop");

@@ -52,11 +52,11 @@ class StackFilesTest {
       observer.onCompleted();
     }
   });
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeEach
   void noLogins() {
-    line.environment.put("DOCKER_CONFIG", folder.resolve(".docker").toString());
+    line.environment.put("DOCKER_CONFIG", directory.resolve(".docker").toString());
   }
 
   @AfterEach
@@ -65,17 +65,17 @@ class StackFilesTest {
   }
 
   private Path write(String name, String mode, String content) throws IOException {
-    Path file = folder.resolve(name);
+    Path file = directory.resolve(name);
     Files.createDirectories(file.getParent());
-    for (Path above = file.getParent(); !above.equals(folder); above = above.getParent()) {
+    for (Path above = file.getParent(); !above.equals(directory); above = above.getParent()) {
       Files.setPosixFilePermissions(above, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
     return Files.setPosixFilePermissions(Files.writeString(file, content), PosixFilePermissions.fromString(mode));
   }
 
   private String[] command(String services, String... flags) throws IOException {
-    Files.writeString(folder.resolve("compose.yaml"), "services:\n" + services.indent(2));
-    return Stream.concat(Stream.of("stack", "deploy", "--resolve-image", "never", "-c", folder + "/compose.yaml", "shop"),
+    Files.writeString(directory.resolve("compose.yaml"), "services:\n" + services.indent(2));
+    return Stream.concat(Stream.of("stack", "deploy", "--resolve-image", "never", "-c", directory + "/compose.yaml", "shop"),
         Stream.of(flags)).toArray(String[]::new);
   }
 
@@ -116,8 +116,8 @@ class StackFilesTest {
     return line.control.changes.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  private void refused(String problem, String services, String... flags) throws IOException {
-    line.fails(folder + "/compose.yaml:2: services.web.volumes.0 " + problem, command(services, flags));
+  private void assertRejected(String problem, String services, String... flags) throws IOException {
+    line.fails(directory + "/compose.yaml:2: services.web.volumes.0 " + problem, command(services, flags));
     assertThat(line.control.changes).isEmpty();
   }
 
@@ -143,9 +143,9 @@ class StackFilesTest {
   }
 
   @Test
-  void aFolderIsPackedWithoutItsTimes() throws IOException {
+  void aDirectoryIsPackedWithoutItsTimes() throws IOException {
     Path script = write("conf/sub/run.sh", "rwxr-xr-x", "echo");
-    Files.createSymbolicLink(folder.resolve("conf/link"), Path.of("sub/run.sh"));
+    Files.createSymbolicLink(directory.resolve("conf/link"), Path.of("sub/run.sh"));
     write("empty", "rw-r--r--", "");
     String services = web("./conf:/conf:ro", "./empty:/empty:ro") + "\nother: {image: nginx, volumes_from: [web]}";
     ServiceSpec first = deploy(services);
@@ -166,7 +166,7 @@ class StackFilesTest {
   }
 
   @Test
-  void whatNotAllMayReadIsASecret() throws IOException {
+  void privateFilesBecomeSecrets() throws IOException {
     write("tls/cert", "rw-r--r--", "public");
     write("tls/key", "rw-------", "hush");
     ServiceSpec web = deploy(web("./tls:/tls:ro", "./tls/key:/key:ro"));
@@ -174,35 +174,37 @@ class StackFilesTest {
     assertThat(changes(CreateConfigRequest.class)).isEmpty();
     assertThat(container(web).getSecretsList()).extracting(secret -> secret.getFile().getName()).containsExactly("/tls", "/key");
     assertThat(container(web).getSecrets(1).getFile().getMode()).isEqualTo(0600);
-    assertThat(container(web).getSecrets(1).getFile().getUid()).isEqualTo(Files.getAttribute(folder, "unix:uid").toString());
+    assertThat(container(web).getSecrets(1).getFile().getUid()).isEqualTo(Files.getAttribute(directory, "unix:uid").toString());
   }
 
   @Test
-  void aLinkOutOfTheFolderIsRefused() throws IOException {
+  void rejectsLinkOutOfDirectory() throws IOException {
     write("conf/a", "rw-r--r--", "a");
-    Files.createSymbolicLink(folder.resolve("conf/out"), Path.of("../compose.yaml"));
+    Files.createSymbolicLink(directory.resolve("conf/out"), Path.of("../compose.yaml"));
 
-    refused("cannot send ./conf with the stack: it has the link out, which leads out of it; put a copy in its place",
+    assertRejected("cannot send ./conf with the stack: it has the link out, which leads out of it; put a copy in its place",
         web("./conf:/conf:ro"));
   }
 
   @Test
-  void whatIsTooLargeStaysOnANodeAndIsRefusedFromElsewhere() throws IOException {
+  void oversizedBindStaysOnNodeAndIsRejectedRemotely() throws IOException {
     writeNoise("big/noise", 1100 << 10);
 
-    refused("cannot send ./big with the stack: it has 1100 KiB packed, and the limit is 1000 KiB; put it into the image, or "
+    assertRejected(
+        "cannot send ./big with the stack: it has 1100 KiB packed, and the limit is 1000 KiB; put it into the image, or "
         + "mount a volume", web("./big:/big:ro"), FROM_A_LAPTOP);
-    refused("mounts ./missing, which does not exist: create it, or remove the mount", web("./missing:/m:ro"), FROM_A_LAPTOP);
-    assertThat(container(deploy(web("./big:/big:ro"))).getMounts(0).getSource()).isEqualTo(folder + "/big");
+    assertRejected("mounts ./missing, which does not exist: create it, or remove the mount", web("./missing:/m:ro"),
+        FROM_A_LAPTOP);
+    assertThat(container(deploy(web("./big:/big:ro"))).getMounts(0).getSource()).isEqualTo(directory + "/big");
     assertThat(line.err).contains("mounts ./big of this node, and does not send it: it has 1100 KiB packed");
   }
 
   @Test
-  void whatOneServiceWritesIsDataForAll() throws IOException {
+  void pathWrittenByOneServiceIsDataForAll() throws IOException {
     write("data/sub/a", "rw-r--r--", "a");
     String services = web("./data/sub:/srv:ro") + "\napp: {image: app, volumes: ['./data:/data']}";
 
-    assertThat(container(deploy(services)).getMounts(0).getSource()).isEqualTo(folder + "/data/sub");
+    assertThat(container(deploy(services)).getMounts(0).getSource()).isEqualTo(directory + "/data/sub");
     assertThat(changes(CreateConfigRequest.class)).isEmpty();
 
     line.control.services.clear();
@@ -212,7 +214,7 @@ class StackFilesTest {
   }
 
   @Test
-  void fromElsewhereAWritableFolderFillsAVolumeOnce() throws IOException {
+  void remoteDeploySeedsVolumeOnceFromWritableDirectory() throws IOException {
     Path file = write("data/a", "rw-r--r--", "1");
     ServiceSpec first = deploy(web("./data:/data"), FROM_A_LAPTOP);
     Mount mount = container(first).getMounts(0);
@@ -250,7 +252,7 @@ class StackFilesTest {
   }
 
   @Test
-  void aFolderStaysABindWhileAManagerIsOfAnEarlierRelease() throws IOException {
+  void aDirectoryStaysABindWhileAManagerIsOfAnEarlierRelease() throws IOException {
     write("conf/a", "rw-r--r--", "a");
     Node.Builder manager = Node.newBuilder().setRole(NodeRole.MANAGER);
     manager.getDescriptionBuilder().setHostname("m1").setCanManage(true).setKnowsTeams(true);
@@ -264,7 +266,7 @@ class StackFilesTest {
   @Test
   void aTeamMountsOnlyThePathsThatItIsAllowed() throws IOException {
     write("nginx.conf", "rw-r--r--", "events {}");
-    rights.setAdmin(false).addTeamsBuilder().getAllowBuilder().addMounts(folder + "/allowed");
+    rights.setAdmin(false).addTeamsBuilder().getAllowBuilder().addMounts(directory + "/allowed");
     ContainerSpec web = container(deploy(web("./nginx.conf:/etc/nginx.conf", "./data:/data", "./allowed:/allowed")));
 
     assertThat(web.getConfigsList()).extracting(config -> config.getFile().getName()).containsExactly("/etc/nginx.conf");

@@ -46,7 +46,7 @@ class StackImagesTest {
   private HttpServer engine;
   private String digest = "sha256:1";
   private final List<String> questions = new ArrayList<>();
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeEach
   void start() throws IOException {
@@ -71,7 +71,7 @@ class StackImagesTest {
   }
 
   private String file(String service) throws IOException {
-    return Files.writeString(folder.resolve("compose.yaml"), "services:\n  web:\n" + service.indent(4)).toString();
+    return Files.writeString(directory.resolve("compose.yaml"), "services:\n  web:\n" + service.indent(4)).toString();
   }
 
   /** Returns the spec that the manager got, and keeps it there. */
@@ -92,7 +92,7 @@ class StackImagesTest {
     return spec.getTask().getContainer().getImage();
   }
 
-  private void askTheEngine() {
+  private void useEngine() {
     line.environment.put("DOCKER_HOST", "tcp://127.0.0.1:" + engine.getAddress().getPort());
   }
 
@@ -100,7 +100,7 @@ class StackImagesTest {
   @Tag("compose-files-2")
   @Tag("compose-files-3")
   void imagesGetTheirDigestAsByDocker() throws IOException {
-    askTheEngine();
+    useEngine();
     ServiceSpec first = deploy(file("image: nginx"));
     assertThat(image(first)).isEqualTo("nginx:latest@sha256:1");
     assertThat(first.getTask().getPlacement().getPlatformsList()).extracting(platform -> platform.getArchitecture())
@@ -120,29 +120,29 @@ class StackImagesTest {
 
   @Test
   @Tag("compose-files-2")
-  void withoutAnAnswerTheDigestStays() throws IOException {
-    askTheEngine();
+  void keepsDigestWithoutResponse() throws IOException {
+    useEngine();
     ServiceSpec first = deploy(file("image: nginx"));
-    line.environment.put("DOCKER_HOST", "unix://" + folder.resolve("none"));
+    line.environment.put("DOCKER_HOST", "unix://" + directory.resolve("none"));
     assertThat(deploy(file("image: nginx"))).isEqualTo(first);
     assertThat(line.err).isEqualTo("Warning: cannot check for a newer nginx:latest, as no Docker API answers at unix://"
-        + folder.resolve("none") + ": set DOCKER_HOST, or use --resolve-image never\n");
+        + directory.resolve("none") + ": set DOCKER_HOST, or use --resolve-image never\n");
     assertThat(deploy(file("image: nginx"), "--resolve-image", "never")).isEqualTo(first);
     assertThat(line.err).isEmpty();
     deploy(file("image: httpd"));
     assertThat(line.err).as("nodes get a new name by themselves").isEmpty();
 
-    askTheEngine();
+    useEngine();
     assertThat(image(deploy(file("image: own/image")))).isEqualTo("own/image:latest");
     assertThat(line.err).isEqualTo("Warning: nodes may run different versions of own/image:latest, as its digest is not known: "
         + "no such manifest\n");
   }
 
   private void installDocker() throws IOException {
-    Files.writeString(folder.resolve("docker"), DOCKER).toFile().setExecutable(true);
-    Files.writeString(folder.resolve("source"), "one");
-    Files.writeString(folder.resolve("Dockerfile"), "FROM scratch\n");
-    line.environment.put("PATH", folder + ":" + System.getenv("PATH"));
+    Files.writeString(directory.resolve("docker"), DOCKER).toFile().setExecutable(true);
+    Files.writeString(directory.resolve("source"), "one");
+    Files.writeString(directory.resolve("Dockerfile"), "FROM scratch\n");
+    line.environment.put("PATH", directory + ":" + System.getenv("PATH"));
   }
 
   @Test
@@ -157,39 +157,39 @@ class StackImagesTest {
     assertThat(line.err).isEqualTo("building it\n");
 
     assertThat(deploy(file("build: ."))).isEqualTo(first);
-    Files.writeString(folder.resolve("source"), "two");
+    Files.writeString(directory.resolve("source"), "two");
     assertThat(image(deploy(file("build: .")))).matches("shop-web:[0-9a-f]{12}").isNotEqualTo(image(first));
     assertThat(questions).isEmpty();
   }
 
   @Test
-  void anImageIsBuiltWhereTheStackGoes() throws IOException {
+  void buildsImageOnDeployTarget() throws IOException {
     installDocker();
-    line.environment.put("DOCKER_CONFIG", folder.toString());
+    line.environment.put("DOCKER_CONFIG", directory.toString());
     DockerContext.named("prod", line.environment::get).save("tcp://manager.test:2376", "ann", Map.of());
 
     deploy(file("build: ."), "--context", "prod");
-    assertThat(Files.readAllLines(folder.resolve("engines"))).containsOnly("prod  ");
-    Files.delete(folder.resolve("engines"));
+    assertThat(Files.readAllLines(directory.resolve("engines"))).containsOnly("prod  ");
+    Files.delete(directory.resolve("engines"));
     deploy(file("build: ."), "-H", "manager.test");
-    assertThat(Files.readAllLines(folder.resolve("engines"))).containsOnly(" tcp://manager.test:2376 1");
+    assertThat(Files.readAllLines(directory.resolve("engines"))).containsOnly(" tcp://manager.test:2376 1");
   }
 
   @Test
   void aDryRunBuildsNothing() throws IOException {
     installDocker();
     deploy(file("build: ."));
-    Files.delete(folder.resolve("calls"));
+    Files.delete(directory.resolve("calls"));
 
     assertThat(line.shows("stack", "deploy", "-c", file("build: ."), "--dry-run", "shop"))
         .contains("Would build the image of service shop_web, and replace its tasks if the image changes\n");
-    assertThat(Files.readAllLines(folder.resolve("calls"))).allMatch(call -> call.startsWith("version"));
+    assertThat(Files.readAllLines(directory.resolve("calls"))).allMatch(call -> call.startsWith("version"));
   }
 
   @Test
-  void dockerGetsWhatTheFileSays() throws IOException {
+  void passesBuildOptionsToDocker() throws IOException {
     installDocker();
-    Files.writeString(folder.resolve("token"), "t");
+    Files.writeString(directory.resolve("token"), "t");
     String file = file("""
         image: shop/web
         build:
@@ -208,25 +208,25 @@ class StackImagesTest {
     Files.writeString(Path.of(file), "secrets: {token: {file: token}}\n", java.nio.file.StandardOpenOption.APPEND);
 
     deploy(file);
-    assertThat(Files.readString(folder.resolve("typed"))).isEqualTo("FROM scratch");
-    assertThat(Files.readAllLines(folder.resolve("calls")).get(1))
+    assertThat(Files.readString(directory.resolve("typed"))).isEqualTo("FROM scratch");
+    assertThat(Files.readAllLines(directory.resolve("calls")).get(1))
         .isEqualTo("build --tag shop-web --file - --build-arg A=1 --target "
         + "prod --label l=x --tag shop/web --cache-from shop/web:cache --add-host a:10.0.0.1 --secret id=token,src="
-        + folder.resolve("token")
-        + " --ssh default --ulimit nofile=5 --platform linux/arm64 " + folder);
+        + directory.resolve("token")
+        + " --ssh default --ulimit nofile=5 --platform linux/arm64 " + directory);
   }
 
   @Test
   void pullPolicyDecidesWhereTheImageComesFrom() throws IOException {
     installDocker();
-    askTheEngine();
+    useEngine();
     assertThat(image(deploy(file("image: nginx\nbuild: .\npull_policy: missing")))).isEqualTo("nginx:latest@sha256:1");
     assertThat(image(deploy(file("image: own/web\nbuild: .\npull_policy: always")))).startsWith("shop-web:");
     assertThat(image(deploy(file("image: nginx\nbuild: .")))).startsWith("shop-web:");
     assertThat(image(deploy(file("image: nginx\nbuild: ./missing")))).as("only the file is here")
         .isEqualTo("nginx:latest@sha256:1");
     assertThat(line.err).startsWith("Warning: service web gets the published image nginx, as there is nothing to build in ");
-    Files.writeString(folder.resolve("broken"), "");
+    Files.writeString(directory.resolve("broken"), "");
     assertThat(image(deploy(file("image: nginx\npull_policy: never")))).startsWith("shop-web:");
     String file = file("image: nginx\npull_policy: build");
     line.fails(file + ":4: services.web.pull_policy is build, but the service has no build context: add build: DIRECTORY",
@@ -234,19 +234,19 @@ class StackImagesTest {
   }
 
   @Test
-  void whatIsMissingForABuildIsNamedBeforeAnythingIsMade() throws IOException {
+  void reportsMissingBuildPrerequisitesUpFront() throws IOException {
     String file = file("build: .");
-    line.environment.put("PATH", folder.toString());
+    line.environment.put("PATH", directory.toString());
     line.fails(file + ":3: services.web.build needs the program docker, which is not installed here: install it, or name "
         + "an image of a registry", "stack", "deploy", "-c", file, "shop");
 
     installDocker();
-    Path off = Files.writeString(folder.resolve("engine-is-off"), "");
+    Path off = Files.writeString(directory.resolve("engine-is-off"), "");
     line.fails(file + ":3: services.web.build needs a Docker Engine, and docker reaches none: start one, set DOCKER_HOST, "
         + "or name an image of a registry", "stack", "deploy", "-c", file, "shop");
 
     Files.delete(off);
-    Files.writeString(folder.resolve("broken"), "");
+    Files.writeString(directory.resolve("broken"), "");
     assertThat(line.run("stack", "deploy", "-c", file, "shop")).isEqualTo(255);
     assertThat(line.err).isEqualTo(
         "building it\nError: " + file + ":3: services.web.build cannot be built: see docker's output above\n");

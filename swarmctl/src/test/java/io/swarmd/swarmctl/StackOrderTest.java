@@ -33,7 +33,7 @@ class StackOrderTest {
 
   private final CommandLineFixture line = new CommandLineFixture();
   private final Instant began = line.now;
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @AfterEach
   void close() {
@@ -41,7 +41,7 @@ class StackOrderTest {
   }
 
   private String[] command(String services, String... flags) throws IOException {
-    Path file = Files.writeString(folder.resolve("compose.yaml"), "services:\n" + services.indent(2));
+    Path file = Files.writeString(directory.resolve("compose.yaml"), "services:\n" + services.indent(2));
     return Stream.concat(Stream.of("stack", "deploy", "-c", file.toString(), "shop"), Stream.of(flags)).toArray(String[]::new);
   }
 
@@ -108,7 +108,7 @@ class StackOrderTest {
   }
 
   @Test
-  void whatIsAJobDoesNotDependOnProfiles() throws IOException {
+  void jobModeDoesNotDependOnProfiles() throws IOException {
     String services = MIGRATED.replace("app: {", "app: {profiles: [app], ");
     deployed(services);
     assertThat(line.control.services.getFirst().getSpec().hasReplicatedJob()).isTrue();
@@ -117,7 +117,7 @@ class StackOrderTest {
   }
 
   @Test
-  void aServiceThatAnEarlierReleaseMadeNoJobOfGoesOnAsItIs() throws IOException {
+  void keepsModeFromEarlierRelease() throws IOException {
     deployed("migrate: {image: host}");
     String services = MIGRATED.replace("app: {", "app: {profiles: [app], ");
 
@@ -129,7 +129,7 @@ class StackOrderTest {
 
   @Test
   void aSecretAndAConfigMayHaveOneKeyAndFile() throws IOException {
-    Path file = Files.writeString(folder.resolve("compose.yaml"), """
+    Path file = Files.writeString(directory.resolve("compose.yaml"), """
         services: {web: {image: host, secrets: [ca], configs: [ca]}}
         secrets: {ca: {file: ./compose.yaml}}
         configs: {ca: {file: ./compose.yaml}}

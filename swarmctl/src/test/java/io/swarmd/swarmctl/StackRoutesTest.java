@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StackRoutesTest {
 
   private final CommandLineFixture line = new CommandLineFixture();
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @AfterEach
   void close() {
@@ -23,9 +23,9 @@ class StackRoutesTest {
   }
 
   private String[] deploy(String attributes) throws IOException {
-    Path file = Files.writeString(folder.resolve("compose.yaml"),
+    Path file = Files.writeString(directory.resolve("compose.yaml"),
         "services: {web: {image: host, " + attributes + "}}\nsecrets: {staff: {file: staff}}");
-    Files.writeString(folder.resolve("staff"), "ann:tea");
+    Files.writeString(directory.resolve("staff"), "ann:tea");
     return new String[] {"stack", "deploy", "-d", "-c", file.toString(), "shop"};
   }
 

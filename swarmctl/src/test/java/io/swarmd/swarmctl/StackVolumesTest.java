@@ -45,7 +45,7 @@ class StackVolumesTest {
   private final List<HomeGroup> made = new ArrayList<>();
   private final Map<String, List<String>> declared = new TreeMap<>();
   private final CommandLineFixture line = new CommandLineFixture(new Lists(), new Changes(), new Images());
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private final class Lists extends LocalVolumesGrpc.LocalVolumesImplBase {
     @Override
@@ -86,7 +86,7 @@ class StackVolumesTest {
       node.getDescriptionBuilder().setHostname(name);
       line.control.nodes.add(node.build());
     }
-    line.environment.put("SWARM_SOCKET", folder.toString());
+    line.environment.put("SWARM_SOCKET", directory.toString());
   }
 
   @AfterEach
@@ -107,7 +107,7 @@ class StackVolumesTest {
   }
 
   private int deploy(String services, String... flags) throws IOException {
-    Path file = Files.writeString(folder.resolve("compose.yaml"), "services:\n" + services.indent(2)
+    Path file = Files.writeString(directory.resolve("compose.yaml"), "services:\n" + services.indent(2)
         + "volumes: {data: {}, more: {}, cache: {labels: {swarmd.home: 'false'}},"
         + " nfs: {driver_opts: {type: nfs, device: ':/new'}}}\n");
     line.control.changes.clear();
@@ -115,7 +115,7 @@ class StackVolumesTest {
         .toArray(String[]::new));
   }
 
-  private void refused(String services, String... texts) throws IOException {
+  private void assertRejected(String services, String... texts) throws IOException {
     assertThat(deploy(services)).isNotZero();
     assertThat(line.err).contains(texts);
     assertThat(line.control.changes).isEmpty();
@@ -138,7 +138,7 @@ class StackVolumesTest {
   }
 
   @Test
-  void dataThatComposeLeftIsFoundAndDecidesForWhatIsMountedWithIt() throws IOException {
+  void existingComposeDataDeterminesHomeOfItsGroup() throws IOException {
     copy("shop_data", "w1");
 
     assertThat(deploy(DB + "\njob: {image: db, volumes: ['data:/data', 'more:/more', 'cache:/cache', 'nfs:/nfs']}")).isZero();
@@ -150,21 +150,21 @@ class StackVolumesTest {
   void unclearDataStopsTheDeploy() throws IOException {
     copy("shop_data", "m1").setMeasured(true).setSize(2048).setChangedSeconds(60);
     copy("shop_more", "w1");
-    refused("db: {image: db, volumes: ['data:/data', 'more:/more']}", "volume shop_data on m1 and volume shop_more on w1");
-    refused("db: {image: db, volumes: ['more:/more'], deploy: {placement: {constraints: [node.hostname==m1]}}}",
+    assertRejected("db: {image: db, volumes: ['data:/data', 'more:/more']}", "volume shop_data on m1 and volume shop_more on w1");
+    assertRejected("db: {image: db, volumes: ['more:/more'], deploy: {placement: {constraints: [node.hostname==m1]}}}",
         "the constraints of shop_db rule out w1");
     copy("shop_data", "w1");
-    refused(DB, "is on m1 (2 KiB, changed 1970-01-01T00:01:00Z) and w1", "swarmctl volume home shop_data NODE");
+    assertRejected(DB, "is on m1 (2 KiB, changed 1970-01-01T00:01:00Z) and w1", "swarmctl volume home shop_data NODE");
     volume("shop_data").clearCopies();
-    refused("""
+    assertRejected("""
         a: {image: db, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname==m1]}}}
         b: {image: db, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname==w1]}}}""",
         "shop_a and shop_b share volume shop_data");
     answer.addUnaskedBuilder().setNodeId("w1").setNodeName("w1").setReason("it is down").setAway(true);
-    refused(DB, "w1 may have volume shop_data, and cannot be asked (it is down)");
+    assertRejected(DB, "w1 may have volume shop_data, and cannot be asked (it is down)");
     answer.clearUnasked();
     home("shop_more", "m1");
-    refused("db: {image: db, volumes: ['more:/more']}", "is not on its home m1, but on w1");
+    assertRejected("db: {image: db, volumes: ['more:/more']}", "is not on its home m1, but on w1");
   }
 
   @Test
@@ -183,29 +183,30 @@ class StackVolumesTest {
   @Test
   void containersOfComposeStopTheDeploy() throws IOException {
     copy("shop_data", "m1").addContainers("shop-db-1").setComposeProject("shop");
-    refused(DB, "in use on m1 by the container shop-db-1", "docker compose down");
-    copy("shop:" + folder.resolve("rows"), "m1").addContainers("other");
-    refused("db: {image: db, volumes: ['./rows:/data']}", "rows is in use on m1 by the container other");
+    assertRejected(DB, "in use on m1 by the container shop-db-1", "docker compose down");
+    copy("shop:" + directory.resolve("rows"), "m1").addContainers("other");
+    assertRejected("db: {image: db, volumes: ['./rows:/data']}", "rows is in use on m1 by the container other");
   }
 
   @Test
-  void folderHasItsHomeWhereTheCommandIsTyped() throws IOException {
+  void directoryIsPinnedToDeployingNode() throws IOException {
     assertThat(deploy("db: {image: db, volumes: ['./rows:/data', '/srv:/srv']}")).isZero();
-    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop:" + folder.resolve("rows")).setNodeId("m1").build());
+    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop:" + directory.resolve("rows")).setNodeId("m1")
+        .build());
   }
 
   @Test
   void dataIsNotLeftBehindUnnoticed() throws IOException {
     runs("db: {image: db, volumes: ['/old/rows:/data']}");
     home("shop:/old/rows", "w1");
-    refused("db: {image: db, volumes: ['./rows:/data']}", "has its data in directory /old/rows on w1");
+    assertRejected("db: {image: db, volumes: ['./rows:/data']}", "has its data in directory /old/rows on w1");
 
     assertThat(deploy("db: {image: db, volumes: ['more:/data']}")).isZero();
     assertThat(line.err).contains("the stack no longer mounts directory /old/rows on w1");
   }
 
   @Test
-  void namelessVolumesGetAHomeForEachReplica() throws IOException {
+  void anonymousVolumesGetHomePerReplica() throws IOException {
     assertThat(deploy("db: {image: db, volumes: [/var/data], deploy: {replicas: 2}}")).isZero();
 
     assertThat(created().getTask().getContainer().getMounts(0).getSource()).isEqualTo("shop_db.{{.Task.Slot}}.var-data.7573befa");
@@ -230,10 +231,10 @@ class StackVolumesTest {
   }
 
   @Test
-  void stickyLabelNeitherPinsTheWrongNodeNorTakesTheHomeAlongWhenItGoes() throws IOException {
+  void stickyLabelPinsCorrectNodeAndHomeOutlivesIt() throws IOException {
     runs(DB);
     copy("shop_data", "m1");
-    refused("db: {image: db, volumes: ['data:/data'], deploy: {labels: {swarmd.sticky: 'true'},"
+    assertRejected("db: {image: db, volumes: ['data:/data'], deploy: {labels: {swarmd.sticky: 'true'},"
         + " placement: {constraints: [node.hostname==m1]}}}", "rule out w1", "volume home shop_data NODE", "It is on m1");
 
     Service.Builder sticky = line.control.services.removeFirst().toBuilder();

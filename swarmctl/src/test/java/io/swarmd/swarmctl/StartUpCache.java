@@ -57,11 +57,11 @@ class StartUpCache {
       fill(manager.control);
       // The first request to a manager may be so slow that the program would take it for one that requires TLS.
       ControlGrpc.newBlockingStub(SocketConnection.connect(socket.toString())).listNodes(ListNodesRequest.getDefaultInstance());
-      int code = PROGRAM.rehearse(jar, TrainingRun.class.getName(),
+      int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(),
           LINES.stream().map(line -> "--socket " + socket + " " + line).toList()).waitFor();
       assertThat(code).as("see rehearsal.log in target/start").isZero();
     }
-    PROGRAM.keep(jar);
+    PROGRAM.installCache(jar);
   }
 
   /** Sets all fields that real nodes have: classes that are not used here would be loaded from the jars at each start. */

@@ -59,7 +59,7 @@ class StickySlotsTest {
   }
 
   /** Runs one step after each poll of the command. The first poll precedes the drain. */
-  private void afterLooks(Runnable... steps) {
+  private void afterPolls(Runnable... steps) {
     Queue<Runnable> next = new ArrayDeque<>(List.of(steps));
     line.control.onListNodes = () -> {
       if (line.control.questions.reversed().stream().skip(1).limit(1).anyMatch(ListTasksRequest.class::isInstance)) {
@@ -108,7 +108,7 @@ class StickySlotsTest {
   }
 
   @Test
-  void drainSaysWhatWaits() {
+  void drainReportsWaitingSlots() {
     swarm("true");
     assertThat(line.shows("node", "drain", "a")).isEqualTo("db.1 waits for a, which has its data\n");
   }
@@ -116,7 +116,7 @@ class StickySlotsTest {
   @Test
   void drainFollowsMoves() {
     swarm("move");
-    afterLooks(() -> { }, () -> task("b-id", "a-id", TaskState.PREPARING, ""), () -> home("b"));
+    afterPolls(() -> { }, () -> task("b-id", "a-id", TaskState.PREPARING, ""), () -> home("b"));
     assertThat(line.shows("node", "drain", "a")).isEqualTo("""
         db.1 stops, so that its data can move
         db.1 moves to b: preparing
@@ -127,7 +127,7 @@ class StickySlotsTest {
   @Test
   void drainFailsWhenDataCannotMove() {
     swarm("move");
-    afterLooks(() -> task("", "", TaskState.PENDING, "no suitable node"));
+    afterPolls(() -> task("", "", TaskState.PENDING, "no suitable node"));
     assertThat(line.run("node", "drain", "a")).isNotZero();
     assertThat(line.out).isEqualTo("db.1 waits: no suitable node\n");
     assertThat(line.err).contains("still has the data of db.1");

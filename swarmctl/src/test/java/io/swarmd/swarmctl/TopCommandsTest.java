@@ -117,7 +117,7 @@ class TopCommandsTest {
   }
 
   @Test
-  void servicesComeBusiestFirstAndNoFigureIsNoZero() {
+  void sortsBusiestFirstAndMissingMetricIsNotZero() {
     assertThat(table("service", "top")).containsExactly(
         "Name|Tasks|CPU|Memory|Net In|Net Out|Disk Read|Disk Write|Aim",
         "web|3|123.4%|96 MiB|1.5 KiB/s|3 MiB/s|0 B/s|512 B/s|CPU 70% (now 62%)",
@@ -138,7 +138,7 @@ class TopCommandsTest {
   }
 
   @Test
-  void aStoppingTaskIsShownWhileItHasFigures() {
+  void showsStoppingTaskWhileItHasMetrics() {
     task("stops", 2, "n3", TaskState.RUNNING, TaskState.SHUTDOWN);
     assertThat(line.shows("node", "top", "host-n3", "-q")).isEqualTo("t3\n");
     figures.addTasksBuilder().setId("stops").setTasks(1).setUse(IDLE);
@@ -146,7 +146,7 @@ class TopCommandsTest {
   }
 
   @Test
-  void nodesShowWhatTheyHaveAndTheirFreeDisk() {
+  void nodesShowCapacityAndFreeDisk() {
     assertThat(table("node", "top")).containsExactly(
         "Name|Status|Tasks|CPU|Memory|Net In|Net Out|Disk Free",
         "host-n2|READY|1|123.4% of 400%|96 MiB of 1 GiB|1.5 KiB/s|3 MiB/s|20 GiB+",
@@ -169,7 +169,7 @@ class TopCommandsTest {
   }
 
   @Test
-  void aTableWithoutFiguresSaysWhy() {
+  void explainsMissingMetrics() {
     figures.clear();
     line.shows("service", "top", "web");
     assertThat(line.err).isEqualTo(WHY);

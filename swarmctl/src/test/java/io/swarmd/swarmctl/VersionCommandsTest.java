@@ -60,13 +60,13 @@ class VersionCommandsTest {
   }
 
   private void change(ServiceSpec spec, Duration ago, UpdateState state, String message) {
-    Service after = SpecChange.asked(web, spec, Version.getDefaultInstance()).build();
+    Service after = SpecChange.requested(web, spec, Version.getDefaultInstance()).build();
     history = ServiceHistory.changed(web, after, history, WireTime.instant(line.ago(ago)));
     web = after.toBuilder().setUpdateStatus(UpdateStatus.newBuilder().setState(state).setMessage(message)).build();
   }
 
   @Test
-  void historySaysWhatChangedWhenAndHowItEnded() {
+  void historyShowsChangesTimesAndResults() {
     assertThat(line.shows("service", "history", "web").lines().map(String::stripTrailing)).containsExactly(
         "Version  Since        Changes                               Update",
         "-------  -----        -------                               ------",

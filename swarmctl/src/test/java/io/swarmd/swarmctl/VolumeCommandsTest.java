@@ -67,7 +67,7 @@ class VolumeCommandsTest {
   }
 
   @Test
-  void aFolderForOneTaskIsTheDefault() throws Exception {
+  void aDirectoryForOneTaskIsTheDefault() throws Exception {
     line.shows("volume", "create", "data", "--driver", "folders");
     assertThat(((CreateVolumeRequest) line.control.changes.getLast()).getSpec()).isEqualTo(TextFormat.parse(
         "annotations { name: 'data' } driver { name: 'folders' } access_mode { mount {} } capacity_range {}", VolumeSpec.class));
@@ -82,13 +82,13 @@ class VolumeCommandsTest {
       "data -d folders --limit-bytes much | invalid argument \"much\" for \"--limit-bytes\" flag: must be a size as 1G or 500M",
       "data -d folders --secret password | invalid argument \"password\" for \"--secret\" flag: must be key=value",
       "-d folders | create command takes a unique volume name as an argument"})
-  void mistakesAreNamed(String typed, String fault) {
+  void reportsInvalidArguments(String typed, String fault) {
     line.fails(fault, ("volume create " + typed).split(" "));
     assertThat(line.control.changes).isEmpty();
   }
 
   @Test
-  void listSaysWhyVolumesWait() throws Exception {
+  void listShowsPendingReasons() throws Exception {
     volumes();
     assertThat(line.shows("volume", "ls")).isEqualTo("""
         ID       Name  Group  Driver   Availability  Status
@@ -101,7 +101,7 @@ class VolumeCommandsTest {
   }
 
   @Test
-  void detailsShowWhatWasAskedForAndMade() throws Exception {
+  void detailsShowRequestedAndActualState() throws Exception {
     volumes();
     assertThat(line.shows("volume", "inspect", "data").replaceAll(" +(:|\n)", " $1").replace(" \n", "\n")).isEqualTo("""
         ID : data-id
@@ -139,7 +139,7 @@ class VolumeCommandsTest {
 
   @Test
   @Tag("cluster-volumes-27")
-  void forcedRemovalSaysWhichStorageStays() throws Exception {
+  void forcedRemovalReportsRemainingStorage() throws Exception {
     volumes();
     assertThat(line.shows("volume", "rm", "data")).isEqualTo("data-id\n");
     assertThat(line.err).isEmpty();

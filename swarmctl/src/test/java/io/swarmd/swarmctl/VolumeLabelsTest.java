@@ -27,8 +27,8 @@ class VolumeLabelsTest {
   }
 
   @Test
-  void wrongLabelIsBlamedOnTheVolumeOnce(@TempDir Path folder) throws IOException {
-    Path file = Files.writeString(folder.resolve("compose.yaml"), """
+  void wrongLabelIsBlamedOnTheVolumeOnce(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("compose.yaml"), """
         services:
           db: {image: postgres, volumes: ['data:/data'], deploy: {replicas: 1}}
           web: {image: nginx, volumes: ['data:/data']}

@@ -46,16 +46,16 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
   /** Ratis logs this as an error when a leader calls a manager that is stopping. The leader tries again. */
   private static final String STOPPING = "org.apache.ratis.protocol.exceptions.ServerNotReadyException";
 
-  private static volatile boolean asked;
+  private static volatile boolean enabled;
 
   /** Applies these settings to this process; call it before the first logger is created. */
   static void use() {
-    asked = true;
+    enabled = true;
   }
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
-    if (!asked || System.getProperty("logback.configurationFile") != null) {
+    if (!enabled || System.getProperty("logback.configurationFile") != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     LogfmtLayout layout = new LogfmtLayout();
@@ -72,7 +72,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
     errors.addFilter(new Filter<>() {
       @Override
       public FilterReply decide(ILoggingEvent event) {
-        return isWorthReading(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
+        return shouldLog(event) ? FilterReply.NEUTRAL : FilterReply.DENY;
       }
     });
     errors.start();
@@ -83,7 +83,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  static boolean isWorthReading(ILoggingEvent event) {
+  static boolean shouldLog(ILoggingEvent event) {
     return event.getThrowableProxy() == null || !event.getThrowableProxy().getClassName().equals(STOPPING) || debugging();
   }
 

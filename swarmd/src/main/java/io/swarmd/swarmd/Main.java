@@ -100,7 +100,7 @@ public final class Main {
     LazyMBeans.use();
     HeadStart.begin();
     Options options = new Options();
-    CommandLine commandLine = Options.reader(options);
+    CommandLine commandLine = Options.newParser(options);
     try {
       commandLine.parseArgs(arguments);
       if (commandLine.isUsageHelpRequested()) {
@@ -114,7 +114,7 @@ public final class Main {
       if (options.configurationFile == null) {
         return serve(options, List.of(arguments));
       }
-      List<String> all = ConfigurationFile.before(options.configurationFile, List.of(arguments));
+      List<String> all = ConfigurationFile.prependTo(options.configurationFile, List.of(arguments));
       return serve(Options.read(all), all);
     } catch (ParameterException unreadable) {
       return failed(unreadable.getMessage() + "; 'swarmd --help' lists the flags");
@@ -126,15 +126,15 @@ public final class Main {
   private static int serve(Options options, List<String> arguments) {
     BoringSsl.use(); // HeadStart may still be loading it; this waits
     options.check();
-    if (options.takeOver.isAsked() && !TakeOver.announce(options, System.out)) {
+    if (options.takeOver.isRequested() && !TakeOver.announce(options, System.out)) {
       return 0;
     }
     OldGenerationGc.limit();
-    return options.engineApi.isAsked() ? serveDocker(options, arguments) : serve(options);
+    return options.engineApi.isEnabled() ? serveDocker(options, arguments) : serve(options);
   }
 
   private static int subcommand(String name, Object command, String[] arguments, Runnable run) {
-    CommandLine commandLine = Options.reader(command);
+    CommandLine commandLine = Options.newParser(command);
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
     try {
       commandLine.parseArgs(Arrays.copyOfRange(arguments, 1, arguments.length));
@@ -162,7 +162,7 @@ public final class Main {
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
     try (WebUiLauncher page = WebUiLauncher.of(options); Node node = Node.start(options)) {
       page.show(node::ownManager);
-      StartUpMemory.giveBackAfter(node.ready());
+      StartUpMemory.releaseAfter(node.ready());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stopWhenAsked(node), "stop"));
       return node.awaitEnd().map(Main::failed).orElse(0);
     } catch (InvalidOption malformed) {

@@ -20,7 +20,7 @@ final class WebUiLauncher implements AutoCloseable {
   private volatile Supplier<Optional<Channel>> manager = Optional::empty;
 
   private WebUiLauncher(Options options) {
-    page = options.web.isAsked() ? Optional.of(start(options)) : Optional.empty();
+    page = options.web.isEnabled() ? Optional.of(start(options)) : Optional.empty();
   }
 
   /** @throws InvalidOption when the address is not available, or a file cannot be used */

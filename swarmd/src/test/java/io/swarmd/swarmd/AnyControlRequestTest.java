@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -84,7 +84,7 @@ class AnyControlRequestTest {
   void theManagerAndItsLoopsGoOn() throws Exception {
     swarm = new LocalSwarm(base);
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> node().getStatus().getState() == NodeStatus.State.READY);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> node().getStatus().getState() == NodeStatus.State.READY);
     extension = control().createExtension(CreateExtensionRequest.newBuilder()
         .setAnnotations(Annotations.newBuilder().setName("car")).build()).getExtension();
     runs("first");
@@ -109,7 +109,7 @@ class AnyControlRequestTest {
     if (isLarge(request)) {
       return Optional.empty();
     }
-    Duration deadline = method.getType() == MethodType.UNARY ? PATIENCE : STREAM;
+    Duration deadline = method.getType() == MethodType.UNARY ? WAIT_TIMEOUT : STREAM;
     Status status =
         RawCall.end(swarm.channel("m1"), method, new Metadata(), request.toByteArray(), deadline).join();
     return isClear(method, status) ? Optional.empty()
@@ -165,7 +165,7 @@ class AnyControlRequestTest {
     String id = control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService().getId();
     ListTasksRequest.Builder tasks = ListTasksRequest.newBuilder();
     tasks.getFiltersBuilder().addServiceIds(id);
-    await().atMost(PATIENCE).until(() -> control().listTasks(tasks.build()).getTasksList().stream()
+    await().atMost(WAIT_TIMEOUT).until(() -> control().listTasks(tasks.build()).getTasksList().stream()
         .anyMatch(task -> task.getStatus().getState() == TaskState.RUNNING));
   }
 

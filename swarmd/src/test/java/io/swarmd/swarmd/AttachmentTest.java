@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -57,11 +57,11 @@ class AttachmentTest {
   void start() throws IOException {
     swarm = new LocalSwarm(base);
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
     var tokens = swarm.cluster("m1").getRootCa().getJoinTokens();
     swarm.join("m2", "m1", tokens.getManager());
     swarm.join("w1", "m1", tokens.getWorker());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.control("m2")
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.control("m2")
         .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() == 3);
     asWorker = NodeChannels.toManager(new NodeIdentity(credentials("w1")), swarm.address("m2")).build();
@@ -112,7 +112,7 @@ class AttachmentTest {
   }
 
   private Task awaitAssigned(String id) {
-    await().atMost(PATIENCE)
+    await().atMost(WAIT_TIMEOUT)
         .until(() -> task(id).getStatus().getState().getNumber() >= TaskState.ASSIGNED_VALUE);
     return task(id);
   }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -53,16 +53,16 @@ class AuditedManagerTest {
   @Test
   @Timeout(120)
   @Tag("teams-36")
-  void changesAndRefusalsNameTheirUser(@TempDir Path base) throws IOException {
+  void changesAndRejectionsNameTheirUser(@TempDir Path base) throws IOException {
     try (LoneManager lone = new LoneManager(base)) {
       Channel root = lone.control;
       Channel alice = as("alice", root);
       Channel erin = as("erin", root);
       SessionRequest knowing =
           SessionRequest.newBuilder().setDescription(NodeDescription.newBuilder().setKnowsTeams(true)).build();
-      await().atMost(PATIENCE).ignoreExceptions()
+      await().atMost(WAIT_TIMEOUT).ignoreExceptions()
           .until(() -> DispatcherGrpc.newBlockingStub(root).session(knowing).hasNext());
-      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> AccessGrpc.newBlockingStub(root)
+      await().atMost(WAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> AccessGrpc.newBlockingStub(root)
           .applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder().addAdmins("erin")
               .addTeams(Team.newBuilder().setName("shop").addMembers("alice").addStacks("shop"))).build()));
       WatchRequest.Builder created = WatchRequest.newBuilder();
@@ -98,7 +98,7 @@ class AuditedManagerTest {
       BackupGrpc.newBlockingStub(erin).takeBackup(TakeBackupRequest.getDefaultInstance()).forEachRemaining(_ -> { });
       assertThatThrownBy(() -> VolumeBackupsGrpc.newBlockingStub(alice)
           .readDump(VolumeBackupRequest.newBuilder().setVolume("pay_db").build()).next()).hasMessageStartingWith("PERMISSION");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(read(erin))
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(read(erin))
           .containsOnlyOnce("erin 198.51.100.7 read cluster  a backup")
           .anyMatch(line -> line.startsWith("alice 198.51.100.7 refused ReadDump volume pay_db")));
     }

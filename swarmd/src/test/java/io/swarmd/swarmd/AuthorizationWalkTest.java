@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -126,7 +126,7 @@ class AuthorizationWalkTest {
   @BeforeAll
   static void start() throws Exception {
     lone = new LoneManager(base);
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !cluster().getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !cluster().getId().isEmpty());
   }
 
   @AfterAll
@@ -183,7 +183,7 @@ class AuthorizationWalkTest {
   private static void walk(ManagedChannel through, Metadata headers, Access most, String refusal) {
     Map<MethodDescriptor<?, ?>, CompletableFuture<Status>> ends = new HashMap<>();
     for (MethodDescriptor<?, ?> method : methods(lone.manager.remoteServices())) {
-      Duration deadline = isLetIn(method, most) ? LET_IN : PATIENCE;
+      Duration deadline = isLetIn(method, most) ? LET_IN : WAIT_TIMEOUT;
       ends.put(method, end(through, method, headers, deadline));
     }
     ends.forEach((method, end) -> {
@@ -222,7 +222,7 @@ class AuthorizationWalkTest {
     ManagedChannel nobody = kept(NodeChannels.anonymous(lone.authority.roots(), lone.address()).build());
     List<MethodDescriptor<?, ?>> dispatcher = List.copyOf(DispatcherGrpc.getServiceDescriptor().getMethods());
     assertThat(dispatcher).hasSizeGreaterThan(4).allSatisfy(method -> {
-      Status status = end(nobody, method, new Metadata(), PATIENCE).join();
+      Status status = end(nobody, method, new Metadata(), WAIT_TIMEOUT).join();
       assertThat(status.getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
       assertThat(status.getDescription()).isEqualTo("Permission denied: unauthorized peer role: "
           + "rpc error: code = PermissionDenied desc = no client certificates in request");
@@ -262,7 +262,7 @@ class AuthorizationWalkTest {
         Instant.now()));
     methods(lone.manager.remoteServices()).stream()
         .collect(HashMap<String, CompletableFuture<Status>>::new, (ends, method) ->
-            ends.put(method.getFullMethodName(), end(channel, method, new Metadata(), PATIENCE)), Map::putAll)
+            ends.put(method.getFullMethodName(), end(channel, method, new Metadata(), WAIT_TIMEOUT)), Map::putAll)
         .forEach((name, end) -> assertThat(end.join().getCode()).as(name).isEqualTo(Status.Code.UNAVAILABLE));
   }
 
@@ -347,7 +347,7 @@ class AuthorizationWalkTest {
       headers.put(CallingUser.HEADER, user);
       servers.forEach((channel, services) -> methods(services).forEach(method -> {
         boolean may = RequiredRole.of(method.getFullMethodName()).isHeldBy(new Policy(policy).rightsOf(user));
-        CompletableFuture<Status> end = end(channel, method, headers, may ? LET_IN : PATIENCE);
+        CompletableFuture<Status> end = end(channel, method, headers, may ? LET_IN : WAIT_TIMEOUT);
         checks.add(() -> assertThat(String.valueOf(end.join().getDescription()).startsWith("user " + name + " may not call "))
             .as(name + " calls " + method.getFullMethodName() + ": " + end.join()).isEqualTo(!may));
         if (may && method.getFullMethodName().startsWith("docker.")) {

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -67,7 +67,7 @@ class BackupTest {
   }
 
   private void awaitAnswer(String manager) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster(manager).getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster(manager).getId().isEmpty());
   }
 
   private void create(String name) {
@@ -87,7 +87,7 @@ class BackupTest {
 
   /** Retries after a change of leader, whether or not the write was committed. */
   private void createThough(String name) {
-    await().atMost(PATIENCE).until(() -> {
+    await().atMost(WAIT_TIMEOUT).until(() -> {
       try {
         create(name);
         return true;
@@ -119,14 +119,14 @@ class BackupTest {
   @Tag("teams-40")
   void aBackupTakenWhileSomebodyWritesIsRestoredElsewhere() throws Exception {
     swarm.join("m2", "m1", swarm.cluster("m1").getRootCa().getJoinTokens().getManager());
-    await().atMost(PATIENCE).ignoreExceptions()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions()
         .until(() -> nodes("m2").stream().filter(Node::hasManagerStatus).count() == 2);
     Cluster before = swarm.cluster("m1");
     Resource car = swarm.createResource("m2", "example.com/Car", "red");
     Volume data = createVolume("m2", "data");
     AccessPolicy policy = AccessPolicy.newBuilder().addAdmins("erin").build();
     // It is refused until both managers have described themselves.
-    await().atMost(PATIENCE).ignoreExceptions()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions()
         .until(() -> access("m2").applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build()) != null);
     AtomicBoolean enough = new AtomicBoolean();
     AtomicInteger acknowledged = new AtomicInteger();
@@ -136,11 +136,11 @@ class BackupTest {
         acknowledged.incrementAndGet();
       }
     }, Thread::startVirtualThread);
-    await().atMost(PATIENCE).until(() -> writer.isCompletedExceptionally() || acknowledged.get() > 20);
+    await().atMost(WAIT_TIMEOUT).until(() -> writer.isCompletedExceptionally() || acknowledged.get() > 20);
     Path file = base.resolve("swarm.backup");
     int least = acknowledged.get();
     BackupBegin begin = swarm.backup("m2", file);
-    await().atMost(PATIENCE).until(() -> acknowledged.get() > least + 5);
+    await().atMost(WAIT_TIMEOUT).until(() -> acknowledged.get() > least + 5);
     enough.set(true);
     writer.join();
     assertThat(begin.getMaybeOutdated()).isFalse();
@@ -159,19 +159,19 @@ class BackupTest {
     assertThat(access("r1").getPolicy(GetPolicyRequest.getDefaultInstance()).getPolicy()).isEqualTo(policy);
     assertThat(swarm.control("r1").listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList())
         .extracting(Volume::getId, Volume::getSpec).containsExactly(tuple(data.getId(), data.getSpec()));
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes("r1").size() == nodesBefore.size() + 1);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes("r1").size() == nodesBefore.size() + 1);
     List<Node> managers = nodes("r1").stream().filter(Node::hasManagerStatus).toList();
     assertThat(managers).hasSize(1);
     assertThat(nodesBefore).doesNotContain(managers.getFirst().getId());
 
     swarm.join("r2", "r1", after.getRootCa().getJoinTokens().getManager());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> services("r2").equals(restored));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> services("r2").equals(restored));
     swarm.stop("r1");
     swarm.start("r1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> services("r1").equals(restored));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> services("r1").equals(restored));
     assertThat(resources("r1")).filteredOn(resource -> resource.getKind().equals(car.getKind())).containsExactly(car);
     assertThat(access("r1").getPolicy(GetPolicyRequest.getDefaultInstance()).getPolicy()).isEqualTo(policy);
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes("r1").stream()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes("r1").stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() == 2);
   }
 
@@ -179,7 +179,7 @@ class BackupTest {
   @Test
   void aWorkerFindsTheRestoredManagerAndKeepsItsNodeId() throws IOException {
     swarm.join("w1", "m1", swarm.cluster("m1").getRootCa().getJoinTokens().getWorker());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> isReady("m1", "w1"));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> isReady("m1", "w1"));
     Path file = base.resolve("swarm.backup");
     String key = swarm.backup("m1", file).getRestoreKey();
     List<String> before = nodes("m1").stream().map(Node::getId).toList();
@@ -188,7 +188,7 @@ class BackupTest {
     swarm.start("r1", "--restore", file.toString(), "--restore-key", key);
     awaitAnswer("r1");
     swarm.start("w1", "--join-addr", swarm.address("r1"));
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> isReady("r1", "w1"));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> isReady("r1", "w1"));
     assertThat(nodes("r1").stream().filter(node -> node.getDescription().getHostname().equals("w1")).map(Node::getId))
         .singleElement().satisfies(id -> assertThat(before).contains(id));
   }

@@ -1,7 +1,7 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -65,7 +65,7 @@ class ClusterTest {
   }
 
   private void awaitAnswer(String manager) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster(manager).getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster(manager).getId().isEmpty());
   }
 
   private JoinTokens tokens() {
@@ -73,7 +73,7 @@ class ClusterTest {
   }
 
   private void awaitReady(String manager, int nodes) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.control(manager)
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.control(manager)
         .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() == nodes);
   }
@@ -96,7 +96,7 @@ class ClusterTest {
   }
 
   private void awaitRunning(String manager, int tasks) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> running(manager).size() == tasks);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> running(manager).size() == tasks);
   }
 
   @Test
@@ -112,7 +112,7 @@ class ClusterTest {
     swarm.awaitApplied();
 
     swarm.stop("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> {
       Service now = swarm.control("m2").listServices(io.swarmd.api.ListServicesRequest.getDefaultInstance())
           .getServices(0);
       return !swarm.control("m3").updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
@@ -120,7 +120,7 @@ class ClusterTest {
           .setSpec(now.getSpec().toBuilder().setReplicated(ReplicatedService.newBuilder().setReplicas(9)))
           .build()).getService().getId().isEmpty();
     });
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> running("m2").size() >= 9);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> running("m2").size() >= 9);
   }
 
   @Test
@@ -147,7 +147,7 @@ class ClusterTest {
   @Test
   void aFreshLeaderMakesIngressBridgeAndHost() throws IOException {
     createSwarm();
-    await().atMost(PATIENCE).until(() -> networks().values().stream().filter(Network::hasDriverState).count() >= 3);
+    await().atMost(WAIT_TIMEOUT).until(() -> networks().values().stream().filter(Network::hasDriverState).count() >= 3);
     Map<String, Network> made = networks();
     assertThat(made).containsOnlyKeys("ingress", "bridge", "host");
     for (String nodeLocal : List.of("bridge", "host")) {
@@ -193,7 +193,7 @@ class ClusterTest {
     samePort.joinAddress = swarm.address("m1");
     samePort.joinToken = tokens().getWorker();
     try (Node worker = Node.start(samePort)) {
-      assertThat(worker.ready()).as("a worker does not listen").succeedsWithin(PATIENCE);
+      assertThat(worker.ready()).as("a worker does not listen").succeedsWithin(WAIT_TIMEOUT);
     }
     samePort.stateDirectory = base.resolve("m8");
     samePort.joinToken = tokens().getManager();
@@ -218,7 +218,7 @@ class ClusterTest {
     for (String noise : List.of("GET / HTTP/1.1\r\nHost: x\r\n\r\n", "\0\1\2garbage".repeat(1_000))) {
       HostPortTarget target = HostPortTarget.of(swarm.address("m1"));
       try (Socket socket = new Socket(target.host(), target.port())) {
-        socket.setSoTimeout(PATIENCE_SECONDS * 1000);
+        socket.setSoTimeout(WAIT_TIMEOUT_SECONDS * 1000);
         OutputStream out = socket.getOutputStream();
         out.write(noise.getBytes(StandardCharsets.ISO_8859_1));
         out.flush();

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,18 +57,18 @@ class ClusterVolumesTest {
     store = FolderStore.in(base.resolve("store"));
     swarm = new LocalSwarm(base);
     start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
     start("w1", "--join-addr", swarm.address("m1"), "--join-token",
         swarm.cluster("m1").getRootCa().getJoinTokens().getWorker());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes().stream()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes().stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY
             && node.getDescription().getCsiControllersCount() == 1).count() == 2);
   }
 
   private void start(String name, String... flags) throws IOException {
-    Path folder = base.resolve(name + "-csi");
-    drivers.add(FolderDriver.start(folder.resolve("d").resolve("csi.sock"), store, FolderDriver.Settings.of("csi-" + name)));
-    List<String> all = new ArrayList<>(List.of("--executor", "process", "--csi-dir", folder.toString()));
+    Path directory = base.resolve(name + "-csi");
+    drivers.add(FolderDriver.start(directory.resolve("d").resolve("csi.sock"), store, FolderDriver.Settings.of("csi-" + name)));
+    List<String> all = new ArrayList<>(List.of("--executor", "process", "--csi-dir", directory.toString()));
     all.addAll(List.of(flags));
     swarm.start(name, all.toArray(String[]::new));
   }
@@ -78,7 +78,7 @@ class ClusterVolumesTest {
   void stop() throws IOException {
     control().listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList().forEach(volume ->
         control().removeVolume(RemoveVolumeRequest.newBuilder().setVolumeId(volume.getId()).setForce(true).build()));
-    await().atMost(PATIENCE).until(() -> Files.readString(Path.of("/proc/self/mountinfo")).lines()
+    await().atMost(WAIT_TIMEOUT).until(() -> Files.readString(Path.of("/proc/self/mountinfo")).lines()
         .noneMatch(mount -> mount.contains(base.toString())));
     swarm.close();
     for (FolderDriver driver : drivers) {
@@ -134,20 +134,21 @@ class ClusterVolumesTest {
   void aVolumeFollowsItsTaskAndKeepsItsContent() throws IOException {
     String data = createVolume("data");
     String service = createService();
-    await().atMost(PATIENCE).until(() -> running().isPresent());
+    await().atMost(WAIT_TIMEOUT).until(() -> running().isPresent());
     String first = running().orElseThrow().getNodeId();
 
     // A task counts as running before its command has done anything.
     Path log = store.volume("id-data").resolve("log");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> Files.size(log) > 0);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> Files.size(log) > 0);
     drain(first);
-    await().atMost(PATIENCE).until(() -> running().filter(task -> !task.getNodeId().equals(first)).isPresent());
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(Files.readAllLines(log)).containsExactlyInAnyOrder("m1", "w1"));
+    await().atMost(WAIT_TIMEOUT).until(() -> running().filter(task -> !task.getNodeId().equals(first)).isPresent());
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(Files.readAllLines(log)).containsExactlyInAnyOrder("m1", "w1"));
 
     control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service).build());
-    await().atMost(PATIENCE).until(() -> volume(data).getPublishStatusCount() == 0);
+    await().atMost(WAIT_TIMEOUT).until(() -> volume(data).getPublishStatusCount() == 0);
     control().removeVolume(RemoveVolumeRequest.newBuilder().setVolumeId(data).build());
-    await().atMost(PATIENCE).until(() -> control().listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesCount() == 0);
+    await().atMost(WAIT_TIMEOUT).until(() -> control().listVolumes(ListVolumesRequest.getDefaultInstance())
+        .getVolumesCount() == 0);
     assertThat(store.volume("id-data")).doesNotExist();
     List<String> inUse = List.of("ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume", "NodeUnpublishVolume",
         "NodeUnstageVolume", "ControllerUnpublishVolume");
@@ -164,10 +165,10 @@ class ClusterVolumesTest {
   void theDriversReasonIsShown() throws IOException {
     store.fail("CreateVolume", Status.Code.OUT_OF_RANGE);
     String data = createVolume("data");
-    await().atMost(PATIENCE).until(() -> !volume(data).getMessage().isEmpty());
+    await().atMost(WAIT_TIMEOUT).until(() -> !volume(data).getMessage().isEmpty());
     assertThat(volume(data).getMessage()).isEqualTo("CSI plugin d: the test wants CreateVolume to fail");
     createService();
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(control().listTasks(ListTasksRequest.getDefaultInstance())
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(control().listTasks(ListTasksRequest.getDefaultInstance())
         .getTasks(0).getStatus().getErr()).contains("volume data is not created yet: CSI plugin d: the test wants"));
   }
 }

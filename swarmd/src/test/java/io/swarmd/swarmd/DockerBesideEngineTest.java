@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -142,7 +142,7 @@ class DockerBesideEngineTest {
     assertThat(node.output("load", "-i", saved.toString())).contains("built:latest");
     node.output("volume", "create", "data");
     assertThat(node.output("inspect", "--format", "{{.Driver}}", "data")).isEqualTo("local");
-    assertThat(node.docker("pull", "nowhere.invalid/image").refusal()).contains("nowhere.invalid");
+    assertThat(node.docker("pull", "nowhere.invalid/image").errorMessage()).contains("nowhere.invalid");
   }
 
   @Test
@@ -183,7 +183,7 @@ class DockerBesideEngineTest {
     assertThat(engine.docker("network", "ls", "--format", "{{.Name}}").orFail().lines()).contains("near");
     assertThat(node.output("network", "inspect", "--format", "{{.Scope}}", "near", "wide").lines())
         .containsExactly("local", "swarm");
-    assertThat(node.docker("network", "create", "wide").refusal()).contains("already exists");
+    assertThat(node.docker("network", "create", "wide").errorMessage()).contains("already exists");
     assertThat(node.output("network", "prune", "-f").lines()).contains("wide", "near").doesNotContain("ingress", "bridge");
     assertThat(engine.docker("network", "ls", "--format", "{{.Name}}").orFail().lines())
         .as("what the Engine has of the cluster's is not the client's").contains("wide").doesNotContain("near");
@@ -207,11 +207,11 @@ class DockerBesideEngineTest {
     engine.stop();
     try {
       assertThat(node.output("ps", "-q")).isEmpty();
-      assertThat(node.docker("run", EngineImage.NAME).refusal()).contains("no Docker Engine answers at unix:");
+      assertThat(node.docker("run", EngineImage.NAME).errorMessage()).contains("no Docker Engine answers at unix:");
       assertThat(node.output("service", "ls", "--format", "{{.Name}}")).isEqualTo("web");
     } finally {
       engine.start();
     }
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("images", "-q")).isNotEmpty());
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(node.output("images", "-q")).isNotEmpty());
   }
 }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,7 +26,7 @@ class DockerCanaryTest {
     try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
       node.output("service", "create", "-d", "--no-resolve-image", "--name", "web", "--replicas", "3",
           "--label", "swarmd.canary=1", "--update-monitor", "1ms", "--rollback-monitor", "1ms", "img:1");
-      await().atMost(PATIENCE).until(() -> node.output("service", "ls", "--format", "{{.Replicas}}").equals("3/3"));
+      await().atMost(WAIT_TIMEOUT).until(() -> node.output("service", "ls", "--format", "{{.Replicas}}").equals("3/3"));
 
       for (int deploys = 0; deploys < 2; deploys++) {
         DockerDrivenNode.CommandResult update = node.docker("service", "update", "--no-resolve-image", "--image", "img:2", "web");
@@ -41,8 +41,8 @@ class DockerCanaryTest {
       assertThat(node.output("service", "inspect", "--format", "{{.Spec.Labels}}", "web")).isEqualTo("map[swarmd.canary:1]");
 
       node.output("service", "rollback", "-d", "web");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(images(node)).containsExactly("img:1", "img:1", "img:1"));
-      await().atMost(PATIENCE).until(() -> node.output("service", "inspect", "--format", "{{.UpdateStatus.State}}", "web"),
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(images(node)).containsExactly("img:1", "img:1", "img:1"));
+      await().atMost(WAIT_TIMEOUT).until(() -> node.output("service", "inspect", "--format", "{{.UpdateStatus.State}}", "web"),
           "rollback_completed"::equals);
 
       DockerDrivenNode.CommandResult second = node.docker("service", "update", "--no-resolve-image", "--image", "img:3",

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 final class DockerDrivenNode implements AutoCloseable {
 
   private static final int SECONDS = 90;
-  private static final int MOST_TRIES = 10;
+  private static final int MAX_ATTEMPTS = 10;
 
   /** The output and exit code of a command. */
   record CommandResult(int exitCode, String out, String err) {
@@ -36,7 +36,7 @@ final class DockerDrivenNode implements AutoCloseable {
     }
 
     /** The error that a rejected command printed. */
-    String refusal() {
+    String errorMessage() {
       if (exitCode == 0) {
         throw new IllegalStateException("not refused: " + out);
       }
@@ -113,7 +113,8 @@ final class DockerDrivenNode implements AutoCloseable {
    */
   static CommandResult run(List<String> first, String input, String... words) {
     CommandResult said = runOnce(first, input, words);
-    for (int tries = 1; tries < MOST_TRIES && said.exitCode() != 0 && said.err().contains(LocalSwarm.OUT_OF_SEQUENCE); tries++) {
+    for (int tries = 1; tries < MAX_ATTEMPTS && said.exitCode() != 0
+        && said.err().contains(LocalSwarm.OUT_OF_SEQUENCE); tries++) {
       said = runOnce(first, input, words);
     }
     return said;

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -63,9 +63,9 @@ class DockerEngineTest {
     engine = new Engine(machine, base.resolve("engine"));
     swarm = new LocalSwarm(base, HERE);
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes().size() == 1);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes().size() == 1);
     swarm.join("m2", "m1", tokens().getManager());
-    await().atMost(PATIENCE).ignoreExceptions()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions()
         .until(() -> nodes().stream().filter(Node::hasManagerStatus).count() == 2);
   }
 
@@ -113,11 +113,11 @@ class DockerEngineTest {
     Output refused = engine.join(tokens().getManager(), THERE, swarm.address("m1"));
     assertThat(refused.succeeded()).isFalse();
     assertThat(refused.text()).contains("manager stopped: can't initialize raft node: ", REASON);
-    await("nothing stays of it").atMost(PATIENCE).untilAsserted(() -> assertThat(nodes()).hasSize(2));
+    await("nothing stays of it").atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(nodes()).hasSize(2));
 
     assertThat(engine.join(tokens().getWorker(), THERE, swarm.address("m1")).text())
         .contains("This node joined a swarm as a worker.");
-    await().atMost(PATIENCE).ignoreExceptions()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions()
         .until(() -> engineNode().getStatus().getState() == NodeStatus.State.READY);
     itKnowsAllManagers();
     itsCertificateNamesItAndItsCluster();
@@ -126,7 +126,7 @@ class DockerEngineTest {
   }
 
   private void itKnowsAllManagers() {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(engine.docker("info").text().lines().map(String::strip))
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(engine.docker("info").text().lines().map(String::strip))
         .contains("Manager Addresses:", swarm.address("m1"), swarm.address("m2")));
   }
 
@@ -153,17 +153,17 @@ class DockerEngineTest {
   private void itGoesThroughARootRotation(String engineId) throws Exception {
     swarm.join("w1", "m1", tokens().getWorker());
     swarm.join("down", "m1", tokens().getWorker());
-    await().atMost(PATIENCE).until(() -> readyNodes("m1").containsAll(Set.of("w1", "down")));
+    await().atMost(WAIT_TIMEOUT).until(() -> readyNodes("m1").containsAll(Set.of("w1", "down")));
     swarm.stop("down");
     byte[] root = rotate();
-    await().atMost(PATIENCE).untilAsserted(() -> {
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
       itsChainIsCrossSigned(engine.certificates());
       itsChainIsCrossSigned(base.resolve("w1/certificates"));
     });
     String formerLeader = swarm.address("m1");
     demoteFirst();
     // Calls fail while the leadership moves.
-    await().atMost(PATIENCE).ignoreExceptionsInstanceOf(StatusRuntimeException.class).untilAsserted(() -> {
+    await().atMost(WAIT_TIMEOUT).ignoreExceptionsInstanceOf(StatusRuntimeException.class).untilAsserted(() -> {
       assertThat(swarm.cluster("m2").getRootCa().hasRootRotation()).isTrue();
       assertThat(readyNodes("m2")).contains(engineId, "w1");
       assertThat(engine.docker("info").text()).contains(swarm.address("m2")).doesNotContain(formerLeader);
@@ -172,12 +172,12 @@ class DockerEngineTest {
 
     nodes("m2").stream().filter(node -> node.getDescription().getHostname().equals("down")).forEach(down ->
         swarm.control("m2").removeNode(RemoveNodeRequest.newBuilder().setNodeId(down.getId()).setForce(true).build()));
-    await().atMost(PATIENCE).untilAsserted(() -> {
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
       assertThat(swarm.cluster("m2").getRootCa().hasRootRotation()).isFalse();
       assertThat(engine.certificates().resolve("swarm-root-ca.crt")).hasBinaryContent(root);
       assertThat(base.resolve("w1/certificates/swarm-root-ca.crt")).hasBinaryContent(root);
     });
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(readyNodes("m2")).contains(engineId, "w1"));
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(readyNodes("m2")).contains(engineId, "w1"));
   }
 
   /** Node ids; for our own nodes their names. */

@@ -24,7 +24,8 @@ class DockerLabelWarningsTest {
 
   @Test
   void labelsWithoutEffectAreAcceptedWithAWarning() throws IOException {
-    try (Folder folder = Folder.create(); DockerDrivenNode node = new DockerDrivenNode(folder.path(), "alpha").createSwarm()) {
+    try (Folder directory = Folder.create(); DockerDrivenNode node = new DockerDrivenNode(directory.path(), "alpha")
+        .createSwarm()) {
       assertThat(printed(node.docker("service", "create", "-d", "--name", "web", "--no-resolve-image",
           "--label", "swarmd.host_ip=127.0.0.1", "--constraint", "node.hostname==beta", "host")))
           .contains("label swarmd.host_ip is unknown and has no effect: did you mean swarmd.host-ip?",
@@ -35,7 +36,7 @@ class DockerLabelWarningsTest {
           .contains("label swarmd.rebalance: 'yes' counts as false: write true or false").doesNotContain("host_ip");
       assertThat(printed(node.docker("service", "update", "-d", "--label-add", "swarmd.rebalance=true", "web")))
           .doesNotContain("label");
-      assertThat(node.docker("service", "update", "-d", "--label-add", "swarmd.canary.fro=1m", "web").refusal())
+      assertThat(node.docker("service", "update", "-d", "--label-add", "swarmd.canary.fro=1m", "web").errorMessage())
           .contains("there is no such label");
 
       // docker stack deploy prints the warnings of updates only.

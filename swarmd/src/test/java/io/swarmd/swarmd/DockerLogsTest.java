@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,14 +25,14 @@ class DockerLogsTest {
   static void start() throws IOException {
     node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha", "--executor", "process").createSwarm();
     node.output("service", "create", "-d", "--no-resolve-image", "--name", "w", "--replicas", "2", "host", "sh", "-c", TALK);
-    await().atMost(PATIENCE).until(() -> node.docker("service", "logs", "w").out().lines().count() == 18);
+    await().atMost(WAIT_TIMEOUT).until(() -> node.docker("service", "logs", "w").out().lines().count() == 18);
   }
 
   @AfterAll
   static void stop() {
     if (node != null) {
       node.output("service", "rm", "w");
-      await().atMost(PATIENCE).until(() -> node.output("node", "ps", "-q").isEmpty());
+      await().atMost(WAIT_TIMEOUT).until(() -> node.output("node", "ps", "-q").isEmpty());
       node.close();
     }
   }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -44,12 +44,12 @@ class DockerLostManagerTest {
   }
 
   private void isAManagerWithoutALeader() {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(left.docker("node", "ls").refusal())
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(left.docker("node", "ls").errorMessage())
         .contains("The swarm does not have a leader.", "Of 2 managers 2 must answer, and these do not: " + lostAddress));
     assertThat(left.output("info", "--format", CONTROL)).isEqualTo("true");
     assertThat(left.output("info", "--format", "{{.Swarm.Error}}")).contains("The swarm does not have a leader.");
-    assertThat(left.docker("swarm", "unlock").refusal()).contains("swarm is not locked");
-    assertThat(left.docker("swarm", "leave").refusal()).contains("on a node that is participating as a manager.");
+    assertThat(left.docker("swarm", "unlock").errorMessage()).contains("swarm is not locked");
+    assertThat(left.docker("swarm", "leave").errorMessage()).contains("on a node that is participating as a manager.");
   }
 
   @Test
@@ -62,14 +62,15 @@ class DockerLostManagerTest {
   }
 
   @Test
-  void aLockedManagerGoesOnAloneOnceItIsUnlocked() throws IOException {
+  void lockedManagerForcesNewClusterAfterUnlock() throws IOException {
     String key = left.output("swarm", "update", "--autolock=true").lines().map(String::strip)
         .filter(line -> line.startsWith("SWMKEY-1-")).findFirst().orElseThrow();
     loseTheOther();
     assertThat(left.docker("swarm", "init", "--force-new-cluster", "--advertise-addr", left.address(), "--listen-addr",
-        left.address()).refusal()).contains("Please use \"docker swarm unlock\" to unlock it.");
+        left.address()).errorMessage()).contains("Please use \"docker swarm unlock\" to unlock it.");
     assertThat(left.state()).isEqualTo(State.LOCKED);
-    assertThat(left.dockerWithInput("SWMKEY-1-" + "A".repeat(43), "swarm", "unlock").refusal()).contains("invalid key provided");
+    assertThat(left.dockerWithInput("SWMKEY-1-" + "A".repeat(43), "swarm", "unlock").errorMessage())
+        .contains("invalid key provided");
     left.dockerWithInput(key, "swarm", "unlock").orFail();
     assertThat(left.output("node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}").lines()).contains("alpha Leader");
   }

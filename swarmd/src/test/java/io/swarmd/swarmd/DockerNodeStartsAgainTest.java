@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +31,7 @@ class DockerNodeStartsAgainTest {
   private DockerDrivenNode manager;
 
   @BeforeEach
-  void found() throws IOException {
+  void initSwarm() throws IOException {
     base = LocalSwarm.temporaryDirectory();
     manager = new DockerDrivenNode(base, "alpha").createSwarm();
   }
@@ -42,7 +42,7 @@ class DockerNodeStartsAgainTest {
   }
 
   private static void awaitState(DockerDrivenNode node, State state) {
-    await().atMost(PATIENCE).until(node::state, state::equals);
+    await().atMost(WAIT_TIMEOUT).until(node::state, state::equals);
   }
 
   @Test
@@ -52,7 +52,7 @@ class DockerNodeStartsAgainTest {
     manager.start();
     awaitState(manager, State.ERROR);
     assertThat(manager.output("info", "--format", "{{.Swarm.Error}}")).contains("the file exists and is not a socket");
-    assertThat(manager.docker("node", "ls").refusal()).contains("the file exists and is not a socket");
+    assertThat(manager.docker("node", "ls").errorMessage()).contains("the file exists and is not a socket");
 
     Files.delete(inTheWay);
     awaitState(manager, State.ACTIVE);
@@ -68,16 +68,16 @@ class DockerNodeStartsAgainTest {
 
   /** The leave interrupts the agent's start, whose failure must not start the node again with its join token. */
   @Test
-  void aNodeThatLeavesWhileItsEngineIsSilentStaysOutside() throws IOException {
+  void nodeLeavingWithUnresponsiveEngineDoesNotRejoin() throws IOException {
     Path directory = base.resolve("beta");
-    CountDownLatch asked = new CountDownLatch(2);
+    CountDownLatch queried = new CountDownLatch(2);
     HttpServer engine = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     engine.createContext("/", exchange -> {
       String path = exchange.getRequestURI().getPath();
       if (path.endsWith("/info")) {
-        asked.countDown(); // first for the Engine's own swarm, then by the agent
+        queried.countDown(); // first for the Engine's own swarm, then by the agent
       }
-      if (path.endsWith("/_ping") || asked.getCount() > 0) {
+      if (path.endsWith("/_ping") || queried.getCount() > 0) {
         exchange.sendResponseHeaders(200, -1);
         exchange.close();
       }
@@ -87,7 +87,7 @@ class DockerNodeStartsAgainTest {
         "--listen-control-api", base.resolve("beta.sock").toString(), "--listen-remote-api", "127.0.0.1:" + Ports.free(),
         "--engine-addr", "tcp://127.0.0.1:" + engine.getAddress().getPort(), "--join-addr", manager.address(),
         "--join-token", manager.output("swarm", "join-token", "-q", "worker")), directory)) {
-      await().atMost(PATIENCE).until(() -> asked.getCount() == 0 && !worker.standing().nodeId().isEmpty());
+      await().atMost(WAIT_TIMEOUT).until(() -> queried.getCount() == 0 && !worker.standing().nodeId().isEmpty());
       worker.leave(false);
       assertThat(worker.standing().state()).isEqualTo(State.INACTIVE);
     } finally {
@@ -99,7 +99,7 @@ class DockerNodeStartsAgainTest {
   @Test
   void aManagerIsBackAfterAWrongCommand() {
     assertThat(manager.docker("swarm", "init", "--force-new-cluster", "--advertise-addr", "127.0.0.1", "--listen-addr",
-        "192.0.2.1").refusal()).contains("192.0.2.1:2377: this machine does not have that address");
+        "192.0.2.1").errorMessage()).contains("192.0.2.1:2377: this machine does not have that address");
     awaitState(manager, State.ACTIVE);
     manager.output("node", "ls");
   }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,7 +57,7 @@ class DockerNodeTest {
 
   private void startManager() throws IOException {
     swarm.start("m1", "--executor", "auto", "--engine-addr", engine.address());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> description().hasEngine());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> description().hasEngine());
   }
 
   private NodeDescription description() {
@@ -80,16 +80,16 @@ class DockerNodeTest {
         .getStopGracePeriodBuilder();
     String service = swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(spec).build())
         .getService().getId();
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> running().size() == 2);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> running().size() == 2);
     Set<String> containers = Set.copyOf(engine.containers("web"));
     assertThat(containers).hasSize(2);
 
     swarm.stop("m1");
     startManager();
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> running().size() == 2);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> running().size() == 2);
     assertThat(engine.containers("web")).containsExactlyInAnyOrderElementsOf(containers);
 
     swarm.control("m1").removeService(RemoveServiceRequest.newBuilder().setServiceId(service).build());
-    await().atMost(PATIENCE).until(() -> engine.docker("ps", "-aq").orFail().isEmpty());
+    await().atMost(WAIT_TIMEOUT).until(() -> engine.docker("ps", "-aq").orFail().isEmpty());
   }
 }

@@ -62,7 +62,7 @@ class DockerOverTlsTest {
       await().untilAsserted(() -> assertThat(docker(host, ours, "events", "--since", "60s", "--until", "0s", "--filter",
           "type=node").orFail()).contains("node update", "alpha"));
 
-      assertThat(docker(host, foreign, "node", "ls").refusal()).contains("tls");
+      assertThat(docker(host, foreign, "node", "ls").errorMessage()).contains("tls");
       assertThat(DockerDrivenNode.at(host, "", "--tls", "node", "ls").exitCode()).isNotZero();
       assertThat(DockerDrivenNode.at(host, "", "node", "ls").exitCode()).isNotZero();
       assertThat(node.output("node", "ls", "--format", "{{.Hostname}}")).isEqualTo("alpha");

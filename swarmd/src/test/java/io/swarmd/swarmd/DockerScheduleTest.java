@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,9 +38,10 @@ class DockerScheduleTest {
   @Test
   @Tag("looks-after-itself-1")
   @Tag("looks-after-itself-9")
-  void aJobWithAScheduleIsCreatedAndRunsWhenAsked() throws IOException {
+  void scheduledJobIsCreatedAndRunsOnDemand() throws IOException {
     try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
-      assertThat(node.docker("service", "create", "--no-resolve-image", "--label", "swarmd.schedule=60 * * * *", "img").refusal())
+      assertThat(node.docker("service", "create", "--no-resolve-image", "--label", "swarmd.schedule=60 * * * *", "img")
+          .errorMessage())
           .contains("label swarmd.schedule: '60' is not in the minutes, 0 to 59");
       node.output("service", "create", "--no-resolve-image", "--name", "backup", "--mode", "replicated-job",
           "--label", "swarmd.schedule=0 3 1 1 *", "img");
@@ -48,7 +49,7 @@ class DockerScheduleTest {
       assertThat(node.output("service", "inspect", "--pretty", "backup")).containsPattern("next run 20[0-9]{2}-01-01T03:00Z");
       assertThat(node.output("service", "ps", "-q", "backup")).isEmpty();
       node.output("service", "update", "--force", "backup");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("1/1 (0/1 completed)"));
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("1/1 (0/1 completed)"));
     }
   }
 
@@ -58,9 +59,9 @@ class DockerScheduleTest {
   void aServiceStopsAtOnceAndStartsWithItsCount() throws IOException {
     try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
       node.output("service", "create", "-d", "--no-resolve-image", "--name", "web", "--replicas", "5", "img");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("5/5"));
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("5/5"));
       node.output("service", "update", "--label-add", "swarmd.stopped=true", "web");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("0/5"));
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("0/5"));
       node.output("service", "update", "--no-resolve-image", "--image", "img:2", "web");
       node.output("service", "update", "--label-rm", "swarmd.stopped", "web");
       assertThat(replicas(node)).isEqualTo("5/5");
@@ -74,7 +75,7 @@ class DockerScheduleTest {
     Path base = LocalSwarm.temporaryDirectory();
     try (LocalSwarm swarm = new LocalSwarm(base)) {
       swarm.start("m1", "--executor", "process");
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+      await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
       ServiceSpec.Builder spec = ServiceSpec.newBuilder();
       spec.getAnnotationsBuilder().setName("db");
       spec.getReplicatedBuilder().setReplicas(2);
@@ -86,14 +87,14 @@ class DockerScheduleTest {
       String id = control.createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService().getId();
       GetResourceRequest runs = GetResourceRequest.newBuilder().setResourceId(ExecRuns.resourceId(id)).build();
       try {
-        CommandEnd end = await().atMost(PATIENCE).ignoreExceptions().until(
+        CommandEnd end = await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(
             () -> ExecRuns.read(control.getResource(runs).getResource()).getFirst().getEnd(),
             last -> last.getOutput().endsWith("full in 1\n"));
         assertThat(end.getExitCode()).isEqualTo(3);
         assertThat(end.getOutput()).hasSize(1024);
       } finally {
         control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
             .until(() -> control.listTasks(ListTasksRequest.getDefaultInstance()).getTasksCount() == 0);
       }
     }
@@ -109,7 +110,7 @@ class DockerScheduleTest {
   void deploysDoNotFightWithScaling() throws IOException {
     Path base = LocalSwarm.temporaryDirectory();
     try (DockerDrivenNode node = new DockerDrivenNode(base, "alpha").createSwarm()) {
-      assertThat(node.docker("service", "create", "--no-resolve-image", "--label", "swarmd.scale.cpu=70", "img").refusal())
+      assertThat(node.docker("service", "create", "--no-resolve-image", "--label", "swarmd.scale.cpu=70", "img").errorMessage())
           .contains("label swarmd.scale.cpu: there is no label swarmd.scale.max");
       assertThat(deploy(node, base, ", replicas: 3")).isEqualTo("3 ");
       assertThat(scale(node, 6)).isEqualTo("6 ");
@@ -144,11 +145,11 @@ class DockerScheduleTest {
 
   @Test
   @Tag("looks-after-itself-50")
-  void withoutLabelsOfOursAnUpdateIsAsInDocker() throws IOException {
+  void updateWithoutSwarmdLabelsMatchesDocker() throws IOException {
     try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
       node.output("service", "create", "-d", "--no-resolve-image", "--name", "web", "--update-monitor", "1ms",
           "--rollback-monitor", "1ms", "img:1");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("1/1"));
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(replicas(node)).isEqualTo("1/1"));
       assertThat(keys(node)).containsExactly("CreatedAt", "Endpoint", "ID", "Spec", "UpdatedAt", "Version");
 
       change(node, "img:2 0, before img:1 0, completed: update completed", "update", "--no-resolve-image", "--image", "img:2");
@@ -169,7 +170,8 @@ class DockerScheduleTest {
     command.addAll(List.of("-d", "web"));
     assertThat(node.docker(command.toArray(String[]::new))).isEqualTo(new DockerDrivenNode.CommandResult(0, "web\n", ""));
     String spec = "{{.TaskTemplate.ContainerSpec.Image}} {{len .Labels}},{{end}}";
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("service", "inspect", "--format", "{{with .Spec}}" + spec
+    await().atMost(WAIT_TIMEOUT)
+        .untilAsserted(() -> assertThat(node.output("service", "inspect", "--format", "{{with .Spec}}" + spec
         + " before {{with .PreviousSpec}}" + spec + "{{with .UpdateStatus}} {{.State}}: {{.Message}}{{end}}", "web"))
         .isEqualTo(expected));
   }
@@ -204,7 +206,7 @@ class DockerScheduleTest {
       assertThat(node.docker(deploy).err()).as("docker shows no warnings of the first deploy")
           .contains("remove the service swarm-cronjob", "First put 'CRON_TZ=Europe/Paris ' in front");
       node.output("service", "rm", "helper");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(
           node.output("service", "ps", "--format", "{{.CurrentState}}", "s_date")).startsWith("Running"));
     }
   }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -52,7 +52,7 @@ class DockerServiceCommandsTest {
   }
 
   private static void awaitReplicas(String service, String replicas) {
-    await().atMost(PATIENCE).until(() -> node.output("service", "ls", "--filter", "name=" + service, "--format",
+    await().atMost(WAIT_TIMEOUT).until(() -> node.output("service", "ls", "--filter", "name=" + service, "--format",
         "{{.Replicas}}").equals(replicas));
   }
 
@@ -67,7 +67,7 @@ class DockerServiceCommandsTest {
     assertThat(created.err()).contains("could not be accessed on a registry");
     assertThat(node.output("service", "ls", "--format", "{{.Name}} {{.Mode}} {{.Replicas}} {{.Image}}"))
         .isEqualTo("web replicated 2/2 img:latest");
-    assertThat(node.docker("service", "create", "--detach", "--no-resolve-image", "--name", "web", "img").refusal())
+    assertThat(node.docker("service", "create", "--detach", "--no-resolve-image", "--name", "web", "img").errorMessage())
         .contains("name conflicts with an existing object: service web already exists");
     String unnamed = node.output("service", "create", "--detach", "--no-resolve-image", "img");
     assertThat(inspect("service", "{{.Spec.Name}}", unnamed)).matches("[a-z]+_[a-z]+\\d+");
@@ -98,7 +98,7 @@ class DockerServiceCommandsTest {
 
     node.output("service", "rollback", "--detach", "web");
     assertThat(inspect("service", "{{json .Spec}}", "web")).isEqualTo(before);
-    await().atMost(PATIENCE).until(() -> inspect("service", "{{.UpdateStatus.State}}", "web")
+    await().atMost(WAIT_TIMEOUT).until(() -> inspect("service", "{{.UpdateStatus.State}}", "web")
         .equals("rollback_completed"));
 
     String force = "{{.Spec.TaskTemplate.ForceUpdate}}";
@@ -115,11 +115,11 @@ class DockerServiceCommandsTest {
   void otherModes() {
     create("everywhere", "--mode", "global", "img");
     awaitReplicas("everywhere", "1/1");
-    assertThat(node.docker("service", "scale", "everywhere=2").refusal())
+    assertThat(node.docker("service", "scale", "everywhere=2").errorMessage())
         .contains("scale can only be used with replicated or replicated-job mode");
     create("job", "--mode", "replicated-job", "--replicas", "2", "--restart-condition", "none", "img");
     assertThat(inspect("service", "{{.Spec.Mode.ReplicatedJob.MaxConcurrent}}", "job")).isEqualTo("2");
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("service", "ps", "--format",
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(node.output("service", "ps", "--format",
         "{{.DesiredState}}", "job").lines()).hasSize(2).containsOnly("Complete"));
   }
 
@@ -130,10 +130,10 @@ class DockerServiceCommandsTest {
     create("web", "--replicas", "2", "img");
     awaitReplicas("web", "2/2");
     node.output("service", "update", "--detach", "--env-add", "B=2", "web");
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("service", "ps", "-f", "node=self", "-f",
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(node.output("service", "ps", "-f", "node=self", "-f",
         "desired-state=running", "--format", "{{.Name}} {{.Node}}", "web").lines())
         .containsExactlyInAnyOrder("web.1 alpha", "web.2 alpha"));
-    assertThat(node.docker("service", "logs", "nothing").refusal()).contains("no such task or service: nothing");
+    assertThat(node.docker("service", "logs", "nothing").errorMessage()).contains("no such task or service: nothing");
     assertThat(node.output("node", "ps", "--format", "{{.Name}}").lines()).contains("web.1", "web.2");
   }
 
@@ -146,7 +146,7 @@ class DockerServiceCommandsTest {
     create("web", "--secret", "s", "img");
     assertThat(inspect("secret", "{{json .Spec}}", "s")).isEqualTo("{\"Name\":\"s\",\"Labels\":{\"a\":\"b\"}}");
     assertThat(inspect("config", "{{printf \"%s\" .Spec.Data}}", "c")).isEqualTo("text");
-    assertThat(node.docker("secret", "rm", "s").refusal()).contains("is in use by the following service: web");
+    assertThat(node.docker("secret", "rm", "s").errorMessage()).contains("is in use by the following service: web");
     assertThat(node.output("secret", "ls", "--filter", "label=a=b", "--format", "{{.Name}}")).isEqualTo("s");
     assertThat(node.output("secret", "ls", "--filter", "label=a=c", "-q")).isEmpty();
   }
@@ -166,16 +166,16 @@ class DockerServiceCommandsTest {
   @Tag("engine-49")
   void networks() {
     node.output("network", "create", "-d", "overlay", "--subnet", "10.9.0.0/24", "n");
-    assertThat(node.docker("network", "create", "-d", "overlay", "n").refusal())
+    assertThat(node.docker("network", "create", "-d", "overlay", "n").errorMessage())
         .contains("network with name n already exists");
     create("web", "--network", "n", "img");
-    assertThat(node.docker("network", "rm", "n").refusal()).contains("is in use by service");
+    assertThat(node.docker("network", "rm", "n").errorMessage()).contains("is in use by service");
     assertThat(node.output("network", "ls", "--filter", "scope=swarm", "--format", "{{.Name}}").lines())
         .containsExactlyInAnyOrder("ingress", "n");
     create("hosted", "--network", "host", "img");
     assertThat(inspect("service", "{{(index .Spec.TaskTemplate.Networks 0).Target}}", "hosted")).matches("[0-9a-z]{25}");
     node.output("service", "rm", "web", "hosted");
-    await().atMost(PATIENCE).until(() -> node.docker("network", "rm", "n").exitCode() == 0);
+    await().atMost(WAIT_TIMEOUT).until(() -> node.docker("network", "rm", "n").exitCode() == 0);
   }
 
   @Test
@@ -186,7 +186,7 @@ class DockerServiceCommandsTest {
     node.dockerWithInput("hush", "secret", "create", "whispered", "-").orFail();
     node.output("service", "rm", "announced");
     node.output("secret", "rm", "whispered");
-    await().atMost(PATIENCE).untilAsserted(() -> {
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
       List<String> events = node.output("events", "--since", "1h", "--until", "0s", "--filter", "scope=swarm", "--format",
           "{{.Type}} {{.Action}} {{.Actor.Attributes.name}}").lines().toList();
       assertThat(events).containsOnlyOnce("service create announced", "service remove announced", "secret create whispered",
@@ -203,6 +203,6 @@ class DockerServiceCommandsTest {
     assertThat(node.output("ps").lines()).hasSize(1);
     assertThat(node.output("images").lines()).hasSize(1);
     assertThat(node.output("inspect", "--format", "{{.Spec.Name}}", "web")).isEqualTo("web");
-    assertThat(node.docker("run", "img").refusal()).contains("no Docker Engine answers at unix:");
+    assertThat(node.docker("run", "img").errorMessage()).contains("no Docker Engine answers at unix:");
   }
 }

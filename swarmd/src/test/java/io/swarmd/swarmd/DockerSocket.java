@@ -14,11 +14,11 @@ import org.awaitility.Awaitility;
 /** Sends requests to a daemon's Docker API without the docker client. */
 record DockerSocket(Path path) {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** The complete response, with its headers. Waits until the socket exists. */
-  String answer(String request, String body) throws IOException {
-    try (SocketChannel client = Awaitility.await().pollDelay(Duration.ZERO).atMost(PATIENCE).ignoreExceptions()
+  String exchange(String request, String body) throws IOException {
+    try (SocketChannel client = Awaitility.await().pollDelay(Duration.ZERO).atMost(TIMEOUT).ignoreExceptions()
         .until(() -> SocketChannel.open(UnixDomainSocketAddress.of(path)), Objects::nonNull)) {
       String whole = request + " HTTP/1.0\r\nContent-Type: application/json\r\nContent-Length: " + body.length()
           + "\r\n\r\n" + body;
@@ -29,6 +29,6 @@ record DockerSocket(Path path) {
 
   /** {@code docker swarm init}. */
   String initSwarm(String address) throws IOException {
-    return answer("POST /swarm/init", "{\"ListenAddr\": \"" + address + "\", \"AdvertiseAddr\": \"" + address + "\"}");
+    return exchange("POST /swarm/init", "{\"ListenAddr\": \"" + address + "\", \"AdvertiseAddr\": \"" + address + "\"}");
   }
 }

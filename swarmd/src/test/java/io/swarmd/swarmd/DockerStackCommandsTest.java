@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,7 +53,7 @@ class DockerStackCommandsTest {
         assertThat(node.output(words[0], "inspect", "--format",
             "{{index .Spec.Labels \"com.docker.stack.namespace\"}}", words[1])).isEqualTo("shop");
       }
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("stack", "services", "--format",
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(node.output("stack", "services", "--format",
           "{{.Name}} {{.Replicas}}", "shop").lines()).containsExactlyInAnyOrder("shop_web 2/2", "shop_db 1/1"));
       List<String> tasks = node.output("stack", "ps", "-q", "--no-trunc", "shop").lines().sorted().toList();
       assertThat(tasks).hasSize(3);
@@ -62,11 +62,11 @@ class DockerStackCommandsTest {
       assertThat(node.output("stack", "ps", "-q", "--no-trunc", "shop").lines().sorted()).isEqualTo(tasks);
       Files.writeString(file, COMPOSE.formatted("2"));
       node.output("stack", "deploy", "-d", "--resolve-image", "never", "-c", file.toString(), "shop");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("stack", "ps", "-q", "--no-trunc", "shop")
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(node.output("stack", "ps", "-q", "--no-trunc", "shop")
           .lines()).hasSize(4).containsAll(tasks));
 
       node.output("stack", "rm", "shop");
-      await().atMost(PATIENCE).untilAsserted(() -> {
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
         assertThat(node.output("stack", "ls", "--format", "{{.Name}}")).isEmpty();
         assertThat(node.output("secret", "ls", "-q") + node.output("config", "ls", "-q")).isEmpty();
       });
@@ -99,7 +99,7 @@ class DockerStackCommandsTest {
       assertThat(after).isNotEqualTo(before).hasSameSizeAs(before);
       assertThat(node.output("secret", "ls", "-q")).isEqualTo(secret);
       assertThat(usedConfig(node)).isEqualTo(after);
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("stack", "ps", "-q", "shop").lines()).hasSize(5));
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(node.output("stack", "ps", "-q", "shop").lines()).hasSize(5));
 
       node.output("service", "rollback", "-d", "shop_web");
       assertThat(usedConfig(node)).isEqualTo(before);
@@ -125,12 +125,12 @@ class DockerStackCommandsTest {
     Path file = Files.writeString(base.resolve("compose.yml"), web);
     try (DockerDrivenNode node = new DockerDrivenNode(base, "alpha").createSwarm()) {
       deploy(node, file);
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("stack", "ps", "--no-trunc", "--format",
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(node.output("stack", "ps", "--no-trunc", "--format",
           "{{.DesiredState}} {{.CurrentState}} {{.Error}}", "shop"))
           .startsWith("Running Pending").endsWith("\"waits for shop_db: there is no such service yet\""));
       Files.writeString(file, web + "  db: {image: img}\n");
       deploy(node, file);
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(node.output("stack", "services", "--format",
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(node.output("stack", "services", "--format",
           "{{.Name}} {{.Replicas}}", "shop").lines()).containsExactlyInAnyOrder("shop_web 1/1", "shop_db 1/1"));
     }
   }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -43,9 +43,9 @@ class DockerSwarmCommandsTest {
     assertThat(first.output("version", "--format", "{{.Server.APIVersion}} {{.Client.APIVersion}}"))
         .startsWith("1.56 ");
     assertThat(first.output("swarm", "--help")).contains("init ", "join ").doesNotContain("leave ", "unlock ");
-    assertThat(first.docker("service", "ls").refusal())
+    assertThat(first.docker("service", "ls").errorMessage())
         .contains("This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\"");
-    assertThat(first.docker("swarm", "leave").refusal()).endsWith("This node is not part of a swarm");
+    assertThat(first.docker("swarm", "leave").errorMessage()).endsWith("This node is not part of a swarm");
     assertThat(first.output("network", "ls", "-q")).isEmpty();
   }
 
@@ -57,10 +57,10 @@ class DockerSwarmCommandsTest {
         "\"AdvertiseAddr\":\"a\\n--listen-debug\\n127.0.0.1:1\"", "\"DefaultAddrPool\":[\"--autolock\"]")) {
       assertThat(requests.ask("POST /swarm/init", "application/json", "{" + members + "}")).startsWith("HTTP/1.1 400");
     }
-    assertThat(first.docker("swarm", "init", "--advertise-addr", "0.0.0.0").refusal())
+    assertThat(first.docker("swarm", "init", "--advertise-addr", "0.0.0.0").errorMessage())
         .contains("daemon: advertise address must be a non-zero IP address", "--advertise-addr").doesNotContain("remote-api");
     for (String address : List.of("0.0.0.0", "0.0.0.0:2000")) {
-      assertThat(first.docker("swarm", "init", "--advertise-addr", first.address(), "--data-path-addr", address).refusal())
+      assertThat(first.docker("swarm", "init", "--advertise-addr", first.address(), "--data-path-addr", address).errorMessage())
           .contains("daemon: data path address must be a non-zero IP address");
     }
     assertThat(first.state()).isEqualTo(State.INACTIVE);
@@ -75,7 +75,7 @@ class DockerSwarmCommandsTest {
   void aSwarmIsFoundedAndChanged() {
     String founded = first.output("swarm", "init", "--advertise-addr", first.address(), "--listen-addr", first.address());
     assertThat(founded).contains("is now a manager", "docker swarm join --token SWMTKN-1-", first.address());
-    assertThat(first.docker("swarm", "init").refusal()).contains("This node is already part of a swarm.");
+    assertThat(first.docker("swarm", "init").errorMessage()).contains("This node is already part of a swarm.");
 
     String worker = first.output("swarm", "join-token", "-q", "worker");
     String manager = first.output("swarm", "join-token", "-q", "manager");
@@ -113,8 +113,8 @@ class DockerSwarmCommandsTest {
     assertThat(Integer.parseInt(first.output("node", "inspect", "--format", "{{.Version.Index}}", node))).isGreaterThan(version);
     assertThat(first.output("node", "inspect", "--format", "{{.Spec.Labels.a}} {{.Spec.Availability}}", "self"))
         .isEqualTo("1 drain");
-    assertThat(first.docker("node", "update", "--label-add", "a=1", "self").refusal()).contains("node self not found");
-    assertThat(first.docker("node", "demote", node).refusal())
+    assertThat(first.docker("node", "update", "--label-add", "a=1", "self").errorMessage()).contains("node self not found");
+    assertThat(first.docker("node", "demote", node).errorMessage())
         .contains("attempting to demote the last manager of the swarm");
   }
 
@@ -128,16 +128,17 @@ class DockerSwarmCommandsTest {
     String output = first.output("swarm", "update", "--autolock=true");
     String key = output.lines().map(String::strip).filter(line -> line.startsWith("SWMKEY-1-")).findFirst().orElseThrow();
     assertThat(first.output("swarm", "unlock-key", "-q")).isEqualTo(key);
-    assertThat(first.docker("swarm", "unlock").refusal()).contains("swarm is not locked");
+    assertThat(first.docker("swarm", "unlock").errorMessage()).contains("swarm is not locked");
     first.stop();
     first.start();
     assertThat(first.state()).as("known before anything is started").isEqualTo(State.LOCKED);
     assertThat(first.output("info", "--format", "{{.Swarm.LocalNodeState}}")).isEqualTo("locked");
-    assertThat(first.docker("node", "ls").refusal()).contains("Swarm is encrypted and needs to be unlocked");
+    assertThat(first.docker("node", "ls").errorMessage()).contains("Swarm is encrypted and needs to be unlocked");
     first.output("version");
-    assertThat(first.dockerWithInput("SWMKEY-1-" + "A".repeat(43), "swarm", "unlock").refusal()).contains("invalid key provided");
-    assertThat(first.dockerWithInput("garbage", "swarm", "unlock").refusal()).contains("invalid key string");
-    assertThat(first.docker("swarm", "leave").refusal()).contains("Swarm is encrypted and locked.");
+    assertThat(first.dockerWithInput("SWMKEY-1-" + "A".repeat(43), "swarm", "unlock").errorMessage())
+        .contains("invalid key provided");
+    assertThat(first.dockerWithInput("garbage", "swarm", "unlock").errorMessage()).contains("invalid key string");
+    assertThat(first.docker("swarm", "leave").errorMessage()).contains("Swarm is encrypted and locked.");
     first.dockerWithInput(key, "swarm", "unlock").orFail();
     assertThat(first.output("node", "ls", "--format", "{{.Status}}")).isEqualTo("Ready");
   }
@@ -150,22 +151,22 @@ class DockerSwarmCommandsTest {
     first.createSwarm();
     try (DockerDrivenNode second = new DockerDrivenNode(base, "beta");
         DockerDrivenNode third = new DockerDrivenNode(base, "gamma")) {
-      assertThat(second.docker("swarm", "join", "--token", "SWMTKN-1-nonsense", first.address()).refusal())
+      assertThat(second.docker("swarm", "join", "--token", "SWMTKN-1-nonsense", first.address()).errorMessage())
           .contains("invalid join token");
       assertThat(second.docker("swarm", "join", "--token", first.output("swarm", "join-token", "-q", "worker"),
           "--listen-addr", second.address().replace("127.0.0.1", "0.0.0.0"), first.address()).orFail())
           .isEqualTo("This node joined a swarm as a worker.");
       assertThat(second.output("info", "--format", "{{.Swarm.NodeAddr}}")).isEqualTo("127.0.0.1");
-      assertThat(second.docker("node", "ls").refusal())
+      assertThat(second.docker("node", "ls").errorMessage())
           .contains("Worker nodes can't be used to view or modify cluster state.");
       assertThat(second.output("swarm", "--help")).contains("leave ").doesNotContain("unlock ");
 
       assertThat(third.docker("swarm", "join", "--token", first.output("swarm", "join-token", "-q", "manager"),
           "--listen-addr", third.address(), "--advertise-addr", third.address(), first.address()).orFail())
           .isEqualTo("This node joined a swarm as a manager.");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(first.docker("info").err())
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(first.docker("info").err())
           .contains("two-manager configuration"));
-      await().atMost(PATIENCE).untilAsserted(() ->
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() ->
           assertThat(third.output("node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}").lines())
               .containsExactlyInAnyOrder("alpha Ready Leader", "beta Ready ", "gamma Ready Reachable"));
 
@@ -173,10 +174,10 @@ class DockerSwarmCommandsTest {
       assertThat(first.output("node", "ls", "--format", "{{.Hostname}} {{.Status}}").lines())
           .as("it stays listed until it is removed").contains("beta Down");
       assertThat(first.output("node", "rm", "beta")).isEqualTo("beta");
-      assertThat(third.docker("swarm", "leave").refusal()).contains("Without a Raft quorum");
+      assertThat(third.docker("swarm", "leave").errorMessage()).contains("Without a Raft quorum");
       assertThat(third.output("swarm", "leave", "--force")).isEqualTo("Node left the swarm.");
     }
-    assertThat(first.docker("swarm", "leave").refusal()).contains("Removing the last manager erases all current state");
+    assertThat(first.docker("swarm", "leave").errorMessage()).contains("Removing the last manager erases all current state");
     assertThat(first.output("swarm", "leave", "--force")).isEqualTo("Node left the swarm.");
     assertThat(first.output("info", "--format", "{{.Swarm.LocalNodeState}}")).isEqualTo("inactive");
     first.createSwarm();
@@ -196,7 +197,7 @@ class DockerSwarmCommandsTest {
       second.output("swarm", "join", "--token", pasted, "--listen-addr", second.address(), "--advertise-addr",
           second.address(), first.address() + "\r");
     }
-    await().atMost(PATIENCE).until(() -> first.docker("node", "ls").exitCode() != 0);
+    await().atMost(WAIT_TIMEOUT).until(() -> first.docker("node", "ls").exitCode() != 0);
     assertThat(first.output("network", "ls", "-q")).as("there is no Engine with networks of its own").isEmpty();
     first.output("swarm", "init", "--force-new-cluster", "--advertise-addr", first.address(), "--listen-addr",
         first.address());

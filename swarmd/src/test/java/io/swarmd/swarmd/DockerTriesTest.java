@@ -38,7 +38,7 @@ class DockerTriesTest {
     node.stop();
     node.start();
     for (int tries = 0; tries < 2; tries++) {
-      assertThat(node.dockerWithInput("SWMKEY-1-" + "A".repeat(43), "swarm", "unlock").refusal())
+      assertThat(node.dockerWithInput("SWMKEY-1-" + "A".repeat(43), "swarm", "unlock").errorMessage())
           .contains("invalid key provided");
     }
     node.dockerWithInput(key, "swarm", "unlock").orFail();
@@ -52,7 +52,7 @@ class DockerTriesTest {
       String token = refusing.output("swarm", "join-token", "-q", "worker");
       String wrong = token.substring(0, token.length() - 25) + "0".repeat(25);
       for (int tries = 0; tries < 2; tries++) {
-        assertThat(join(refusing, wrong).refusal()).contains("A valid join token is necessary to join this cluster");
+        assertThat(join(refusing, wrong).errorMessage()).contains("A valid join token is necessary to join this cluster");
       }
       join(welcoming, welcoming.output("swarm", "join-token", "-q", "worker")).orFail();
     }

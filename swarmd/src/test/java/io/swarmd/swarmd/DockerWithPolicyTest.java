@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 class DockerWithPolicyTest {
 
   private static final String TOKEN = "a-token-of-this-test";
-  private static final String REFUSED = "Error response from daemon: ";
+  private static final String REJECTED = "Error response from daemon: ";
 
   private static Path base;
   private static OpensslAuthority authority;
@@ -77,7 +77,7 @@ class DockerWithPolicyTest {
             .addMembers("group:nogroup"))
         .addTeams(Team.newBuilder().setName("pay").addStacks("pay").addMembers("bob")).build();
     apply(node, policy);
-    await().until(() -> ask("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
+    await().until(() -> exchange("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
   }
 
   @AfterAll
@@ -149,7 +149,7 @@ class DockerWithPolicyTest {
     return Channels.newInputStream(channel);
   }
 
-  private static String ask(String socket, String call, String body) throws IOException {
+  private static String exchange(String socket, String call, String body) throws IOException {
     try (InputStream answer = send(socket, call, body)) {
       return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
     }
@@ -191,7 +191,8 @@ class DockerWithPolicyTest {
     runsHerStack("docker");
     assertThat(node.output("service", "ls", "--format", "{{.Name}}")).isEqualTo("pay_web");
     assertThat(as("alice", "network ls").orFail()).doesNotContain("pay");
-    assertThat(as("vera", "ps").refusal()).as("only the socket for viewers shows a node's containers").contains("for admins");
+    assertThat(as("vera", "ps").errorMessage()).as("only the socket for viewers shows a node's containers")
+        .contains("for admins");
     assertThat(as("alice", "events --since 600s --until 0s").orFail()).contains("service create", "shop_pw")
         .doesNotContain("pay", "alpha");
     assertThat(as("vera", "events --since 600s --until 0s").orFail()).contains("shop_web", "pay_web");
@@ -203,16 +204,18 @@ class DockerWithPolicyTest {
   @Tag("teams-6")
   @Tag("teams-17")
   void stackOfAnotherTeamIsOutOfReach() throws IOException {
-    assertThat(as("alice", "service rm pay_web").refusal()).containsPattern("not found|No such service");
-    assertThat(as("vera", "service rm pay_web").refusal())
-        .isEqualTo(REFUSED + "user vera may not call DELETE /services/pay_web: that is for members of teams");
-    assertThat(as("alice", "stack deploy -c " + stack("shop:1") + " pay").refusal()).contains("failed to create", "shop")
+    assertThat(as("alice", "service rm pay_web").errorMessage()).containsPattern("not found|No such service");
+    assertThat(as("vera", "service rm pay_web").errorMessage())
+        .isEqualTo(REJECTED + "user vera may not call DELETE /services/pay_web: that is for members of teams");
+    assertThat(as("alice", "stack deploy -c " + stack("shop:1") + " pay").errorMessage()).contains("failed to create", "shop")
         .doesNotContain("rpc error");
     String task = container("pay_web");
-    assertThat(as("alice", "exec " + task + " id").refusal()).contains("No such container");
-    assertThat(as("alice", "cp " + task + ":/run/secrets/pw -").refusal()).containsPattern("No such container|Could not find");
-    assertThat(as("alice", "service logs pay_web").refusal()).contains("no such task or service");
-    assertThat(ask("shop.sock", "POST /exec/0123." + task.replaceFirst(".*\\.", "") + "/start", "{}")).startsWith("HTTP/1.1 40");
+    assertThat(as("alice", "exec " + task + " id").errorMessage()).contains("No such container");
+    assertThat(as("alice", "cp " + task + ":/run/secrets/pw -").errorMessage())
+        .containsPattern("No such container|Could not find");
+    assertThat(as("alice", "service logs pay_web").errorMessage()).contains("no such task or service");
+    assertThat(exchange("shop.sock", "POST /exec/0123." + task.replaceFirst(".*\\.", "") + "/start", "{}"))
+        .startsWith("HTTP/1.1 40");
     assertThat(node.output("service", "ls", "--format", "{{.Image}}", "-f", "name=pay")).isEqualTo("pay:1");
   }
 
@@ -222,14 +225,15 @@ class DockerWithPolicyTest {
     CommandResult run = as("alice", "run busybox");
     assertThat(run.exitCode()).isEqualTo(125);
     assertThat(run.err()).contains("user alice may not call POST /containers/create: that is for admins");
-    assertThat(as("erin", "run busybox").refusal()).contains("no Docker Engine answers");
+    assertThat(as("erin", "run busybox").errorMessage()).contains("no Docker Engine answers");
     for (String call : List.of("GET /containers/json", "GET /images/json", "POST /build", "POST /session", "POST /swarm/leave",
         "POST /networks/prune", "POST /networks/shop_x/connect", "POST /containers/shop_x/kill", "GET /system/df",
         "GET /distribution/../containers/x/json", "GET /distribution/%2e%2e/containers/x/json", "POST /volumes/create",
         "POST /networks/create", "POST /nodes/alpha/update", "GET /unknown")) {
-      assertThat(ask("shop.sock", call, "{\"Name\":\"shop_x\"}")).as(call).startsWith("HTTP/1.1 403").contains("{\"message\":");
+      assertThat(exchange("shop.sock", call, "{\"Name\":\"shop_x\"}")).as(call).startsWith("HTTP/1.1 403")
+          .contains("{\"message\":");
     }
-    assertThat(ask("shop.sock", "GET /info", "")).contains("\"ControlAvailable\":true", "\"Error\":\"\"")
+    assertThat(exchange("shop.sock", "GET /info", "")).contains("\"ControlAvailable\":true", "\"Error\":\"\"")
         .doesNotContain(base.toString(), "SWMTKN");
   }
 
@@ -237,7 +241,7 @@ class DockerWithPolicyTest {
   void memberRunsNoPrivilegedCommand() throws IOException {
     node.output("service", "create", "-d", "--name", "shop_job", "shop:1");
     try {
-      assertThat(ask("shop.sock", "POST /containers/" + container("shop_job") + "/exec",
+      assertThat(exchange("shop.sock", "POST /containers/" + container("shop_job") + "/exec",
           "{\"privileged\":true,\"Cmd\":[\"id\"]}"))
           .startsWith("HTTP/1.1 403").contains("may not run a command with --privileged");
     } finally {
@@ -249,8 +253,8 @@ class DockerWithPolicyTest {
   @Tag("teams-19")
   void joinTokensAreForAdmins() {
     for (String user : List.of("alice", "vera", "dave")) {
-      assertThat(as(user, "swarm join-token -q worker").refusal())
-          .isEqualTo(REFUSED + "user " + user + " may not call GET /swarm: that is for admins");
+      assertThat(as(user, "swarm join-token -q worker").errorMessage())
+          .isEqualTo(REJECTED + "user " + user + " may not call GET /swarm: that is for admins");
     }
     assertThat(as("erin", "swarm join-token -q worker").orFail()).startsWith("SWMTKN");
     as("dave", "node update --label-add by=dave alpha").orFail();
@@ -263,34 +267,35 @@ class DockerWithPolicyTest {
     try (InputStream events = send("shop.sock", "GET /events", "")) {
       assertThat(new String(events.readNBytes(12), StandardCharsets.UTF_8)).isEqualTo("HTTP/1.1 200");
       apply(node, policy.toBuilder().removeTeams(0).clearTokens().build());
-      assertThat(as("alice", "service ls").refusal())
-          .isEqualTo(REFUSED + "user alice has no role in the access policy of this cluster");
+      assertThat(as("alice", "service ls").errorMessage())
+          .isEqualTo(REJECTED + "user alice has no role in the access policy of this cluster");
       assertThat(new String(events.readAllBytes(), StandardCharsets.UTF_8)).as("the stream ends").doesNotContain("Actor");
     } finally {
       apply(node, policy);
       // The socket of a team knows the policy by a watch, which may lag.
-      await().until(() -> ask("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
+      await().until(() -> exchange("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
     }
   }
 
   @Test
   void usersOfTheMachineHaveTheRightsOfAllTheirGroups() {
     assertThat(onMachine("nobody", node, "service ls -q").orFail()).isEmpty();
-    assertThat(onMachine("nobody", node, "ps").refusal()).contains("user nobody may not call GET /containers/json");
-    assertThat(onMachine("daemon", node, "service ls").refusal()).contains("user daemon has no role");
+    assertThat(onMachine("nobody", node, "ps").errorMessage()).contains("user nobody may not call GET /containers/json");
+    assertThat(onMachine("daemon", node, "service ls").errorMessage()).contains("user daemon has no role");
   }
 
   @Test
   @Tag("teams-31")
   void tokenReplacesACertificateButNotTls() throws IOException {
     String[] tls = {"--tlsverify", "--tlscacert", file("ca.pem")};
-    await().untilAsserted(() -> assertThat(withToken(TOKEN, "ps", tls).refusal()).contains("token ci may not call"));
+    await().untilAsserted(() -> assertThat(withToken(TOKEN, "ps", tls).errorMessage()).contains("token ci may not call"));
     assertThat(withToken(TOKEN, "service ls -q", tls).orFail()).isEmpty();
-    assertThat(withToken("another", "service ls", tls).refusal()).isEqualTo(REFUSED + "the access policy has no such token");
+    assertThat(withToken("another", "service ls", tls).errorMessage())
+        .isEqualTo(REJECTED + "the access policy has no such token");
     // Without TLS the port sends no HTTP response at all, unlike for a rejected token.
-    assertThat(withToken(TOKEN, "service ls").refusal()).containsPattern("malformed HTTP response|EOF|reset by peer");
+    assertThat(withToken(TOKEN, "service ls").errorMessage()).containsPattern("malformed HTTP response|EOF|reset by peer");
     assertThat(run(List.of("docker", "--config", "/nonexistent", "-H", port, "--tlsverify", "--tlscacert", file("ca.pem")),
-        "service ls").refusal()).contains("needs a client certificate, or a token");
+        "service ls").errorMessage()).contains("needs a client certificate, or a token");
   }
 
   @Test
@@ -302,25 +307,25 @@ class DockerWithPolicyTest {
     try {
       viewerOnlyReads();
       assertThat(as("alice", "swarm join-token -q worker").orFail()).startsWith("SWMTKN");
-      await().untilAsserted(() -> assertThat(ask("shop.sock", "GET /services", "")).startsWith("HTTP/1.1 403"));
+      await().untilAsserted(() -> assertThat(exchange("shop.sock", "GET /services", "")).startsWith("HTTP/1.1 403"));
       await().untilAsserted(() -> assertThat(withToken(TOKEN, "service ls", "--tlsverify", "--tlscacert", file("ca.pem"))
-          .refusal()).doesNotContain(REFUSED));
+          .errorMessage()).doesNotContain(REJECTED));
     } finally {
       apply(node, policy);
-      await().until(() -> ask("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
+      await().until(() -> exchange("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
     }
   }
 
   /** Makes the calls of Traefik's provider for swarms, and of Portainer's agent. This node has no Engine. */
   private static void viewerOnlyReads() throws IOException {
-    assertThat(ask("view.sock", "GET /v1.24/services", "")).contains("pay_web", "traefik.enable").doesNotContain("hidden");
+    assertThat(exchange("view.sock", "GET /v1.24/services", "")).contains("pay_web", "traefik.enable").doesNotContain("hidden");
     for (String path : List.of("/_ping", "/version", "/info", "/networks?filters=%7B%22scope%22:%5B%22swarm%22%5D%7D", "/tasks",
         "/nodes", "/nodes/alpha", "/containers/json", "/images/json", "/volumes", "/events?since=1&until=2")) {
-      assertThat(ask("view.sock", "GET /v1.24" + path, "")).as(path).startsWith("HTTP/1.1 200")
+      assertThat(exchange("view.sock", "GET /v1.24" + path, "")).as(path).startsWith("HTTP/1.1 200")
           .doesNotContain("hidden", "SWMTKN");
     }
     for (String call : List.of("POST /services/create", "DELETE /services/pay_web", "GET /swarm", "GET /services/pay_web/logs")) {
-      assertThat(ask("view.sock", call, "")).as(call).startsWith("HTTP/1.1 403");
+      assertThat(exchange("view.sock", call, "")).as(call).startsWith("HTTP/1.1 403");
     }
   }
 
@@ -359,7 +364,7 @@ class DockerWithPolicyTest {
       await().until(() -> Files.readString(base.resolve("beta/certificates/swarm-node.key")).contains("ENCRYPTED"));
       manager.stop();
       manager.start();
-      assertThat(onMachine("nobody", manager, "swarm leave --force").refusal()).contains("only root may use");
+      assertThat(onMachine("nobody", manager, "swarm leave --force").errorMessage()).contains("only root may use");
       manager.dockerWithInput(key, "swarm", "unlock").orFail();
       await().until(() -> onMachine("nobody", manager, "service ls").exitCode() == 0);
     }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -48,7 +48,7 @@ class DumpTest {
   private void createSwarmWithObjects(String... flags) throws IOException {
     swarm = new LocalSwarm(base);
     swarm.start("m1", flags);
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
     swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(ServiceSpec.newBuilder()
         .setAnnotations(Annotations.newBuilder().setName("web"))
         .setReplicated(ReplicatedService.newBuilder().setReplicas(1))
@@ -90,7 +90,7 @@ class DumpTest {
     assertThatThrownBy(() -> dump("object", "thing")).hasMessage("unrecognized object type thing");
     assertThatThrownBy(() -> dump("snapshot")).hasMessageContaining("no snapshot found in ");
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
   }
 
   @Test

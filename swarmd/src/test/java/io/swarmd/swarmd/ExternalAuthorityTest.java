@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -82,7 +82,7 @@ class ExternalAuthorityTest {
   }
 
   private void awaitReady(int count) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() ->
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() ->
         nodes().stream().filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() == count);
   }
 
@@ -100,7 +100,7 @@ class ExternalAuthorityTest {
   }
 
   private void awaitRotated() {
-    await().atMost(PATIENCE).until(() -> !swarm.cluster("m1").getRootCa().hasRootRotation());
+    await().atMost(WAIT_TIMEOUT).until(() -> !swarm.cluster("m1").getRootCa().hasRootRotation());
   }
 
   /** Checks the certificate that each node has on its disk. */
@@ -204,9 +204,9 @@ class ExternalAuthorityTest {
     certify("r1", restored, clusterId);
 
     swarm.start("r1", flags);
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.cluster("r1").getId().equals(clusterId));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.cluster("r1").getId().equals(clusterId));
     swarm.join("w1", "r1", swarm.cluster("r1").getRootCa().getJoinTokens().getWorker());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.control("r1")
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.control("r1")
         .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).map(Node::getId)
         .filter(id -> !id.equals(firstId)).count() == 2);

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -31,10 +31,10 @@ class FailedStartTest {
   private Set<Thread> before;
 
   @BeforeEach
-  void found() throws IOException {
+  void initSwarm() throws IOException {
     swarm = new LocalSwarm(base);
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
     swarm.stop("m1");
     before = threads();
   }
@@ -53,9 +53,9 @@ class FailedStartTest {
   @Test
   void theManagerCannotServeItsSocket() throws IOException {
     Files.createFile(base.resolve("m1.sock"));
-    refused("the file exists and is not a socket");
+    assertStartFails("the file exists and is not a socket");
     Files.delete(base.resolve("m1.sock"));
-    startsNow();
+    assertStarts();
   }
 
   @Test
@@ -63,19 +63,19 @@ class FailedStartTest {
     Path tasks = base.resolve("m1").resolve("worker").resolve("tasks");
     Files.move(tasks, base.resolve("kept"));
     Files.createFile(tasks);
-    refused("task database " + tasks + " cannot be used");
+    assertStartFails("task database " + tasks + " cannot be used");
     Files.delete(tasks);
     Files.move(base.resolve("kept"), tasks);
-    startsNow();
+    assertStarts();
   }
 
-  private void refused(String why) {
+  private void assertStartFails(String why) {
     assertThatThrownBy(() -> swarm.start("m1")).hasMessageContaining(why);
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(threads()).isSubsetOf(before));
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(threads()).isSubsetOf(before));
   }
 
-  private void startsNow() throws IOException {
+  private void assertStarts() throws IOException {
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
   }
 }

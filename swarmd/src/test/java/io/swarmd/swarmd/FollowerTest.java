@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -53,13 +53,13 @@ class FollowerTest {
   void theLeaderSeesTheWorkerBehindAFollowerAndNoSecondRedirect() throws Exception {
     try (LocalSwarm swarm = new LocalSwarm(base)) {
       swarm.start("m1");
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+      await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
       var tokens = swarm.cluster("m1").getRootCa().getJoinTokens();
       swarm.join("m2", "m1", tokens.getManager());
       NodeCredentials worker = credentialsOf(swarm, "w1", tokens.getWorker());
       ManagedChannel follower = NodeChannels.toManager(new NodeIdentity(worker), swarm.address("m2")).build();
       try {
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> seenByTheLeader(swarm, worker, follower));
+        await().atMost(WAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> seenByTheLeader(swarm, worker, follower));
         refusedOnceRedirected(follower);
         renewed(worker, follower);
       } finally {
@@ -79,7 +79,7 @@ class FollowerTest {
 
   private static void seenByTheLeader(LocalSwarm swarm, NodeCredentials worker, ManagedChannel follower) {
     Iterator<SessionMessage> session = DispatcherGrpc.newBlockingStub(follower)
-        .withDeadlineAfter(PATIENCE).session(REQUEST);
+        .withDeadlineAfter(WAIT_TIMEOUT).session(REQUEST);
     SessionMessage first = session.next();
     assertThat(first.getNode().getId()).isEqualTo(worker.nodeId());
     assertThat(first.getSessionId()).isNotEmpty();
@@ -95,7 +95,7 @@ class FollowerTest {
     redirected.put(Metadata.Key.of("redirect", Metadata.ASCII_STRING_MARSHALLER), "10.0.0.1:1");
     DispatcherGrpc.DispatcherBlockingStub stub = DispatcherGrpc.newBlockingStub(follower)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(redirected))
-        .withDeadlineAfter(PATIENCE);
+        .withDeadlineAfter(WAIT_TIMEOUT);
     assertThatThrownBy(() -> stub.session(REQUEST).next())
         .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
           assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
@@ -107,17 +107,17 @@ class FollowerTest {
   /** The leader issues the certificate to the node that called the follower, not to the follower. */
   private static void renewed(NodeCredentials worker, ManagedChannel follower) throws Exception {
     KeyPair pair = PrivateKeys.generate();
-    String nodeId = NodeCAGrpc.newBlockingStub(follower).withDeadlineAfter(PATIENCE).issueNodeCertificate(
+    String nodeId = NodeCAGrpc.newBlockingStub(follower).withDeadlineAfter(WAIT_TIMEOUT).issueNodeCertificate(
         IssueNodeCertificateRequest.newBuilder().setCsr(ByteString.copyFrom(CertificateRequest.create(pair))).build())
         .getNodeId();
     assertThat(nodeId).isEqualTo(worker.nodeId());
-    X509Certificate renewed = await().atMost(PATIENCE).until(() -> certificate(nodeId, follower),
+    X509Certificate renewed = await().atMost(WAIT_TIMEOUT).until(() -> certificate(nodeId, follower),
         certificate -> certificate.getPublicKey().equals(pair.getPublic()));
     assertThat(renewed.getSubjectX500Principal().getName()).contains("CN=" + worker.nodeId());
   }
 
   private static X509Certificate certificate(String nodeId, ManagedChannel follower) {
-    return CertificateChain.parse(NodeCAGrpc.newBlockingStub(follower).withDeadlineAfter(PATIENCE).nodeCertificateStatus(
+    return CertificateChain.parse(NodeCAGrpc.newBlockingStub(follower).withDeadlineAfter(WAIT_TIMEOUT).nodeCertificateStatus(
         NodeCertificateStatusRequest.newBuilder().setNodeId(nodeId).build()).getCertificate().getCertificate().toByteArray())
         .getFirst();
   }

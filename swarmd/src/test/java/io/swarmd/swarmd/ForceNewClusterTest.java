@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -62,7 +62,7 @@ class ForceNewClusterTest {
   }
 
   private void awaitAnswer() {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
   }
 
   private List<Node> nodes() {
@@ -70,7 +70,7 @@ class ForceNewClusterTest {
   }
 
   private void awaitManagers(int count) {
-    await().atMost(PATIENCE).ignoreExceptions()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions()
         .until(() -> nodes().stream().filter(Node::hasManagerStatus).count() == count);
   }
 
@@ -105,7 +105,7 @@ class ForceNewClusterTest {
     Node self = nodes().stream().filter(node -> node.getDescription().getHostname().equals("m1")).findFirst()
         .orElseThrow();
     String oldAddress = swarm.address("m1");
-    await().atMost(PATIENCE).until(() -> running() == 3);
+    await().atMost(WAIT_TIMEOUT).until(() -> running() == 3);
     swarm.close();
 
     swarm.start("m1", "--force-new-cluster");
@@ -130,7 +130,7 @@ class ForceNewClusterTest {
     awaitManagers(2);
     joinManager("n3");
     awaitManagers(3);
-    await().atMost(PATIENCE).until(() -> running() == 3);
+    await().atMost(WAIT_TIMEOUT).until(() -> running() == 3);
     assertThat(swarm.cluster("n3").getId()).isEqualTo(before.getId());
   }
 
@@ -154,7 +154,7 @@ class ForceNewClusterTest {
         .hasMessageContaining("not valid after").hasMessageContaining("--force-new-cluster");
     swarm.start("m1", "--force-new-cluster");
     awaitAnswer();
-    await().atMost(PATIENCE).ignoreExceptions()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions()
         .until(() -> files.readNode(authority.roots(), Instant.now()).nodeId().equals(valid.nodeId()));
     assertThat(swarm.control("m1").listServices(ListServicesRequest.getDefaultInstance()).getServicesList())
         .extracting(Service::getId).containsExactly(service.getId());
@@ -168,13 +168,13 @@ class ForceNewClusterTest {
   void theListOfManagersIsNotBelieved() throws IOException {
     createSwarm();
     Path list = base.resolve("m1").resolve("state.json");
-    await().atMost(PATIENCE).until(() -> Files.exists(list));
+    await().atMost(WAIT_TIMEOUT).until(() -> Files.exists(list));
     swarm.stop("m1");
     Files.writeString(list, Files.readString(list).replaceAll("127\\.0\\.0\\.1:\\d+", "127.0.0.1:1"));
     swarm.start("m1", "--force-new-cluster");
     awaitAnswer();
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> Files.readString(list).contains(swarm.address("m1")));
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes().getFirst().getStatus().getState()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> Files.readString(list).contains(swarm.address("m1")));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes().getFirst().getStatus().getState()
         == NodeStatus.State.READY);
   }
 

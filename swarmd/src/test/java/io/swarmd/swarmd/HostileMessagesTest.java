@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,7 +65,7 @@ class HostileMessagesTest {
     base = LocalSwarm.temporaryDirectory();
     lone = new LoneManager(base);
     anybody = NodeChannels.unverified(lone.address()).build();
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !cluster().getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !cluster().getId().isEmpty());
   }
 
   @AfterContainer
@@ -87,7 +87,7 @@ class HostileMessagesTest {
   }
 
   private static Status sent(MethodDescriptor<?, ?> method, byte[] message) {
-    return sent(method, message, method.equals(NodeCAGrpc.getNodeCertificateStatusMethod()) ? SHORT : PATIENCE);
+    return sent(method, message, method.equals(NodeCAGrpc.getNodeCertificateStatusMethod()) ? SHORT : WAIT_TIMEOUT);
   }
 
   private static Status sent(MethodDescriptor<?, ?> method, byte[] message, Duration deadline) {
@@ -141,7 +141,7 @@ class HostileMessagesTest {
   void questionsForCertificates(@ForAll String nodeId) {
     NodeCertificateStatusRequest request = NodeCertificateStatusRequest.newBuilder()
         .setNodeIdBytes(ByteString.copyFrom(nodeId, StandardCharsets.UTF_8)).build();
-    assertThat(sent(NodeCAGrpc.getNodeCertificateStatusMethod(), request.toByteArray(), PATIENCE).getCode())
+    assertThat(sent(NodeCAGrpc.getNodeCertificateStatusMethod(), request.toByteArray(), WAIT_TIMEOUT).getCode())
         .isEqualTo(nodeId.isEmpty() ? Code.INVALID_ARGUMENT : Code.NOT_FOUND);
   }
 }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -50,7 +50,7 @@ class LeaveTest {
   void found() throws IOException {
     swarm = new LocalSwarm(base);
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes("m1").containsKey("m1"));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes("m1").containsKey("m1"));
   }
 
   @AfterEach
@@ -88,37 +88,37 @@ class LeaveTest {
 
   private void joinManager(String name) throws IOException {
     swarm.join(name, "m1", tokens().getManager());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes("m1").get(name).hasManagerStatus());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes(name).containsKey(name));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes("m1").get(name).hasManagerStatus());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes(name).containsKey(name));
   }
 
   private void awaitNodes(String through, String... names) {
-    await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> assertThat(
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
         swarm.control(through).listNodes(ListNodesRequest.getDefaultInstance()).getNodesList())
         .extracting(node -> node.getDescription().getHostname()).containsExactlyInAnyOrder(names));
   }
 
   private void awaitEmpty(String name) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(base.resolve(name)).isEmptyDirectory());
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(base.resolve(name)).isEmptyDirectory());
   }
 
   @Test
   void aWorkerThatLeavesIsRemovedAndItsTasksGoElsewhere() throws IOException {
     swarm.join("w1", "m1", tokens().getWorker());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes("m1").containsKey("w1"));
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes("m1").containsKey("w1"));
     swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(ServiceSpec.newBuilder()
         .setAnnotations(Annotations.newBuilder().setName("everywhere")).setGlobal(GlobalService.getDefaultInstance())
         .setTask(TaskSpec.newBuilder().setContainer(ContainerSpec.newBuilder().setImage("host")))).build());
-    await().atMost(PATIENCE).until(() -> running() == 2);
+    await().atMost(WAIT_TIMEOUT).until(() -> running() == 2);
     leave("w1");
     assertThat(said()).endsWith("Node left the swarm.\n");
     assertThat(warned()).isEmpty();
     awaitNodes("m1", "m1");
     awaitEmpty("w1");
-    await().atMost(PATIENCE).until(() -> running() == 1);
+    await().atMost(WAIT_TIMEOUT).until(() -> running() == 1);
     swarm.join("w1", "m1", tokens().getWorker());
     awaitNodes("m1", "m1", "w1");
-    await().atMost(PATIENCE).until(() -> running() == 2);
+    await().atMost(WAIT_TIMEOUT).until(() -> running() == 2);
   }
 
   @Test
@@ -188,6 +188,6 @@ class LeaveTest {
   private void lock() {
     swarm.updateCluster("m1", request -> request.getSpecBuilder().getEncryptionConfigBuilder().setAutoLockManagers(true));
     Path key = base.resolve("m1").resolve("certificates").resolve("swarm-node.key");
-    await().atMost(PATIENCE).until(() -> Files.readString(key).contains("ENCRYPTED PRIVATE KEY"));
+    await().atMost(WAIT_TIMEOUT).until(() -> Files.readString(key).contains("ENCRYPTED PRIVATE KEY"));
   }
 }

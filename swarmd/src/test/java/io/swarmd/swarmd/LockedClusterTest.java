@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -91,7 +91,7 @@ class LockedClusterTest {
   }
 
   private void awaitReady(String through, int count) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes(through).size() == count);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes(through).size() == count);
   }
 
   private void update(boolean locked, boolean rotate) {
@@ -126,7 +126,7 @@ class LockedClusterTest {
   }
 
   private void awaitLocked(String name) {
-    await().atMost(PATIENCE).untilAsserted(() -> {
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
       assertThat(keyText(name)).startsWith("-----BEGIN ENCRYPTED PRIVATE KEY-----\nkek-version: "
           + asked("m1").getVersion().getIndex() + "\n").contains("raft-dek: CAESM").doesNotContain(": Ei");
       assertThat(keyFile(name, unlockKey()).secrets()).containsKey(KeyFile.DATA_KEYS);
@@ -139,7 +139,7 @@ class LockedClusterTest {
 
   /** Waits until these managers encrypt with one common key other than this one, and no rotation is in progress. */
   private byte[] awaitDataKeyOtherThan(byte[] old, String... names) {
-    await().atMost(PATIENCE).untilAsserted(() -> {
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
       byte[] first = dataKey(names[0], unlockKey());
       assertThat(first).isNotEqualTo(old);
       for (String name : names) {
@@ -205,7 +205,7 @@ class LockedClusterTest {
     restart("m1", key);
     awaitReady("m1", 1);
     assertThat(swarm.cluster("m1").getId()).isNotEqualTo(first);
-    await().atMost(PATIENCE).until(() -> !Files.exists(creationMarker()));
+    await().atMost(WAIT_TIMEOUT).until(() -> !Files.exists(creationMarker()));
     assertThat(unlockKey()).isEqualTo(key);
   }
 
@@ -221,7 +221,7 @@ class LockedClusterTest {
     byte[] certificate = Files.readAllBytes(certificates("m1").resolve("swarm-node.crt"));
     update(true, false);
     awaitLocked("m1");
-    await().atMost(PATIENCE).untilAsserted(() ->
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() ->
         assertThat(Files.readAllBytes(certificates("m1").resolve("swarm-node.crt"))).isNotEqualTo(certificate));
     UnlockKey first = unlockKey();
     byte[] dataKey = awaitDataKeyOtherThan(inClear, "m1");
@@ -237,7 +237,7 @@ class LockedClusterTest {
     awaitReady("m1", 1);
 
     update(false, false);
-    await().atMost(PATIENCE).until(() -> keyText("m1").startsWith("-----BEGIN PRIVATE KEY-----\nkek-version: "
+    await().atMost(WAIT_TIMEOUT).until(() -> keyText("m1").startsWith("-----BEGIN PRIVATE KEY-----\nkek-version: "
         + swarm.cluster("m1").getMeta().getVersion().getIndex() + "\nraft-dek: Ei"));
     assertThat(asked("m1").getUnlockKey().isEmpty()).isTrue();
     assertThat(new CertificateFiles(certificates("m1")).readKey().secrets().get(KeyFile.DATA_KEY)).isEqualTo(dataKey);
@@ -294,7 +294,7 @@ class LockedClusterTest {
     swarm.stop("m3");
 
     update(false, false);
-    await().atMost(PATIENCE).until(() -> !keyText("m1").contains("ENCRYPTED") && !keyText("m2").contains("ENCRYPTED"));
+    await().atMost(WAIT_TIMEOUT).until(() -> !keyText("m1").contains("ENCRYPTED") && !keyText("m2").contains("ENCRYPTED"));
     update(true, false);
     awaitLocked("m1");
     awaitLocked("m2");

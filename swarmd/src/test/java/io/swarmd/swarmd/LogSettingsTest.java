@@ -25,14 +25,14 @@ class LogSettingsTest {
   }
 
   @Test
-  void aLineOfALibrarySaysWhatTheLibraryIsFor() {
+  void libraryLinesShowTheLibrarysPurpose() {
     assertThat(line(event("org.apache.ratis.server.RaftServer$Division", "a1: caught", new IllegalStateException("full"))))
         .isEqualTo("time=\"1970-01-01T00:00:00Z\" level=error msg=\"Raft library: a1: caught\" error=\"full\""
             + " module=RaftServer$Division\n");
   }
 
   @Test
-  void ourOwnLinesStayAsTheyAre() {
+  void ownLinesAreUnchanged() {
     assertThat(line(event("io.swarmd.dispatcher.Dispatcher", "ready", null)))
         .isEqualTo("time=\"1970-01-01T00:00:00Z\" level=error msg=\"ready\" module=dispatcher\n");
   }
@@ -40,7 +40,7 @@ class LogSettingsTest {
   @Test
   void aCallToAStoppingManagerIsNoError() {
     String logger = "org.apache.ratis.server.RaftServer$Division";
-    assertThat(LogSettings.isWorthReading(event(logger, "Failed", new ServerNotReadyException("CLOSING")))).isFalse();
-    assertThat(LogSettings.isWorthReading(event(logger, "Failed", new IllegalStateException("CLOSING")))).isTrue();
+    assertThat(LogSettings.shouldLog(event(logger, "Failed", new ServerNotReadyException("CLOSING")))).isFalse();
+    assertThat(LogSettings.shouldLog(event(logger, "Failed", new IllegalStateException("CLOSING")))).isTrue();
   }
 }

@@ -115,7 +115,7 @@ class LoginTest {
   void begin() throws IOException {
     config = Files.createTempDirectory(base, "docker");
     provider.user(ALICE, "shop-devs");
-    provider.speak(Dialect.STANDARD);
+    provider.setDialect(Dialect.STANDARD);
     apply(policy);
     await().ignoreExceptions().until(() -> anonymous("/_ping").status() == 200);
   }
@@ -132,7 +132,7 @@ class LoginTest {
     AccessGrpc.newBlockingStub(node.manager()).removePolicy(RemovePolicyRequest.getDefaultInstance());
   }
 
-  private static OutboundClient.Answer anonymous(String path) throws IOException {
+  private static OutboundClient.Response anonymous(String path) throws IOException {
     try (OutboundClient client = new OutboundClient(Files.readString(authority.file("ca.pem")))) {
       return client.get("https://" + address + path);
     }
@@ -200,9 +200,9 @@ class LoginTest {
     swarmctl("--context work stack deploy -c " + stack + " shop").orFail();
     assertThat(docker("service ls --format {{.Name}}").orFail()).isEqualTo("shop_web");
     assertThat(swarmctl("--host " + address + " service ls").orFail()).contains("shop_web").doesNotContain("pay_web");
-    assertThat(swarmctl("--host " + address + " service create --name pay_x --image x --host a:192.0.2.1").refusal())
+    assertThat(swarmctl("--host " + address + " service create --name pay_x --image x --host a:192.0.2.1").errorMessage())
         .contains("may not");
-    assertThat(swarmctl("--context work cluster unlock-key").refusal()).contains("admins");
+    assertThat(swarmctl("--context work cluster unlock-key").errorMessage()).contains("admins");
     assertThat(swarmctl("-H unix://" + node.socket() + " service ls").orFail()).contains("shop_web", "pay_web");
     await().untilAsserted(() -> assertThat(swarmctl("-H unix://" + node.socket() + " audit --user " + ALICE).orFail())
         .contains("swarmctl login", "shop_web"));
@@ -210,30 +210,30 @@ class LoginTest {
         .as("the first login makes the users' CA").contains("IssueUserCertificate");
 
     assertThat(swarmctl("logout " + address).orFail()).contains("Logged out");
-    assertThat(docker("service ls").refusal()).contains("run 'swarmctl login'");
-    assertThat(swarmctl("--context work service ls").refusal()).contains("run 'swarmctl login'");
+    assertThat(docker("service ls").errorMessage()).contains("run 'swarmctl login'");
+    assertThat(swarmctl("--context work service ls").errorMessage()).contains("run 'swarmctl login'");
   }
 
   @Test
-  void failedLoginsSayWhyAndWriteNothing() throws Exception {
-    assertThat(swarmctl("login " + address).refusal()).contains("not trusted", "--tlscacert");
+  void failedLoginsReportReasonAndWriteNothing() throws Exception {
+    assertThat(swarmctl("login " + address).errorMessage()).contains("not trusted", "--tlscacert");
     provider.failWith("access_denied", "expired_token");
-    assertThat(login().refusal()).contains("the login was denied");
-    assertThat(login().refusal()).contains("the code expired");
+    assertThat(login().errorMessage()).contains("the login was denied");
+    assertThat(login().errorMessage()).contains("the code expired");
     provider.user("mallory@example.org", "guests");
-    assertThat(login().refusal()).contains("user mallory@example.org has no role", "oidc:guests");
+    assertThat(login().errorMessage()).contains("user mallory@example.org has no role", "oidc:guests");
     String audit = "-H unix://" + node.socket() + " audit --user ";
     await().untilAsserted(() -> assertThat(swarmctl(audit + "mallory@example.org").orFail()).contains("refused", "has no role"));
     assertThat(swarmctl(audit + "root").orFail()).doesNotContain("has no role");
     assertThat(anonymous("/services").status()).isEqualTo(401);
     apply(policy.toBuilder().clearOidc().clearTeams().build());
-    await().untilAsserted(() -> assertThat(login().refusal()).contains("offers no login"));
+    await().untilAsserted(() -> assertThat(login().errorMessage()).contains("offers no login"));
     assertThat(config).isEmptyDirectory();
   }
 
   @Test
   @Tag("teams-29")
-  void aUsersCertificateIsNoManagers() throws Exception {
+  void userCertificateIsNotAManagerCertificate() throws Exception {
     provider.user("#swarm-manager", Stream.concat(Stream.of("swarm-manager", "shop-devs"),
         IntStream.range(0, 1500).mapToObj(number -> "one-of-many-groups-" + number)).toArray(String[]::new));
     assertThat(login().orFail()).contains("Logged in as #swarm-manager");
@@ -242,7 +242,7 @@ class LoginTest {
     assertThat(issued.getFirst().getNotAfter()).isCloseTo(Instant.now().plus(Duration.ofHours(12)), 60_000);
 
     save(ofBackup(), User.newBuilder().setName("vera").addGroups("swarm-manager"), Instant.now());
-    assertThat(docker("swarm join-token manager").refusal()).contains("user vera may not");
+    assertThat(docker("swarm join-token manager").errorMessage()).contains("user vera may not");
     List<X509Certificate> chain = CertificateChain.parse(Files.readAllBytes(saved("cert.pem")));
     List<X509Certificate> ofNodes = CertificateChain.parse(ControlGrpc.newBlockingStub(node.manager())
         .listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0).getRootCa().getCaCert().toByteArray());
@@ -255,10 +255,10 @@ class LoginTest {
     login().orFail();
     User.Builder alice = User.newBuilder().setName(ALICE).addGroups("oidc:shop-devs");
     save(UserAuthority.create(Instant.now()), alice, Instant.now());
-    assertThat(docker("service ls").refusal()).contains("your login is from another swarm");
+    assertThat(docker("service ls").errorMessage()).contains("your login is from another swarm");
     save(ofBackup(), alice, Instant.now().minus(Duration.ofHours(12).plusSeconds(2)));
-    assertThat(docker("service ls").refusal()).contains("your login expired at", "run 'swarmctl login'");
-    assertThat(swarmctl("--context work service ls").refusal()).contains("your login expired at");
+    assertThat(docker("service ls").errorMessage()).contains("your login expired at", "run 'swarmctl login'");
+    assertThat(swarmctl("--context work service ls").errorMessage()).contains("your login expired at");
     docker("context use work").orFail();
     swarmctl("login").orFail();
     docker("service ls").orFail();
@@ -284,13 +284,14 @@ class LoginTest {
     open.next();
     apply(policy.toBuilder().clearOidc().clearTeams().addAdmins("*").build());
     assertThatThrownBy(open::next).isInstanceOf(StatusRuntimeException.class);
-    assertThat(docker("service ls").refusal()).contains("your login is no longer valid");
+    assertThat(docker("service ls").errorMessage()).contains("your login is no longer valid");
     removePolicy();
-    assertThat(docker("swarm join-token manager").refusal()).contains("your login is no longer valid");
-    assertThat(swarmctl("--context work node ls").refusal()).contains("your login is no longer valid");
+    assertThat(docker("swarm join-token manager").errorMessage()).contains("your login is no longer valid");
+    assertThat(swarmctl("--context work node ls").errorMessage()).contains("your login is no longer valid");
     apply(policy);
     // The Engine API learns of a first policy by its watch.
-    await().untilAsserted(() -> assertThat(docker("service ls").refusal()).contains("from before its login provider changed"));
+    await().untilAsserted(() -> assertThat(docker("service ls").errorMessage())
+        .contains("from before its login provider changed"));
   }
 
   private static WatchRequest watchOf(String kind) {
@@ -313,13 +314,13 @@ class LoginTest {
   }
 
   @Test
-  void swarmctlTakesTheCertificatesThatDockerHas() throws Exception {
+  void swarmctlUsesDockerCertificates() throws Exception {
     authority.issue("vera", "extendedKeyUsage=clientAuth");
     authority.openssl("rsa", "-in", "vera-key.pem", "-traditional", "-out", config.resolve("key.pem").toString());
     Files.copy(authority.file("vera.pem"), config.resolve("cert.pem"));
     Files.copy(authority.file("ca.pem"), config.resolve("ca.pem"));
     assertThat(swarmctl("node ls --host tcp://" + address).orFail()).contains("alpha");
-    assertThat(swarmctl("node drain alpha --host tcp://" + address).refusal()).contains("vera");
+    assertThat(swarmctl("node drain alpha --host tcp://" + address).errorMessage()).contains("vera");
   }
 
   @ParameterizedTest
@@ -332,7 +333,7 @@ class LoginTest {
     String member = dialect == Dialect.GOOGLE ? ALICE : "oidc:shop-devs";
     Path file = Files.writeString(config.resolve("policy.yml"),
         recipe + "teams: {shop: {stacks: [shop], members: ['" + member + "']}}\n");
-    provider.speak(dialect);
+    provider.setDialect(dialect);
     swarmctl("-H unix://" + node.socket() + " access apply " + file).orFail();
 
     CommandResult login = login();
@@ -345,11 +346,11 @@ class LoginTest {
   void aRegistryLoginNeverGoesInClearToAPortWithTls() throws Exception {
     login().orFail();
     String answer = ApiEndpoint.ofDocker("tcp://" + address, environment())
-        .get(HttpHead.simpleGet("/distribution/app:1/json"), Waits.PATIENCE);
+        .get(HttpHead.simpleGet("/distribution/app:1/json"), Waits.WAIT_TIMEOUT);
     assertThat(answer).as("the answer to a member, who is known by TLS only").contains("cannot query a registry for app:1");
-    assertThat(docker("login -u ci -p hush registry.example").refusal()).doesNotContain("may not call");
-    assertThat(docker("ps").refusal()).contains("'docker service ps' lists tasks");
-    assertThat(swarmctl("--context work cluster join-token worker").refusal()).contains("that is for admins");
+    assertThat(docker("login -u ci -p hush registry.example").errorMessage()).doesNotContain("may not call");
+    assertThat(docker("ps").errorMessage()).contains("'docker service ps' lists tasks");
+    assertThat(swarmctl("--context work cluster join-token worker").errorMessage()).contains("that is for admins");
   }
 
   @Test
@@ -369,7 +370,7 @@ class LoginTest {
   }
 
   @Test
-  void aDeployThatIsRefusedChangesNothing() throws Exception {
+  void rejectedDeployChangesNothing() throws Exception {
     login().orFail();
     Path stack = Files.writeString(config.resolve("stack.yml"), """
         services:
@@ -377,7 +378,7 @@ class LoginTest {
           b: {image: 'b:1', ports: ['80:80'], networks: [own]}
         networks: {own: {}}
         """);
-    assertThat(swarmctl("--context work stack deploy -c " + stack + " shop").refusal())
+    assertThat(swarmctl("--context work stack deploy -c " + stack + " shop").errorMessage())
         .contains("stack.yml:2: services.a.volumes is rejected: team shop may not mount",
             "stack.yml:3: services.b is rejected: team shop may not publish").doesNotContain("copy");
     assertThat(node.output("network", "ls")).doesNotContain("shop_own");

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +41,7 @@ class LoginThroughProxyTest {
   private Map<String, String> environment;
 
   @Test
-  void theMachinesAuthoritiesAndItsProxyCount() throws Exception {
+  void usesSystemCasAndProxy() throws Exception {
     Tools.need("docker");
     base = LocalSwarm.temporaryDirectory();
     OpensslAuthority authority = new OpensslAuthority(Files.createDirectory(base.resolve("ca")));
@@ -49,7 +49,7 @@ class LoginThroughProxyTest {
     String manager = "127.0.0.1:" + Ports.free();
     try (FakeProvider provider = new FakeProvider();
         ServerSocket proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-      provider.callItself("https://" + PROVIDER);
+      provider.setIssuer("https://" + PROVIDER);
       SSLContext tls = tls(authority);
       Thread.startVirtualThread(() -> serve(proxy, tls, provider.port()));
       environment = Map.of("SSL_CERT_FILE", authority.file("ca.pem").toString(), "DOCKER_CONFIG", base + "/docker",
@@ -62,13 +62,13 @@ class LoginThroughProxyTest {
       try {
         Path policy = Files.writeString(base.resolve("policy.yml"),
             "oidc: {issuer: 'https://" + PROVIDER + "', client_id: swarm}\nadmins: [alice@example.org]\n");
-        await().atMost(PATIENCE.multipliedBy(3)).until(() -> Files.exists(base.resolve("api")) || !daemon.isAlive());
+        await().atMost(WAIT_TIMEOUT.multipliedBy(3)).until(() -> Files.exists(base.resolve("api")) || !daemon.isAlive());
         String address = "127.0.0.1:" + Ports.free();
         DockerDrivenNode.run(List.of("docker", "-H", "unix://" + base + "/api"), "", "swarm", "init", "--listen-addr", address,
             "--advertise-addr", address).orFail();
         swarmctl("--socket", base + "/control", "access", "apply", policy.toString()).orFail();
         // The port accepts clients without a certificate once it has received the policy.
-        await().atMost(PATIENCE).pollInSameThread().untilAsserted(() ->
+        await().atMost(WAIT_TIMEOUT).pollInSameThread().untilAsserted(() ->
             assertThat(swarmctl("login", manager, "--context", "work").text()).contains("Logged in as alice@example.org"));
         assertThat(swarmctl("--context", "work", "node", "ls").orFail()).contains("READY");
       } finally {
@@ -85,7 +85,7 @@ class LoginThroughProxyTest {
   }
 
   private Output swarmctl(String... arguments) {
-    return Output.of(command("swarmctl", arguments), new byte[0], PATIENCE.multipliedBy(2));
+    return Output.of(command("swarmctl", arguments), new byte[0], WAIT_TIMEOUT.multipliedBy(2));
   }
 
   private static SSLContext tls(OpensslAuthority authority) throws IOException, GeneralSecurityException {

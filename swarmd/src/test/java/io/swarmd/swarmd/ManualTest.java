@@ -34,19 +34,19 @@ class ManualTest {
   private static final Pattern LONG_NAME = Pattern.compile("--[a-z-]+");
 
   @Test
-  void thePageTellsEveryFlagAsTheHelpDoes() throws IOException {
+  void pageMatchesHelpForEveryFlag() throws IOException {
     List<String> page = Files.readAllLines(PAGE);
-    List<String> renewed = renewed(page);
+    List<String> regenerated = regenerated(page);
     if (Boolean.getBoolean("manual.write")) {
-      Files.write(PAGE, renewed);
+      Files.write(PAGE, regenerated);
     } else {
       assertThat(page).as("docs/reference/swarmd.md is not what 'swarmd --help' says; renew it, move new flags to where they "
-          + "belong, and commit it: mvn -q test -pl swarmd -Dtest=ManualTest -Dmanual.write=true").isEqualTo(renewed);
+          + "belong, and commit it: mvn -q test -pl swarmd -Dtest=ManualTest -Dmanual.write=true").isEqualTo(regenerated);
     }
   }
 
   /** The page with the current texts; new flags are added after the others of their command. */
-  private static List<String> renewed(List<String> page) {
+  private static List<String> regenerated(List<String> page) {
     List<String> lines = new ArrayList<>();
     Map<String, String> missing = new LinkedHashMap<>();
     for (String line : page) {

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,7 +29,7 @@ class NetworkWarningsTest {
           .contains("driver option swarmd.encryption: must be wireguard or esp, not tls");
       assertThat(create(node, "plain", "open")).isEmpty();
       assertThat(create(node, "web", "secret")).isEqualTo(REASON + "; its tasks wait for one");
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(
           node.output("service", "ps", "--no-trunc", "--format", "{{.Error}}", "web")).isEqualTo('"' + REASON + '"'));
       DockerDrivenNode.CommandResult updated =
           node.docker("service", "update", "--detach", "--no-resolve-image", "--env-add", "A=b", "web");

@@ -29,7 +29,7 @@ class OneOffCommandsTest {
   @TempDir private Path base;
   private LocalSwarm swarm;
 
-  private record Ended(int code, String output, String errors) {}
+  private record Outcome(int code, String output, String errors) {}
 
   @BeforeEach
   void startAManager() throws IOException {
@@ -51,8 +51,8 @@ class OneOffCommandsTest {
         "--label", "swarmd.secret-env=WORD=password", "host", "sleep", "1000");
 
     assertThat(swarmctl("", "service", "run", "web", "--", "sh", "-c", "echo $WHO $WORD; echo oh >&2; exit 3"))
-        .isEqualTo(new Ended(3, "web hush\n", "oh\n"));
-    assertThat(swarmctl("quiet", "service", "run", "-i", "web", "--", "tr", "a-z", "A-Z")).isEqualTo(new Ended(0, "QUIET", ""));
+        .isEqualTo(new Outcome(3, "web hush\n", "oh\n"));
+    assertThat(swarmctl("quiet", "service", "run", "-i", "web", "--", "tr", "a-z", "A-Z")).isEqualTo(new Outcome(0, "QUIET", ""));
     assertThat(swarmctl("", "service", "run", "web", "--", "no-such-program").code()).isEqualTo(127);
     assertThat(swarmctl("", "service", "run", "web", "--").errors()).contains("command missing after --");
     assertThat(swarm.control("m1").listServices(ListServicesRequest.getDefaultInstance()).getServicesList())
@@ -70,12 +70,12 @@ class OneOffCommandsTest {
         .containsPattern("exec task web-run-\\S+  echo\n").containsPattern("exec task web-run-\\S+  printf\n"));
   }
 
-  private Ended swarmctl(String input, String... arguments) {
+  private Outcome swarmctl(String input, String... arguments) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     int code = SwarmctlMain.program(new CommandContext(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
         new PrintStream(output, true, StandardCharsets.UTF_8), new PrintStream(errors, true, StandardCharsets.UTF_8),
         Map.<String, String>of()::get, _ -> swarm.channel("m1"), Instant::now, System::nanoTime, Thread::sleep)).run(arguments);
-    return new Ended(code, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
+    return new Outcome(code, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
   }
 }

@@ -30,7 +30,7 @@ class PackagedFilesTest {
   private static final Path CONFIGURATION = FILES.resolve("etc/swarmd/swarmd.conf");
   /** Flags that are set for an installed node: docker's commands reach it, and its tasks survive its restart. */
   private static final Set<String> SET = Set.of("--listen-engine-api fd://", "--live-restore");
-  private static final Set<String> NOT_FOR_A_FILE = Set.of(
+  private static final Set<String> COMMAND_LINE_ONLY = Set.of(
       "--config-file", "--dry-run", "--help", "--version", "--listen-debug");
   private static final String WRAPPED = "(.{1,116})(?: |$)";
   private static final List<String> HEAD = List.of(
@@ -52,7 +52,7 @@ class PackagedFilesTest {
         new ManPage(new Dump(), List.of(), List.of("swarmd(8)")));
   }
 
-  private static void holds(Path file, String text) throws IOException {
+  private static void assertContent(Path file, String text) throws IOException {
     if (Boolean.getBoolean("manual.write")) {
       Files.createDirectories(file.getParent());
       Files.writeString(file, text);
@@ -64,27 +64,27 @@ class PackagedFilesTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void manTellsEveryFlagAsTheHelpDoes(ManPage page) throws IOException {
-    holds(FILES.resolve("usr/share/man/man8").resolve(page.file()), page.text());
+  void manPagesMatchHelpForEveryFlag(ManPage page) throws IOException {
+    assertContent(FILES.resolve("usr/share/man/man8").resolve(page.file()), page.text());
   }
 
   @Test
   void theConfigurationFileHasEveryFlag() throws IOException {
     List<String> lines = new ArrayList<>(HEAD);
     for (FlagText flag : FlagText.all(new Options())) {
-      if (!NOT_FOR_A_FILE.contains(flag.names().getLast())) {
+      if (!COMMAND_LINE_ONLY.contains(flag.names().getLast())) {
         lines.add("");
         lines.addAll(flag.does().replaceAll(WRAPPED, "# $1\n").lines().toList());
         lines.add(SET.stream().filter(set -> set.split(" ")[0].equals(flag.names().getLast())).findFirst()
             .orElse("#" + flag.line()));
       }
     }
-    holds(CONFIGURATION, String.join("\n", lines) + "\n");
+    assertContent(CONFIGURATION, String.join("\n", lines) + "\n");
   }
 
   @Test
   void anInstalledNodeIsStartedWithTheFile() {
-    assertThat(ConfigurationFile.before(CONFIGURATION, List.of())).containsExactlyInAnyOrderElementsOf(
+    assertThat(ConfigurationFile.prependTo(CONFIGURATION, List.of())).containsExactlyInAnyOrderElementsOf(
         SET.stream().map(line -> line.replace(' ', '=')).toList());
   }
 }

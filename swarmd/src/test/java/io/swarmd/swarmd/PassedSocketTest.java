@@ -23,7 +23,7 @@ class PassedSocketTest {
   @TempDir private Path directory;
 
   @Test
-  void dockerIsServedAndTheEndIsLogged() throws Exception {
+  void servesDockerAndLogsShutdown() throws Exception {
     Tools.need(SYSTEMD);
     DockerSocket docker = new DockerSocket(directory.resolve("docker.sock"));
     List<String> command = new ArrayList<>(List.of(SYSTEMD, "--inetd", "--listen=" + docker.path()));
@@ -32,7 +32,7 @@ class PassedSocketTest {
     Path log = directory.resolve("log");
     Process daemon = new ProcessBuilder(command).redirectError(log.toFile()).start();
     try {
-      assertThat(docker.answer("GET /info", "")).contains("\"LocalNodeState\":\"inactive\"");
+      assertThat(docker.exchange("GET /info", "")).contains("\"LocalNodeState\":\"inactive\"");
       assertThat(docker.initSwarm("127.0.0.1:" + Ports.free())).contains(" 200 OK");
       daemon.destroy();
       assertThat(daemon.waitFor(1, TimeUnit.MINUTES)).isTrue();

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -45,7 +45,7 @@ class ProcessEndTest {
   }
 
   private static int exitCode(Process daemon) throws InterruptedException {
-    assertThat(daemon.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    assertThat(daemon.waitFor(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     return daemon.exitValue();
   }
 

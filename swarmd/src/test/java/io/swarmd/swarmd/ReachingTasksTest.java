@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -78,12 +78,12 @@ class ReachingTasksTest {
   static void createSwarm() throws IOException {
     swarm = new LocalSwarm(base);
     swarm.start("m1", "--executor", "process");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
     for (String name : List.of("m2", "m3")) {
       swarm.start(name, "--executor", "process", "--join-addr", swarm.address("m1"), "--join-token",
           swarm.cluster("m1").getRootCa().getJoinTokens().getManager());
     }
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes().stream()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes().stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() == 3);
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("web");
@@ -91,7 +91,7 @@ class ReachingTasksTest {
     spec.getTaskBuilder().getContainerBuilder().setImage("host").setDir("/tmp").addEnv("COLOUR=blue")
         .addAllCommand(List.of("sleep", "1000"));
     swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> tasks().stream()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> tasks().stream()
         .filter(task -> task.getStatus().getState() == TaskState.RUNNING).count() == 3);
     // The leader has answered so far. Followers find tasks in their own state, which may lag.
     swarm.awaitApplied();
@@ -104,7 +104,7 @@ class ReachingTasksTest {
     for (Path script : files("end-tasks.sh")) {
       new ProcessBuilder("sh", script.toString()).start().waitFor();
     }
-    await().atMost(PATIENCE).until(() -> files("pid").size() == files("exit").size());
+    await().atMost(WAIT_TIMEOUT).until(() -> files("pid").size() == files("exit").size());
   }
 
   private static List<Path> files(String name) throws IOException {
@@ -135,21 +135,21 @@ class ReachingTasksTest {
   }
 
   /** One connection and the data received on it. */
-  private static final class Talk {
+  private static final class Session {
 
     private final BlockingClientCall<ToTask, FromTask> call;
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
     private int exitCode = -1;
 
-    Talk(String manager, String taskId, OpenConnection.Builder wanted) throws Exception {
+    Session(String manager, String taskId, OpenConnection.Builder wanted) throws Exception {
       call = at(manager).connect();
       call.write(ToTask.newBuilder().setOpen(wanted.setTaskId(taskId)).build());
       assertThat(call.read().hasOpened()).isTrue();
     }
 
-    static Talk command(String manager, String taskId, TaskCommand.Builder command, String... words) throws Exception {
-      return new Talk(manager, taskId, OpenConnection.newBuilder().setCommand(command.addAllWords(List.of(words))));
+    static Session command(String manager, String taskId, TaskCommand.Builder command, String... words) throws Exception {
+      return new Session(manager, taskId, OpenConnection.newBuilder().setCommand(command.addAllWords(List.of(words))));
     }
 
     void say(byte[] bytes) throws Exception {
@@ -177,7 +177,7 @@ class ReachingTasksTest {
       return said != null;
     }
 
-    Talk hearAll() throws Exception {
+    Session hearAll() throws Exception {
       boolean more = true;
       while (more) {
         more = hear();
@@ -198,24 +198,24 @@ class ReachingTasksTest {
 
   @Test
   @Order(1)
-  void aCommandHasWhatTheTaskHasAndItsExitCodeComesBack() throws Exception {
-    Talk talk = Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder().addEnvironment("SIZE=large"),
+  void commandInheritsTaskEnvironmentAndReturnsExitCode() throws Exception {
+    Session talk = Session.command("m2", taskOn("m3"), TaskCommand.newBuilder().addEnvironment("SIZE=large"),
         "sh", "-c", "echo $COLOUR $SIZE $(pwd); read line || echo nothing >&2; exit 3").hearAll();
     assertThat(talk.output()).isEqualTo("blue large /tmp\n");
     assertThat(talk.errors.toString(StandardCharsets.UTF_8)).isEqualTo("nothing\n");
     assertThat(talk.exitCode).isEqualTo(3);
-    assertThat(Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder(), "no-such-program").hearAll().exitCode)
+    assertThat(Session.command("m2", taskOn("m3"), TaskCommand.newBuilder(), "no-such-program").hearAll().exitCode)
         .isEqualTo(127);
-    assertThat(Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder().setDirectory("/nowhere"), "true").hearAll().exitCode)
+    assertThat(Session.command("m2", taskOn("m3"), TaskCommand.newBuilder().setDirectory("/nowhere"), "true").hearAll().exitCode)
         .isEqualTo(126);
   }
 
   @Test
   @Order(2)
-  void muchPassesBothWaysUnchanged() throws Exception {
+  void largeDataPassesBothWaysUnchanged() throws Exception {
     byte[] much = new byte[20 << 20];
     new Random(1).nextBytes(much);
-    Talk talk = Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true), "cat");
+    Session talk = Session.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true), "cat");
     CompletableFuture<Void> said = CompletableFuture.runAsync(() -> {
       try {
         talk.say(much);
@@ -233,7 +233,7 @@ class ReachingTasksTest {
   @Test
   @Order(3)
   void aTerminalHasASizeAndItsKeysAreSignals() throws Exception {
-    Talk talk = Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true).setTerminal(true)
+    Session talk = Session.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true).setTerminal(true)
         .setSize(TerminalSize.newBuilder().setRows(33).setColumns(99)),
         "sh", "-c", "tty; stty size; trap 'stty size; exit 7' INT; echo " + MARK + "; while :; do sleep 0.1; done");
     talk.hearUntil(MARK);
@@ -249,7 +249,7 @@ class ReachingTasksTest {
   @Order(4)
   void aCommandThatReadsNothingEndsWithItsConnection() throws Exception {
     String known = "sleep 1000.00417";
-    Talk talk = Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true),
+    Session talk = Session.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true),
         "sh", "-c", "echo " + MARK + "; exec " + known);
     talk.hearUntil(MARK);
     CompletableFuture.runAsync(() -> {
@@ -260,9 +260,9 @@ class ReachingTasksTest {
       }
     });
     // While the shell execs the command, the process has no command line.
-    await().atMost(PATIENCE).until(() -> isRunning(known));
+    await().atMost(WAIT_TIMEOUT).until(() -> isRunning(known));
     talk.call.cancel("test", null);
-    await().atMost(PATIENCE).until(() -> !isRunning(known));
+    await().atMost(WAIT_TIMEOUT).until(() -> !isRunning(known));
   }
 
   private static boolean isRunning(String command) {
@@ -274,7 +274,7 @@ class ReachingTasksTest {
   @Order(5)
   void aPortOfTheTaskIsReached() throws Exception {
     try (ServerSocket server = new ServerSocket(Ports.free(), 1, InetAddress.getLoopbackAddress())) {
-      Talk talk = new Talk("m2", taskOn("m3"), OpenConnection.newBuilder().setPort(server.getLocalPort()));
+      Session talk = new Session("m2", taskOn("m3"), OpenConnection.newBuilder().setPort(server.getLocalPort()));
       try (Socket accepted = server.accept()) {
         talk.say("question");
         talk.end();
@@ -283,22 +283,22 @@ class ReachingTasksTest {
       }
       assertThat(talk.hearAll().output()).isEqualTo("answer");
       server.close();
-      assertThatThrownBy(() -> new Talk("m2", taskOn("m3"), OpenConnection.newBuilder().setPort(server.getLocalPort())))
+      assertThatThrownBy(() -> new Session("m2", taskOn("m3"), OpenConnection.newBuilder().setPort(server.getLocalPort())))
           .hasMessageContaining("port " + server.getLocalPort() + " of the task accepts no connection");
     }
   }
 
   @Test
   @Order(6)
-  void whatCannotBeReachedSaysWhy() {
-    assertThatThrownBy(() -> new Talk("m2", "nobody", OpenConnection.newBuilder().setPort(80)))
+  void unreachableTargetsReportReason() {
+    assertThatThrownBy(() -> new Session("m2", "nobody", OpenConnection.newBuilder().setPort(80)))
         .hasMessage("NOT_FOUND: task nobody not found");
     assertThatThrownBy(() -> at("m2").findTask(FindTaskRequest.newBuilder().setReference("web").setByPlace(true).build()))
         .hasMessageContaining("web matches 3 tasks: name one, such as web.");
-    assertThatThrownBy(() -> new Talk("m2", taskOn("m3"), OpenConnection.newBuilder()))
+    assertThatThrownBy(() -> new Session("m2", taskOn("m3"), OpenConnection.newBuilder()))
         .hasMessageContaining("what to connect to");
     OpenConnection.Builder test = OpenConnection.newBuilder().setProbe(NetworkProbe.getDefaultInstance());
-    assertThatThrownBy(() -> new Talk("m2", taskOn("m3"), test)).hasMessageContaining(
+    assertThatThrownBy(() -> new Session("m2", taskOn("m3"), test)).hasMessageContaining(
         "the task is in no network of this node's swarmd");
   }
 
@@ -319,7 +319,7 @@ class ReachingTasksTest {
 
   private static void aMemberHasItsRightsOnly() {
     for (String manager : List.of("m2", "m3")) {
-      assertThat(await().atMost(PATIENCE).ignoreExceptions().until(
+      assertThat(await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(
           () -> asAlice(manager).listTasks(ListTasksRequest.getDefaultInstance()), Objects::nonNull).getTasksList()).isEmpty();
       assertThat(writeOfOtherTeam(manager)).startsWith("PERMISSION_DENIED: user alice may not create secret pay_pw");
       assertThatThrownBy(() -> at(manager).withInterceptors(CallingUser.sending(() -> ALICE))
@@ -337,22 +337,22 @@ class ReachingTasksTest {
     // Followers answer FindTask from their own state.
     swarm.awaitApplied();
     aMemberHasItsRightsOnly();
-    Talk talk = Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true), "cat");
+    Session talk = Session.command("m2", taskOn("m3"), TaskCommand.newBuilder().setInput(true), "cat");
     talk.say("before\n");
     talk.hearUntil("before");
     swarm.stop("m1");
     // The first of these writes overlap with the election.
-    await().pollDelay(Duration.ZERO).atMost(PATIENCE).until(() -> writeOfOtherTeam("m2"),
+    await().pollDelay(Duration.ZERO).atMost(WAIT_TIMEOUT).until(() -> writeOfOtherTeam("m2"),
         outcome -> outcome.startsWith("PERMISSION_DENIED"));
     assertThat(swarm.control("m2").listSecrets(ListSecretsRequest.getDefaultInstance()).getSecretsList()).isEmpty();
     aMemberHasItsRightsOnly();
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes().stream().anyMatch(node ->
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes().stream().anyMatch(node ->
         node.getManagerStatus().getLeader() && !node.getDescription().getHostname().equals("m1")));
     talk.say("after\n");
     talk.hearUntil("after");
     talk.end();
     assertThat(talk.hearAll().exitCode).isZero();
-    assertThat(Talk.command("m2", taskOn("m3"), TaskCommand.newBuilder(), "true").hearAll().exitCode)
+    assertThat(Session.command("m2", taskOn("m3"), TaskCommand.newBuilder(), "true").hearAll().exitCode)
         .as("the new leader asks nodes, too").isZero();
   }
 }

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -40,7 +40,7 @@ class ReleasedDataTest {
   private LocalSwarm swarm;
 
   @BeforeEach
-  void make() {
+  void setUp() {
     swarm = new LocalSwarm(base);
   }
 
@@ -64,13 +64,13 @@ class ReleasedDataTest {
     return Files.readString(base.resolve(file)).strip();
   }
 
-  private List<String> unlocking() throws IOException {
+  private List<String> unlockFlags() throws IOException {
     return text("unlock-key").isEmpty() ? List.of() : List.of("--unlock-key", text("unlock-key"));
   }
 
   private List<String> objects(String node) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("object", "--state-dir", base.resolve(node).toString()));
-    arguments.addAll(unlocking());
+    arguments.addAll(unlockFlags());
     Dump dump = new Dump();
     new CommandLine(dump).parseArgs(arguments.toArray(String[]::new));
     ByteArrayOutputStream written = new ByteArrayOutputStream();
@@ -79,7 +79,7 @@ class ReleasedDataTest {
   }
 
   private void awaitServices(String manager) {
-    await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> assertThat(
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
         swarm.control(manager).listServices(ListServicesRequest.getDefaultInstance()).getServicesList())
         .extracting(service -> service.getSpec().getAnnotations().getName())
         .containsExactlyInAnyOrder("web", "shown", "local", "once"));
@@ -94,10 +94,10 @@ class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource(Released.EACH)
-  void aLockedManagerGoesOnWithItsKey(Release release) throws Exception {
+  void lockedManagerStartsWithItsKey(Release release) throws Exception {
     unpack(release, "locked");
     assertThatThrownBy(() -> swarm.start("m1")).isInstanceOf(LockedException.class);
-    swarm.start("m1", unlocking().toArray(String[]::new));
+    swarm.start("m1", unlockFlags().toArray(String[]::new));
     awaitServices("m1");
     CreateConfigRequest.Builder later = CreateConfigRequest.newBuilder();
     later.getSpecBuilder().setAnnotations(Annotations.newBuilder().setName("later"))
@@ -107,7 +107,7 @@ class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource("states")
-  void aBackupBeginsACluster(Release release, String name) throws Exception {
+  void backupRestoresCluster(Release release, String name) throws Exception {
     unpack(release, name);
     swarm.start("restored", "--restore", base.resolve("backup").toString(), "--restore-key", text("restore-key"));
     awaitServices("restored");

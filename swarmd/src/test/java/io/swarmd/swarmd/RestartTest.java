@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -45,13 +45,13 @@ class RestartTest {
 
   private void createSwarm() throws IOException {
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
   }
 
   private void joinManagers(String... names) throws IOException {
     for (String name : names) {
       swarm.join(name, "m1", swarm.cluster("m1").getRootCa().getJoinTokens().getManager());
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> managers("m1").containsKey(name));
+      await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> managers("m1").containsKey(name));
     }
   }
 
@@ -67,13 +67,13 @@ class RestartTest {
   }
 
   private void awaitNetwork(String through, String name) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.control(through)
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.control(through)
         .listNetworks(ListNetworksRequest.getDefaultInstance()).getNetworksList().stream()
         .anyMatch(network -> network.getSpec().getAnnotations().getName().equals(name)));
   }
 
   private void awaitReady(String through, String name) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.control(through)
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.control(through)
         .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
         .anyMatch(node -> node.getDescription().getHostname().equals(name)
             && node.getStatus().getState() == NodeStatus.State.READY));
@@ -94,7 +94,7 @@ class RestartTest {
       swarm.start(name);
       assertThat(swarm.address(name)).isNotEqualTo(old);
       for (String through : new String[] {"m1", "m2", "m3"}) {
-        await().atMost(PATIENCE).ignoreExceptions().until(() ->
+        await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() ->
             managers(through).get(name).getAddr().equals(swarm.address(name)));
         assertThat(managers(through).get(name).getRaftId()).isEqualTo(before.get(name).getRaftId());
         awaitNetwork(through, "kept");
@@ -110,7 +110,7 @@ class RestartTest {
     options.advertiseRemoteApi = "";
     try (io.swarmd.swarmd.node.Node wildcard = io.swarmd.swarmd.node.Node.start(options)) {
       Path list = base.resolve("m9").resolve("state.json");
-      await().atMost(PATIENCE).until(() -> Files.exists(list));
+      await().atMost(WAIT_TIMEOUT).until(() -> Files.exists(list));
       assertThat(Files.readString(list)).doesNotContain("0.0.0.0").contains(options.listenRemoteApi.substring(8));
       assertThat(wildcard).isNotNull();
     }
@@ -135,7 +135,7 @@ class RestartTest {
     String list = Files.readString(base.resolve("w1").resolve("state.json"));
     assertThat(list).contains(swarm.address("m1"));
     swarm.stop("w1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.control("m1")
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.control("m1")
         .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
         .anyMatch(node -> node.getDescription().getHostname().equals("w1")
             && node.getStatus().getState() != NodeStatus.State.READY));

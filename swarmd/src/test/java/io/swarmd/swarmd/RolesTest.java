@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -48,7 +48,7 @@ class RolesTest {
   void found() throws IOException {
     swarm = new LocalSwarm(base);
     swarm.start("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes("m1").size() == 1);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes("m1").size() == 1);
   }
 
   @AfterEach
@@ -87,19 +87,19 @@ class RolesTest {
 
   /** Waits until the node is a member and answers as a manager. */
   private void awaitManager(String through, String name) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> nodes(through).get(name).hasManagerStatus());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !nodes(name).isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes(through).get(name).hasManagerStatus());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !nodes(name).isEmpty());
   }
 
   /** Waits until the node is a worker in every respect. */
   private void awaitWorker(String through, String name) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> {
       Node node = nodes(through).get(name);
       return node.getRole() == NodeRole.WORKER && !node.hasManagerStatus();
     });
-    await().atMost(PATIENCE).until(() -> !base.resolve(name).resolve("raft").toFile().exists());
-    await().atMost(PATIENCE).until(() -> !base.resolve(name + ".sock").toFile().exists());
-    await().atMost(PATIENCE).until(() -> !keyFile(name).contains("raft-dek"));
+    await().atMost(WAIT_TIMEOUT).until(() -> !base.resolve(name).resolve("raft").toFile().exists());
+    await().atMost(WAIT_TIMEOUT).until(() -> !base.resolve(name + ".sock").toFile().exists());
+    await().atMost(WAIT_TIMEOUT).until(() -> !keyFile(name).contains("raft-dek"));
     assertThat(base.resolve(name).resolve("certificates").resolve("swarm-node.crt")).exists();
   }
 
@@ -120,14 +120,14 @@ class RolesTest {
   }
 
   private void awaitRunning(String through, int count) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> running(through).size() == count);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> running(through).size() == count);
   }
 
   @Test
   void promotedWorkersCarryTheSwarmOnWithoutItsFirstManager() throws IOException {
     swarm.join("w1", "m1", tokens().getWorker());
     swarm.join("w2", "m1", tokens().getWorker());
-    await().atMost(PATIENCE).until(() -> nodes("m1").size() == 3);
+    await().atMost(WAIT_TIMEOUT).until(() -> nodes("m1").size() == 3);
     runEverywhere("m1");
     awaitRunning("m1", 3);
     List<String> tasks = running("m1");
@@ -138,7 +138,7 @@ class RolesTest {
     awaitManager("w1", "w2");
     swarm.awaitApplied();
     swarm.stop("m1");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> {
       giveRole("w2", "w2", NodeRole.MANAGER);
       return true;
     });
@@ -173,12 +173,12 @@ class RolesTest {
     joinManagers("m2", "m3");
     String down = nodes("m1").get("m3").getId();
     swarm.stop("m3");
-    await().atMost(PATIENCE).ignoreExceptions()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions()
         .until(() -> node("m1", down).getManagerStatus().getReachability() == Reachability.UNREACHABLE);
     assertThatThrownBy(() -> giveRole("m1", "m2", NodeRole.WORKER))
         .hasMessageContaining("can't remove member from the raft: this would result in a loss of quorum");
     update("m1", node("m1", down), spec -> spec.setDesiredRole(NodeRole.WORKER));
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !node("m1", down).hasManagerStatus());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !node("m1", down).hasManagerStatus());
     swarm.start("m3");
     awaitWorker("m1", "m3");
   }
@@ -187,9 +187,9 @@ class RolesTest {
   void aPromotionThatStoppedBeforeTheJoinGoesOnAtTheNextStart() throws IOException {
     swarm.start("w1", "--join-addr", swarm.address("m1"), "--join-token", tokens().getWorker(),
         "--advertise-remote-api", "127.0.0.1:1");
-    await().atMost(PATIENCE).until(() -> nodes("m1").size() == 2);
+    await().atMost(WAIT_TIMEOUT).until(() -> nodes("m1").size() == 2);
     giveRole("m1", "w1", NodeRole.MANAGER);
-    await().atMost(PATIENCE).until(() -> keyFile("w1").contains("raft-dek"));
+    await().atMost(WAIT_TIMEOUT).until(() -> keyFile("w1").contains("raft-dek"));
     assertThat(nodes("m1").get("w1").hasManagerStatus()).isFalse();
     swarm.stop("w1");
     swarm.start("w1");

@@ -36,7 +36,7 @@ class RootCertificatesTest {
   private static final String HOLDS_KEY = " holds a private key: nothing was stored; pass certificates only";
 
   @Test
-  void aBundleWithTheKeyIsRefusedAndTheSwarmStaysAsItIs() throws IOException {
+  void bundleWithKeyIsRejectedAndSwarmIsUnchanged() throws IOException {
     Path base = LocalSwarm.temporaryDirectory();
     CertificateAuthority next = CertificateAuthority.create(Instant.now());
     String certificate = new String(next.roots().bundle());
@@ -46,16 +46,16 @@ class RootCertificatesTest {
         Files.writeString(base.resolve("noted.pem"), "subject=CN = swarm-ca\n" + certificate + "\n").toString();
     String external = "protocol=cfssl,url=https://127.0.0.1:1/sign,cacert=" + both;
     try (DockerDrivenNode node = new DockerDrivenNode(base, "alpha")) {
-      assertThat(node.docker("swarm", "init", "--external-ca", external, "--advertise-addr", node.address()).refusal())
+      assertThat(node.docker("swarm", "init", "--external-ca", external, "--advertise-addr", node.address()).errorMessage())
           .contains("CAConfig.ExternalCAs[0].CACert" + HOLDS_KEY);
       assertThat(node.state()).as("no swarm is left half made").isEqualTo(State.INACTIVE);
 
       node.createSwarm();
       String before = node.output("swarm", "ca");
       String objects = node.output("info", "--format", "{{json .Swarm.Cluster}}");
-      assertThat(node.docker("swarm", "ca", "--rotate", "-q", "--ca-cert", both, "--ca-key", key).refusal())
+      assertThat(node.docker("swarm", "ca", "--rotate", "-q", "--ca-cert", both, "--ca-key", key).errorMessage())
           .contains("invalid root certificates: CAConfig.SigningCACert" + HOLDS_KEY);
-      assertThat(node.docker("swarm", "update", "--external-ca", external).refusal()).contains(HOLDS_KEY);
+      assertThat(node.docker("swarm", "update", "--external-ca", external).errorMessage()).contains(HOLDS_KEY);
       assertThat(node.output("swarm", "ca")).isEqualTo(before);
       assertThat(node.output("info", "--format", "{{json .Swarm.Cluster}}")).isEqualTo(objects);
 
@@ -66,7 +66,7 @@ class RootCertificatesTest {
 
   /** As earlier versions stored it. */
   @Test
-  void aSwarmWithAKeyAmongItsRootCertificatesIsPutRightByItsLeader(@TempDir Path directory) {
+  void leaderRemovesKeyFromRootCertificates(@TempDir Path directory) {
     SimulatedEnvironment environment = new SimulatedEnvironment(1);
     StoreFixture store = StoreFixture.leading(environment);
     CertificateAuthority authority = CertificateAuthority.create(environment.now());

@@ -54,11 +54,11 @@ final class SampleEngine implements AutoCloseable {
     call.getResponseHeaders().add("Api-Version", "1.51");
     String path = call.getRequestURI().getPath().replaceFirst("^/v[0-9.]+", "");
     switch (path) {
-      case "/_ping", "/images/create" -> answer(call, 200, "{\"status\": \"Status: Image is up to date\"}");
-      case "/version" -> answer(call, 200, "{\"ApiVersion\": \"1.51\", \"MinAPIVersion\": \"1.24\"}");
-      case "/info" -> answer(call, 200, INFO);
-      case "/plugins", "/networks", "/containers/json", "/images/json" -> answer(call, 200, "[]");
-      case "/images/web:1/json" -> answer(call, 200, IMAGE);
+      case "/_ping", "/images/create" -> respond(call, 200, "{\"status\": \"Status: Image is up to date\"}");
+      case "/version" -> respond(call, 200, "{\"ApiVersion\": \"1.51\", \"MinAPIVersion\": \"1.24\"}");
+      case "/info" -> respond(call, 200, INFO);
+      case "/plugins", "/networks", "/containers/json", "/images/json" -> respond(call, 200, "[]");
+      case "/images/web:1/json" -> respond(call, 200, IMAGE);
       case "/events" -> {
         call.sendResponseHeaders(200, 0);
         call.getResponseBody().flush();
@@ -67,7 +67,7 @@ final class SampleEngine implements AutoCloseable {
       case "/containers/create" -> {
         containers.put(call.getRequestURI().getQuery().substring("name=".length()),
             new Container(JSON.readTree(call.getRequestBody()), "created"));
-        answer(call, 201, "{\"Warnings\": []}");
+        respond(call, 201, "{\"Warnings\": []}");
       }
       default -> serveContainer(call, path.replaceFirst("^/containers/", "").split("/", 2));
     }
@@ -77,21 +77,21 @@ final class SampleEngine implements AutoCloseable {
     String name = path[0];
     Container container = containers.get(name);
     switch (container == null ? "missing" : path.length == 1 ? "remove" : path[1]) {
-      case "json" -> answer(call, 200, container.json(name));
+      case "json" -> respond(call, 200, container.json(name));
       case "start" -> change(call, name, "running");
       case "stop" -> change(call, name, "exited");
       case "remove" -> {
         containers.remove(name);
-        answer(call, 200, "{}");
+        respond(call, 200, "{}");
       }
-      default -> answer(call, 404, "{\"message\": \"not found\"}");
+      default -> respond(call, 404, "{\"message\": \"not found\"}");
     }
   }
 
   private void change(HttpExchange call, String name, String state) throws IOException {
     JsonNode request = containers.get(name).request();
     containers.put(name, new Container(request, state));
-    answer(call, 200, "{}");
+    respond(call, 200, "{}");
     String event = "{\"Type\": \"container\", \"time\": 1, \"Actor\": {\"Attributes\": " + request.path("Labels") + "}}\n";
     for (OutputStream watcher : watchers) {
       watcher.write(event.getBytes(StandardCharsets.UTF_8));
@@ -100,7 +100,7 @@ final class SampleEngine implements AutoCloseable {
   }
 
   /** Closes the connection, as each further response on it would wait 40 ms for a delayed TCP ACK. */
-  private static void answer(HttpExchange call, int status, String json) throws IOException {
+  private static void respond(HttpExchange call, int status, String json) throws IOException {
     try (call) {
       byte[] body = json.getBytes(StandardCharsets.UTF_8);
       call.getResponseHeaders().add("Content-Type", "application/json");

@@ -59,9 +59,9 @@ import java.util.stream.IntStream;
 /** A small sample of a manager's typical work: calls of one and of many clients, and tasks that start, are replaced and end. */
 record SampleWork(Daemon manager) {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final int REPLACED_AT_ONCE = 100;
-  private static final int JOINS_AT_ONCE = 8;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int UPDATE_PARALLELISM = 100;
+  private static final int CONCURRENT_JOINS = 8;
   private static final int CONTAINERS = 3;
   private static final String SERVICE = """
       {"Name": "%s", "Labels": {"tier": "web"}, "Mode": {"Replicated": {"Replicas": %d}},
@@ -80,7 +80,7 @@ record SampleWork(Daemon manager) {
     send(docker, "POST /v1.47/services/create", SERVICE.formatted("there", CONTAINERS,
         "{\"TargetPort\": 80, \"PublishedPort\": 8080}", "worker", "{\"Target\": \"net\"}"));
     List<Service> services = manager.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList();
-    services.forEach(service -> await().atMost(PATIENCE).untilAsserted(() -> assertThat(tasks(service)).map(Task::getStatus)
+    services.forEach(service -> await().atMost(TIMEOUT).untilAsserted(() -> assertThat(tasks(service)).map(Task::getStatus)
         .hasSize(CONTAINERS).allMatch(status -> status.getState() == TaskState.RUNNING)));
     for (int round = 0; round < lists; round++) {
       Service service = services.get(round % services.size());
@@ -98,7 +98,7 @@ record SampleWork(Daemon manager) {
   }
 
   private static void send(DockerSocket docker, String request, String body) throws IOException {
-    assertThat(docker.answer(request, body)).as(request).containsPattern("^HTTP/1.. 20");
+    assertThat(docker.exchange(request, body)).as(request).containsPattern("^HTTP/1.. 20");
   }
 
   /** Workers get their certificates, open their sessions, and are removed. They are paused, so that they get no tasks. */
@@ -106,7 +106,7 @@ record SampleWork(Daemon manager) {
     Environment environment = new RealEnvironment();
     KnownManagers managers = new KnownManagers(environment.random(), List.of(new KnownManager("", manager.address())), _ -> { });
     try (EventLoop loop = environment.newLoop("joins")) {
-      calls(JOINS_AT_ONCE, count, number -> {
+      calls(CONCURRENT_JOINS, count, number -> {
         NodeCredentials node = new JoinClient(environment, loop, managers, new CertificateFiles(directory.resolve("j" + number)))
             .join(Optional.empty(), token, NodeSpec.Availability.PAUSE).join();
         return manager.control().removeNode(RemoveNodeRequest.newBuilder().setNodeId(openSession(node)).setForce(true).build());
@@ -117,7 +117,7 @@ record SampleWork(Daemon manager) {
   /** Returns the id of the node. */
   private String openSession(NodeCredentials node) {
     ManagedChannel channel = NodeChannels.toManager(new NodeIdentity(node), manager.address())
-        .intercept(new CallDeadline((int) PATIENCE.toSeconds())).build();
+        .intercept(new CallDeadline((int) TIMEOUT.toSeconds())).build();
     try {
       DispatcherGrpc.DispatcherBlockingStub dispatcher = DispatcherGrpc.newBlockingStub(channel);
       SessionMessage session = dispatcher.session(SessionRequest.newBuilder()
@@ -141,12 +141,12 @@ record SampleWork(Daemon manager) {
   /** Starts a service's tasks, replaces them, and ends them. */
   void tasks(int count) {
     Service service = create(spec("web", "first", count));
-    await().atMost(PATIENCE).until(() -> running(service, "first") == count);
+    await().atMost(TIMEOUT).until(() -> running(service, "first") == count);
     manager.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
         .setServiceVersion(service.getMeta().getVersion()).setSpec(spec("web", "second", count)).build());
-    await().atMost(PATIENCE).until(() -> running(service, "second") == count);
+    await().atMost(TIMEOUT).until(() -> running(service, "second") == count);
     manager.control().removeService(removal(service));
-    await().atMost(PATIENCE).until(() -> tasks(service).isEmpty());
+    await().atMost(TIMEOUT).until(() -> tasks(service).isEmpty());
   }
 
   private static <T> List<T> calls(int callers, int count, IntFunction<T> call)
@@ -168,7 +168,7 @@ record SampleWork(Daemon manager) {
   private static ServiceSpec spec(String name, String image, int replicas) {
     return ServiceSpec.newBuilder().setAnnotations(Annotations.newBuilder().setName(name))
         .setReplicated(ReplicatedService.newBuilder().setReplicas(replicas))
-        .setUpdate(UpdateConfig.newBuilder().setParallelism(REPLACED_AT_ONCE))
+        .setUpdate(UpdateConfig.newBuilder().setParallelism(UPDATE_PARALLELISM))
         .setTask(TaskSpec.newBuilder().setContainer(ContainerSpec.newBuilder().setImage(image))
             .setPlacement(Placement.newBuilder().addAllConstraints(replicas == 0 ? List.of() : List.of("node.role==worker"))))
         .build();

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -52,12 +52,12 @@ class SecretsInLogsTest {
   @Test
   void neitherKeysNorTokensAreLogged() throws Exception {
     swarm.start("m1", "--autolock");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> ready() == 1);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> ready() == 1);
     List<String> secrets = new ArrayList<>(secretsOfTheCluster());
     JoinTokens tokens = swarm.cluster("m1").getRootCa().getJoinTokens();
     swarm.join("m2", "m1", tokens.getManager());
     swarm.join("w1", "m1", tokens.getWorker());
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> ready() == 3);
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> ready() == 3);
     swarm.updateCluster("m1", request ->
         request.getRotationBuilder().setWorkerJoinToken(true).setManagerJoinToken(true).setManagerUnlockKey(true));
     secrets.addAll(secretsOfTheCluster());

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StackDeployTest {
 
   private static LocalSwarm swarm;
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeAll
   static void start() throws IOException {
@@ -58,7 +58,7 @@ class StackDeployTest {
     PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
     SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, Map.of("DOCKER_HOST", "unix:///none")::get,
         _ -> swarm.channel("m1"), Instant::now, System::nanoTime, Thread::sleep)).run(arguments);
-    return output.toString(StandardCharsets.UTF_8).replace(folder + "/", "");
+    return output.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
   }
 
   private String deploy(String stack, String file, String... flags) throws IOException {
@@ -67,7 +67,7 @@ class StackDeployTest {
   }
 
   private Path write(String name, String content) throws IOException {
-    return Files.setPosixFilePermissions(Files.writeString(folder.resolve(name), content),
+    return Files.setPosixFilePermissions(Files.writeString(directory.resolve(name), content),
         PosixFilePermissions.fromString("rw-r--r--"));
   }
 
@@ -83,7 +83,7 @@ class StackDeployTest {
   }
 
   @Test
-  void allThatManagersRejectIsNamedBeforeAnythingIsMade() throws IOException {
+  void reportsAllRejectionsBeforeCreatingAnything() throws IOException {
     write("large", "x".repeat(600 << 10));
 
     assertThat(deploy("wrong", """
@@ -129,7 +129,7 @@ class StackDeployTest {
   }
 
   @Test
-  void aDryRunSaysWhatWouldChange() throws IOException {
+  void dryRunReportsChanges() throws IOException {
     String file = """
         services:
           db: {image: img, secrets: [pw]}
@@ -164,7 +164,7 @@ class StackDeployTest {
   }
 
   @Test
-  void aRollbackBringsTheContentOfItsVersionBack() throws IOException {
+  void rollbackRestoresContentOfItsVersion() throws IOException {
     String file = """
         services: {web: {image: img, configs: [site], secrets: [pw], volumes: ['./mounted:/mounted:ro']}}
         configs: {site: {file: ./site}}
@@ -190,7 +190,7 @@ class StackDeployTest {
   }
 
   @Test
-  void aRunOfAScheduleIsNoChangeBySomebody() throws IOException {
+  void scheduledRunIsNotAUserChange() throws IOException {
     deploy("cron", "services: {job: {image: img, deploy: {mode: replicated-job, labels: {swarmd.schedule: '* * * * * *'}}}}");
     Service seen = service("cron_job");
     await("a run").until(() -> !service("cron_job").getMeta().getVersion().equals(seen.getMeta().getVersion()));
@@ -209,7 +209,7 @@ class StackDeployTest {
   @Test
   void aTeamNeedsNoAllowanceForTheFilesBesideItsComposeFile() throws IOException {
     write("nginx.conf", "events {}");
-    Files.createDirectory(folder.resolve("data"));
+    Files.createDirectory(directory.resolve("data"));
     Path file = write("compose.yaml", "services: {web: {image: img, volumes: ['./nginx.conf:/n.conf:ro,z', './data:/data']}}");
     swarmctl("access", "apply",
         write("access.yml", "admins: [root]\nteams: {team: {members: [ann], stacks: [team]}}").toString());
@@ -222,7 +222,7 @@ class StackDeployTest {
   }
 
   @Test
-  void managersSayWhichTasksNoNodeCanRun() throws IOException {
+  void managersReportUnschedulableTasks() throws IOException {
     assertThat(deploy("nowhere", "services: {web: {image: img, deploy: {placement: {constraints: [node.hostname == m9]}}}}"))
         .containsPattern("Warning: .*no node meets node.hostname==m9");
   }

@@ -39,7 +39,7 @@ class StartUpCache {
     try (Daemon founder = new Daemon(base, "m1"); Daemon joining = new Daemon(base, "m2");
         LocalSwarm workers = new LocalSwarm(base); SampleEngine engine = new SampleEngine()) {
       DockerSocket docker = new DockerSocket(base.resolve("docker.sock"));
-      founder.start(flags -> PROGRAM.rehearse(jar, Main.class.getName(), flags), "--executor", "docker",
+      founder.start(flags -> PROGRAM.startTrainingRun(jar, Main.class.getName(), flags), "--executor", "docker",
           "--engine-addr", engine.address(), "--listen-engine-api", "unix://" + docker.path());
       assertThat(docker.initSwarm(founder.address())).contains("200 OK");
       await().atMost(PATIENCE).until(() -> managers(founder) == 1);
@@ -61,7 +61,7 @@ class StartUpCache {
       elect(founder, joining);
       assertThat(founder.end()).as("see rehearsal.log in target/start").isZero();
     }
-    PROGRAM.keepInPieces(jar);
+    PROGRAM.installCacheInChunks(jar);
   }
 
   private static int times(int inFullTraining) {

@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -77,7 +77,7 @@ class TakeOverTest {
   @BeforeEach
   void write() {
     files = new EngineFiles(base.resolve("docker"), "thecluster", SELF);
-    cluster = FirstObjects.cluster("thecluster", files.authority(), ClusterSettings.defaults(), new SecureRandom());
+    cluster = FirstObjects.cluster("thecluster", files.ca(), ClusterSettings.defaults(), new SecureRandom());
     files.create(cluster).create(manager(SELF.nodeId())).create(SECRET);
     swarm = new LocalSwarm(base);
   }
@@ -98,8 +98,8 @@ class TakeOverTest {
         .toArray(String[]::new);
   }
 
-  private void awaitAnswer(String name) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.cluster(name).getId().equals("thecluster"));
+  private void awaitResponse(String name) {
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.cluster(name).getId().equals("thecluster"));
   }
 
   private List<Node> nodes(String name) {
@@ -113,7 +113,7 @@ class TakeOverTest {
     return out.toString(StandardCharsets.UTF_8);
   }
 
-  private void refused(String text, String... flags) {
+  private void assertRejected(String text, String... flags) {
     assertThatThrownBy(() -> swarm.start("m1", flags)).isInstanceOf(InvalidOption.class)
         .hasMessageStartingWith("--take-over: ").hasMessageContaining(text).hasMessageNotContaining("\n");
     assertThat(base.resolve("m1/raft")).doesNotExist();
@@ -137,14 +137,14 @@ class TakeOverTest {
     files.create(manager(OTHER.nodeId())).create(VOLUME);
     Map<Path, Object> before = contents(files.directory());
     swarm.start("m1", flags());
-    awaitAnswer("m1");
+    awaitResponse("m1");
     assertThat(contents(files.directory())).isEqualTo(before);
     assertThat(swarm.cluster("m1").getRootCa().getJoinTokens()).isEqualTo(cluster.getRootCa().getJoinTokens());
     assertThat(swarm.control("m1").listSecrets(ListSecretsRequest.getDefaultInstance()).getSecretsList())
         .extracting(Secret::getId).containsExactly(SECRET.getId());
     assertThat(swarm.control("m1").listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList())
         .extracting(Volume::getSpec, Volume::getVolumeInfo).containsExactly(tuple(VOLUME.getSpec(), VOLUME.getVolumeInfo()));
-    await().atMost(PATIENCE).until(() -> nodes("m1").size() == 2);
+    await().atMost(WAIT_TIMEOUT).until(() -> nodes("m1").size() == 2);
     for (Node node : nodes("m1")) {
       boolean old = node.getId().equals(OTHER.nodeId());
       assertThat(node.getRole()).isEqualTo(old ? NodeRole.WORKER : NodeRole.MANAGER);
@@ -159,7 +159,7 @@ class TakeOverTest {
           .hasMessageStartingWith("--take-over: the swarm was taken over already: leave the flag out");
     }
     swarm.start("m1", HERE);
-    awaitAnswer("m1");
+    awaitResponse("m1");
   }
 
   @Test
@@ -172,25 +172,25 @@ class TakeOverTest {
     files.create(locked.build());
     String other = UnlockKey.generate(new SecureRandom()).text();
     // Just locked: the manager's own keys are still unencrypted.
-    refused("locked with another key", flags("--unlock-key", other));
+    assertRejected("locked with another key", flags("--unlock-key", other));
     files.lock(Optional.of(key));
-    refused("is locked: give its key with --unlock-key", flags());
-    refused("locked with another key", flags("--unlock-key", other));
+    assertRejected("is locked: give its key with --unlock-key", flags());
+    assertRejected("locked with another key", flags("--unlock-key", other));
     swarm.start("m1", flags("--unlock-key", " " + key.text().substring(0, 30) + "\n" + key.text().substring(30) + " "));
-    awaitAnswer("m1");
+    awaitResponse("m1");
     swarm.stop("m1");
     assertThatThrownBy(() -> swarm.start("m1", HERE)).isInstanceOf(LockedException.class);
     swarm.start("m1", "--unlock-key", key.text(), HERE[0], HERE[1]);
-    awaitAnswer("m1");
+    awaitResponse("m1");
   }
 
   @Test
   @Tag("takeover-8")
   void otherManagersAreNamedAndLeftBehindOnlyOnRequest() throws IOException {
     files.member(ConfChangeType.ConfChangeAddNode, 8, OTHER);
-    refused("othermanager at 198.51.100.3:2377", flags());
+    assertRejected("othermanager at 198.51.100.3:2377", flags());
     swarm.start("m1", flags("--force-new-cluster"));
-    awaitAnswer("m1");
+    awaitResponse("m1");
   }
 
   /** Its Engine would start as a manager again, and wait for others forever. */
@@ -200,31 +200,31 @@ class TakeOverTest {
     demoted.getDescriptionBuilder().setHostname("m2");
     demoted.getCertificateBuilder().setRole(NodeRole.MANAGER);
     files.create(demoted.build());
-    refused("not yet workers: m2", flags());
+    assertRejected("not yet workers: m2", flags());
     assertThat(announced(flags("--dry-run"))).contains("not yet workers: m2");
     demoted.getCertificateBuilder().setRole(NodeRole.WORKER);
     files.create(demoted.build());
     swarm.start("m1", flags());
-    awaitAnswer("m1");
+    awaitResponse("m1");
   }
 
   @Test
-  void whatWouldHarmTheSwarmIsRefused() {
-    refused("add --listen-remote-api 198.51.100.2:2377", "--take-over", files.directory().toString());
+  void unsafeTakeOverIsRejected() {
+    assertRejected("add --listen-remote-api 198.51.100.2:2377", "--take-over", files.directory().toString());
     Cluster.Builder rotating = cluster.toBuilder();
     rotating.getRootCaBuilder().getRootRotationBuilder().setCaCert(ByteString.copyFromUtf8("new"));
     files.create(rotating.build());
-    refused("root CA is being rotated", flags());
+    assertRejected("root CA is being rotated", flags());
   }
 
   /** Without the CA's key no certificate for a new node can be signed. */
   @Test
-  void aSwarmWithAnExternalAuthorityGoesOnWithTheOldManagersNode() throws IOException {
+  void swarmWithExternalCaKeepsOldManagerIdentity() throws IOException {
     Cluster.Builder external = cluster.toBuilder();
     external.getRootCaBuilder().clearCaKey();
     files.create(external.build());
     swarm.start("m1", flags());
-    awaitAnswer("m1");
+    awaitResponse("m1");
     assertThat(nodes("m1")).singleElement().satisfies(node -> {
       assertThat(node.getId()).isEqualTo(SELF.nodeId());
       assertThat(node.getRole()).isEqualTo(NodeRole.MANAGER);
@@ -235,7 +235,7 @@ class TakeOverTest {
   /** With Docker's API it would otherwise continue as a process that is in no swarm. */
   @Test
   @Needs({"root", "mount", "umount"})
-  void aFullDiskEndsItAndNothingIsInTheWayOfTheNextTry() throws Exception {
+  void fullDiskAbortsAndAllowsRetry() throws Exception {
     Path state = Files.createDirectory(base.resolve("small"));
     assumeTrue(new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", state.toString()).start().waitFor() == 0,
         "this machine mounts no small disk");
@@ -245,7 +245,7 @@ class TakeOverTest {
         "unix://" + base.resolve("d.sock"))).command());
     Process daemon = new ProcessBuilder(command).redirectErrorStream(true).start();
     try {
-      assertThat(daemon.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(daemon.waitFor(WAIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(daemon.exitValue()).isEqualTo(1);
       assertThat(daemon.inputReader().readAllAsString().strip()).as("with what is left in the directory behind it")
           .matches("(?s).*\nError: [^\n]*cannot write [^\n]*No space left on device[^\n]*");
@@ -258,7 +258,7 @@ class TakeOverTest {
 
   @Test
   @Tag("takeover-20")
-  void aDryRunTellsAndWritesNothing() throws IOException {
+  void dryRunReportsWithoutWriting() throws IOException {
     files.member(ConfChangeType.ConfChangeAddNode, 8, OTHER);
     Map<Path, Object> before = contents(base);
     assertThat(announced("--take-over", files.directory().toString(), "--dry-run")).contains(

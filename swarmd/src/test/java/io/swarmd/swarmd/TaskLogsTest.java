@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,7 +62,7 @@ class TaskLogsTest {
     for (Path script : files("end-tasks.sh")) {
       new ProcessBuilder("sh", script.toString()).start().waitFor();
     }
-    await().atMost(PATIENCE).until(() -> files("pid").size() == files("exit").size());
+    await().atMost(WAIT_TIMEOUT).until(() -> files("pid").size() == files("exit").size());
   }
 
   private List<Path> files(String name) throws IOException {
@@ -74,12 +74,12 @@ class TaskLogsTest {
   private void createSwarm(String... joining) throws IOException {
     swarm = new LocalSwarm(base);
     swarm.start("m1", "--executor", "process");
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
     for (String name : joining) {
       String token = swarm.cluster("m1").getRootCa().getJoinTokens().getManager();
       swarm.start(name, "--executor", "process", "--join-addr", swarm.address("m1"), "--join-token", token);
     }
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> swarm.control("m1")
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> swarm.control("m1")
         .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() == 1 + joining.length);
     swarm.awaitApplied();
@@ -91,7 +91,7 @@ class TaskLogsTest {
         .setReplicated(ReplicatedService.newBuilder().setReplicas(replicas))
         .setTask(TaskSpec.newBuilder().setContainer(ContainerSpec.newBuilder().setImage("host")
             .addAllCommand(List.of("sh", "-c", script))))).build()).getService().getId();
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> tasks("m1").stream()
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> tasks("m1").stream()
         .filter(task -> task.getStatus().getState() == TaskState.RUNNING).count() == replicas);
   }
 
@@ -182,18 +182,18 @@ class TaskLogsTest {
     createSwarm("m2", "m3");
     create(COUNTING, 3);
     Reader reader = new Reader("m3", LogSubscriptionOptions.newBuilder().setFollow(true));
-    await().atMost(PATIENCE).until(() -> reader.lines.size() == 3);
+    await().atMost(WAIT_TIMEOUT).until(() -> reader.lines.size() == 3);
     String kept = tasks("m3").stream().filter(task -> nodeName("m3", task).equals("m3")).findFirst().orElseThrow()
         .getId();
     swarm.stop("m1");
-    await().atMost(PATIENCE).until(() -> {
+    await().atMost(WAIT_TIMEOUT).until(() -> {
       if (reader.end.isDone()) {
         reader.goOn();
       }
       return reader.cuts > 0 && reader.lines.size() > 3;
     });
     int soFar = reader.numbers(kept).size();
-    await().atMost(PATIENCE).until(() -> reader.numbers(kept).size() > soFar + 20);
+    await().atMost(WAIT_TIMEOUT).until(() -> reader.numbers(kept).size() > soFar + 20);
     List<Integer> numbers = reader.numbers(kept);
     for (int place = 1; place < numbers.size(); place++) {
       assertThat(numbers.get(place)).as("after %d", numbers.get(place - 1)).isEqualTo(numbers.get(place - 1) + 1);

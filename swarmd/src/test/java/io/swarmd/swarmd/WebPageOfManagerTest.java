@@ -1,6 +1,6 @@
 package io.swarmd.swarmd;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -63,7 +63,7 @@ class WebPageOfManagerTest {
   private int port;
 
   @BeforeEach
-  void makeCertificates() throws IOException {
+  void createCertificates() throws IOException {
     base = LocalSwarm.temporaryDirectory();
     port = Ports.free();
     authority = new OpensslAuthority(Files.createDirectory(base.resolve("ca")));
@@ -114,7 +114,7 @@ class WebPageOfManagerTest {
   }
 
   @Test
-  void whoeverKnowsThePasswordSeesTheSwarmThroughAFollower() throws Exception {
+  void passwordGrantsAccessThroughFollower() throws Exception {
     Path password = Files.writeString(base.resolve("password"), PASSWORD + "\n");
     try (LocalSwarm swarm = new LocalSwarm(base); WebUiLauncher page =
         WebUiLauncher.of(options("--web-password-file", password.toString()));
@@ -127,10 +127,10 @@ class WebPageOfManagerTest {
       assertThat(get(browser, "/api/admitted").statusCode()).isEqualTo(200);
 
       swarm.start("m1");
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
+      await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
       var follower = swarm.join("m2", "m1", swarm.cluster("m1").getRootCa().getJoinTokens().getManager());
       page.show(follower::ownManager);
-      await().atMost(PATIENCE).until(() -> readyNodes(swarm).size() == 2);
+      await().atMost(WAIT_TIMEOUT).until(() -> readyNodes(swarm).size() == 2);
       swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(twoTasks()).build());
 
       try (InputStream stream = browser.send(request("/api/live").build(), BodyHandlers.ofInputStream()).body()) {
@@ -141,7 +141,7 @@ class WebPageOfManagerTest {
         }
         assertThat(received).contains("\"name\":\"web\"", "\"name\":\"m2\"");
         String first = readyNodes(swarm).getFirst().getId();
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(get(browser, "/api/nodes/" + first + "/drain").body())
+        await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(get(browser, "/api/nodes/" + first + "/drain").body())
             .contains("\"moved\":{\"", "\"waiting\":[]"));
       }
     }
@@ -170,7 +170,7 @@ class WebPageOfManagerTest {
   }
 
   @Test
-  void certificatesDoInPlaceOfAPassword() throws Exception {
+  void certificatesReplacePassword() throws Exception {
     try (WebUiLauncher page = WebUiLauncher.of(options("--tlsverify", "--tlscacert", authority.file("ca.pem").toString()));
         HttpClient known = browser(clientCertificate(authority)); HttpClient stranger = browser()) {
       assertThat(get(known, "/api/admitted").statusCode()).as("status on %s", page).isEqualTo(200);
@@ -179,7 +179,7 @@ class WebPageOfManagerTest {
   }
 
   @Test
-  void aCertificateForViewingOnlyViews() throws Exception {
+  void viewerCertificateIsReadOnly() throws Exception {
     OpensslAuthority viewers = new OpensslAuthority(Files.createDirectory(base.resolve("viewers")));
     String rulersFile = authority.file("ca.pem").toString();
     try (WebUiLauncher page =
@@ -259,7 +259,7 @@ class WebPageOfManagerTest {
   void usersSeeWhatThePolicyGivesThem() throws Exception {
     try (LocalSwarm swarm = new LocalSwarm(base); FakeProvider provider = new FakeProvider()) {
       var manager = swarm.start("m1");
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> readyNodes(swarm).size() == 1);
+      await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> readyNodes(swarm).size() == 1);
       String shop = create(swarm, "shop_web").getId();
       String pay = create(swarm, "pay_web").getId();
       apply(swarm, provider, "oidc:shop-devs");
@@ -326,7 +326,7 @@ class WebPageOfManagerTest {
     assertThat(post(bob, finish, visitProvider(bob)).body()).contains("the provider rejects the login: access_denied");
     provider.user("bob@example.org");
     assertThat(post(bob, finish, visitProvider(bob)).statusCode()).isEqualTo(200);
-    provider.answer("/token", "{\"id_token\":\"" + provider.token(provider.claims()) + "\"}");
+    provider.stubResponse("/token", "{\"id_token\":\"" + provider.token(provider.claims()) + "\"}");
     assertThat(post(alice, finish, visitProvider(alice)).body()).contains("the ID token belongs to another login");
   }
 

@@ -34,7 +34,7 @@ public final class RecordingTransport implements Transport {
   }
 
   @Override
-  public CompletableFuture<Message> ask(Address to, Message question) {
+  public CompletableFuture<Message> request(Address to, Message question) {
     streams.add(new Sent(to, question));
     return new CompletableFuture<>();
   }

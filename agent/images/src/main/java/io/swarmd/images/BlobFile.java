@@ -38,7 +38,7 @@ final class BlobFile {
   private int attempt;
   /** Whether some bytes were hashed but not written, because the disk is full. */
   private boolean isDamaged;
-  private boolean coming;
+  private boolean fetching;
   private boolean complete;
   private Optional<IOException> failure = Optional.empty();
   private Instant used;
@@ -53,8 +53,8 @@ final class BlobFile {
   /** Fetches the rest of the blob, unless it is being fetched already. */
   synchronized void fetch(BlobSources sources) {
     used = clock.instant();
-    if (!coming && !complete) {
-      coming = true;
+    if (!fetching && !complete) {
+      fetching = true;
       failure = Optional.empty();
       // With a fast source this thread decompresses and hashes without ever blocking (design notes, D5).
       Thread.ofPlatform().daemon().name("image-part").start(() -> run(sources));
@@ -78,12 +78,12 @@ final class BlobFile {
       why = Optional.of(new IOException(failed.getMessage(), failed));
     }
     // Before readers notice, so that the reason is known when the Engine reports a failure.
-    why.ifPresent(sources::gaveUp);
+    why.ifPresent(sources::abort);
     synchronized (this) {
       if (isDamaged) {
-        beginAnew();
+        restart();
       }
-      coming = false;
+      fetching = false;
       failure = why;
       notifyAll();
     }
@@ -111,7 +111,7 @@ final class BlobFile {
         write(file, block);
         source.delivered(wanted);
       }
-    } catch (UnwrittenException full) {
+    } catch (LocalWriteException full) {
       throw new IOException(
           "blobs of images cannot be written to " + path.getParent() + ": " + full.getCause().getMessage(), full);
     } catch (IOException | RuntimeException broken) {
@@ -121,9 +121,9 @@ final class BlobFile {
   }
 
   /** Distinguishes a full local disk from a failure of the source. */
-  private static final class UnwrittenException extends IOException {
+  private static final class LocalWriteException extends IOException {
 
-    UnwrittenException(IOException cause) {
+    LocalWriteException(IOException cause) {
       super(cause);
     }
   }
@@ -138,7 +138,7 @@ final class BlobFile {
       }
     } catch (IOException full) {
       isDamaged = true;
-      throw new UnwrittenException(full);
+      throw new LocalWriteException(full);
     }
     synchronized (this) {
       written = position;
@@ -158,11 +158,11 @@ final class BlobFile {
       notifyAll();
       return Optional.empty();
     }
-    beginAnew();
+    restart();
     return Optional.of("it sent wrong bytes");
   }
 
-  private synchronized void beginAnew() {
+  private synchronized void restart() {
     digest = Blob.newDigest();
     isDamaged = false;
     received = 0;
@@ -198,12 +198,12 @@ final class BlobFile {
   private final class Follower extends InputStream {
 
     private final FileChannel file;
-    private final int ofAttempt;
+    private final int openedAttempt;
     private long position;
 
-    Follower(FileChannel file, int ofAttempt) {
+    Follower(FileChannel file, int openedAttempt) {
       this.file = file;
-      this.ofAttempt = ofAttempt;
+      this.openedAttempt = openedAttempt;
     }
 
     @Override
@@ -238,13 +238,13 @@ final class BlobFile {
       synchronized (BlobFile.this) {
         used = clock.instant();
         while (true) {
-          if (attempt != ofAttempt) {
+          if (attempt != openedAttempt) {
             throw new IOException("blob " + blob.digest() + " was corrupt and is being fetched again");
           }
           if (position < released || complete) {
             return released - position;
           }
-          if (!coming) {
+          if (!fetching) {
             throw new IOException(failure.map(Throwable::getMessage).orElse("blob " + blob.digest() + " is not being fetched"),
                 failure.orElse(null));
           }
@@ -266,7 +266,7 @@ final class BlobFile {
 
   /** Deletes the file if it is unused since that time. Readers that have it open can continue. */
   synchronized boolean deleteUnused(Instant since) throws IOException {
-    if (coming || used.isAfter(since)) {
+    if (fetching || used.isAfter(since)) {
       return false;
     }
     Files.deleteIfExists(path);

@@ -30,5 +30,5 @@ public interface BlobSources {
   void failed(Source source, String reason);
 
   /** Reports that a blob cannot be fetched, because no source is left or the local disk is full. */
-  void gaveUp(IOException reason);
+  void abort(IOException reason);
 }

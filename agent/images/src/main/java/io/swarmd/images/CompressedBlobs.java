@@ -58,11 +58,11 @@ public final class CompressedBlobs {
   }
 
   /** Returns whether blocks follow. If not, nothing is consumed. */
-  static boolean skipMarker(String digest, PushbackInputStream answer) throws IOException {
-    byte[] first = answer.readNBytes(MARKER_BYTES);
+  static boolean skipMarker(String digest, PushbackInputStream response) throws IOException {
+    byte[] first = response.readNBytes(MARKER_BYTES);
     boolean isMarked = Arrays.equals(first, marker(digest));
     if (!isMarked) {
-      answer.unread(first);
+      response.unread(first);
     }
     return isMarked;
   }

@@ -30,7 +30,7 @@ public final class LoopbackRegistry implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LoopbackRegistry.class);
   private static final int MAX_CONNECTIONS = 1000;
   private static final int SECRET_BYTES = 16;
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
   private static final String USER = "swarmd";
   private static final String VERSIONS = "/v2/";
 
@@ -94,7 +94,7 @@ public final class LoopbackRegistry implements AutoCloseable {
         SocketChannel connection = listener.accept();
         connections.add(connection);
         if (connections.size() > MAX_CONNECTIONS || !listener.isOpen()) {
-          end(connection);
+          closeConnection(connection);
         } else {
           Thread.ofVirtual().name("image-pull").start(() -> serve(connection));
         }
@@ -102,7 +102,7 @@ public final class LoopbackRegistry implements AutoCloseable {
         return;
       } catch (IOException failure) {
         log.warn("cannot accept a registry connection from the Engine: {}", failure.getMessage());
-        LockSupport.parkNanos(PAUSE.toNanos());
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
       }
     }
   }
@@ -111,17 +111,17 @@ public final class LoopbackRegistry implements AutoCloseable {
     try {
       RegistryConnection connection = new RegistryConnection(Channels.newInputStream(channel), Channels.newOutputStream(channel));
       for (var request = connection.next(); request.isPresent(); request = connection.next()) {
-        answer(connection, request.get());
+        handle(connection, request.get());
       }
     } catch (IOException | RuntimeException failure) {
       // The Engine resumes with a new request.
       log.debug("closing a registry connection: {}", failure.getMessage());
     } finally {
-      end(channel);
+      closeConnection(channel);
     }
   }
 
-  private void end(SocketChannel connection) {
+  private void closeConnection(SocketChannel connection) {
     connections.remove(connection);
     try {
       connection.close();
@@ -130,12 +130,12 @@ public final class LoopbackRegistry implements AutoCloseable {
     }
   }
 
-  private void answer(RegistryConnection connection, RegistryConnection.Request request) throws IOException {
+  private void handle(RegistryConnection connection, RegistryConnection.Request request) throws IOException {
     Optional<ReceivedImage> image = request.login().flatMap(this::admittedBy);
     if (image.isEmpty()) {
-      connection.refuse("401 Unauthorized", "UNAUTHORIZED", "this registry is for the Engine alone");
+      connection.reject("401 Unauthorized", "UNAUTHORIZED", "this registry is for the Engine alone");
     } else if (request.path().equals(VERSIONS)) {
-      connection.answer("application/json", "{}");
+      connection.respond("application/json", "{}");
     } else {
       serve(connection, request, image.get());
     }
@@ -155,22 +155,22 @@ public final class LoopbackRegistry implements AutoCloseable {
     String digest = request.path().substring(request.path().lastIndexOf('/') + 1);
     Manifest manifest = image.manifest();
     if (request.path().contains("/manifests/") && manifest.digest().equals(digest)) {
-      connection.answer(new Blob(manifest.mediaType(), digest, manifest.size()), 0,
+      connection.respond(new Blob(manifest.mediaType(), digest, manifest.size()), 0,
           new ByteArrayInputStream(manifest.text().getBytes(StandardCharsets.UTF_8)));
       return;
     }
     Optional<Blob> blob = image.blob(digest);
     if (blob.isEmpty()) {
-      connection.refuse("404 Not Found", request.path().contains("/blobs/") ? "BLOB_UNKNOWN" : "MANIFEST_UNKNOWN",
+      connection.reject("404 Not Found", request.path().contains("/blobs/") ? "BLOB_UNKNOWN" : "MANIFEST_UNKNOWN",
           "the image has no blob " + digest);
       return;
     }
     if (request.isHead()) {
-      connection.answer(blob.get(), 0, InputStream.nullInputStream());
+      connection.respond(blob.get(), 0, InputStream.nullInputStream());
       return;
     }
     try (InputStream bytes = image.open(blob.get(), request.offset())) {
-      connection.answer(blob.get(), request.offset(), bytes);
+      connection.respond(blob.get(), request.offset(), bytes);
     }
   }
 
@@ -182,6 +182,6 @@ public final class LoopbackRegistry implements AutoCloseable {
     } catch (IOException failure) {
       log.debug("the registry was already closed", failure);
     }
-    connections.forEach(this::end);
+    connections.forEach(this::closeConnection);
   }
 }

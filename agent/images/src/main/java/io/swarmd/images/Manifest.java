@@ -17,17 +17,17 @@ public record Manifest(String mediaType, String text) {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String DOCKER = "application/vnd.docker.distribution.manifest.v2+json";
-  private static final String SETTINGS = "application/vnd.docker.container.image.v1+json";
+  private static final String CONFIG = "application/vnd.docker.container.image.v1+json";
   private static final String PLAIN_LAYER = "application/vnd.docker.image.rootfs.diff.tar";
 
   /** Creates the manifest of an image with uncompressed layers. The result is the same on all nodes. */
-  public static Manifest of(String settingsDigest, long settingsSize, List<String> layers, List<Long> sizes) {
+  public static Manifest of(String configDigest, long configSize, List<String> layers, List<Long> sizes) {
     List<String> blobs = new ArrayList<>();
     for (int i = 0; i < layers.size(); i++) {
       blobs.add(descriptor(PLAIN_LAYER, sizes.get(i), layers.get(i)));
     }
     return new Manifest(DOCKER, "{\"schemaVersion\":2,\"mediaType\":\"" + DOCKER + "\",\"config\":"
-        + descriptor(SETTINGS, settingsSize, settingsDigest) + ",\"layers\":["
+        + descriptor(CONFIG, configSize, configDigest) + ",\"layers\":["
         + blobs.stream().collect(Collectors.joining(",")) + "]}");
   }
 
@@ -68,7 +68,7 @@ public record Manifest(String mediaType, String text) {
   }
 
   /** The digest of the image config, which some Engines use as the image id; empty for an index. */
-  public String settings() {
+  public String configDigest() {
     return json().path("config").path("digest").asText("");
   }
 

@@ -54,10 +54,10 @@ public final class ReceivedBlobs {
   }
 
   /** Blocks until this node starts to receive an image, or the timeout expires. */
-  public synchronized void await(String digest, Duration limit) throws InterruptedIOException {
-    long end = System.nanoTime() + limit.toNanos();
+  public synchronized void await(String digest, Duration timeout) throws InterruptedIOException {
+    long end = System.nanoTime() + timeout.toNanos();
     try {
-      for (long left = limit.toNanos(); left > 0 && !images.containsKey(digest); left = end - System.nanoTime()) {
+      for (long left = timeout.toNanos(); left > 0 && !images.containsKey(digest); left = end - System.nanoTime()) {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
     } catch (InterruptedException interrupted) {
@@ -80,14 +80,14 @@ public final class ReceivedBlobs {
     });
   }
 
-  boolean isHere(Blob blob) {
+  boolean contains(Blob blob) {
     BlobFile file = files.get(blob.digest());
     return file != null && file.isComplete();
   }
 
   /** Deletes files that nobody has read for a while. */
   public void sweep() {
-    Instant since = clock.instant().minus(SavedImages.KEPT);
+    Instant since = clock.instant().minus(SavedImages.RETENTION);
     files.keySet().forEach(digest -> files.computeIfPresent(digest, (_, file) -> {
       try {
         return file.deleteUnused(since) ? null : file;

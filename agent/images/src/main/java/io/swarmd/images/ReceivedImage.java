@@ -27,7 +27,7 @@ public final class ReceivedImage {
   private final BlobSources sources;
   private final LocalBlobs own;
   private final Map<String, Blob> blobs = new HashMap<>();
-  private volatile boolean over;
+  private volatile boolean finished;
 
   ReceivedImage(Manifest manifest, ReceivedBlobs files, BlobSources sources, LocalBlobs own) {
     this.manifest = manifest;
@@ -93,15 +93,15 @@ public final class ReceivedImage {
   }
 
   private Optional<Blob> offered(String digest) {
-    return blob(digest).filter(wanted -> !over || files.isHere(wanted));
+    return blob(digest).filter(wanted -> !finished || files.contains(wanted));
   }
 
   /** Reports that the Engine has the image, or does not want it any more. */
-  public void end() {
-    over = true;
+  public void finish() {
+    finished = true;
   }
 
   synchronized boolean isUnused(Predicate<String> kept) {
-    return over && blobs.keySet().stream().noneMatch(kept);
+    return finished && blobs.keySet().stream().noneMatch(kept);
   }
 }

@@ -65,7 +65,7 @@ final class RegistryConnection {
     return HttpHead.response(status).with("Docker-Distribution-Api-Version", "registry/2.0").with("Content-Type", contentType);
   }
 
-  void answer(String contentType, String text) throws IOException {
+  void respond(String contentType, String text) throws IOException {
     send(response("200 OK", contentType), text);
   }
 
@@ -74,7 +74,7 @@ final class RegistryConnection {
     output.write(head ? response.with("Content-Length", body.length).encode() : response.encode(body));
   }
 
-  void refuse(String status, String code, String message) throws IOException {
+  void reject(String status, String code, String message) throws IOException {
     String text = "{\"errors\":[{\"code\":\"" + code + "\",\"message\":\"" + message.replaceAll("[\"\\\\]", "") + "\"}]}";
     HttpHead response = response(status, "application/json");
     send(status.startsWith("401") ? response.with("WWW-Authenticate", "Basic realm=\"swarmd\"") : response, text);
@@ -86,10 +86,10 @@ final class RegistryConnection {
    * @param bytes begin at the offset
    * @throws IOException if they end early; the connection is of no use then
    */
-  void answer(Blob blob, long offset, InputStream bytes) throws IOException {
+  void respond(Blob blob, long offset, InputStream bytes) throws IOException {
     long length = blob.size() - offset;
     if (length < 0) {
-      refuse("416 Range Not Satisfiable", "SIZE_INVALID", "the blob is shorter");
+      reject("416 Range Not Satisfiable", "SIZE_INVALID", "the blob is shorter");
       return;
     }
     HttpHead response = response(offset == 0 ? "200 OK" : "206 Partial Content", blob.mediaType())

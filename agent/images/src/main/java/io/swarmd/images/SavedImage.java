@@ -47,9 +47,9 @@ public final class SavedImage {
     try {
       TarFile.Entry list = required(tar, LIST);
       JsonNode image = JSON.readTree(tar.text(list)).path(0);
-      TarFile.Entry settings = required(tar, image.path("Config").asText());
-      String text = tar.text(settings);
-      return Blob.digest(text).equals(id) ? ofLayers(tar, id, settings, text, image.path("Layers"))
+      TarFile.Entry config = required(tar, image.path("Config").asText());
+      String text = tar.text(config);
+      return Blob.digest(text).equals(id) ? ofLayers(tar, id, config, text, image.path("Layers"))
           : ofBlobs(tar, id, compressed(tar, text, image.path("Layers")));
     } catch (JacksonException | IllegalArgumentException unreadable) {
       throw new IOException(
@@ -61,9 +61,9 @@ public final class SavedImage {
     return tar.entry(name).orElseThrow(() -> new IOException("the Engine saved an image without " + name));
   }
 
-  private static SavedImage ofLayers(TarFile tar, String id, TarFile.Entry settings, String text, JsonNode files)
+  private static SavedImage ofLayers(TarFile tar, String id, TarFile.Entry config, String text, JsonNode files)
       throws IOException {
-    Map<String, TarFile.Entry> blobs = new HashMap<>(Map.of(id, settings));
+    Map<String, TarFile.Entry> blobs = new HashMap<>(Map.of(id, config));
     List<String> layers = new ArrayList<>();
     List<Long> sizes = new ArrayList<>();
     JsonNode digests = JSON.readTree(text).path("rootfs").path("diff_ids");
@@ -73,12 +73,12 @@ public final class SavedImage {
       layers.add(digests.get(i).asText());
       sizes.add(layer.size());
     }
-    return new SavedImage(tar, Manifest.of(id, settings.size(), layers, sizes), blobs, Map.of());
+    return new SavedImage(tar, Manifest.of(id, config.size(), layers, sizes), blobs, Map.of());
   }
 
-  private static Map<String, TarFile.Entry> compressed(TarFile tar, String settings, JsonNode files) throws IOException {
+  private static Map<String, TarFile.Entry> compressed(TarFile tar, String config, JsonNode files) throws IOException {
     Map<String, TarFile.Entry> layers = new HashMap<>();
-    JsonNode digests = JSON.readTree(settings).path("rootfs").path("diff_ids");
+    JsonNode digests = JSON.readTree(config).path("rootfs").path("diff_ids");
     for (int i = 0; i < digests.size(); i++) {
       Optional<TarFile.Entry> layer = tar.entry(files.path(i).asText());
       if (layer.isPresent() && tar.beginsWith(layer.get(), GZIP)) {

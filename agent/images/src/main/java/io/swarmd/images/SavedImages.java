@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class SavedImages {
 
   /** How long files are kept after their last use. */
-  public static final Duration KEPT = Duration.ofMinutes(10);
+  public static final Duration RETENTION = Duration.ofMinutes(10);
 
   private static final Logger log = LoggerFactory.getLogger(SavedImages.class);
 
@@ -59,7 +59,7 @@ public final class SavedImages {
     }
 
     synchronized void deleteUnused(String id) {
-      if (!swept && !used.plus(KEPT).isAfter(clock.instant())) {
+      if (!swept && !used.plus(RETENTION).isAfter(clock.instant())) {
         delete(file(id));
         image = Optional.empty();
         swept = true;
@@ -155,7 +155,8 @@ public final class SavedImages {
   /** The id of the image with this config, if it was ever here. Other Engines take the config's digest as the id. */
   public Optional<String> idByConfig(String configDigest) {
     return known.entrySet().stream().filter(entry -> entry.getValue().text().contains(configDigest))
-        .filter(entry -> entry.getValue().settings().equals(configDigest)).map(Map.Entry::getKey).min(Comparator.naturalOrder());
+        .filter(entry -> entry.getValue().configDigest().equals(configDigest)).map(Map.Entry::getKey)
+        .min(Comparator.naturalOrder());
   }
 
   /** Forgets an image that the Engine no longer has. */

@@ -35,7 +35,7 @@ class CompressedBlobsTest {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final List<Long> offsets = new CopyOnWriteArrayList<>();
   private byte[] layer = halfRandom(4 * Block.SIZE + 7);
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static byte[] halfRandom(int size) {
     byte[] random = new byte[size / 2];
@@ -71,7 +71,7 @@ class CompressedBlobsTest {
   private ReceivedImage receive(BlobSources.Source... nodes) throws IOException {
     failures.clear();
     Manifest manifest = Manifest.of(Blob.digest("{}"), 2, List.of(digest()), List.of((long) layer.length));
-    return new ReceivedBlobs(folder, InstantSource.system()).receive(manifest, new BlobSources() {
+    return new ReceivedBlobs(directory, InstantSource.system()).receive(manifest, new BlobSources() {
       @Override
       public Source current() throws IOException {
         if (failures.size() == nodes.length) {
@@ -86,7 +86,7 @@ class CompressedBlobsTest {
       }
 
       @Override
-      public void gaveUp(IOException reason) {}
+      public void abort(IOException reason) {}
     }, (_, _) -> Optional.empty());
   }
 
@@ -107,25 +107,25 @@ class CompressedBlobsTest {
       }
       int lastBlock = (size - 1) / Block.SIZE * Block.SIZE;
       assertThat(all(image.openCompressed(digest(), lastBlock))).isEqualTo(blocks(from(lastBlock)));
-      assertThat(folder.resolve(Blob.hex(digest())).toFile()).size().isLessThan(size / 2 + 200);
+      assertThat(directory.resolve(Blob.hex(digest())).toFile()).size().isLessThan(size / 2 + 200);
     }
   }
 
   @Test
-  void blocksGoOnAsTheyCame() throws IOException {
+  void forwardsBlocksUnchanged() throws IOException {
     layer = new byte[1000];
     assertThat(all(receive(sending(block(layer))).openCompressed(digest(), 0))).isEqualTo(block(layer));
   }
 
   @Test
-  void anOlderNodeContinuesAtTheBlockThatBrokeOff() throws IOException {
+  void olderNodeResumesAtInterruptedBlock() throws IOException {
     ReceivedImage image = receive(sending(Arrays.copyOf(blocks(layer), Block.SIZE * 3 / 2)), this::olderNode);
     assertThat(all(image.open(digest(), 0))).isEqualTo(layer);
     assertThat(offsets).containsExactly((long) Block.SIZE);
   }
 
   @Test
-  void aWrongLayerNeverGoesOnInWhole() throws IOException {
+  void corruptLayerIsNeverFullyForwarded() throws IOException {
     byte[] wrong = blocks(layer);
     wrong[100]++;
     ReceivedImage image = receive(sending(wrong));
@@ -172,7 +172,7 @@ class CompressedBlobsTest {
   }
 
   @Test
-  void aMalformedBlockIsRefusedAndAnotherNodeIsUsed() throws IOException {
+  void rejectsMalformedBlockAndFailsOver() throws IOException {
     ReceivedImage image = receive(sending(block(Zstd.compress(new byte[Block.SIZE + 1]))),
         sending(block(Zstd.compress(new byte[5]))), sending(block(new byte[20])), sending(block(new byte[Block.SIZE + 1])),
         sending(new byte[] {-1, -1, -1, -1}), sending(blocks(layer)));

@@ -45,14 +45,14 @@ class LoopbackRegistryTest {
   private final List<String> reads = new CopyOnWriteArrayList<>();
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private Instant now = Instant.EPOCH;
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private ReceivedBlobs parts;
   private LoopbackRegistry registry;
   private String login = "";
 
   @BeforeEach
   void open() throws IOException {
-    parts = new ReceivedBlobs(folder, () -> now);
+    parts = new ReceivedBlobs(directory, () -> now);
     registry = new LoopbackRegistry(
         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0)));
   }
@@ -87,7 +87,7 @@ class LoopbackRegistryTest {
     }
 
     @Override
-    public void gaveUp(IOException reason) {
+    public void abort(IOException reason) {
       failures.add("gave up: " + reason.getMessage());
     }
   }
@@ -124,7 +124,7 @@ class LoopbackRegistryTest {
   }
 
   @Test
-  void anEngineGetsTheManifestAndThenTheParts() throws Exception {
+  void servesManifestThenBlobs() throws Exception {
     receive(image.index(), this::good);
     assertThat(get("/v2/").statusCode()).isEqualTo(200);
     HttpResponse<byte[]> index = get("/v2/app/manifests/" + image.index().digest());
@@ -145,7 +145,7 @@ class LoopbackRegistryTest {
 
   @Test
   @Tag("images-between-nodes-21")
-  void othersOfThisMachineGetNothing() throws Exception {
+  void rejectsOtherLocalClients() throws Exception {
     receive(image.platform(), this::good);
     login = "";
     HttpResponse<byte[]> refused = get("/v2/app/manifests/" + image.platform().digest());
@@ -156,7 +156,7 @@ class LoopbackRegistryTest {
   }
 
   @Test
-  void tlsIsRefusedAtOnce() throws IOException {
+  void rejectsTlsImmediately() throws IOException {
     URI address = URI.create("http://" + registry.address());
     try (Socket socket = new Socket(address.getHost(), address.getPort())) {
       socket.getOutputStream().write(0x16);
@@ -176,7 +176,7 @@ class LoopbackRegistryTest {
 
   @Test
   @Tag("images-between-nodes-11")
-  void oneWrongByteIsNotHandedOnAsAWholeAndAnotherNodeIsUsed() throws Exception {
+  void withholdsCorruptBlobAndFailsOver() throws Exception {
     receive(image.platform(), (digest, offset) -> {
       byte[] wrong = image.part(digest).clone();
       wrong[SIZE / 2]++;
@@ -215,7 +215,7 @@ class LoopbackRegistryTest {
   }
 
   @Test
-  void aThirdNodeIsServedWhileThePartStillComes() throws Exception {
+  void servesThirdNodeDuringDownload() throws Exception {
     CountDownLatch rest = new CountDownLatch(1);
     ReceivedImage coming = receive(image.platform(), (digest, offset) -> slow(digest, rest));
     try (InputStream third = parts.image(image.platform().digest()).orElseThrow().open(layer, 0).orElseThrow()) {
@@ -223,7 +223,7 @@ class LoopbackRegistryTest {
       rest.countDown();
       assertThat(third.readAllBytes()).hasSize(SIZE - Block.SIZE);
     }
-    coming.end();
+    coming.finish();
     assertThat(coming.open(layer, 0)).isPresent();
     assertThat(coming.open(TestImage.digest(image.layers.getLast()), 0)).as("from the Engine").isEmpty();
   }
@@ -231,12 +231,12 @@ class LoopbackRegistryTest {
   /** The reader and the fetching thread both create the file. */
   @Test
   @Tag("longer")
-  void aPartCanBeReadRightAfterItWasAskedFor() throws Exception {
+  void blobIsReadableRightAfterRequest() throws Exception {
     String small = TestImage.digest(image.layers.getLast());
     Manifest manifest = image.platform();
     Nodes nodes = new Nodes((_, _) -> new ByteArrayInputStream(image.layers.getLast()));
     for (int time = 0; time < 3000; time++) {
-      ReceivedImage coming = new ReceivedBlobs(folder, () -> now).receive(manifest, nodes, (_, _) -> Optional.empty());
+      ReceivedImage coming = new ReceivedBlobs(directory, () -> now).receive(manifest, nodes, (_, _) -> Optional.empty());
       try (InputStream part = coming.open(small, 0).orElseThrow()) {
         assertThat(part.readAllBytes()).isEqualTo(image.layers.getLast());
       }
@@ -246,16 +246,16 @@ class LoopbackRegistryTest {
   @Test
   @Tag("images-between-nodes-27")
   void aFullDiskEndsTheTransferWithTheReason() throws Exception {
-    Files.createSymbolicLink(folder.resolve(Blob.hex(layer)), Path.of("/dev/full"));
+    Files.createSymbolicLink(directory.resolve(Blob.hex(layer)), Path.of("/dev/full"));
     receive(image.platform(), this::good, this::good);
     assertThatThrownBy(() -> get("/v2/app/blobs/" + layer)).isInstanceOf(IOException.class);
     assertThat(failures).containsOnly(
-        "gave up: blobs of images cannot be written to " + folder + ": No space left on device");
+        "gave up: blobs of images cannot be written to " + directory + ": No space left on device");
   }
 
   @Test
   @Tag("images-between-nodes-10")
-  void withoutAnyNodeThereIsAReason() {
+  void reportsMissingSource() {
     receive(image.platform());
     assertThatThrownBy(() -> get("/v2/app/blobs/" + layer)).isInstanceOf(IOException.class);
     assertThat(failures).containsOnly("gave up: no node has it");
@@ -263,10 +263,10 @@ class LoopbackRegistryTest {
 
   @Test
   @Tag("images-between-nodes-26")
-  void filesGoAfterTheirUseAndWithTheNextStart() throws Exception {
+  void deletesFilesAfterUseAndOnRestart() throws Exception {
     ReceivedImage coming = receive(image.platform(), this::good);
     get("/v2/app/blobs/" + layer);
-    coming.end();
+    coming.finish();
     now = now.plusSeconds(599);
     parts.sweep();
     assertThat(files()).isEqualTo(1);
@@ -277,12 +277,12 @@ class LoopbackRegistryTest {
 
     receive(image.platform(), this::good);
     get("/v2/app/blobs/" + layer);
-    parts = new ReceivedBlobs(folder, () -> now);
+    parts = new ReceivedBlobs(directory, () -> now);
     assertThat(files()).as("after a crash").isZero();
   }
 
   private long files() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files.count();
     }
   }

@@ -15,7 +15,7 @@ class RegistryNamesTest {
   @TempDir private Path directory;
 
   @Test
-  void theyOutliveTheProcess() throws IOException {
+  void namesSurviveRestart() throws IOException {
     RegistryNames names = new RegistryNames(directory);
     assertThat(names.of(ID)).isEmpty();
     names.remember(ID, List.of("nginx@sha256:1", "registry.example/nginx@sha256:2"));

@@ -29,12 +29,12 @@ class SavedImagesTest {
   private final Map<String, byte[]> archives = new HashMap<>();
   private final AtomicInteger saved = new AtomicInteger();
   private Instant now = Instant.EPOCH;
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private SavedImages images;
 
   @BeforeEach
   void open() throws IOException {
-    images = new SavedImages(folder, id -> {
+    images = new SavedImages(directory, id -> {
       saved.incrementAndGet();
       return new ByteArrayInputStream(archives.get(id));
     }, () -> now);
@@ -47,7 +47,7 @@ class SavedImagesTest {
   }
 
   private List<Path> files() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       return files.filter(Files::isRegularFile).toList();
     }
   }
@@ -110,7 +110,7 @@ class SavedImagesTest {
 
   @Test
   @Tag("images-between-nodes-26")
-  void filesGoAfterTheirUseAndWithTheNextStart() throws IOException {
+  void deletesFilesAfterUseAndOnRestart() throws IOException {
     archives.put(image.id(), image.older());
     images.get(image.id());
     now = now.plusSeconds(599);
@@ -138,24 +138,24 @@ class SavedImagesTest {
 
   @Test
   @Tag("images-between-nodes-28")
-  void aFullDiskIsTheReason() throws IOException {
+  void reportsFullDisk() throws IOException {
     archives.put(image.id(), image.older());
-    Files.createSymbolicLink(folder.resolve(Blob.hex(image.id()) + ".tar"), Path.of("/dev/full"));
+    Files.createSymbolicLink(directory.resolve(Blob.hex(image.id()) + ".tar"), Path.of("/dev/full"));
     assertThatThrownBy(() -> images.get(image.id())).isInstanceOf(IOException.class)
-        .hasMessage("image " + image.id() + " cannot be saved to " + folder + ": No space left on device");
+        .hasMessage("image " + image.id() + " cannot be saved to " + directory + ": No space left on device");
     assertThat(images.get(image.id()).manifest()).as("with room again").isEqualTo(image.platform());
   }
 
   @Test
-  void namesWithoutRoomInAHeaderAreRead() throws IOException {
+  void readsLongTarNames() throws IOException {
     String name = "a/long/".repeat(40) + "name";
     String line = " path=" + name + "\n";
     byte[] tar = new TestImage.Tar().entry("x", 'x', "", (line.length() + 3 + line).getBytes(StandardCharsets.UTF_8))
         .file("short", "one").entry("y", 'L', "", (name + "2\0").getBytes(StandardCharsets.UTF_8)).file("short", "two").bytes();
-    TarFile file = TarFile.write(new ByteArrayInputStream(tar), folder.resolve("t"));
+    TarFile file = TarFile.write(new ByteArrayInputStream(tar), directory.resolve("t"));
     assertThat(file.text(file.entry(name).orElseThrow())).isEqualTo("one");
     assertThat(file.text(file.entry(name + "2").orElseThrow())).isEqualTo("two");
-    assertThatThrownBy(() -> TarFile.write(new ByteArrayInputStream(tar, 0, tar.length - 1400), folder.resolve("u")))
+    assertThatThrownBy(() -> TarFile.write(new ByteArrayInputStream(tar, 0, tar.length - 1400), directory.resolve("u")))
         .hasMessage("the Engine stopped while it saved the image");
   }
 }

@@ -1,7 +1,7 @@
 package io.swarmd.network;
 
 import io.swarmd.network.kernel.Kernel;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.names.NameServer;
 import io.swarmd.network.vip.VirtualIps;
@@ -21,7 +21,7 @@ public final class ContainerRules {
     try (NetworkNamespace container = kernel.open(namespace)) {
       NameServer.removeRules(container);
       VirtualIps.removeRules(container);
-    } catch (KernelRefusal stopped) {
+    } catch (KernelException stopped) {
       log.debug("no rules were removed from {}: {}", namespace, stopped.getMessage());
     }
   }

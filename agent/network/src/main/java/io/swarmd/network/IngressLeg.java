@@ -53,11 +53,11 @@ final class IngressLeg {
       LocalOverlay overlay = overlays.getOrCreate(wanted.get().getNetwork());
       overlay.join(PORT, own, KernelNames.INGRESS,
           List.of(new Leg(wanted.get().getAddressesList()).link(KernelNames.INGRESS, overlay.mtu())));
-      if (!writtenRules.isEmpty() && !EngineAddresses.areIn(overlay.namespace())) {
+      if (!writtenRules.isEmpty() && !EngineAddresses.hasRules(overlay.namespace())) {
         writtenRules = "";
       }
       List<String> addresses = wanted.get().getAddressesList();
-      settle(Optional.of(new Joined(overlay, addresses, overlay.reach(addresses))));
+      settle(Optional.of(new Joined(overlay, addresses, overlay.addInnerAddress(addresses))));
       admitEngines();
     } else {
       overlays.removePort(PORT);

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 final class LoopCalls {
 
   /** Needed because a closed loop never responds. */
-  private static final int SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private LoopCalls() {}
 
@@ -34,13 +34,13 @@ final class LoopCalls {
   static <T> T whileOpen(CompletableFuture<T> done, BooleanSupplier isOpen) {
     while (true) {
       try {
-        return done.get(SECONDS, TimeUnit.SECONDS);
+        return done.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       } catch (ExecutionException failed) {
         throw failed.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(failed.getCause());
       } catch (TimeoutException late) {
         if (!isOpen.getAsBoolean()) {
           done.cancel(false);
-          throw new IllegalStateException("the networks of this node did not respond within " + SECONDS + " s");
+          throw new IllegalStateException("the networks of this node did not respond within " + TIMEOUT_SECONDS + " s");
         }
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();

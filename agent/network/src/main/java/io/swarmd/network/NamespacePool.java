@@ -54,9 +54,9 @@ final class NamespacePool {
    * A pre-created namespace without a task.
    *
    * @param id also names its interfaces in the namespaces of the overlay networks
-   * @param places the number of overlay networks that it is connected to
+   * @param overlayCount the number of overlay networks that it is connected to
    */
-  private record PooledNamespace(String id, NetworkNamespace namespace, int places) {}
+  private record PooledNamespace(String id, NetworkNamespace namespace, int overlayCount) {}
 
   private final Environment environment;
   private final EventLoop loop;
@@ -124,26 +124,26 @@ final class NamespacePool {
     latest.forEach((kind, task) -> loop.execute(() -> {
       if (latest.containsKey(kind) && !ready.containsKey(kind)
           && RequiredNetworks.overlayIds(task).stream().allMatch(overlays::has)) {
-        make(kind, task);
+        create(kind, task);
       }
     }));
   }
 
-  private void make(Kind kind, Task like) {
+  private void create(Kind kind, Task template) {
     String id = "spare%08x".formatted(environment.random().nextInt());
-    List<NetworkAttachment> places = RequiredNetworks.overlays(like);
-    PooledNamespace spare = new PooledNamespace(id, kernel.createNameless(OpenTasks.SETTINGS), places.size());
+    List<NetworkAttachment> overlayCount = RequiredNetworks.overlays(template);
+    PooledNamespace spare = new PooledNamespace(id, kernel.createAnonymous(OpenTasks.SETTINGS), overlayCount.size());
     try {
-      for (int number = 0; number < places.size(); number++) {
-        overlays.getOrCreate(places.get(number).getNetwork()).expect(id, spare.namespace(), OpenTasks.link(number));
+      for (int number = 0; number < overlayCount.size(); number++) {
+        overlays.getOrCreate(overlayCount.get(number).getNetwork()).precreate(id, spare.namespace(), OpenTasks.link(number));
       }
-      helpers.outside().attach(spare.namespace(), like);
+      helpers.outside().attach(spare.namespace(), template);
       helpers.names().prepare(spare.namespace());
-      virtualIps.add(id, spare.namespace(), RequiredNetworks.overlayIds(like));
+      virtualIps.add(id, spare.namespace(), RequiredNetworks.overlayIds(template));
       ready.put(kind, spare);
-      loop.execute(() -> virtualIps.bring(id));
-    } catch (RuntimeException refused) {
-      log.debug("cannot pre-create a network for tasks like {}: {}", like.getId(), refused.getMessage());
+      loop.execute(() -> virtualIps.writeRules(id));
+    } catch (RuntimeException rejected) {
+      log.debug("cannot pre-create a network for tasks like {}: {}", template.getId(), rejected.getMessage());
       drop(spare);
     }
   }
@@ -165,7 +165,7 @@ final class NamespacePool {
     virtualIps.remove(spare.id());
     BestEffort.of("remove a pre-created network", () -> {
       helpers.names().abandon(spare.namespace());
-      spare.namespace().change(IntStream.range(0, spare.places()).mapToObj(OpenTasks::link)
+      spare.namespace().change(IntStream.range(0, spare.overlayCount()).mapToObj(OpenTasks::link)
           .map(link -> new Link(link, 0, Optional.empty(), Optional.empty())).toList(), List.of());
     });
     spare.namespace().close();

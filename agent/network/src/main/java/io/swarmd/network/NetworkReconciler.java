@@ -40,7 +40,7 @@ final class NetworkReconciler {
   private static final Duration TUNNEL_INTERVAL = Duration.ofSeconds(5);
 
   /** Most kernel errors are transient. */
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+  private static final Duration INITIAL_RETRY_DELAY = Duration.ofSeconds(1);
 
   /** Unused networks are kept this long, because another task may need them soon. */
   private static final Duration CLEANUP_DELAY = Duration.ofSeconds(10);
@@ -74,7 +74,7 @@ final class NetworkReconciler {
   /** Image transfer peers, least recently used evicted first. Messages list only the nodes that local tasks need. */
   private final Map<String, NetworkNode> imageNodes = new LruCache<>(MAX_IMAGE_NODES);
   private Node node = Node.getDefaultInstance();
-  private final Set<Consumer<ClusterNetworks>> doors = new HashSet<>();
+  private final Set<Consumer<ClusterNetworks>> proxies = new HashSet<>();
   private final Set<Deletion> deletions = new HashSet<>();
   private boolean restoring;
   private int foreignChanges;
@@ -82,7 +82,7 @@ final class NetworkReconciler {
   private boolean cleanupScheduled;
   private boolean failed;
   private boolean retryScheduled;
-  private Duration retryDelay = FIRST_RETRY;
+  private Duration retryDelay = INITIAL_RETRY_DELAY;
 
   NetworkReconciler(EventLoop loop, NetworkNamespace own, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays,
       VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, NetworkServices helpers) {
@@ -110,20 +110,20 @@ final class NetworkReconciler {
       withdrawals.update(state);
       adoption.begin();
       if (!sameNodes) {
-        lookForFirstAddress();
+        checkForFirstAddress();
       }
       scheduleWrite();
     }
   }
 
   /** Passes the state to a proxy, now and after each change. */
-  void addDoor(Consumer<ClusterNetworks> door) {
-    doors.add(door);
-    door.accept(namesState);
+  void addProxy(Consumer<ClusterNetworks> proxy) {
+    proxies.add(proxy);
+    proxy.accept(namesState);
   }
 
-  void removeDoor(Consumer<ClusterNetworks> door) {
-    doors.remove(door);
+  void removeProxy(Consumer<ClusterNetworks> proxy) {
+    proxies.remove(proxy);
   }
 
   void configure(Node known) {
@@ -167,11 +167,11 @@ final class NetworkReconciler {
     writeScheduled = false;
     if (state != ClusterNetworks.NOTHING) {
       writeNodes();
-      virtualIps.take(state);
+      virtualIps.update(state);
       if (state != namesState) {
         helpers.names().update(state);
         helpers.listener().ifPresent(listener -> listener.update(state));
-        doors.forEach(door -> door.accept(state));
+        proxies.forEach(proxy -> proxy.accept(state));
         namesState = state;
       }
       tasks.update(state);
@@ -204,11 +204,11 @@ final class NetworkReconciler {
   private void watchTunnel() {
     loop.schedule(TUNNEL_INTERVAL, this::watchTunnel);
     BestEffort.of("watch the tunnel", () -> warn(tunnel.watch()));
-    lookForFirstAddress();
+    checkForFirstAddress();
   }
 
   /** Other nodes cannot reach one that has only its loopback address, so that must not wait for the next comparison. */
-  private void lookForFirstAddress() {
+  private void checkForFirstAddress() {
     BestEffort.of("find this node's address", () -> {
       if (underlay.isLoopback() && underlay.findFirstAddress(state.with(imageNodes).nodes().values())) {
         // At once: a pending write must not come between the new address and the repair.
@@ -217,9 +217,9 @@ final class NetworkReconciler {
     });
   }
 
-  private static void warn(int mended) {
-    if (mended > 0) {
-      log.warn("{} entries of this node's networks had drifted and were repaired", mended);
+  private static void warn(int repaired) {
+    if (repaired > 0) {
+      log.warn("{} entries of this node's networks had drifted and were repaired", repaired);
     }
   }
 
@@ -239,7 +239,7 @@ final class NetworkReconciler {
       write();
     });
     if (!failed) {
-      retryDelay = FIRST_RETRY;
+      retryDelay = INITIAL_RETRY_DELAY;
     }
   }
 
@@ -405,12 +405,12 @@ final class NetworkReconciler {
     void begin() {
       if (!begun) {
         begun = true;
-        loop.schedule(MAX_WAIT, this::giveUp);
+        loop.schedule(MAX_WAIT, this::onTimeout);
         settle();
       }
     }
 
-    private void giveUp() {
+    private void onTimeout() {
       if (!missing.isEmpty()) {
         log.warn("published ports of this node no longer forward to tasks that were not recovered in time: {}", missing);
         missing.clear();

@@ -39,12 +39,12 @@ public record NoNetworks(String reason) implements TaskNetworks {
 
   @Override
   public ProcessNetwork open(Task task) {
-    throw refusal();
+    throw unsupported();
   }
 
   @Override
   public String connect(ContainerEndpoint endpoint) {
-    throw refusal();
+    throw unsupported();
   }
 
   @Override
@@ -52,10 +52,10 @@ public record NoNetworks(String reason) implements TaskNetworks {
 
   @Override
   public void open(Task task, ContainerNetwork network) {
-    throw refusal();
+    throw unsupported();
   }
 
-  private IllegalStateException refusal() {
+  private IllegalStateException unsupported() {
     return new IllegalStateException("this node carries no networks: " + reason);
   }
 

@@ -21,7 +21,7 @@ import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.network.image.DirectImages;
 import io.swarmd.network.image.NodeSockets;
 import io.swarmd.network.kernel.Kernel;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.overlay.Families;
@@ -121,18 +121,18 @@ public final class NodeNetworks implements TaskNetworks {
     NodeDescription.Builder carrying =
         NetworkCapabilities.overlay(underlay.current().address(), tunnel.missing()).addTo(described).toBuilder();
     tunnel.report().ifPresent(carrying::setTunnel);
-    helpers.ports().obstacle().lines().findFirst()
+    helpers.ports().problem().lines().findFirst()
         .ifPresent(words -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_MISSING, words));
     return carrying.build();
   }
 
   /** Sets the callback for urgent changes to the result of {@link #describe}. */
-  public void whenDescriptionChanges(Runnable action) {
+  public void onDescriptionChange(Runnable action) {
     changed = action;
   }
 
   /** Enables direct image transfers with other nodes, bypassing the managers. */
-  public void passImages(NodeIdentity identity) {
+  public void enableDirectImages(NodeIdentity identity) {
     images = Optional.of(new DirectImages(new IngressSockets(), identity));
   }
 
@@ -169,7 +169,7 @@ public final class NodeNetworks implements TaskNetworks {
     private <S> S opened(Supplier<S> socket) throws IOException {
       try {
         return onLoop(socket);
-      } catch (IllegalStateException | KernelRefusal refusal) {
+      } catch (IllegalStateException | KernelException refusal) {
         throw new IOException(refusal.getMessage(), refusal);
       }
     }
@@ -208,9 +208,9 @@ public final class NodeNetworks implements TaskNetworks {
   }
 
   /** Calls the listener on the network loop with the current state and after each change. The result unsubscribes. */
-  public Runnable follow(Consumer<ClusterNetworks> door) {
-    loop.execute(() -> reconciler.addDoor(door));
-    return () -> loop.execute(() -> reconciler.removeDoor(door));
+  public Runnable subscribe(Consumer<ClusterNetworks> proxy) {
+    loop.execute(() -> reconciler.addProxy(proxy));
+    return () -> loop.execute(() -> reconciler.removeProxy(proxy));
   }
 
   /**
@@ -218,17 +218,17 @@ public final class NodeNetworks implements TaskNetworks {
    *
    * @return for each of these networks, why it could not be joined; empty if it was
    */
-  public Map<String, String> connectDoor(Task door) {
+  public Map<String, String> connectProxy(Task proxy) {
     return onLoop(() -> {
       reconciler.scheduleCleanup();
-      return tasks.connectDoor(door);
+      return tasks.connectProxy(proxy);
     });
   }
 
   @Override
   public void freePorts(Task task) {
     onLoop(() -> {
-      helpers.ports().makeWay(task);
+      helpers.ports().freePortsFor(task);
       return null;
     });
   }
@@ -299,7 +299,7 @@ public final class NodeNetworks implements TaskNetworks {
   }
 
   /** Returns whether a daemon has left networks of this node on this machine. */
-  public static boolean areLeft(Kernel kernel, String nodeId) {
+  public static boolean hasLeftovers(Kernel kernel, String nodeId) {
     return !kernel.names(new KernelNames(nodeId).nodePrefix()).isEmpty();
   }
 
@@ -356,7 +356,7 @@ public final class NodeNetworks implements TaskNetworks {
    */
   static final class FormerNode {
 
-    private static final Path FOLDER = Path.of("/run/netns");
+    private static final Path DIRECTORY = Path.of("/run/netns");
 
     private FormerNode() {}
 
@@ -365,7 +365,7 @@ public final class NodeNetworks implements TaskNetworks {
       Set<String> others = kernel.names(KernelNames.COMMON_PREFIX).stream().filter(name -> !name.startsWith(names.nodePrefix()))
           .collect(Collectors.toSet());
       Set<KernelNames> former = others.stream()
-          .filter(name -> KernelNames.isTunnel(name, kernel.own()) || leadsHere(kernel, name)).map(KernelNames::owner)
+          .filter(name -> KernelNames.isTunnel(name, kernel.own()) || isConnectedToHost(kernel, name)).map(KernelNames::owner)
           .collect(Collectors.toSet());
       former.forEach(node -> {
         log.info("this machine was node {} before, whose networks are removed", node.node());
@@ -373,10 +373,10 @@ public final class NodeNetworks implements TaskNetworks {
       });
     }
 
-    private static boolean leadsHere(Kernel kernel, String name) {
-      try (NetworkNamespace left = kernel.open(FOLDER.resolve(name))) {
+    private static boolean isConnectedToHost(Kernel kernel, String name) {
+      try (NetworkNamespace left = kernel.open(DIRECTORY.resolve(name))) {
         return left.leadsTo(kernel.own());
-      } catch (KernelRefusal gone) {
+      } catch (KernelException gone) {
         log.debug("cannot determine what {} is connected to: {}", name, gone.getMessage());
         return false;
       }
@@ -408,7 +408,7 @@ public final class NodeNetworks implements TaskNetworks {
       try (NetworkNamespace overlay = kernel.create(name)) {
         return overlay.links().stream().map(Link::name).anyMatch(LocalOverlay::isVxlan) && !overlay.leadsTo(kernel.own())
             && !leadsTo(overlay, kernel, tunnel);
-      } catch (KernelRefusal unknown) {
+      } catch (KernelException unknown) {
         log.debug("cannot determine what {} is connected to: {}", name, unknown.getMessage());
         return false;
       }

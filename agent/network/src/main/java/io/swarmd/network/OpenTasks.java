@@ -85,11 +85,11 @@ final class OpenTasks {
         .flatMap(started -> pool.take(started, name, port(started.getId())))
         .orElseGet(() -> kernel.create(name, SETTINGS));
     try {
-      ProcessNetwork network = make(task, namespace);
+      ProcessNetwork network = setUp(task, namespace);
       pool.planFor(task);
       return network;
     } catch (RuntimeException failure) {
-      end(task.getId());
+      closeTask(task.getId());
       // A pre-created namespace already has virtual IPs and names.
       virtualIps.remove(namespace);
       helpers.names().detach(task.getId());
@@ -105,7 +105,7 @@ final class OpenTasks {
    * Creates what is missing. The name service does not need the interfaces, and both take a while, so they are set up in
    * parallel.
    */
-  private ProcessNetwork make(Task task, NetworkNamespace namespace) {
+  private ProcessNetwork setUp(Task task, NetworkNamespace namespace) {
     CompletableFuture<Void> answering =
         CompletableFuture.runAsync(() -> helpers.names().attach(namespace, task), Thread::startVirtualThread);
     OutsideLink outside;
@@ -145,11 +145,11 @@ final class OpenTasks {
     return wanted;
   }
 
-  /** See {@link NodeNetworks#connectDoor}. */
-  Map<String, String> connectDoor(Task task) {
-    OpenTask door = get(task.getId()).orElseThrow(() -> new IllegalStateException("its network is not open"));
-    open.put(task.getId(), new OpenTask(door.task(), door.namespace(), door.outside(), door.process(), task));
-    return DoorLegs.update(task, door, this);
+  /** See {@link NodeNetworks#connectProxy}. */
+  Map<String, String> connectProxy(Task task) {
+    OpenTask proxy = get(task.getId()).orElseThrow(() -> new IllegalStateException("its network is not open"));
+    open.put(task.getId(), new OpenTask(proxy.task(), proxy.namespace(), proxy.outside(), proxy.process(), task));
+    return ProxyLegs.update(task, proxy, this);
   }
 
   /** Returns the name of a process's interface in one of its networks. */
@@ -173,15 +173,15 @@ final class OpenTasks {
       open.put(task.getId(), new OpenTask(task, same, complete(same, task, given), Optional.empty()));
       return;
     }
-    end(task.getId());
+    closeTask(task.getId());
     NetworkNamespace namespace = kernel.open(container.namespace());
-    namespace.setWhereKnown(SETTINGS);
+    namespace.setIfSupported(SETTINGS);
     OpenTask opened = new OpenTask(task, namespace, complete(namespace, task, given), Optional.empty());
     add(opened);
     helpers.names().attach(namespace, task);
     // The container's first process starts after this call. When many containers start together, the next common update would be
     // too late.
-    virtualIps.bring(task.getId());
+    virtualIps.writeRules(task.getId());
     reportReady(opened);
   }
 
@@ -189,8 +189,8 @@ final class OpenTasks {
   private OutsideLink complete(NetworkNamespace namespace, Task task, OutsideLink known) {
     try {
       return helpers.outside().complete(namespace, task, known);
-    } catch (RuntimeException refusal) {
-      log.warn("published ports do not reach task {} over IPv6: {}", TaskName.of(task), refusal.getMessage());
+    } catch (RuntimeException rejection) {
+      log.warn("published ports do not reach task {} over IPv6: {}", TaskName.of(task), rejection.getMessage());
       return known;
     }
   }
@@ -223,7 +223,7 @@ final class OpenTasks {
   /** Removes everything created for a task, also by an earlier daemon. A container's interfaces disappear with its namespace. */
   void release(String taskId) {
     Optional<Path> disconnected = get(taskId).filter(this::isLastAttachment).map(task -> task.namespace().path());
-    end(taskId);
+    closeTask(taskId);
     disconnected.ifPresent(namespace -> ContainerRules.remove(kernel, namespace));
     BestEffort.of("close the ports of task " + taskId, () -> helpers.ports().close(taskId));
     BestEffort.of("remove the outbound link of task " + taskId, () -> helpers.outside().detach(taskId));
@@ -236,7 +236,7 @@ final class OpenTasks {
         && open.values().stream().filter(task -> task.namespace().path().equals(released.namespace().path())).count() == 1;
   }
 
-  private void end(String taskId) {
+  private void closeTask(String taskId) {
     OpenTask ended = open.remove(taskId);
     if (ended != null) {
       virtualIps.remove(taskId);
@@ -277,7 +277,7 @@ final class OpenTasks {
 
     /** Docker's placeholder for the host's address. */
     private static final String HOST_GATEWAY = "host-gateway";
-    private static final List<String> EVERYWHERE = List.of(
+    private static final List<String> DEFAULT_ENTRIES = List.of(
         "127.0.0.1\tlocalhost",
         "::1\tlocalhost ip6-localhost ip6-loopback",
         "fe00::0\tip6-localnet",
@@ -291,7 +291,7 @@ final class OpenTasks {
     static List<String> lines(Task task, OutsideLink outside) {
       String requested = task.getSpec().getContainer().getHostname();
       String name = requested.isEmpty() ? MachineDescription.hostname() : requested;
-      List<String> lines = new ArrayList<>(EVERYWHERE);
+      List<String> lines = new ArrayList<>(DEFAULT_ENTRIES);
       for (String entry : task.getSpec().getContainer().getHostsList()) {
         if (!entry.startsWith(HOST_GATEWAY + " ")) {
           lines.add(entry);

@@ -60,7 +60,7 @@ final class Overlays {
     }
     LocalOverlay existing = byId.get(network.getId());
     if (existing != null) {
-      existing.settle(settings, paths.uplinks(settings));
+      existing.reconfigure(settings, paths.uplinks(settings));
       return existing;
     }
     removeUnused(other -> !Collections.disjoint(other.settings().vxlanIds(), settings.vxlanIds()));
@@ -91,7 +91,7 @@ final class Overlays {
       LocalOverlay created = new LocalOverlay(namespace, families, settings, uplinks);
       byId.put(network.getId(), created);
       resolver.attachNetwork(namespace, network.getId(),
-          settings.gateways().stream().filter(families::know).map(LinkAddress::address).toList());
+          settings.gateways().stream().filter(families::supports).map(LinkAddress::address).toList());
       updateMembers(network.getId(), created);
       return created;
     } catch (RuntimeException failure) {
@@ -105,11 +105,11 @@ final class Overlays {
     Optional<CarriedNetwork> network = state.members(networkId).network();
     OverlaySettings settings = network.map(known -> settings(known.getNetwork())).orElse(overlay.settings());
     Uplinks uplinks = paths.uplinks(settings);
-    overlay.settle(settings, uplinks);
+    overlay.reconfigure(settings, uplinks);
     if (state != ClusterNetworks.NOTHING) {
       boolean ingress = network.filter(known -> NetworkTraits.ingress(known.getNetwork())).isPresent();
-      overlay.follow(state, networkId, new Peers(nodeId, Optional.of(uplinks.usual().underlay().address()), ingress,
-          settings.further(), paths.tunnelUse(settings, state)));
+      overlay.updatePeers(state, networkId, new Peers(nodeId, Optional.of(uplinks.primary().underlay().address()), ingress,
+          settings.extraSegments(), paths.tunnelUse(settings, state)));
     }
   }
 
@@ -145,7 +145,7 @@ final class Overlays {
     BestEffort.of("find this node's address", paths.underlay()::refresh);
     int mended = byId.values().stream().mapToInt(overlay ->
         BestEffort.count("repair network " + overlay.settings().name(), () -> {
-          overlay.settle(overlay.settings(), paths.uplinks(overlay.settings()));
+          overlay.reconfigure(overlay.settings(), paths.uplinks(overlay.settings()));
           return overlay.repair();
         })).sum();
     removeUnused();
@@ -178,7 +178,7 @@ final class Overlays {
 
   private void removeLeftover(String name) {
     try (NetworkNamespace left = kernel.create(name)) {
-      if (left.read().stream().noneMatch(LocalOverlay::leadsToSomebody)) {
+      if (left.read().stream().noneMatch(LocalOverlay::isMemberPort)) {
         KernelNames.delete(kernel, name);
       }
     }

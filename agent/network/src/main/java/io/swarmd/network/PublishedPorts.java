@@ -24,7 +24,7 @@ public interface PublishedPorts extends AutoCloseable {
    * Frees ports for a container whose runtime is about to publish them on this node only. Otherwise the runtime would find ports
    * in use that its service published on every node before.
    */
-  default void makeWay(Task container) {}
+  default void freePortsFor(Task container) {}
 
   /** Withdraws the ports that were published for this task only. */
   void close(String taskId);
@@ -48,7 +48,7 @@ public interface PublishedPorts extends AutoCloseable {
   /**
    * Returns a message about what may keep clients from reaching published ports, or an empty string. Thread-safe; does not block.
    */
-  default String obstacle() {
+  default String problem() {
     return "";
   }
 

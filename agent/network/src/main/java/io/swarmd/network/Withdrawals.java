@@ -72,7 +72,7 @@ final class Withdrawals {
   }
 
   private void drain(Leaving task, Duration left) {
-    if (!task.done().isDone() && left.isPositive() && isUsedByDoor(task.task())) {
+    if (!task.done().isDone() && left.isPositive() && isUsedByProxy(task.task())) {
       loop.schedule(DRAIN_POLL, () -> drain(task, left.minus(DRAIN_POLL)));
     } else {
       task.done().complete(null);
@@ -80,13 +80,13 @@ final class Withdrawals {
   }
 
   /** A proxy on a lost node will never close its connections. */
-  private boolean isUsedByDoor(OpenTask task) {
-    Set<IpAddress> doors = RequiredNetworks.overlayIds(task.task()).stream()
+  private boolean isUsedByProxy(OpenTask task) {
+    Set<IpAddress> proxies = RequiredNetworks.overlayIds(task.task()).stream()
         .flatMap(id -> state.members(id).endpoints().values().stream()).filter(NetworkEndpoint::getDoor)
-        .filter(door -> state.isReady(door.getNodeId())).flatMap(door -> door.getAddressesList().stream())
+        .filter(proxy -> state.isReady(proxy.getNodeId())).flatMap(proxy -> proxy.getAddressesList().stream())
         .flatMap(address -> Subnet.parseAddress(address).stream()).collect(Collectors.toSet());
-    return !doors.isEmpty() && BestEffort.count("list the connections of task " + task.task().getId(),
-        () -> task.namespace().isConnected(doors) ? 1 : 0) > 0;
+    return !proxies.isEmpty() && BestEffort.count("list the connections of task " + task.task().getId(),
+        () -> task.namespace().isConnected(proxies) ? 1 : 0) > 0;
   }
 
   /** Removes a task that has ended. */

@@ -15,7 +15,7 @@ class AdoptionTest {
   private final Adoption adoption = new Adoption(loop, () -> completed++);
 
   @Test
-  void itIsOverOnceAllThatRanAreOpenOrEnded() {
+  void completesOnceAllTasksAreOpenOrExited() {
     adoption.expect("a");
     adoption.expect("b");
     adoption.resolved("a");
@@ -31,7 +31,7 @@ class AdoptionTest {
   }
 
   @Test
-  void aTaskThatIsNotFoundHoldsUpTheOthersForAWhileOnly() {
+  void missingTaskDelaysOthersOnlyUntilTimeout() {
     adoption.expect("lost");
     adoption.begin();
     environment.runFor(Adoption.MAX_WAIT.minusSeconds(1));
@@ -44,7 +44,7 @@ class AdoptionTest {
   }
 
   @Test
-  void withoutTasksItIsOverWithTheFirstWordOfAManager() {
+  void withoutTasksCompletesOnFirstManagerMessage() {
     assertThat(adoption.isOver()).isFalse();
     adoption.begin();
     assertThat(adoption.isOver()).isTrue();

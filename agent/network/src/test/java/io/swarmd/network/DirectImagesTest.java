@@ -75,7 +75,7 @@ class DirectImagesTest {
       Recorder recorder = new Recorder();
       NodeNetworks node = machines.start(number, kernel,
           new NetworkServices(recorder, new Mesh(kernel), recorder.helpers().outside()));
-      node.passImages(new NodeIdentity(credentials(machines.id(number), authority)));
+      node.enableDirectImages(new NodeIdentity(credentials(machines.id(number), authority)));
       node.configure(Node.newBuilder().setId(machines.id(number))
           .addAttachments(NetworkAttachment.newBuilder().setNetwork(ingress).addAddresses(leg(number))).build());
       node.update(new Cluster().with(ingress).message());
@@ -132,7 +132,7 @@ class DirectImagesTest {
 
   private String address(OfferedImages source, int reader) throws IOException {
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
-    source.answer(ImageCall.newBuilder().setPermit(ImagePermit.newBuilder().setNodeId(machines.id(reader))
+    source.handle(ImageCall.newBuilder().setPermit(ImagePermit.newBuilder().setNodeId(machines.id(reader))
         .setImageDigest(IMAGE).setPermit(permit(reader)).setPlace(place(reader))).build(), answer);
     return ImageServer.parseFrom(answer.toByteArray()).getAddress();
   }
@@ -176,7 +176,7 @@ class DirectImagesTest {
 
   @Test
   @Tag("images-between-nodes-13")
-  void nodesGetAnImageFromEachOtherAndManagersCarryNothing() throws IOException {
+  void transfersDirectlyWithoutManagerRelay() throws IOException {
     OfferedImages first = nodes.get(1).images(whole());
     OfferedImages second = nodes.get(2).images((call, answer) -> {
       if (call.hasRead()) {
@@ -194,7 +194,7 @@ class DirectImagesTest {
 
   @Test
   @Tag("images-between-nodes-9")
-  void anImageGoesOnThroughAManagerAtTheSameByteWhenTheDirectWayIsCut() throws IOException {
+  void resumesThroughManagerWhenDirectPathFails() throws IOException {
     try (InputStream coming = read(2, 1, nodes.get(1).images(whole()))) {
       byte[] begin = coming.readNBytes(FIRST);
       assertThat(throughManagers).hasValue(0);
@@ -209,7 +209,7 @@ class DirectImagesTest {
 
   @Test
   @Tag("images-between-nodes-20")
-  void aNodeGetsOnlyWhatTheLeaderNamedToTheSource() throws IOException {
+  void servesOnlyPermittedImage() throws IOException {
     OfferedImages source = nodes.get(1).images(whole());
     address(source, 3);
     String address = address(source, 2);
@@ -230,7 +230,7 @@ class DirectImagesTest {
   }
 
   @Test
-  void anotherNodeIsNotTakenForTheSource() throws IOException {
+  void rejectsWrongSourceNode() throws IOException {
     String address = address(nodes.get(1).images(whole()), 2);
     ClusterImages cluster = nodes.get(2).images(managers(1, address, 2));
     cluster.find(FindImageRequest.getDefaultInstance());
@@ -241,10 +241,10 @@ class DirectImagesTest {
   }
 
   @Test
-  void managersCarryNoImageThatIsStillComing() {
+  void managersDoNotRelayIncompleteImage() {
     ImageCall read = ImageCall.newBuilder().setRead(request(1, 2)).build();
 
-    assertThatThrownBy(() -> nodes.get(1).images(whole()).answer(read, OutputStream.nullOutputStream()))
+    assertThatThrownBy(() -> nodes.get(1).images(whole()).handle(read, OutputStream.nullOutputStream()))
         .hasMessageContaining("still getting image " + IMAGE);
   }
 

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 /** A network that Docker Engines encrypt, which this node does not support. */
 @Tag("longer")
-class EncryptedNetworkTest extends CarryingMachines {
+class EncryptedNetworkTest extends OverlayMachines {
 
   @Test
   @Tag("data-plane-16")
-  void itsTasksAreRefusedAndThereIsNoWayForAPacketToLeave() {
+  void rejectsTasksAndLeaksNoPackets() {
     Task.Builder task = task(5).toBuilder();
     task.getNetworksBuilder(0).getNetworkBuilder().getSpecBuilder().getDriverConfigBuilder().putOptions("encrypted", "");
 

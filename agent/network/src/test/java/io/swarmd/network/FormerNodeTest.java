@@ -17,7 +17,7 @@ class FormerNodeTest {
 
   /** Nodes in containers may share a directory of namespace files, so they see those of other nodes. */
   @Test
-  void aNodeThatWasMadeAnewRemovesWhatItWasBeforeAndNothingOfOthers() {
+  void recreatedNodeRemovesOnlyItsOwnLeftovers() {
     leave("swarmd-first-n-net7", kernel.own());
     kernel.create("swarmd-first-t-ended");
     leave("swarmd-other-n-net7", kernel.create("another-machine"));

@@ -31,14 +31,14 @@ final class Greeter implements AutoCloseable {
     try {
       while (true) {
         SocketChannel caller = server.accept();
-        Thread.ofVirtual().start(() -> answer(caller));
+        Thread.ofVirtual().start(() -> respond(caller));
       }
     } catch (IOException closed) {
       return;
     }
   }
 
-  private void answer(SocketChannel caller) {
+  private void respond(SocketChannel caller) {
     ByteBuffer line = ByteBuffer.allocate(LINE_BYTES);
     try (caller) {
       while (caller.read(line.clear()) > 0) {
@@ -73,7 +73,7 @@ final class Greeter implements AutoCloseable {
   }
 
   /** Returns the name of the task on an open connection. */
-  static String ask(SocketChannel channel) throws IOException {
+  static String query(SocketChannel channel) throws IOException {
     channel.write(StandardCharsets.UTF_8.encode("who?"));
     ByteBuffer answer = ByteBuffer.allocate(LINE_BYTES);
     channel.read(answer);
@@ -81,7 +81,7 @@ final class Greeter implements AutoCloseable {
   }
 
   /** Returns the name of the task that answers a datagram to an IPv4 address. */
-  static String askByDatagram(NetworkNamespace from, String address) throws IOException {
+  static String queryByDatagram(NetworkNamespace from, String address) throws IOException {
     try (DatagramChannel channel = from.datagram(new InetSocketAddress("0.0.0.0", 0))) {
       channel.send(StandardCharsets.UTF_8.encode("who?"), new InetSocketAddress(address, PORT));
       ByteBuffer answer = ByteBuffer.allocate(LINE_BYTES);
@@ -91,9 +91,9 @@ final class Greeter implements AutoCloseable {
   }
 
   /** Returns the name of the task that answers at an address. */
-  static String ask(NetworkNamespace from, String address) throws IOException {
+  static String query(NetworkNamespace from, String address) throws IOException {
     try (SocketChannel channel = connect(from, address)) {
-      return ask(channel);
+      return query(channel);
     }
   }
 

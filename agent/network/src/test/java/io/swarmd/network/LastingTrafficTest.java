@@ -20,22 +20,22 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what happens to connections and datagram flows when tasks, nodes and daemons disappear. */
 @Tag("longer")
-class LastingTrafficTest extends CarryingMachines {
+class LastingTrafficTest extends OverlayMachines {
 
   @Test
-  void whoWaitsForATaskOfALostNodeIsToldAtOnce() throws IOException {
+  void resetsClientWaitingOnLostNode() throws IOException {
     NetworkNamespace client = run(1, 5);
     run(1, 6);
     run(2, 7);
     update(7);
-    awaitAnswer(client, VIRTUAL, "7");
+    awaitResponse(client, VIRTUAL, "7");
     SocketChannel other = Greeter.connect(client, "10.0.7.6");
     open.add(other);
     List<SocketChannel> waiting = new ArrayList<>();
     for (String address : List.of(VIRTUAL, "10.0.7.7", "fd00:7::64", "fd00:7::7")) {
       waiting.add(Greeter.connect(client, address));
       open.add(waiting.getLast());
-      assertThat(Greeter.ask(waiting.getLast())).isEqualTo("7");
+      assertThat(Greeter.query(waiting.getLast())).isEqualTo("7");
     }
 
     lost.add(2);
@@ -44,8 +44,8 @@ class LastingTrafficTest extends CarryingMachines {
     for (SocketChannel channel : waiting) {
       assertThatThrownBy(() -> channel.read(ByteBuffer.allocate(1))).isInstanceOf(IOException.class);
     }
-    assertThat(Greeter.ask(other)).isEqualTo("6");
-    assertThat(Greeter.ask(client, VIRTUAL)).isEqualTo("6");
+    assertThat(Greeter.query(other)).isEqualTo("6");
+    assertThat(Greeter.query(client, VIRTUAL)).isEqualTo("6");
   }
 
   @Test
@@ -54,7 +54,7 @@ class LastingTrafficTest extends CarryingMachines {
     run(2, 6);
     run(2, 7);
     update(7);
-    awaitAnswer(client, VIRTUAL, "7");
+    awaitResponse(client, VIRTUAL, "7");
     SocketChannel waiting = Greeter.connect(client, VIRTUAL);
     open.add(waiting);
     SocketChannel other = Greeter.connect(client, "10.0.7.6");
@@ -67,7 +67,7 @@ class LastingTrafficTest extends CarryingMachines {
     update(6);
 
     assertThatThrownBy(() -> waiting.read(ByteBuffer.allocate(1))).isInstanceOf(IOException.class);
-    assertThat(Greeter.ask(other)).isEqualTo("6");
+    assertThat(Greeter.query(other)).isEqualTo("6");
   }
 
   @Test
@@ -75,13 +75,13 @@ class LastingTrafficTest extends CarryingMachines {
     NetworkNamespace client = run(1, 5);
     run(2, 6);
     update(6);
-    awaitAnswer(client, VIRTUAL, "6");
+    awaitResponse(client, VIRTUAL, "6");
     try (SocketChannel patient = Greeter.connect(client, VIRTUAL)) {
-      assertThat(Greeter.ask(patient)).isEqualTo("6");
+      assertThat(Greeter.query(patient)).isEqualTo("6");
       for (int node : List.of(1, 2)) {
         nodes.get(node).close();
-        assertThat(Greeter.ask(patient)).isEqualTo("6");
-        assertThat(Greeter.ask(client, VIRTUAL)).isEqualTo("6");
+        assertThat(Greeter.query(patient)).isEqualTo("6");
+        assertThat(Greeter.query(client, VIRTUAL)).isEqualTo("6");
 
         nodes.put(node, machines.start(node, kernels.get(node), recorder));
         places.forEach((host, place) -> {
@@ -89,13 +89,13 @@ class LastingTrafficTest extends CarryingMachines {
             nodes.get(node).open(task(host));
           }
         });
-        assertThat(Greeter.ask(patient)).isEqualTo("6");
-        assertThat(Greeter.ask(client, VIRTUAL)).isEqualTo("6");
+        assertThat(Greeter.query(patient)).isEqualTo("6");
+        assertThat(Greeter.query(client, VIRTUAL)).isEqualTo("6");
       }
       run(2, 7);
       update(7);
-      awaitAnswer(client, VIRTUAL, "7");
-      assertThat(Greeter.ask(patient)).isEqualTo("6");
+      awaitResponse(client, VIRTUAL, "7");
+      assertThat(Greeter.query(patient)).isEqualTo("6");
     }
   }
 
@@ -104,22 +104,22 @@ class LastingTrafficTest extends CarryingMachines {
    */
   @Test
   @Tag("data-plane-7")
-  void anIdleConnectionIsAnsweredAfterTwentyMinutes() throws IOException {
+  void idleConnectionSurvivesTwentyMinutes() throws IOException {
     NetworkNamespace client = run(1, 5);
     NetworkNamespace server = run(2, 6);
     run(2, 7);
     update(6, 7);
-    awaitAnswer(client, "10.0.7.6", "6");
+    awaitResponse(client, "10.0.7.6", "6");
     String limit = "netfilter/nf_conntrack_tcp_timeout_established";
     for (NetworkNamespace namespace : List.of(client, server)) {
       namespace.set(limit, Integer.toString(Integer.parseInt(namespace.setting(limit)) / 400));
     }
     try (SocketChannel idle = Greeter.connect(client, VIRTUAL)) {
-      String partner = Greeter.ask(idle);
+      String partner = Greeter.query(idle);
 
       await().pollDelay(Duration.ofSeconds(3)).until(() -> true);
 
-      assertThat(Greeter.ask(idle)).isEqualTo(partner);
+      assertThat(Greeter.query(idle)).isEqualTo(partner);
     }
   }
 
@@ -129,21 +129,21 @@ class LastingTrafficTest extends CarryingMachines {
     run(2, 6);
     run(1, 7);
     update(6);
-    awaitAnswer(client, VIRTUAL, "6");
+    awaitResponse(client, VIRTUAL, "6");
     try (DatagramChannel stream = client.datagram(new InetSocketAddress("0.0.0.0", 0))) {
       SocketAddress virtual = new InetSocketAddress(VIRTUAL, 80);
-      assertThat(answer(stream, virtual)).isEqualTo("6");
+      assertThat(response(stream, virtual)).isEqualTo("6");
 
       update(7);
 
-      await().untilAsserted(() -> assertThat(answer(stream, virtual)).isEqualTo("7"));
+      await().untilAsserted(() -> assertThat(response(stream, virtual)).isEqualTo("7"));
     }
   }
 
   /** Without answers, each datagram extends the life of the kernel's entry for the flow. */
   @Test
   @Tag("data-plane-6")
-  void whoOnlySendsDatagramsIsMovedToABackendThatIsThereAlsoAfterThereWasNone() throws IOException {
+  void oneWayFlowMovesToLiveBackendEvenAfterOutage() throws IOException {
     NetworkNamespace client = run(1, 5);
     try (DatagramChannel atFirst = receiver(run(2, 6)); DatagramChannel atSecond = receiver(run(1, 7));
         DatagramChannel sender = client.datagram(new InetSocketAddress("0.0.0.0", 0))) {
@@ -159,7 +159,7 @@ class LastingTrafficTest extends CarryingMachines {
   }
 
   @Test
-  void whoSentDatagramsBeforeThereWasTheServiceReachesItToo() throws IOException {
+  void flowStartedBeforeServiceReachesIt() throws IOException {
     NetworkNamespace client = run(1, 5);
     nodes.get(1).update(new Cluster().with(Cluster.network(7)).node(machines.id(1), "192.0.2.1", true).message());
     await().untilAsserted(() -> assertThat(recorder.calls()).contains("ready task5"));
@@ -191,7 +191,7 @@ class LastingTrafficTest extends CarryingMachines {
     return arrived;
   }
 
-  private static String answer(DatagramChannel stream, SocketAddress virtual) throws IOException {
+  private static String response(DatagramChannel stream, SocketAddress virtual) throws IOException {
     stream.send(StandardCharsets.UTF_8.encode("who?"), virtual);
     ByteBuffer answer = ByteBuffer.allocate(100);
     stream.receive(answer);

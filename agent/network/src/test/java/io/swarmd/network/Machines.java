@@ -91,7 +91,7 @@ final class Machines implements AutoCloseable {
   }
 
   /** Lets all packets pass again. */
-  void mend() {
+  void heal() {
     wire.filter("add table bridge cut\ndelete table bridge cut\n");
   }
 
@@ -126,7 +126,7 @@ final class Machines implements AutoCloseable {
   }
 
   /** Lets a machine send larger packets to others with the same setting. Those for other machines are dropped. */
-  void enlarge(int number, Kernel machine) {
+  void raiseMtu(int number, Kernel machine) {
     wire.change(List.of(), List.of(new Link("port" + number, LARGE_MTU, Optional.empty(), Optional.of(LAN))));
     machine.own().change(List.of(), List.of(new Link("eth0", LARGE_MTU, Optional.empty(), Optional.empty())));
   }
@@ -137,8 +137,8 @@ final class Machines implements AutoCloseable {
   }
 
   /** Has the common network drop packets to a machine that are larger than this. */
-  void narrow(int number, int mtu) {
-    wire.setWhereKnown(Map.of("bridge/bridge-nf-call-iptables", "0")); // otherwise the bridge fragments them
+  void limitMtu(int number, int mtu) {
+    wire.setIfSupported(Map.of("bridge/bridge-nf-call-iptables", "0")); // otherwise the bridge fragments them
     wire.change(List.of(), List.of(new Link("port" + number, mtu, Optional.empty(), Optional.of("lan"))));
   }
 

@@ -14,24 +14,24 @@ import org.junit.jupiter.api.Test;
 
 /** A task whose addresses move to another node. */
 @Tag("longer")
-class MovedTaskTest extends CarryingMachines {
+class MovedTaskTest extends OverlayMachines {
 
   @Test
   @Tag("data-plane-2")
-  void itIsReachedAfterOneMessageAndNothingLeadsToWhereItWas() throws IOException {
+  void reachableAfterOneUpdateWithoutStaleEntries() throws IOException {
     kernels.put(3, machines.plugIn(3));
     nodes.put(3, machines.start(3, kernels.get(3), recorder));
     NetworkNamespace client = run(1, 5);
     run(2, 6);
     update(5, 6);
-    awaitAnswer(client, "10.0.7.6", "6");
+    awaitResponse(client, "10.0.7.6", "6");
 
     nodes.get(2).release("task6");
     run(3, 6);
     update(5, 6);
 
-    awaitAnswer(client, "10.0.7.6", "6");
-    awaitAnswer(client, "fd00:7::6", "6");
+    awaitResponse(client, "10.0.7.6", "6");
+    awaitResponse(client, "fd00:7::6", "6");
     IpAddress ipv4 = IpAddress.parse("10.0.7.6").orElseThrow();
     IpAddress ipv6 = IpAddress.parse("fd00:7::6").orElseThrow();
     MacAddress mac = MacAddress.of(ipv4);

@@ -75,7 +75,7 @@ class NamespacePoolTest {
   }
 
   @Test
-  void theNextTaskInTheSameNetworksTakesWhatWasMadeAhead() {
+  void nextTaskInSameNetworksUsesPooledNamespace() {
     open(task(5, 7, 8));
     environment.runFor(NamespacePool.IDLE_DELAY);
     FakeNamespace spare = onlySpare();
@@ -95,16 +95,16 @@ class NamespacePoolTest {
   }
 
   @Test
-  void virtualIpsStandInItAlreadyAndFollowWhatManagersTell() {
+  void pooledNamespaceHasCurrentVirtualIps() {
     Cluster cluster = new Cluster().node("other", "192.0.2.2", true).with(Cluster.network(7)).service(7, "web", 100);
-    virtualIps.take(cluster.task(7, "web", "other", 9, true).state());
+    virtualIps.update(cluster.task(7, "web", "other", 9, true).state());
     open(task(5, 7));
     environment.runFor(NamespacePool.IDLE_DELAY);
     assertThat(onlySpare().listTable("ip", "swarmd")).contains("10.0.7.9").doesNotContain("10.0.7.21");
-    virtualIps.take(cluster.task(7, "web", "other", 21, true).state());
+    virtualIps.update(cluster.task(7, "web", "other", 21, true).state());
 
     FakeNamespace taken = open(task(6, 7));
-    virtualIps.take(cluster.task(7, "web", "other", 22, true).state());
+    virtualIps.update(cluster.task(7, "web", "other", 22, true).state());
 
     assertThat(taken.listTable("ip", "swarmd")).contains("10.0.7.9", "10.0.7.21", "10.0.7.22");
     assertThat(taken.filtered()).as("written once").hasSize(1);
@@ -126,7 +126,7 @@ class NamespacePoolTest {
   }
 
   @Test
-  void itIsMadeSoonerOnceTheLastTaskRuns() {
+  void refillsSoonerOnceLastTaskRuns() {
     open(task(5, 7));
     environment.runFor(NamespacePool.RUNNING_DELAY);
     assertThat(kernel.nameless()).as("while the task starts").isEmpty();
@@ -139,7 +139,7 @@ class NamespacePoolTest {
   }
 
   @Test
-  void noneIsMadeWhileTasksCome() {
+  void doesNotRefillWhileTasksArrive() {
     for (int host = 5; host < 25; host++) {
       open(task(host, 7));
       environment.runFor(NamespacePool.IDLE_DELAY.dividedBy(2));
@@ -150,7 +150,7 @@ class NamespacePoolTest {
   }
 
   @Test
-  void oneThatIsOutdatedIsReplacedSilently() {
+  void silentlyReplacesOutdatedNamespace() {
     open(task(5, 7));
     environment.runFor(NamespacePool.IDLE_DELAY);
     FakeNamespace spare = onlySpare();
@@ -164,7 +164,7 @@ class NamespacePoolTest {
   }
 
   @Test
-  void itGoesWithTheLastTaskOfItsKind() {
+  void dropsNamespaceWithLastTaskOfItsKind() {
     open(task(5, 7));
     environment.runFor(NamespacePool.IDLE_DELAY);
 
@@ -177,7 +177,7 @@ class NamespacePoolTest {
   }
 
   @Test
-  void aNetworkThatOnlyItIsInIsGivenUp() {
+  void removesNetworkUsedOnlyByPool() {
     open(task(5, 7));
     environment.runFor(NamespacePool.IDLE_DELAY);
     tasks.release("task5");
@@ -190,7 +190,7 @@ class NamespacePoolTest {
   }
 
   @Test
-  void noneIsMadeOnceNobodyIsThere() {
+  void doesNotRefillWithoutTasks() {
     open(task(5, 7));
     tasks.release("task5");
     tasks.trimPool();

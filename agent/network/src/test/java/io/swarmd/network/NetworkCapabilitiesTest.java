@@ -17,7 +17,7 @@ class NetworkCapabilitiesTest {
   }
 
   @Test
-  void onlyAMachineWithoutIpv6SpeaksOfIt() {
+  void reportsIpv6OnlyWhenMissing() {
     assertThat(labels(true)).containsEntry(NetworkLabels.CARRIES, "overlay").doesNotContainKey(NetworkLabels.IPV6);
     assertThat(labels(false)).containsEntry(NetworkLabels.CARRIES, "overlay").containsEntry(NetworkLabels.IPV6, "none");
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Probes of the paths between tasks, on the real kernel. */
 @Tag("longer")
-class NetworkProbeTest extends CarryingMachines {
+class NetworkProbeTest extends OverlayMachines {
 
   private static final String DROP = """
       add table inet closed
@@ -33,7 +33,7 @@ class NetworkProbeTest extends CarryingMachines {
     other = run(2, 6);
     run(1, 7);
     update(5, 6, 7);
-    awaitAnswer(one, "10.0.7.6", "6");
+    awaitResponse(one, "10.0.7.6", "6");
   }
 
   private NetworkProbeResult probe(String... addresses) throws IOException {
@@ -62,14 +62,14 @@ class NetworkProbeTest extends CarryingMachines {
 
   /** Kernels allow each host a short burst of replies, then one per second. */
   @Test
-  void repeatedTestsAreAnsweredToo() throws IOException {
+  void repeatedProbesGetReplies() throws IOException {
     for (int time = 0; time < 5; time++) {
       assertThat(answer("10.0.7.6").getLargeAnswered()).as("time " + time).isTrue();
     }
   }
 
   @Test
-  void closedPortGivesNoAnswer() throws IOException {
+  void closedPortGivesNoReply() throws IOException {
     kernels.get(2).own().filter(DROP.formatted("udp dport 4789"));
 
     assertThat(probe("10.0.7.6", "10.0.7.7").getAnswersList()).allSatisfy(answer -> {
@@ -80,8 +80,8 @@ class NetworkProbeTest extends CarryingMachines {
   }
 
   @Test
-  void narrowWayPassesOnlySmallPackets() throws IOException {
-    machines.narrow(2, 1400);
+  void smallMtuPathPassesOnlySmallPackets() throws IOException {
+    machines.limitMtu(2, 1400);
 
     ProbeAnswer answer = answer("10.0.7.6");
 

@@ -64,7 +64,7 @@ class NetworkedControllerTest {
   }
 
   @Test
-  void aTaskIsStoppedOnceNobodySendsItAnythingNew() {
+  void stopsTaskAfterWithdrawal() {
     CompletableFuture<Void> shutdown = controller.shutdown();
     assertThat(calls).containsExactly("withdraw t");
     assertThat(shutdown).isNotDone();
@@ -76,7 +76,7 @@ class NetworkedControllerTest {
   }
 
   @Test
-  void aTaskThatEndedByItselfIsReleasedBeforeThatIsTold() {
+  void releasesNetworkBeforeReportingExit() {
     CompletableFuture<Void> end = controller.awaitEnd();
     end.whenComplete((done, failure) -> calls.add("told"));
 
@@ -99,7 +99,7 @@ class NetworkedControllerTest {
   }
 
   @Test
-  void aCallThatWasCancelledGivesNothingBack() {
+  void cancelledCallReleasesNothing() {
     CompletableFuture<Void> start = controller.start();
     start.cancel(false);
 

@@ -45,7 +45,7 @@ class NetworkedExecutorTest {
   }
 
   @Test
-  void whereManagersTellNothingOverlayNetworksAreRefusedAndTheNodeSaysWhy() {
+  void rejectsOverlaysWithReasonWithoutManagerState() {
     executor.controller(on("overlay"), null);
 
     executor.networksUnsupported();

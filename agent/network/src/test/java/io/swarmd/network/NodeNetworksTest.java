@@ -87,7 +87,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void aProcessGetsAPlaceInEachOfItsNetworks() {
+  void attachesProcessToEachNetwork() {
     ProcessNetwork network = networks.open(task(5, Cluster.network(7), Cluster.network(8)));
 
     assertThat(network.namespace()).isEqualTo(Path.of("/run/netns/swarmd-nodeid12-t-task5"));
@@ -102,7 +102,7 @@ class NodeNetworksTest {
   @Test
   @Tag("data-plane-21")
   @Tag("data-plane-22")
-  void aNodeWithoutAnAddressCarriesNetworksAndTakesOneWhenAnotherNodeComes() {
+  void nodeWithoutAddressPicksOneWhenPeerJoins() {
     networks.close();
     LinkAddress held = new LinkAddress("eth0", ADDRESS, 24);
     kernel.own().change(List.of(held), List.of());
@@ -110,7 +110,7 @@ class NodeNetworksTest {
         recorder.helpers());
     started.add(alone);
     CompletableFuture<Void> notified = new CompletableFuture<>();
-    alone.whenDescriptionChanges(() -> notified.complete(null));
+    alone.onDescriptionChange(() -> notified.complete(null));
     alone.configure(Node.newBuilder().setVXLANUDPPort(4789).build());
 
     ProcessNetwork network = alone.open(task(5, Cluster.network(7)));
@@ -131,7 +131,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void whatWasMadeForATaskIsGivenBack() {
+  void releasesTaskResources() {
     networks.open(task(5, Cluster.network(7)));
 
     networks.release("task5");
@@ -142,7 +142,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void encryptedNetworksAreRefusedWithoutATunnelAndNothingIsLeft() {
+  void rejectsEncryptedNetworksWithoutTunnelAndCleansUp() {
     Network.Builder encrypted = Cluster.network(7).toBuilder();
     encrypted.getSpecBuilder().getDriverConfigBuilder().putOptions("encrypted", "");
 
@@ -154,7 +154,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void namesAreToldOnceVirtualIpsWork() {
+  void notifiesDnsOnceVirtualIpsWork() {
     ProcessNetwork network = networks.open(task(5, Cluster.network(7)));
     assertThat(recorder.calls()).contains("names of task5").doesNotContain("ready task5");
 
@@ -165,7 +165,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void messagesThatOthersCompleteAreTakenTogether() {
+  void appliesMultipartMessagesTogether() {
     networks.open(task(5, Cluster.network(7)));
     networks.update(cluster().message().toBuilder().setMore(true).build());
     networks.update(new Cluster().task(7, "web", "other", 6, true).message().toBuilder().setComplete(false).build());
@@ -176,7 +176,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void whatAnEarlierDaemonLeftServesOnAndIsTakenOver() {
+  void adoptsStateOfEarlierDaemon() {
     networks.open(task(5, Cluster.network(7)));
     networks.update(cluster().task(7, "web", "other", 6, true).message());
     await().untilAsserted(() -> assertThat(of(kernel.create(OVERLAY), Forwarding.class)).hasSize(1));
@@ -223,7 +223,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void aContainerIsReachedOnceItsWayOutIsKnown() {
+  void containerIsReachableOnceGatewayIsKnown() {
     Path namespace = kernel.create("container").path();
     Task task = task(5, Cluster.network(7));
     networks.update(cluster().task(7, "web", "nodeid123", 5, true).message());
@@ -237,7 +237,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void aTaskIsWithdrawnOnceManagersSaidSo() {
+  void withdrawsTaskAfterManagerAnnouncement() {
     networks.open(task(5, Cluster.network(7)));
     networks.update(cluster().task(7, "web", "nodeid123", 5, true).message());
     CompletableFuture<Void> withdrawn = networks.withdraw("task5");
@@ -272,7 +272,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void whatTheKernelRefusesIsTriedAgainSoon() {
+  void retriesAfterKernelError() {
     recorder.failOnce();
 
     networks.update(cluster().message());
@@ -282,7 +282,7 @@ class NodeNetworksTest {
 
   /** The fake kernel cannot insert rules, so it rejects those for Docker's table. */
   @Test
-  void theNodeSaysWhosePacketRulesKeepPublishedPortsFromAnswering() {
+  void reportsFirewallThatBlocksPublishedPorts() {
     kernel.own().filter("table ip docker-bridges {\n  chain filter-FORWARD { }\n}\n");
     networks.close();
     NetworkServices helpers = recorder.helpers();
@@ -297,7 +297,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void aNodeThatLeavesTakesEverythingWithIt() {
+  void leavingNodeRemovesEverything() {
     networks.open(task(5, Cluster.network(7)));
     kernel.create("swarmd-another1-n-net7");
 
@@ -308,7 +308,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void onlyTasksWithNetworksOrPortsAskForAnything() {
+  void onlyTasksWithNetworksOrPortsNeedSetup() {
     Task.Builder published = task(5).toBuilder();
     published.getEndpointBuilder().addPorts(PortConfig.newBuilder().setTargetPort(80));
     Network.Builder host = Network.newBuilder();

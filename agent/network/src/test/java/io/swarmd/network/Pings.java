@@ -21,7 +21,7 @@ final class Pings implements AutoCloseable {
   private final DatagramChannel channel;
   private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
   private long questions;
-  private long answers;
+  private long replies;
   private long lastNanos = System.nanoTime();
   private long longestNanos;
   private int unanswered;
@@ -35,7 +35,7 @@ final class Pings implements AutoCloseable {
   }
 
   private void send(InetSocketAddress to) {
-    asked();
+    recordSent();
     try {
       channel.send(ByteBuffer.allocate(1), to);
     } catch (IOException refused) {
@@ -48,21 +48,21 @@ final class Pings implements AutoCloseable {
     while (channel.isOpen()) {
       try {
         channel.receive(answer.clear());
-        answered();
+        recordReply();
       } catch (IOException refused) {
         Thread.onSpinWait();
       }
     }
   }
 
-  private synchronized void asked() {
+  private synchronized void recordSent() {
     questions++;
     mostUnanswered = Math.max(mostUnanswered, unanswered++);
   }
 
-  private synchronized void answered() {
+  private synchronized void recordReply() {
     unanswered = 0;
-    answers++;
+    replies++;
     longestNanos = longestNanos();
     lastNanos = System.nanoTime();
   }
@@ -72,8 +72,8 @@ final class Pings implements AutoCloseable {
   }
 
   /** Returns the number of replies since the start. */
-  synchronized long answers() {
-    return answers;
+  synchronized long replies() {
+    return replies;
   }
 
   /** Returns the longest time without an answer until now. */
@@ -88,18 +88,18 @@ final class Pings implements AutoCloseable {
 
   /** Like {@link #longestUnanswered}, but datagrams whose answers came late do not count. */
   synchronized Duration longestLoss() {
-    return Duration.ofMillis(PAUSE_MILLIS).multipliedBy(Math.min(mostUnanswered, questions - answers));
+    return Duration.ofMillis(PAUSE_MILLIS).multipliedBy(Math.min(mostUnanswered, questions - replies));
   }
 
   /** Stops sending, but still receives replies. */
-  void stopAsking() {
+  void stopSending() {
     sender.shutdown();
   }
 
   /** Measures from now on. */
   synchronized void begin() {
     questions = 0;
-    answers = 0;
+    replies = 0;
     longestNanos = 0;
     unanswered = 0;
     mostUnanswered = 0;
@@ -108,8 +108,8 @@ final class Pings implements AutoCloseable {
 
   /** Waits for this many more replies. */
   void awaitMore(int count) {
-    long enough = answers() + count;
-    await().atMost(Duration.ofMinutes(2)).until(() -> answers() >= enough);
+    long enough = replies() + count;
+    await().atMost(Duration.ofMinutes(2)).until(() -> replies() >= enough);
   }
 
   @Override

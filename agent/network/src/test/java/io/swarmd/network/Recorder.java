@@ -39,7 +39,7 @@ final class Recorder implements NameService, PublishedPorts {
   }
 
   /** Makes the ports of this task appear to be in use. */
-  void refuse(String taskId) {
+  void reject(String taskId) {
     refused = taskId;
   }
 

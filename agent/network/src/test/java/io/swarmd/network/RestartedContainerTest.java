@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A daemon in a container gets a new network namespace at each start, while the namespaces it created may remain. */
 @Tag("longer")
-class RestartedContainerTest extends CarryingMachines {
+class RestartedContainerTest extends OverlayMachines {
 
   /** Returns the node as its managers see it, with an address in the ingress network. */
   private Node node(int number) {
@@ -36,13 +36,13 @@ class RestartedContainerTest extends CarryingMachines {
   /** @param stays whether a process is left in the former namespace, such as a task of a killed daemon */
   @ParameterizedTest(name = "the former network stays: {0}")
   @ValueSource(booleans = {true, false})
-  void whatLedToTheFormerNetworkIsMadeAnew(boolean stays) throws Exception {
+  void recreatesLinksToFormerNamespace(boolean stays) throws Exception {
     nodes.get(1).configure(node(1));
     awaitIngress(kernels.get(1));
     run(1, 5);
     NetworkNamespace far = run(2, 6);
     update(5, 6);
-    awaitAnswer(far, "10.0.7.5", "5");
+    awaitResponse(far, "10.0.7.5", "5");
 
     nodes.get(1).close();
     if (!stays) {
@@ -55,9 +55,9 @@ class RestartedContainerTest extends CarryingMachines {
     run(1, 7);
     update(6, 7);
 
-    awaitAnswer(far, "10.0.7.7", "7");
+    awaitResponse(far, "10.0.7.7", "7");
     nodes.get(1).open(task(5));
-    awaitAnswer(far, "10.0.7.5", "5");
+    awaitResponse(far, "10.0.7.5", "5");
   }
 
   /** The kernel removes a namespace in steps: first the interfaces to other nodes, then those in the overlay networks. */

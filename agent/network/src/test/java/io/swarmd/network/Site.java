@@ -77,7 +77,7 @@ final class Site {
   /** Forgets all connections, and sends from other ports from now on. Answers to the old ones are lost. */
   void movePorts() {
     translate("ip protocol udp masquerade to :30000-39999 fully-random");
-    router.forgetDatagrams(router.partners());
+    router.forgetDatagrams(router.trackedDestinations());
   }
 
   /** Stops or allows all packets through the router. */

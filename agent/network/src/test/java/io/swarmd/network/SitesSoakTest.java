@@ -29,7 +29,7 @@ class SitesSoakTest extends TunnelMachines {
   /** Nodes 1 to 3 are on the common network, and are relays. The others are behind the routers 101 and 102. */
   private static final List<Integer> RELAYS = List.of(1, 2, 3);
 
-  private static final int ANSWERS = 100;
+  private static final int REPLIES = 100;
 
   private final Duration time = Duration.ofMinutes(Integer.getInteger("sites.minutes", 15));
   private final Random random = new Random(Long.getLong("sites.seed", 1));
@@ -52,7 +52,7 @@ class SitesSoakTest extends TunnelMachines {
   private enum Fault { LINK, RELAY, ROUTER, PORTS, NEWS, DAEMON, INTERFACE }
 
   @Test
-  void whatFailsIsMadeUpFor() throws Exception {
+  void recoversFromRandomFaults() throws Exception {
     RELAYS.forEach(this::node);
     managers.relays(1, 2, 3);
     sites.put(11, new Site(machines, 101));
@@ -81,8 +81,8 @@ class SitesSoakTest extends TunnelMachines {
   /** Waits until these pairs reply steadily. Prints the interruptions. */
   private void settle(String what, Predicate<Pair> possible) {
     pairs.forEach(pair -> pair.pings().begin());
-    await(what).atMost(SWITCH).untilAsserted(() ->
-        assertThat(pairs).filteredOn(possible).allMatch(pair -> pair.pings().answers() > ANSWERS));
+    await(what).atMost(FAILOVER_TIME).untilAsserted(() ->
+        assertThat(pairs).filteredOn(possible).allMatch(pair -> pair.pings().replies() > REPLIES));
     List<String> interrupted = pairs.stream().filter(possible)
         .filter(pair -> pair.pings().longestSilence().compareTo(Duration.ofMillis(500)) > 0)
         .map(pair -> pair + " for " + Math.round(pair.pings().longestSilence().toMillis() / 100.0) / 10.0 + " s").toList();
@@ -102,14 +102,14 @@ class SitesSoakTest extends TunnelMachines {
         Pair pair = oneOf(pairs.stream().filter(any -> !outside(any.one()).equals(outside(any.other()))).toList());
         machines.cut(outside(pair.one()), outside(pair.other()));
         settle("no packets between " + pair, any -> true);
-        machines.mend();
+        machines.heal();
         settle("packets again between " + pair, any -> true);
       }
       case RELAY -> {
         machines.disconnect(Machines.address(relay));
         managers.down(relay, true);
         settle("relay " + relay + " lost", any -> !any.has(relay));
-        machines.mend();
+        machines.heal();
         managers.down(relay, false);
         settle("relay " + relay + " back", any -> true);
       }
@@ -125,10 +125,10 @@ class SitesSoakTest extends TunnelMachines {
         settle("router " + site.outside() + " moved ports", any -> true);
       }
       case NEWS -> {
-        managers.away(true);
+        managers.setPaused(true);
         site.movePorts();
         settle("ports moved without managers", any -> true);
-        managers.away(false);
+        managers.setPaused(false);
         settle("managers back", any -> true);
       }
       case DAEMON -> {

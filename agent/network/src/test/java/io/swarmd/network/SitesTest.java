@@ -1,6 +1,6 @@
 package io.swarmd.network;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,8 +31,8 @@ class SitesTest extends TunnelMachines {
     NetworkNamespace there = run(5, 11, PLAIN);
     NetworkNamespace here = run(6, 1, PLAIN);
 
-    awaitAnswer(here, PLAIN, 5);
-    awaitAnswer(there, PLAIN, 6);
+    awaitResponse(here, PLAIN, 5);
+    awaitResponse(there, PLAIN, 6);
 
     assertThat(machines.clearPackets()).as("plain networks are encrypted between sites").isZero();
   }
@@ -47,7 +47,7 @@ class SitesTest extends TunnelMachines {
     run(6, 12, ENCRYPTED);
     site.connect(false);
 
-    awaitAnswer(one, ENCRYPTED, 6);
+    awaitResponse(one, ENCRYPTED, 6);
   }
 
   @Test
@@ -61,15 +61,15 @@ class SitesTest extends TunnelMachines {
     node(12, site(102));
     NetworkNamespace one = run(5, 11, ENCRYPTED);
     NetworkNamespace other = run(6, 12, ENCRYPTED);
-    awaitAnswer(one, ENCRYPTED, 6);
-    awaitAnswer(other, ENCRYPTED, 5);
+    awaitResponse(one, ENCRYPTED, 6);
+    awaitResponse(other, ENCRYPTED, 5);
 
     for (int relay = 1; relay <= 2; relay++) {
       managers.down(relay, true);
       machines.disconnect(Machines.address(relay));
-      awaitAnswer(one, ENCRYPTED, 6, Duration.ofSeconds(5));
-      awaitAnswer(other, ENCRYPTED, 5, Duration.ofSeconds(5));
-      machines.mend();
+      awaitResponse(one, ENCRYPTED, 6, Duration.ofSeconds(5));
+      awaitResponse(other, ENCRYPTED, 5, Duration.ofSeconds(5));
+      machines.heal();
       managers.down(relay, false);
     }
   }
@@ -85,12 +85,12 @@ class SitesTest extends TunnelMachines {
     node(12, site(102));
     NetworkNamespace one = run(5, 11, ENCRYPTED);
     run(6, 12, ENCRYPTED);
-    awaitAnswer(one, ENCRYPTED, 6);
+    awaitResponse(one, ENCRYPTED, 6);
 
     for (int relay = 1; relay <= 2; relay++) {
       machines.cut(first.outside(), Machines.address(relay));
-      awaitAnswer(one, ENCRYPTED, 6);
-      machines.mend();
+      awaitResponse(one, ENCRYPTED, 6);
+      machines.heal();
     }
   }
 
@@ -102,11 +102,11 @@ class SitesTest extends TunnelMachines {
     node(11, site);
     run(5, 11, ENCRYPTED);
     NetworkNamespace caller = run(6, 1, ENCRYPTED);
-    awaitAnswer(caller, ENCRYPTED, 5);
+    awaitResponse(caller, ENCRYPTED, 5);
 
     site.movePorts();
 
-    awaitAnswer(caller, ENCRYPTED, 5, Duration.ofSeconds(30));
+    awaitResponse(caller, ENCRYPTED, 5, Duration.ofSeconds(30));
   }
 
   @Test
@@ -122,9 +122,9 @@ class SitesTest extends TunnelMachines {
     NetworkNamespace other = run(6, 12, ENCRYPTED);
     NetworkNamespace open = run(7, 1, ENCRYPTED);
 
-    awaitAnswer(one, ENCRYPTED, 6);
-    awaitAnswer(other, ENCRYPTED, 5);
-    awaitAnswer(open, ENCRYPTED, 5);
+    awaitResponse(one, ENCRYPTED, 6);
+    awaitResponse(other, ENCRYPTED, 5);
+    awaitResponse(open, ENCRYPTED, 5);
   }
 
   @Test
@@ -136,10 +136,10 @@ class SitesTest extends TunnelMachines {
     node(12, site(102));
     NetworkNamespace one = run(5, 11, ENCRYPTED);
     run(6, 12, ENCRYPTED);
-    awaitAnswer(one, ENCRYPTED, 6);
+    awaitResponse(one, ENCRYPTED, 6);
     try (Pings pings = new Pings(one, ENCRYPTED, 6)) {
       site.connect(false);
-      await().atMost(SWITCH.plus(PATIENCE)).until(() -> !unreachable(11).isEmpty());
+      await().atMost(FAILOVER_TIME.plus(WAIT_TIMEOUT)).until(() -> !unreachable(11).isEmpty());
       site.connect(true);
       pings.begin();
       pings.awaitMore(10);
@@ -158,12 +158,12 @@ class SitesTest extends TunnelMachines {
     node(11, site(101));
     NetworkNamespace caller = run(5, 11, ENCRYPTED);
     run(6, 1, ENCRYPTED);
-    awaitAnswer(caller, ENCRYPTED, 6);
+    awaitResponse(caller, ENCRYPTED, 6);
 
     reboot(1);
     NetworkNamespace again = run(7, 1, ENCRYPTED);
 
-    awaitAnswer(again, ENCRYPTED, 5, Duration.ofSeconds(10));
+    awaitResponse(again, ENCRYPTED, 5, Duration.ofSeconds(10));
   }
 
   @Test
@@ -176,7 +176,7 @@ class SitesTest extends TunnelMachines {
     NetworkNamespace one = run(5, 2, ENCRYPTED);
     run(6, 3, ENCRYPTED);
     machines.cut(Machines.address(2), Machines.address(3));
-    awaitAnswer(one, ENCRYPTED, 6);
+    awaitResponse(one, ENCRYPTED, 6);
 
     try (Pings pings = new Pings(one, ENCRYPTED, 6)) {
       pings.awaitMore(10);
@@ -189,17 +189,17 @@ class SitesTest extends TunnelMachines {
 
   /** The machines use a large MTU, but the internet drops such packets. */
   @Test
-  void largePacketsAreSentInPiecesToOtherSites() throws Exception {
+  void fragmentsLargePacketsToOtherSites() throws Exception {
     for (int number = 1; number <= 2; number++) {
       Kernel machine = machines.plugIn(number);
-      machines.enlarge(number, machine);
+      machines.raiseMtu(number, machine);
       node(number, machine, Machines.address(number), Machines.address(number), "");
     }
     node(11, site(101));
     NetworkNamespace near = run(5, 1, PLAIN);
     NetworkNamespace neighbour = run(6, 2, PLAIN);
     NetworkNamespace far = run(7, 11, PLAIN);
-    awaitAnswer(near, PLAIN, 7);
+    awaitResponse(near, PLAIN, 7);
 
     assertThat(transfer(near, neighbour, address(PLAIN, 6), 3_000_000)).isEqualTo(3_000_000);
     assertThat(transfer(near, far, address(PLAIN, 7), 3_000_000)).isEqualTo(3_000_000);
@@ -215,6 +215,6 @@ class SitesTest extends TunnelMachines {
     NetworkNamespace one = run(5, 11, ENCRYPTED);
     run(6, 12, ENCRYPTED);
 
-    awaitAnswer(one, ENCRYPTED, 6);
+    awaitResponse(one, ENCRYPTED, 6);
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that tasks on two machines reach each other, and services by their virtual IPs. */
 @Tag("longer")
-class TrafficTest extends CarryingMachines {
+class TrafficTest extends OverlayMachines {
 
   @Test
   void tasksReachEachOtherAcrossMachines() throws IOException {
@@ -24,9 +24,9 @@ class TrafficTest extends CarryingMachines {
     NetworkNamespace other = run(2, 6);
     update(5, 6);
 
-    awaitAnswer(one, "10.0.7.6", "6");
-    assertThat(Greeter.ask(one, "fd00:7::6")).isEqualTo("6");
-    assertThat(Greeter.ask(other, "10.0.7.5")).isEqualTo("5");
+    awaitResponse(one, "10.0.7.6", "6");
+    assertThat(Greeter.query(one, "fd00:7::6")).isEqualTo("6");
+    assertThat(Greeter.query(other, "10.0.7.5")).isEqualTo("5");
   }
 
   @Test
@@ -37,12 +37,12 @@ class TrafficTest extends CarryingMachines {
     run(2, 7);
     run(2, 8);
     update(6, 7, 8);
-    awaitAnswer(client, "10.0.7.8", "8");
+    awaitResponse(client, "10.0.7.8", "8");
 
-    assertThat(answers(900, () -> Greeter.ask(client, VIRTUAL))).satisfies(TrafficTest::isEven);
-    assertThat(answers(900, () -> Greeter.askByDatagram(client, VIRTUAL))).satisfies(TrafficTest::isEven);
-    assertThat(answers(40, () -> Greeter.ask(client, "fd00:7::64"))).containsOnlyKeys("6", "7", "8");
-    assertThat(answers(40, () -> Greeter.ask(backend, VIRTUAL))).as("itself too").containsOnlyKeys("6", "7", "8");
+    assertThat(responses(900, () -> Greeter.query(client, VIRTUAL))).satisfies(TrafficTest::isEven);
+    assertThat(responses(900, () -> Greeter.queryByDatagram(client, VIRTUAL))).satisfies(TrafficTest::isEven);
+    assertThat(responses(40, () -> Greeter.query(client, "fd00:7::64"))).containsOnlyKeys("6", "7", "8");
+    assertThat(responses(40, () -> Greeter.query(backend, VIRTUAL))).as("itself too").containsOnlyKeys("6", "7", "8");
   }
 
   private interface Question {
@@ -50,52 +50,52 @@ class TrafficTest extends CarryingMachines {
   }
 
   /** Returns the number of responses by task. */
-  private static Map<String, Integer> answers(int times, Question question) throws IOException {
-    Map<String, Integer> answers = new HashMap<>();
+  private static Map<String, Integer> responses(int times, Question question) throws IOException {
+    Map<String, Integer> responses = new HashMap<>();
     for (int asked = 0; asked < times; asked++) {
-      answers.merge(question.ask(), 1, Integer::sum);
+      responses.merge(question.ask(), 1, Integer::sum);
     }
-    return answers;
+    return responses;
   }
 
   /** Each of the three tasks must serve 25 to 42 of 100 requests. */
-  private static void isEven(Map<String, Integer> answers) {
-    assertThat(answers).containsOnlyKeys("6", "7", "8");
-    assertThat(answers.values()).allSatisfy(count -> assertThat(count).isBetween(225, 378));
+  private static void isEven(Map<String, Integer> responses) {
+    assertThat(responses).containsOnlyKeys("6", "7", "8");
+    assertThat(responses.values()).allSatisfy(count -> assertThat(count).isBetween(225, 378));
   }
 
   @Test
-  void aTaskReachesItselfByItsVirtualIpAndNobodyIsRefusedAtOnce() throws IOException {
+  void taskReachesOwnVirtualIpAndEmptyServiceFailsFast() throws IOException {
     NetworkNamespace only = run(1, 5);
     update(5);
-    awaitAnswer(only, VIRTUAL, "5");
+    awaitResponse(only, VIRTUAL, "5");
 
     update();
 
     await().untilAsserted(() ->
-        assertThatThrownBy(() -> Greeter.ask(only, VIRTUAL)).isInstanceOf(ConnectException.class));
+        assertThatThrownBy(() -> Greeter.query(only, VIRTUAL)).isInstanceOf(ConnectException.class));
   }
 
   @Test
   @Tag("data-plane-5")
-  void changesOfBackendsLoseNoConnectionAndSendNobodyToWhoLeft() throws Exception {
+  void backendChangesLoseNoConnectionAndSkipRemovedBackends() throws Exception {
     NetworkNamespace client = run(1, 5);
     run(1, 6);
     run(2, 7);
     run(2, 8);
     update(6, 7, 8);
-    awaitAnswer(client, VIRTUAL, Greeter.ask(client, "10.0.7.6"));
+    awaitResponse(client, VIRTUAL, Greeter.query(client, "10.0.7.6"));
     SocketChannel patient = Greeter.connect(client, VIRTUAL);
     open.add(patient);
-    String partner = Greeter.ask(patient);
+    String partner = Greeter.query(patient);
 
     for (int change = 0; change < 100; change++) {
       String left = Integer.toString(6 + (change + 2) % 3);
       update(6 + change % 3, 6 + (change + 1) % 3);
-      assertThat(Greeter.ask(client, VIRTUAL)).isIn("6", "7", "8");
+      assertThat(Greeter.query(client, VIRTUAL)).isIn("6", "7", "8");
       await().pollInterval(Duration.ofMillis(10)).until(() -> !client.listTable("ip", "swarmd").contains("10.0.7." + left));
-      assertThat(Greeter.ask(client, VIRTUAL)).isNotEqualTo(left);
-      assertThat(Greeter.ask(patient)).isEqualTo(partner);
+      assertThat(Greeter.query(client, VIRTUAL)).isNotEqualTo(left);
+      assertThat(Greeter.query(patient)).isEqualTo(partner);
     }
   }
 }

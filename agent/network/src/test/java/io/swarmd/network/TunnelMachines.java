@@ -1,6 +1,6 @@
 package io.swarmd.network;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,9 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class TunnelMachines {
 
   /** By then, both ends have abandoned an unresponsive path. */
-  static final Duration SWITCH = Duration.ofSeconds(60);
+  static final Duration FAILOVER_TIME = Duration.ofSeconds(60);
 
-  private static final int ANSWER_MILLIS = 500;
+  private static final int RESPONSE_TIMEOUT_MILLIS = 500;
 
   static final Network PLAIN = Cluster.network(7);
   static final Network ENCRYPTED = Cluster.encrypted(8);
@@ -60,7 +60,7 @@ abstract class TunnelMachines {
   private final Recorder recorder = new Recorder();
   private WireGuard wireGuard;
   @TempDir
-  Path folder;
+  Path directory;
   Machines machines;
   TunnelManagers managers;
 
@@ -102,7 +102,7 @@ abstract class TunnelMachines {
     starts.put(number, () -> {
       NetworkServices helpers = recorder.helpers();
       TunnelSettings tunnel = new TunnelSettings(
-          wireGuard, TunnelSettings.USUAL_PORT, () -> outside, folder.resolve("tunnel" + number));
+          wireGuard, TunnelSettings.DEFAULT_PORT, () -> outside, directory.resolve("tunnel" + number));
       NodeNetworks node = machines.start(number, kernels.get(number),
           new NetworkServices(helpers.names(), helpers.ports(), helpers.outside(), helpers.listener(), tunnel), own);
       nodes.put(number, node);
@@ -152,19 +152,19 @@ abstract class TunnelMachines {
     if (checksTimes()) {
       assertThat(pings.longestUnanswered()).isLessThan(limit);
     }
-    pings.stopAsking();
+    pings.stopSending();
     await().untilAsserted(() -> assertThat(pings.longestLoss()).isLessThan(limit));
   }
 
   /** Waits until a task answers another. */
-  void awaitAnswer(NetworkNamespace from, Network network, int host) {
-    awaitAnswer(from, network, host, SWITCH);
+  void awaitResponse(NetworkNamespace from, Network network, int host) {
+    awaitResponse(from, network, host, FAILOVER_TIME);
   }
 
   /** @param promised the time that the product may take on an idle machine */
-  void awaitAnswer(NetworkNamespace from, Network network, int host, Duration promised) {
-    await().atMost(checksTimes() ? promised : promised.plus(PATIENCE)).ignoreExceptions()
-        .untilAsserted(() -> assertThat(ask(from, network, host)).isEqualTo(Integer.toString(host)));
+  void awaitResponse(NetworkNamespace from, Network network, int host, Duration promised) {
+    await().atMost(checksTimes() ? promised : promised.plus(WAIT_TIMEOUT)).ignoreExceptions()
+        .untilAsserted(() -> assertThat(query(from, network, host)).isEqualTo(Integer.toString(host)));
   }
 
   /** Returns the IPv4 address of a task. */
@@ -173,9 +173,9 @@ abstract class TunnelMachines {
   }
 
   /** Queries a task's name by datagram, with a short timeout. */
-  static String ask(NetworkNamespace from, Network network, int host) throws IOException {
+  static String query(NetworkNamespace from, Network network, int host) throws IOException {
     try (DatagramChannel channel = from.datagram(new InetSocketAddress("0.0.0.0", 0))) {
-      channel.socket().setSoTimeout(ANSWER_MILLIS);
+      channel.socket().setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
       channel.socket().send(new DatagramPacket(new byte[1], 1, new InetSocketAddress(address(network, host), 80)));
       DatagramPacket answer = new DatagramPacket(new byte[100], 100);
       channel.socket().receive(answer);
@@ -214,7 +214,7 @@ abstract class TunnelMachines {
 
   /** Does something with a node's tunnel and its peers. */
   void changePeers(int node, BiConsumer<TunnelDevice, Set<PublicKey>> work) {
-    try (TunnelDevice device = wireGuard.open(kernels.get(node).own(), tunnel(node), "wg0", TunnelSettings.USUAL_PORT)) {
+    try (TunnelDevice device = wireGuard.open(kernels.get(node).own(), tunnel(node), "wg0", TunnelSettings.DEFAULT_PORT)) {
       work.accept(device, device.peers().stream().map(peer -> peer.settings().key()).collect(Collectors.toSet()));
     }
   }

@@ -26,7 +26,7 @@ final class TunnelManagers implements AutoCloseable {
 
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final Map<Integer, Member> members = new TreeMap<>();
-  private final Map<Integer, Place> tasks = new TreeMap<>();
+  private final Map<Integer, TaskLocation> tasks = new TreeMap<>();
   private final Set<Integer> relays = new HashSet<>();
   private final Set<Integer> down = new HashSet<>();
   private final Machines machines;
@@ -36,7 +36,7 @@ final class TunnelManagers implements AutoCloseable {
   /** @param seen the address that the managers see, which differs from the node's own behind a router */
   private record Member(NodeNetworks node, IpAddress own, IpAddress seen) {}
 
-  private record Place(String nodeId, Network network) {}
+  private record TaskLocation(String nodeId, Network network) {}
 
   TunnelManagers(Machines machines) {
     this.machines = machines;
@@ -44,7 +44,7 @@ final class TunnelManagers implements AutoCloseable {
 
   /** Adds a node, or one that was started again. */
   void add(int number, NodeNetworks node, IpAddress own, IpAddress seen) {
-    node.whenDescriptionChanges(() -> thread.execute(this::tell));
+    node.onDescriptionChange(() -> thread.execute(this::broadcast));
     change(() -> members.put(number, new Member(node, own, seen)));
   }
 
@@ -67,13 +67,13 @@ final class TunnelManagers implements AutoCloseable {
   }
 
   /** Pauses or resumes all updates. */
-  void away(boolean isAway) {
+  void setPaused(boolean isAway) {
     change(() -> away = isAway);
   }
 
   /** Announces a task whose address ends with this number, perhaps after it moved. */
   void task(int host, int node, Network network) {
-    change(() -> tasks.put(host, new Place(machines.id(node), network)));
+    change(() -> tasks.put(host, new TaskLocation(machines.id(node), network)));
   }
 
   void end(int host) {
@@ -81,7 +81,7 @@ final class TunnelManagers implements AutoCloseable {
   }
 
   /** Announces nodes that nobody started, each with a task in an encrypted network. */
-  void crowd(int count, Network network) {
+  void addFakeNodes(int count, Network network) {
     Random random = new Random(1);
     change(() -> {
       for (int number = 1; number <= count; number++) {
@@ -92,7 +92,7 @@ final class TunnelManagers implements AutoCloseable {
         node.getTunnelBuilder().setPublicKey(ByteString.copyFrom(key)).setAddress("100.65." + last)
             .setInsideEndpoint("192.0.2.250:" + (10_000 + number));
         others.add(node.build());
-        tasks.put(1000 + number, new Place(node.getNodeId(), network));
+        tasks.put(1000 + number, new TaskLocation(node.getNodeId(), network));
       }
     });
   }
@@ -100,16 +100,16 @@ final class TunnelManagers implements AutoCloseable {
   private void change(Runnable work) {
     thread.execute(() -> {
       work.run();
-      tell();
+      broadcast();
     });
   }
 
-  private void tell() {
+  private void broadcast() {
     if (away) {
       return;
     }
     Cluster cluster = new Cluster();
-    tasks.values().stream().map(Place::network).distinct().forEach(cluster::with);
+    tasks.values().stream().map(TaskLocation::network).distinct().forEach(cluster::with);
     members.forEach((number, member) -> cluster.node(item(number, member)));
     others.forEach(cluster::node);
     tasks.forEach((host, task) -> cluster.task(

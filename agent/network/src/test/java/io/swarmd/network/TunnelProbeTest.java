@@ -32,8 +32,8 @@ class TunnelProbeTest extends TunnelMachines {
     run(6, 11, ENCRYPTED);
     NetworkNamespace plain = run(7, 1, PLAIN);
     run(8, 11, PLAIN);
-    awaitAnswer(encrypted, ENCRYPTED, 6);
-    awaitAnswer(plain, PLAIN, 8);
+    awaitResponse(encrypted, ENCRYPTED, 6);
+    awaitResponse(plain, PLAIN, 8);
 
     assertThat(probe(ENCRYPTED, 5, 6).getMtu()).isEqualTo(1370);
     assertThat(probe(ENCRYPTED, 5, 6).getAnswersList()).allMatch(ProbeAnswer::getLargeAnswered).hasSize(1);

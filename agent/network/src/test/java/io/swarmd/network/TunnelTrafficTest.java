@@ -33,7 +33,7 @@ class TunnelTrafficTest extends TunnelMachines {
     node(2);
     one = run(5, 1, network);
     other = run(6, 2, network);
-    awaitAnswer(one, network, 6);
+    awaitResponse(one, network, 6);
   }
 
   @Test
@@ -42,13 +42,13 @@ class TunnelTrafficTest extends TunnelMachines {
   @Tag("encrypted-networks-21")
   void onlyTheTrafficOfEncryptedNetworksIsEncrypted() throws Exception {
     connect(ENCRYPTED);
-    assertThat(Greeter.ask(one, "10.0.8.6")).isEqualTo("6");
-    assertThat(Greeter.ask(one, "fd00:8::6")).isEqualTo("6");
+    assertThat(Greeter.query(one, "10.0.8.6")).isEqualTo("6");
+    assertThat(Greeter.query(one, "fd00:8::6")).isEqualTo("6");
     assertThat(machines.clearPackets()).isZero();
 
     NetworkNamespace plain = run(7, 1, PLAIN);
     run(8, 2, PLAIN);
-    awaitAnswer(plain, PLAIN, 8);
+    awaitResponse(plain, PLAIN, 8);
     assertThat(machines.clearPackets()).isPositive();
   }
 
@@ -67,7 +67,7 @@ class TunnelTrafficTest extends TunnelMachines {
 
   @Test
   @Tag("encrypted-networks-19")
-  void theLargestPacketsOfTasksPassInOnePiece() throws Exception {
+  void maxSizePacketsAreNotFragmented() throws Exception {
     connect(ENCRYPTED);
     InetSocketAddress to = new InetSocketAddress("10.0.8.6", 7000);
     try (DatagramChannel server = other.datagram(to);
@@ -96,14 +96,14 @@ class TunnelTrafficTest extends TunnelMachines {
   @Test
   @Tag("encrypted-networks-23")
   @Tag("encrypted-networks-29")
-  void othersFollowATaskThatMovesAndDropWhoHasNone() {
+  void peersFollowMovedTaskAndDropNodesWithoutTasks() {
     connect(ENCRYPTED);
     node(3);
     nodes.get(2).release("task6");
 
     run(6, 3, ENCRYPTED);
 
-    awaitAnswer(one, ENCRYPTED, 6);
+    awaitResponse(one, ENCRYPTED, 6);
     await().untilAsserted(() -> assertThat(peers(1)).hasSize(1));
     managers.end(6);
     await().untilAsserted(() -> assertThat(peers(1)).isEmpty());
@@ -111,14 +111,14 @@ class TunnelTrafficTest extends TunnelMachines {
 
   @Test
   @Tag("encrypted-networks-30")
-  void aThousandNodesAtOnceDisturbNobody() throws Exception {
+  void addingThousandNodesDoesNotInterruptTraffic() throws Exception {
     connect(ENCRYPTED);
     try (Pings pings = new Pings(one, ENCRYPTED, 6)) {
       pings.awaitMore(10);
 
-      managers.crowd(1000, ENCRYPTED);
+      managers.addFakeNodes(1000, ENCRYPTED);
 
-      await().atMost(SWITCH).until(() -> peers(1).size() == 1001);
+      await().atMost(FAILOVER_TIME).until(() -> peers(1).size() == 1001);
       pings.awaitMore(10);
       assertInterruptedLessThan(pings, Duration.ofSeconds(1));
     }
@@ -128,7 +128,7 @@ class TunnelTrafficTest extends TunnelMachines {
   @Test
   @Tag("encrypted-networks-24")
   @Tag("encrypted-networks-25")
-  void whatOthersDeleteIsMendedAndNothingLeavesInClear() throws Exception {
+  void repairsDeletionsWithoutLeakingCleartext() throws Exception {
     connect(ENCRYPTED);
     try (Pings pings = new Pings(one, ENCRYPTED, 6); Pings back = new Pings(other, ENCRYPTED, 5)) {
       pings.awaitMore(10);
@@ -138,7 +138,7 @@ class TunnelTrafficTest extends TunnelMachines {
       pings.awaitMore(10);
       String tunnel = tunnel(2).path().getFileName().toString();
       kernels.get(2).delete(tunnel);
-      await().atMost(SWITCH).until(() -> !kernels.get(2).names(tunnel).isEmpty());
+      await().atMost(FAILOVER_TIME).until(() -> !kernels.get(2).names(tunnel).isEmpty());
       pings.awaitMore(10);
       back.awaitMore(10);
     }

@@ -28,13 +28,13 @@ class UnderlayWatchTest {
 
   @Test
   @Tag("gossip-29")
-  void anAddressThatThisMachineDoesNotSendFromIsRefusedByName() {
+  void rejectsNonLocalAddress() {
     assertThatThrownBy(watch::refresh).hasMessageContaining("no interface of this node has the address 192.0.2.1");
   }
 
   @Test
   @Tag("gossip-29")
-  void oneThatIsLostIsToldOnce() {
+  void reportsLostAddressOnce() {
     ListAppender<ILoggingEvent> said = new ListAppender<>();
     said.start();
     ((Logger) LoggerFactory.getLogger(UnderlayWatch.class)).addAppender(said);

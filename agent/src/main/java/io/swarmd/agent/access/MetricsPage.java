@@ -26,7 +26,7 @@ import org.eclipse.jetty.http.HttpCompliance;
  */
 public final class MetricsPage {
 
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_MEBIBYTES = 16;
   private static final int MAX_LINE_BYTES = 64 << 10;
   private static final int MAX_PROBLEM = 200;
@@ -34,41 +34,43 @@ public final class MetricsPage {
   private MetricsPage() {}
 
   /** Does not block, and never fails: the result has the problem. */
-  public static CompletableFuture<CountedRequests> read(TaskAccess task, ErrorCounters asked) {
-    return read(task, asked, TIME_LIMIT);
+  public static CompletableFuture<CountedRequests> read(TaskAccess task, ErrorCounters requested) {
+    return read(task, requested, TIMEOUT);
   }
 
-  static CompletableFuture<CountedRequests> read(TaskAccess task, ErrorCounters asked, Duration limit) {
+  static CompletableFuture<CountedRequests> read(TaskAccess task, ErrorCounters requested, Duration timeout) {
     CompletableFuture<CountedRequests> counts = new CompletableFuture<>();
     Thread.ofVirtual().name("metrics-page").start(() -> {
-      try (TaskConnection connection = task.connect(asked.port())) {
+      try (TaskConnection connection = task.connect(requested.port())) {
         counts.thenRun(connection::close);
-        counts.complete(ask(connection, asked));
+        counts.complete(scrape(connection, requested));
       } catch (IOException | InterruptedException | RuntimeException failure) {
-        counts.complete(problem(asked, Objects.requireNonNullElse(failure.getMessage(), failure.toString())));
+        counts.complete(problem(requested, Objects.requireNonNullElse(failure.getMessage(), failure.toString())));
       }
     });
     return counts.completeOnTimeout(
-        problem(asked, "no complete response within " + limit.toSeconds() + " s"), limit.toMillis(), TimeUnit.MILLISECONDS);
+        problem(requested, "no complete response within " + timeout.toSeconds() + " s"), timeout.toMillis(),
+        TimeUnit.MILLISECONDS);
   }
 
-  private static CountedRequests problem(ErrorCounters asked, String why) {
-    String text = asked.port() + asked.path() + ": " + why;
+  private static CountedRequests problem(ErrorCounters requested, String why) {
+    String text = requested.port() + requested.path() + ": " + why;
     return CountedRequests.newBuilder().setProblem(text.substring(0, Math.min(text.length(), MAX_PROBLEM))).build();
   }
 
-  private static CountedRequests ask(TaskConnection connection, ErrorCounters asked) throws IOException, InterruptedException {
-    Answer answer = new Answer(asked, connection);
-    connection.write(HttpHead.simpleGet(asked.path()).with("Host", "localhost:" + asked.port())
+  private static CountedRequests scrape(TaskConnection connection, ErrorCounters requested) throws IOException,
+      InterruptedException {
+    ResponseReader response = new ResponseReader(requested, connection);
+    connection.write(HttpHead.simpleGet(requested.path()).with("Host", "localhost:" + requested.port())
         .with("Accept", "text/plain;version=0.0.4, */*;q=0.1").with("User-Agent", "swarmd").with("Connection", "close").encode());
     try {
-      connection.listen(answer);
+      connection.listen(response);
     } catch (IOException ended) {
-      if (!answer.parser.isComplete()) {
+      if (!response.parser.isComplete()) {
         throw ended;
       }
     }
-    return answer.counts();
+    return response.counts();
   }
 
   /** A line of the page. */
@@ -92,9 +94,9 @@ public final class MetricsPage {
     }
   }
 
-  private static final class Answer implements TaskConnection.Listener {
+  private static final class ResponseReader implements TaskConnection.Listener {
 
-    private final ErrorCounters asked;
+    private final ErrorCounters requested;
     private final TaskConnection connection;
     private final MessageParser parser = MessageParser.responseTo("GET", HttpCompliance.RFC2616_LEGACY, this::content);
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -103,8 +105,8 @@ public final class MetricsPage {
     private double bad;
     private OptionalDouble all = OptionalDouble.empty();
 
-    Answer(ErrorCounters asked, TaskConnection connection) {
-      this.asked = asked;
+    ResponseReader(ErrorCounters requested, TaskConnection connection) {
+      this.requested = requested;
       this.connection = connection;
     }
 
@@ -161,10 +163,10 @@ public final class MetricsPage {
     }
 
     private void count(String text) {
-      if (text.startsWith(asked.bad().name()) || text.startsWith(asked.all().name())) {
+      if (text.startsWith(requested.bad().name()) || text.startsWith(requested.all().name())) {
         Sample.parse(text).ifPresent(sample -> {
-          bad += asked.bad().matches(sample.name(), sample.labels()) ? sample.value() : 0;
-          if (asked.all().matches(sample.name(), sample.labels())) {
+          bad += requested.bad().matches(sample.name(), sample.labels()) ? sample.value() : 0;
+          if (requested.all().matches(sample.name(), sample.labels())) {
             all = OptionalDouble.of(all.orElse(0) + sample.value());
           }
         });
@@ -177,7 +179,7 @@ public final class MetricsPage {
       endLine();
       requireSuccess();
       return CountedRequests.newBuilder().setBad(bad)
-          .setAll(all.orElseThrow(() -> new IOException("the page has no " + asked.all().name()))).build();
+          .setAll(all.orElseThrow(() -> new IOException("the page has no " + requested.all().name()))).build();
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 /** A connection to a task over a socket. */
 public record SocketConnection(SocketChannel socket) implements TaskConnection {
 
-  private static final int PART_BYTES = 32 << 10;
+  private static final int CHUNK_BYTES = 32 << 10;
 
   @Override
   public void write(byte[] bytes) throws IOException {
@@ -24,7 +24,7 @@ public record SocketConnection(SocketChannel socket) implements TaskConnection {
 
   @Override
   public OptionalInt listen(Listener listener) throws IOException {
-    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+    ByteBuffer part = ByteBuffer.allocate(CHUNK_BYTES);
     while (socket.read(part) >= 0) {
       listener.output(part.array(), part.position());
       part.clear();

@@ -12,5 +12,5 @@ public interface CallHandler {
    * Runs on its own thread and may block. Writing blocks while the manager reads more slowly, and fails once the manager has
    * cancelled. The caller receives the message of an exception, also after the first byte.
    */
-  void answer(OpenConnection request, OutputStream answer) throws IOException;
+  void handle(OpenConnection request, OutputStream answer) throws IOException;
 }

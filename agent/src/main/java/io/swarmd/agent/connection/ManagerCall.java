@@ -22,7 +22,7 @@ final class ManagerCall implements ClientResponseObserver<FromTask, ToTask> {
   private final BlockingQueue<Optional<ToTask>> received = new LinkedBlockingQueue<>();
   private ClientCallStreamObserver<FromTask> call;
   private Runnable end = () -> { };
-  private boolean over;
+  private boolean finished;
   private boolean completed;
 
   @Override
@@ -38,14 +38,14 @@ final class ManagerCall implements ClientResponseObserver<FromTask, ToTask> {
   /** Sends a message; blocks until the transport is ready for it. */
   synchronized void send(FromTask message) throws IOException {
     try {
-      while (!over && !call.isReady()) {
+      while (!finished && !call.isReady()) {
         wait();
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
     }
-    if (over || completed) {
+    if (finished || completed) {
       throw new IOException("the call is closed");
     }
     call.onNext(message);
@@ -53,7 +53,7 @@ final class ManagerCall implements ClientResponseObserver<FromTask, ToTask> {
 
   /** Closes this side of the call. */
   synchronized void complete() {
-    if (!over && !completed) {
+    if (!finished && !completed) {
       completed = true;
       call.onCompleted();
     }
@@ -75,7 +75,7 @@ final class ManagerCall implements ClientResponseObserver<FromTask, ToTask> {
 
   /** Acknowledges a taken message. Does not block: the reading thread must not depend on the writing one. */
   private synchronized void acknowledge() {
-    if (!over && !completed) {
+    if (!finished && !completed) {
       call.onNext(ACKNOWLEDGEMENT);
     }
   }
@@ -83,7 +83,7 @@ final class ManagerCall implements ClientResponseObserver<FromTask, ToTask> {
   /** Sets an action to run when the call ends; runs it at once if the call has ended. */
   void onEnd(Runnable action) {
     synchronized (this) {
-      if (!over) {
+      if (!finished) {
         end = action;
         return;
       }
@@ -105,7 +105,7 @@ final class ManagerCall implements ClientResponseObserver<FromTask, ToTask> {
   public void onCompleted() {
     Runnable action;
     synchronized (this) {
-      over = true;
+      finished = true;
       action = end;
       notifyAll();
     }

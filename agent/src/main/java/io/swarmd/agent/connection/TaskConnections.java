@@ -76,8 +76,8 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
       if (first.isPresent()) {
         serve(first.get().getOpen(), request, tunnel);
       }
-    } catch (IOException | RuntimeException refusal) {
-      tunnel.refuse(refusal.getMessage());
+    } catch (IOException | RuntimeException rejection) {
+      tunnel.refuse(rejection.getMessage());
     } finally {
       call.complete();
       openCalls.remove(call);
@@ -92,9 +92,9 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
       return;
     }
     String share = request.getShare();
-    if (!shares.take(share)) {
+    if (!shares.tryAcquire(share)) {
       throw share.isEmpty() ? new IllegalStateException(
-          "the node has " + Shares.OF_ADMINS + " connections to its tasks open, the maximum: try again later")
+          "the node has " + Shares.MAX_ADMIN_CONNECTIONS + " connections to its tasks open, the maximum: try again later")
           : new IllegalStateException("the share of " + share + " in this node's connections is used up: close some");
     }
     try {
@@ -133,17 +133,17 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
   /** Counts the open connections by share; that of admins has no name. Thread-safe. */
   static final class Shares {
 
-    static final int OF_ADMINS = 100;
+    static final int MAX_ADMIN_CONNECTIONS = 100;
     /** One team alone gets as many of these as the admins have. */
-    private static final int OF_TEAMS = 150;
+    private static final int MAX_TEAM_CONNECTIONS = 150;
 
     private final Map<String, Integer> open = new HashMap<>();
 
     /** Returns false if the share is used up. */
-    synchronized boolean take(String share) {
+    synchronized boolean tryAcquire(String share) {
       int held = open.getOrDefault(share, 0);
       int ofTeams = open.values().stream().mapToInt(Integer::intValue).sum() - open.getOrDefault("", 0);
-      boolean fits = share.isEmpty() ? held < OF_ADMINS : Share.allowsMore(held, OF_TEAMS - ofTeams);
+      boolean fits = share.isEmpty() ? held < MAX_ADMIN_CONNECTIONS : Share.allowsMore(held, MAX_TEAM_CONNECTIONS - ofTeams);
       if (fits) {
         open.put(share, held + 1);
       }
@@ -171,21 +171,21 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     void connect(OpenConnection wanted, TaskAccess access) throws IOException, InterruptedException {
       try {
         open(wanted, access).ifPresent(this::copyInput);
-      } catch (IllegalArgumentException refusal) {
-        refuseCommand(refusal);
+      } catch (IllegalArgumentException rejection) {
+        rejectCommand(rejection);
       }
     }
 
     void answer(OpenConnection request, CallHandler handler) throws IOException {
-      Answer answer = new Answer();
-      handler.answer(request, answer);
+      ResponseStream answer = new ResponseStream();
+      handler.handle(request, answer);
       if (!answer.opened) {
         // An empty message is a valid response.
         answer.write(new byte[0], 0, 0);
       }
     }
 
-    private final class Answer extends OutputStream {
+    private final class ResponseStream extends OutputStream {
 
       private boolean opened;
 
@@ -291,12 +291,12 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     }
 
     /** Returns the exit code that a shell on the machine would return. */
-    private void refuseCommand(IllegalArgumentException refusal) {
+    private void rejectCommand(IllegalArgumentException rejection) {
       try {
         sendOpened("");
-        manager.send(FromTask.newBuilder().setErrorOutput(ByteString.copyFromUtf8(refusal.getMessage() + "\n")).build());
+        manager.send(FromTask.newBuilder().setErrorOutput(ByteString.copyFromUtf8(rejection.getMessage() + "\n")).build());
         manager.send(FromTask.newBuilder()
-            .setExitCode(refusal instanceof CommandNotFound ? NOT_FOUND : NOT_EXECUTED).build());
+            .setExitCode(rejection instanceof CommandNotFound ? NOT_FOUND : NOT_EXECUTED).build());
       } catch (IOException gone) {
         log.debug("the manager disconnected before the command was rejected", gone);
       }

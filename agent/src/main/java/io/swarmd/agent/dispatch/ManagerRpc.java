@@ -24,7 +24,7 @@ import java.util.function.Function;
 public final class ManagerRpc {
 
   /** Managers relay few images at a time, so a stream may be queued. Without a timeout, a dead manager would block it. */
-  private static final int SILENCE_MINUTES = 10;
+  private static final int IDLE_TIMEOUT_MINUTES = 10;
 
   private final DispatcherConnections managers;
   /** The connection that the next unary call may use too. */
@@ -138,12 +138,12 @@ public final class ManagerRpc {
     /** Returns null at the end of the stream. */
     private ImageBytes next() throws IOException {
       try {
-        return call.read(SILENCE_MINUTES, TimeUnit.MINUTES);
+        return call.read(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES);
       } catch (StatusException failure) {
         available = failure.getStatus().getCode() != Status.Code.UNAVAILABLE;
         throw new IOException(reason(failure.getStatus()), failure);
       } catch (TimeoutException silence) {
-        throw new IOException("no data received for " + SILENCE_MINUTES + " minutes", silence);
+        throw new IOException("no data received for " + IDLE_TIMEOUT_MINUTES + " minutes", silence);
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException();

@@ -16,20 +16,20 @@ public final class DeviceFiles {
 
   public static final Path DEV = Path.of("/dev");
   /** Enough for {@code /dev/bus/usb/001/002}. A deeper directory is listed as one file. */
-  private static final int DEPTH = 4;
+  private static final int MAX_DEPTH = 4;
   private static final Pattern NVIDIA_NUMBER = Pattern.compile("Device Minor:\\s*([0-9]+)");
 
   private DeviceFiles() {}
 
   /** The files in a directory and below it, named as if the directory was {@code /dev}. Links are not followed. */
-  public static List<String> in(Path folder) {
+  public static List<String> in(Path directory) {
     List<String> found = new ArrayList<>();
-    add(folder.toFile(), "/dev", 0, found);
+    add(directory.toFile(), "/dev", 0, found);
     return found.stream().sorted().toList();
   }
 
   private static void add(File file, String name, int depth, List<String> found) {
-    String[] inside = depth < DEPTH && Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS) ? file.list() : null;
+    String[] inside = depth < MAX_DEPTH && Files.isDirectory(file.toPath(), LinkOption.NOFOLLOW_LINKS) ? file.list() : null;
     if (inside == null) {
       found.add(name);
       return;
@@ -69,7 +69,7 @@ public final class DeviceFiles {
   }
 
   /** Whether {@code /dev} is the host's. A container has its own, which does not show the devices of an Engine outside it. */
-  public static boolean areOfTheMachine() {
+  public static boolean isHostDev() {
     try {
       return Files.getFileStore(DEV).type().equals("devtmpfs");
     } catch (IOException unknown) {

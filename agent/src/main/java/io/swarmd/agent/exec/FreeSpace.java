@@ -22,7 +22,7 @@ public final class FreeSpace {
   /** A property for tests, which must keep their images however full the disk of their machine is. */
   private static final String NEVER_NEARLY_FULL = "swarmd.disk.never-nearly-full";
   private static final int NEARLY_FULL = 85;
-  private static final int FULLEST = 95;
+  private static final int MAX_USE_PERCENT = 95;
   private static final int USE_STEP = 5;
   private static final int USE_TOLERANCE = 2;
 
@@ -50,7 +50,7 @@ public final class FreeSpace {
   synchronized NodeDescription addUse(NodeDescription node, long usedBytes, long freeBytes) {
     int percent = (int) Math.ceil(100.0 * usedBytes / Math.max(1, usedBytes + freeBytes));
     if (percent > reportedUse || percent < reportedUse - USE_TOLERANCE) {
-      reportedUse = percent < NEARLY_FULL ? 0 : Math.min(FULLEST, percent - percent % USE_STEP);
+      reportedUse = percent < NEARLY_FULL ? 0 : Math.min(MAX_USE_PERCENT, percent - percent % USE_STEP);
     }
     NodeDescription.Builder described = node.toBuilder();
     if (reportedUse > 0) {
@@ -59,14 +59,14 @@ public final class FreeSpace {
     return described.build();
   }
 
-  synchronized NodeDescription addTo(NodeDescription node, long freeBytes, String place) {
+  synchronized NodeDescription addTo(NodeDescription node, long freeBytes, String location) {
     long free = freeBytes >> MIB;
     if (reportedStep < 0 || isOutsideStep(free)) {
       reportedStep = step(free);
     }
     NodeDescription.Builder described = node.toBuilder();
     if (reportedStep == 0) {
-      described.getEngineBuilder().putLabels(DiskLabels.FULL, "no space left at " + place);
+      described.getEngineBuilder().putLabels(DiskLabels.FULL, "no space left at " + location);
     }
     described.getEngineBuilder().putLabels(DiskLabels.FREE, reportedStep == 0 ? "0" : text(STEPS[reportedStep - 1]));
     return described.build();

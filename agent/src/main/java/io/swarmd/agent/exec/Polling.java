@@ -9,8 +9,8 @@ public final class Polling {
   private Polling() {}
 
   /** Polls until the condition holds. Returns false on timeout. */
-  public static boolean waitUntil(BooleanSupplier condition, Duration limit, long pollMillis) throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
+  public static boolean waitUntil(BooleanSupplier condition, Duration timeout, long pollMillis) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - end >= 0) {
         return false;

@@ -20,16 +20,16 @@ public final class HealthWatch {
 
   private final HealthCheck check;
   private final HealthProbe probe;
-  private final BooleanSupplier over;
+  private final BooleanSupplier finished;
   private final CompletableFuture<Void> healthy = new CompletableFuture<>();
   private final CompletableFuture<String> unhealthy = new CompletableFuture<>();
   private Optional<Consumer<String>> waiting = Optional.empty();
 
-  /** @param over whether the task no longer needs to be probed */
-  public HealthWatch(HealthCheck check, HealthProbe probe, BooleanSupplier over) {
+  /** @param finished whether the task no longer needs to be probed */
+  public HealthWatch(HealthCheck check, HealthProbe probe, BooleanSupplier finished) {
     this.check = check;
     this.probe = probe;
-    this.over = over;
+    this.finished = finished;
   }
 
   /**
@@ -52,7 +52,7 @@ public final class HealthWatch {
   }
 
   /** Why the task is unhealthy; empty if it is not. */
-  public Optional<String> verdict() {
+  public Optional<String> unhealthyReason() {
     return unhealthy.isDone() ? Optional.of(unhealthy.join()) : Optional.empty();
   }
 
@@ -63,7 +63,7 @@ public final class HealthWatch {
     try {
       while (!health.isUnhealthy(check) || isWaitedFor(health)) {
         Duration running = Duration.ofNanos(System.nanoTime() - start);
-        if (Polling.waitUntil(over, health.pause(check, running), POLL_MILLIS)) {
+        if (Polling.waitUntil(finished, health.pause(check, running), POLL_MILLIS)) {
           healthy.complete(null);
           return;
         }
@@ -72,7 +72,7 @@ public final class HealthWatch {
           waiting.orElseThrow().accept(ReasonCode.NOT_HEALTHY_YET + health.failedProbes());
         }
       }
-      unhealthy.complete(health.verdict());
+      unhealthy.complete(health.unhealthyReason());
     } catch (InterruptedException stopped) {
       log.debug("a health check was interrupted", stopped);
     }
@@ -132,7 +132,7 @@ public final class HealthWatch {
     }
 
     /** Why the task is unhealthy. */
-    String verdict() {
+    String unhealthyReason() {
       return "unhealthy container: " + failedProbes();
     }
 

@@ -17,13 +17,14 @@ import java.util.concurrent.TimeUnit;
 public record ManagersImages(ManagerRpc managers) implements ClusterImages {
 
   /** The leader responds sooner, even if only to tell the node to wait. */
-  private static final int FIND_SECONDS = 60;
+  private static final int FIND_TIMEOUT_SECONDS = 60;
 
   @Override
   public Optional<FindImageResponse> find(FindImageRequest request) {
     try {
       return Optional.of(managers.call(
-          channel -> ImageSourcesGrpc.newBlockingStub(channel).withDeadlineAfter(FIND_SECONDS, TimeUnit.SECONDS).find(request)));
+          channel -> ImageSourcesGrpc.newBlockingStub(channel).withDeadlineAfter(FIND_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .find(request)));
     } catch (StatusRuntimeException failure) {
       String reason = ManagerRpc.reason(failure.getStatus());
       return switch (failure.getStatus().getCode()) {

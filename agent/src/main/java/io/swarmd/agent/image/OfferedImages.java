@@ -11,5 +11,5 @@ public interface OfferedImages {
   /**
    * Handles one call; blocks. An exception before the first byte is reported to the manager; a later one truncates the response.
    */
-  void answer(ImageCall call, OutputStream answer) throws IOException;
+  void handle(ImageCall call, OutputStream answer) throws IOException;
 }

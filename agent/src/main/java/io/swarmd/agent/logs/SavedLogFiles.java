@@ -30,7 +30,7 @@ import java.util.zip.GZIPOutputStream;
  */
 record SavedLogFiles(Path directory) {
 
-  private static final String ENDING = ".log.gz";
+  private static final String SUFFIX = ".log.gz";
   private static final Pattern SAFE_ID = Pattern.compile("\\w[\\w.-]*");
 
   /**
@@ -54,7 +54,7 @@ record SavedLogFiles(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         Task task = header(file);
-        if (file.getFileName().toString().equals(task.getId() + ENDING)) {
+        if (file.getFileName().toString().equals(task.getId() + SUFFIX)) {
           entries.add(new Entry(task, Files.size(file)));
         } else {
           Files.delete(file);
@@ -116,6 +116,6 @@ record SavedLogFiles(Path directory) {
     if (!SAFE_ID.matcher(taskId).matches()) {
       throw new IOException("the id of the task cannot be the name of a file");
     }
-    return directory.resolve(taskId + ENDING);
+    return directory.resolve(taskId + SUFFIX);
   }
 }

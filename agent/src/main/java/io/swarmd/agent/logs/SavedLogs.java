@@ -41,7 +41,7 @@ public final class SavedLogs implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(SavedLogs.class);
   /** A removed stack must not flood the Engine with requests. */
-  private static final int AT_ONCE = 4;
+  private static final int MAX_CONCURRENT_READS = 4;
 
   /**
    * The bounds of saved logs.
@@ -101,7 +101,7 @@ public final class SavedLogs implements AutoCloseable {
   }
 
   private void beginNext() {
-    while (reading < AT_ONCE && !queue.isEmpty()) {
+    while (reading < MAX_CONCURRENT_READS && !queue.isEmpty()) {
       queue.poll().begin();
     }
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** Reads the volumes of other nodes through the managers. */
 public record ManagersVolumes(ManagerRpc managers) implements RemoteVolumes {
 
-  private static final int ANSWER_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   @Override
   public InputStream read(ReadVolumeRequest request) throws IOException {
@@ -23,7 +23,8 @@ public record ManagersVolumes(ManagerRpc managers) implements RemoteVolumes {
   @Override
   public boolean isStoredElsewhere(SlotVolume volume) {
     try {
-      return managers.call(channel -> VolumeMovesGrpc.newBlockingStub(channel).withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+      return managers.call(channel -> VolumeMovesGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS,
+          TimeUnit.SECONDS)
           .checkOldCopy(CheckOldCopyRequest.newBuilder().setVolume(volume).build())).getStoredElsewhere();
     } catch (StatusRuntimeException unanswered) {
       return false;

@@ -24,14 +24,14 @@ final class JournalReader implements LogReading {
       ByteString.copyFromUtf8("swarmd: lines are missing here, as the log was rotated before they were read\n");
 
   private final OutputCapture capture;
-  private final BooleanSupplier over;
+  private final BooleanSupplier finished;
   private final LogOptions options;
   private final LogSink sink;
   private volatile boolean cancelled;
 
-  JournalReader(OutputCapture capture, BooleanSupplier over, LogOptions options, LogSink sink) {
+  JournalReader(OutputCapture capture, BooleanSupplier finished, LogOptions options, LogSink sink) {
     this.capture = capture;
-    this.over = over;
+    this.finished = finished;
     this.options = options;
     this.sink = sink;
   }
@@ -44,9 +44,9 @@ final class JournalReader implements LogReading {
   void run() {
     try {
       boolean ended = copyNew();
-      long passedOver = options.last().isPresent() ? countSkipped(options.last().getAsLong()) : 0;
+      long linesToSkip = options.last().isPresent() ? countSkipped(options.last().getAsLong()) : 0;
       try (Cursor cursor = new Cursor(capture.segments())) {
-        follow(cursor, passedOver, ended);
+        follow(cursor, linesToSkip, ended);
       }
       if (!cancelled) {
         sink.ended();
@@ -60,7 +60,7 @@ final class JournalReader implements LogReading {
 
   /** Copies new output to the journal. Returns true if the process has ended and there will be no more. */
   private boolean copyNew() {
-    boolean ended = over.getAsBoolean() || capture.isClosed();
+    boolean ended = finished.getAsBoolean() || capture.isClosed();
     capture.take(ended);
     return ended;
   }
@@ -76,9 +76,9 @@ final class JournalReader implements LogReading {
     return Math.max(0, count - last);
   }
 
-  private void follow(Cursor cursor, long passedOver, boolean endedBefore) throws IOException, InterruptedException {
+  private void follow(Cursor cursor, long linesToSkip, boolean endedBefore) throws IOException, InterruptedException {
     boolean ended = endedBefore;
-    long left = forward(cursor, passedOver);
+    long left = forward(cursor, linesToSkip);
     while (options.follow() && !ended && !cancelled) {
       Thread.sleep(POLL_MILLIS);
       ended = copyNew();
@@ -87,8 +87,8 @@ final class JournalReader implements LogReading {
   }
 
   /** Passes all available lines to the sink. Returns how many lines are still to be skipped. */
-  private long forward(Cursor cursor, long passedOver) throws IOException {
-    long left = passedOver;
+  private long forward(Cursor cursor, long linesToSkip) throws IOException {
+    long left = linesToSkip;
     for (Optional<OutputRecord> next = cursor.next(); next.isPresent() && !cancelled; next = cursor.next()) {
       OutputRecord line = next.get();
       if (cursor.missedLines()) {

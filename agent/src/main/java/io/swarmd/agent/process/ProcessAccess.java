@@ -29,7 +29,7 @@ record ProcessAccess(ProcessSpec spec, TaskDirectory directory, ProcessExecutorC
   }
 
   @Override
-  public TaskConnection attach(TaskCommand asked, Runnable start) throws IOException {
+  public TaskConnection attach(TaskCommand requested, Runnable start) throws IOException {
     start.run();
     try {
       ProcessStopper.waitUntil(
@@ -39,18 +39,18 @@ record ProcessAccess(ProcessSpec spec, TaskDirectory directory, ProcessExecutorC
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
     }
-    return run(asked.toBuilder().addAllWords(spec.command()).build());
+    return run(requested.toBuilder().addAllWords(spec.command()).build());
   }
 
   @Override
-  public TaskConnection run(TaskCommand asked) throws IOException {
+  public TaskConnection run(TaskCommand requested) throws IOException {
     ProcessTable.Identity process = process();
-    ProcessSpec wanted = spec.withCommand(asked);
+    ProcessSpec wanted = spec.withCommand(requested);
     String taskId = spec.task().getId();
     ProcessLaunch launch = new ProcessLaunch(
         taskId, wanted, directory, context, new ProcessNetworkSetup(Optional.empty()), VolumeBinds.NONE);
     List<String> command = launch.command();
-    Optional<PseudoTerminal> terminal = terminal(asked, wanted);
+    Optional<PseudoTerminal> terminal = terminal(requested, wanted);
     Optional<Path> device = terminal.map(PseudoTerminal::device);
     List<Path> scripts = new ArrayList<>();
     List<Path> cgroups = context.cgroups().procsFiles(taskId);
@@ -64,7 +64,7 @@ record ProcessAccess(ProcessSpec spec, TaskDirectory directory, ProcessExecutorC
       } else {
         scripts.add(script(LaunchScript.terminalScript(device, cgroups, launch.workingDirectory(), command)));
       }
-      return ProcessCommand.start(scripts, terminal, asked.getInput(), context.namespaces().available());
+      return ProcessCommand.start(scripts, terminal, requested.getInput(), context.namespaces().available());
     } catch (IOException | RuntimeException failure) {
       terminal.ifPresent(PseudoTerminal::close);
       for (Path script : scripts) {
@@ -75,13 +75,13 @@ record ProcessAccess(ProcessSpec spec, TaskDirectory directory, ProcessExecutorC
   }
 
   /** Opens a terminal that belongs to the command's user, who may need to open it again. */
-  private static Optional<PseudoTerminal> terminal(TaskCommand asked, ProcessSpec wanted) throws IOException {
-    if (!asked.getTerminal()) {
+  private static Optional<PseudoTerminal> terminal(TaskCommand requested, ProcessSpec wanted) throws IOException {
+    if (!requested.getTerminal()) {
       return Optional.empty();
     }
     PseudoTerminal terminal = PseudoTerminal.open();
-    if (asked.hasSize()) {
-      terminal.resize(asked.getSize().getRows(), asked.getSize().getColumns());
+    if (requested.hasSize()) {
+      terminal.resize(requested.getSize().getRows(), requested.getSize().getColumns());
     }
     if (Signals.isRoot() && wanted.user().isPresent()) {
       Files.setAttribute(terminal.device(), "unix:uid", (int) UserAccount.of(wanted.user().get()).uid());

@@ -19,10 +19,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class ProcessCommand implements TaskConnection {
 
-  private static final int PART_BYTES = 32 << 10;
+  private static final int CHUNK_BYTES = 32 << 10;
   private static final long POLL_MILLIS = 5;
   private static final int GRACE_SECONDS = 10;
-  private static final File NOTHING = new File("/dev/null");
+  private static final File DEV_NULL = new File("/dev/null");
 
   private final Process process;
   private final Optional<PseudoTerminal> terminal;
@@ -51,7 +51,7 @@ final class ProcessCommand implements TaskConnection {
       builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.DISCARD);
     }
     if (terminal.isPresent() || !reads) {
-      builder.redirectInput(NOTHING);
+      builder.redirectInput(DEV_NULL);
     }
     return new ProcessCommand(builder.start(), terminal, scripts, isEndedWithTask);
   }
@@ -89,13 +89,13 @@ final class ProcessCommand implements TaskConnection {
       OutputPump output = OutputPump.start(process.getInputStream(), listener::output);
       OutputPump errors = OutputPump.start(process.getErrorStream(), listener::errorOutput);
       process.waitFor();
-      ProcessStopper.waitUntil(() -> output.isOver() && errors.isOver(), POLL_MILLIS);
+      ProcessStopper.waitUntil(() -> output.isDrained() && errors.isDrained(), POLL_MILLIS);
     }
     return OptionalInt.of(process.waitFor());
   }
 
   private void copyScreen(PseudoTerminal screen, Listener listener) throws IOException {
-    byte[] part = new byte[PART_BYTES];
+    byte[] part = new byte[CHUNK_BYTES];
     boolean more = true;
     while (more) {
       // Checked before the read: after the command's end, all its output can be read.
@@ -140,36 +140,36 @@ final class ProcessCommand implements TaskConnection {
    */
   private static final class OutputPump {
 
-    private static final int PART_BYTES = 32 << 10;
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int CHUNK_BYTES = 32 << 10;
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Receives the output; blocks until it can take more. */
-    interface Taker {
+    interface Sink {
       void take(byte[] bytes, int length) throws IOException;
     }
 
     private final InputStream stream;
-    private final Taker taker;
+    private final Sink sink;
     private volatile boolean ended;
     private volatile boolean isReading;
     private volatile long sinceNanos = System.nanoTime();
 
-    private OutputPump(InputStream stream, Taker taker) {
+    private OutputPump(InputStream stream, Sink sink) {
       this.stream = stream;
-      this.taker = taker;
+      this.sink = sink;
     }
 
-    static OutputPump start(InputStream stream, Taker taker) {
-      OutputPump pump = new OutputPump(stream, taker);
+    static OutputPump start(InputStream stream, Sink sink) {
+      OutputPump pump = new OutputPump(stream, sink);
       Thread.ofPlatform().name("task-output").daemon().start(pump::run);
       return pump;
     }
 
     private void run() {
-      byte[] part = new byte[PART_BYTES];
+      byte[] part = new byte[CHUNK_BYTES];
       try (stream) {
         for (int length = read(part); length >= 0; length = read(part)) {
-          taker.take(part, length);
+          sink.take(part, length);
         }
       } catch (IOException broken) {
         // The receiver is gone or the stream is broken.
@@ -188,8 +188,8 @@ final class ProcessCommand implements TaskConnection {
     }
 
     /** Whether all output was copied. Call this only after the command has ended. */
-    boolean isOver() {
-      return ended || isReading && System.nanoTime() - sinceNanos > SILENCE_NANOS;
+    boolean isDrained() {
+      return ended || isReading && System.nanoTime() - sinceNanos > IDLE_NANOS;
     }
   }
 }

@@ -209,7 +209,7 @@ final class ProcessController implements TaskController {
   private void await(CompletableFuture<Void> end) {
     health.ifPresent(watch -> watch.unhealthy().thenCompose(verdict -> endProcess(spec.grace())));
     new ProcessWatch(
-        directory, context.bootId(), supervisor, output, () -> health.flatMap(HealthWatch::verdict), this::exitFailure)
+        directory, context.bootId(), supervisor, output, () -> health.flatMap(HealthWatch::unhealthyReason), this::exitFailure)
         .until(end);
   }
 
@@ -288,7 +288,7 @@ final class ProcessController implements TaskController {
   }
 
   private boolean isOver() {
-    return ended || directory.isStarted() && new ProcessStopper(directory, context.bootId()).isOver();
+    return ended || directory.isStarted() && new ProcessStopper(directory, context.bootId()).isFinished();
   }
 
   @Override
@@ -350,11 +350,11 @@ final class ProcessController implements TaskController {
     void until(CompletableFuture<Void> ended) {
       try {
         end.awaitStart();
-        while (!ended.isDone() && !end.isOver()) {
+        while (!ended.isDone() && !end.isFinished()) {
           poll();
         }
         if (!ended.isDone()) {
-          ProcessStopper.waitUntil(() -> directory.exitCode().isPresent(), ProcessStopper.RECORD_LIMIT);
+          ProcessStopper.waitUntil(() -> directory.exitCode().isPresent(), ProcessStopper.RECORD_TIMEOUT);
           output.take(true);
           complete(ended);
         }

@@ -40,13 +40,13 @@ record ProcessNetworkSetup(Optional<ProcessNetwork> network) {
       return Mounts.PROC;
     }
     return new Mounts(Map.of(
-        RESOLVER, written(directory.path().resolve(RESOLVER_COPY), network.get().resolvConf(), RESOLVER),
-        HOSTS, written(directory.path().resolve("hosts"), network.get().hosts(), HOSTS)));
+        RESOLVER, writeFile(directory.path().resolve(RESOLVER_COPY), network.get().resolvConf(), RESOLVER),
+        HOSTS, writeFile(directory.path().resolve("hosts"), network.get().hosts(), HOSTS)));
   }
 
-  private static Path written(Path file, List<String> lines, Path place) throws IOException {
-    if (!Files.exists(place)) {
-      throw new IllegalStateException("tasks with networks need the file " + place + " on this node: create an empty one");
+  private static Path writeFile(Path file, List<String> lines, Path mountPoint) throws IOException {
+    if (!Files.exists(mountPoint)) {
+      throw new IllegalStateException("tasks with networks need the file " + mountPoint + " on this node: create an empty one");
     }
     Files.createDirectories(
         file.getParent(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -153,13 +153,13 @@ record ProcessSpec(
      * @throws IllegalArgumentException naming all unsupported options
      */
     static void refuse(Task task, Namespaces namespaces, boolean ownNetwork) {
-      HostNetwork.contradiction(task).ifPresent(reason -> {
+      HostNetwork.conflict(task).ifPresent(reason -> {
         throw new IllegalArgumentException(reason);
       });
       ContainerSpec container = task.getSpec().getContainer();
       List<String> unsupported = new ArrayList<>(EngineNeed.options(container));
       ContainerSetting.of(task.getServiceAnnotations()).stream()
-          .filter(setting -> !setting.isOfProcesses(task.getServiceAnnotations()))
+          .filter(setting -> !setting.isMetByProcesses(task.getServiceAnnotations()))
           .forEach(setting -> unsupported.add("label " + setting));
       if (!ownNetwork) {
         addUsed(networkOptions(container), unsupported);

@@ -11,9 +11,9 @@ import java.util.function.BooleanSupplier;
 final class ProcessStopper {
 
   /** How long a started process may take to record its pid, and its shell to record the exit code. */
-  static final Duration RECORD_LIMIT = Duration.ofSeconds(3);
+  static final Duration RECORD_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 20;
   /** Short, because a process starts within some milliseconds and its task is reported only after that. */
   private static final long START_POLL_MILLIS = 3;
@@ -27,7 +27,7 @@ final class ProcessStopper {
   }
 
   /** Whether no process of the task can run any more: it has ended or could not start, or the machine has restarted since. */
-  boolean isOver() {
+  boolean isFinished() {
     return task.exitCode().isPresent()
         || task.isOfEarlierBoot(bootId)
         || task.process().filter(process -> !process.isAlive()).isPresent();
@@ -48,8 +48,8 @@ final class ProcessStopper {
    * @param starting whether the process may still start
    */
   void awaitStart(BooleanSupplier starting) throws IOException, InterruptedException {
-    BooleanSupplier begun = () -> task.process().isPresent() || isOver();
-    if (!Polling.waitUntil(begun, RECORD_LIMIT, START_POLL_MILLIS)) {
+    BooleanSupplier begun = () -> task.process().isPresent() || isFinished();
+    if (!Polling.waitUntil(begun, RECORD_TIMEOUT, START_POLL_MILLIS)) {
       waitUntil(() -> begun.getAsBoolean() || !starting.getAsBoolean(), POLL_MILLIS);
     }
     if (!begun.getAsBoolean() && task.preventStart()) {
@@ -66,18 +66,18 @@ final class ProcessStopper {
     if (!task.isStarted()) {
       return;
     }
-    if (isOver()) {
+    if (isFinished()) {
       awaitExitCode();
       return;
     }
     if (task.process().isEmpty() && task.preventStart()) {
       return;
     }
-    if (!waitUntil(() -> task.process().isPresent() || isOver(), RECORD_LIMIT)) {
+    if (!waitUntil(() -> task.process().isPresent() || isFinished(), RECORD_TIMEOUT)) {
       throw new TemporaryFailure("the process has started and has not recorded its pid yet");
     }
     Optional<ProcessTable.Identity> process = task.process().filter(ProcessTable.Identity::isAlive);
-    if (process.isPresent() && !endsAfter(process.get(), stopSignal, grace) && !kill(process.get())) {
+    if (process.isPresent() && !exitsAfter(process.get(), stopSignal, grace) && !kill(process.get())) {
       throw new TemporaryFailure("process " + process.get().pid() + " does not exit");
     }
     awaitExitCode();
@@ -89,7 +89,7 @@ final class ProcessStopper {
 
   /** Waits for the exit code, which the shell records shortly after the end of the process. */
   private void awaitExitCode() throws InterruptedException {
-    waitUntil(() -> task.exitCode().isPresent() || task.isOfEarlierBoot(bootId) || !task.hasPid(), RECORD_LIMIT);
+    waitUntil(() -> task.exitCode().isPresent() || task.isOfEarlierBoot(bootId) || !task.hasPid(), RECORD_TIMEOUT);
   }
 
   /** Kills the command first and not the shell that runs the task's namespaces, so that the shell can record the exit code. */
@@ -97,16 +97,16 @@ final class ProcessStopper {
     if (task.hasNamespaces()) {
       ProcessHandle.of(process.pid()).stream().flatMap(ProcessHandle::children)
           .forEach(command -> Signals.send(command.pid(), Signals.KILL));
-      if (waitUntil(() -> !process.isAlive(), RECORD_LIMIT)) {
+      if (waitUntil(() -> !process.isAlive(), RECORD_TIMEOUT)) {
         return true;
       }
     }
-    return endsAfter(process, Signals.KILL, KILL_LIMIT);
+    return exitsAfter(process, Signals.KILL, KILL_TIMEOUT);
   }
 
-  private boolean endsAfter(ProcessTable.Identity process, int signal, Duration limit) throws InterruptedException {
+  private boolean exitsAfter(ProcessTable.Identity process, int signal, Duration timeout) throws InterruptedException {
     Signals.sendToGroup(process.pid(), signal);
-    return waitUntil(() -> !process.isAlive(), limit);
+    return waitUntil(() -> !process.isAlive(), timeout);
   }
 
   /** Polls until the condition holds, without a timeout. */
@@ -117,7 +117,7 @@ final class ProcessStopper {
   }
 
   /** Polls until the condition holds. Returns false on timeout. */
-  static boolean waitUntil(BooleanSupplier condition, Duration limit) throws InterruptedException {
-    return Polling.waitUntil(condition, limit, POLL_MILLIS);
+  static boolean waitUntil(BooleanSupplier condition, Duration timeout) throws InterruptedException {
+    return Polling.waitUntil(condition, timeout, POLL_MILLIS);
   }
 }

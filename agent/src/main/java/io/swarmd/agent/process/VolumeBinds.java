@@ -27,7 +27,7 @@ record VolumeBinds(List<ClusterMount> mounts, Function<String, MountedVolume> mo
     for (ClusterMount wanted : mounts) {
       Path target = Path.of(wanted.mount().getTarget());
       MountedVolume volume = mounted.apply(wanted.volumeId());
-      makePlace(target, volume.isDevice());
+      createMountPoint(target, volume.isDevice());
       String at = LaunchScript.quoted(target.toString());
       String readOnly = wanted.mount().getReadonly() ? " && mount -o remount,bind,ro " + at : "";
       lines.add("mount --bind " + LaunchScript.quoted(volume.path().toString()) + " " + at + readOnly + " || exit 126");
@@ -35,7 +35,7 @@ record VolumeBinds(List<ClusterMount> mounts, Function<String, MountedVolume> mo
     return lines;
   }
 
-  private static void makePlace(Path target, boolean isDevice) throws IOException {
+  private static void createMountPoint(Path target, boolean isDevice) throws IOException {
     if (Files.exists(target)) {
       return;
     }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class ReopeningStream<M> {
 
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final EventLoop loop;
   private final BiConsumer<DispatcherClient, StreamObserver<M>> call;
@@ -23,7 +23,7 @@ final class ReopeningStream<M> {
   private final Runnable unsupported;
   private Timer reopening = () -> {};
   /** Incremented with each new stream, so that messages of earlier streams are ignored. */
-  private int opening;
+  private int generation;
 
   /** @param unsupported called when the manager does not have this call, as SwarmKit's managers and earlier releases */
   ReopeningStream(
@@ -36,7 +36,7 @@ final class ReopeningStream<M> {
 
   void open(DispatcherClient client) {
     close();
-    int number = opening;
+    int number = generation;
     call.accept(client, new AnswerObserver<>(loop,
         message -> ifCurrent(number, () -> received.accept(message)),
         status -> ifCurrent(number, () -> ended(client, status))));
@@ -47,19 +47,19 @@ final class ReopeningStream<M> {
     if (status.getCode() == Status.Code.UNIMPLEMENTED) {
       unsupported.run();
     } else {
-      reopening = loop.schedule(PAUSE, () -> open(client));
+      reopening = loop.schedule(RETRY_DELAY, () -> open(client));
     }
   }
 
   private void ifCurrent(int number, Runnable task) {
-    if (number == opening) {
+    if (number == generation) {
       task.run();
     }
   }
 
   /** Closes the stream; later messages are ignored. */
   void close() {
-    opening++;
+    generation++;
     reopening.cancel();
   }
 }

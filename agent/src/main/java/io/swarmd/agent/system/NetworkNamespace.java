@@ -87,7 +87,7 @@ public record NetworkNamespace(Path file) {
   }
 
   private static SocketChannel connectHere(int port) throws IOException {
-    IOException refusal = new ConnectException();
+    IOException connectFailure = new ConnectException();
     for (String address : LOCALHOST) {
       SocketChannel socket = SocketChannel.open();
       try {
@@ -95,9 +95,9 @@ public record NetworkNamespace(Path file) {
         return socket;
       } catch (IOException refused) {
         socket.close();
-        refusal = refusal.getMessage() == null ? refused : refusal;
+        connectFailure = connectFailure.getMessage() == null ? refused : connectFailure;
       }
     }
-    throw new ConnectException("port " + port + " of the task accepts no connection: " + refusal.getMessage());
+    throw new ConnectException("port " + port + " of the task accepts no connection: " + connectFailure.getMessage());
   }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs a short program of the machine, such as iptables. */
 public final class ProgramOutput {
 
-  private static final int LIMIT_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private ProgramOutput() {}
 
@@ -20,7 +20,7 @@ public final class ProgramOutput {
     builder.environment().put("LC_ALL", "C");
     try {
       Process process = builder.start();
-      process.onExit().orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).exceptionally(_ -> process.destroyForcibly());
+      process.onExit().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).exceptionally(_ -> process.destroyForcibly());
       process.getOutputStream().close();
       try (InputStream output = process.getInputStream()) {
         String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);

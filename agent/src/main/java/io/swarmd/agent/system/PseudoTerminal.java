@@ -35,30 +35,30 @@ public final class PseudoTerminal implements AutoCloseable {
   /** Short, because {@link #close} waits for running calls. */
   private static final int POLL_MILLIS = 50;
 
-  private final int keyboard;
+  private final int masterFd;
   /** Kept open so that early input and the last output are not lost. */
-  private final int screen;
+  private final int slaveFd;
   private final Path device;
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private boolean closed;
 
-  private PseudoTerminal(int keyboard, Path device) throws IOException {
-    this.keyboard = keyboard;
+  private PseudoTerminal(int masterFd, Path device) throws IOException {
+    this.masterFd = masterFd;
     this.device = device;
-    this.screen = open(device.toString(), READ_WRITE | NOCTTY);
+    this.slaveFd = open(device.toString(), READ_WRITE | NOCTTY);
   }
 
   /** @throws IOException if the system has no more terminals */
   public static PseudoTerminal open() throws IOException {
-    int keyboard = open("/dev/ptmx", READ_WRITE | NOCTTY | NONBLOCK);
+    int masterFd = open("/dev/ptmx", READ_WRITE | NOCTTY | NONBLOCK);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment path = arena.allocate(MAX_PATH_BYTES);
-      call("own a terminal", GRANTPT, keyboard);
-      call("unlock a terminal", UNLOCKPT, keyboard);
-      call("name a terminal", PTSNAME_R, keyboard, path.address(), MAX_PATH_BYTES);
-      return new PseudoTerminal(keyboard, Path.of(path.getString(0)));
+      call("own a terminal", GRANTPT, masterFd);
+      call("unlock a terminal", UNLOCKPT, masterFd);
+      call("name a terminal", PTSNAME_R, masterFd, path.address(), MAX_PATH_BYTES);
+      return new PseudoTerminal(masterFd, Path.of(path.getString(0)));
     } catch (IOException failure) {
-      SystemCalls.close(keyboard);
+      SystemCalls.close(masterFd);
       throw failure;
     }
   }
@@ -68,8 +68,8 @@ public final class PseudoTerminal implements AutoCloseable {
   }
 
   /** @throws IOException naming the attempted operation if the call failed */
-  private static int call(String tried, NativeFunction function, long... arguments) throws IOException {
-    return SystemCalls.require(SystemCalls.uninterrupted(function, arguments), tried);
+  private static int call(String action, NativeFunction function, long... arguments) throws IOException {
+    return SystemCalls.require(SystemCalls.uninterrupted(function, arguments), action);
   }
 
   /**
@@ -102,7 +102,7 @@ public final class PseudoTerminal implements AutoCloseable {
     whileOpen(() -> {
       try (Arena arena = Arena.ofConfined()) {
         MemorySegment size = arena.allocateFrom(ValueLayout.JAVA_SHORT, (short) rows, (short) columns, (short) 0, (short) 0);
-        return call("resize a terminal", IOCTL, keyboard, SET_SIZE, size.address());
+        return call("resize a terminal", IOCTL, masterFd, SET_SIZE, size.address());
       }
     });
   }
@@ -111,36 +111,36 @@ public final class PseudoTerminal implements AutoCloseable {
   public void write(byte[] bytes) throws IOException {
     for (int written = 0; written < bytes.length; ) {
       int from = written;
-      written += whileOpen(() -> isReady(WRITABLE) ? move(WRITE, bytes, from, bytes.length - from) : 0);
+      written += whileOpen(() -> isReady(WRITABLE) ? transfer(WRITE, bytes, from, bytes.length - from) : 0);
     }
   }
 
   /** Reads output; returns 0 if there is none for a short time. */
   public int read(byte[] into) throws IOException {
-    return whileOpen(() -> isReady(READABLE) ? move(READ, into, 0, into.length) : 0);
+    return whileOpen(() -> isReady(READABLE) ? transfer(READ, into, 0, into.length) : 0);
   }
 
   private boolean isReady(short event) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment asked = arena.allocate(POLL_BYTES, Integer.BYTES);
-      asked.set(ValueLayout.JAVA_INT, 0, keyboard);
-      asked.set(ValueLayout.JAVA_SHORT, Integer.BYTES, event);
-      return call("watch a terminal", POLL, asked.address(), 1, POLL_MILLIS) > 0;
+      MemorySegment pollRequest = arena.allocate(POLL_BYTES, Integer.BYTES);
+      pollRequest.set(ValueLayout.JAVA_INT, 0, masterFd);
+      pollRequest.set(ValueLayout.JAVA_SHORT, Integer.BYTES, event);
+      return call("watch a terminal", POLL, pollRequest.address(), 1, POLL_MILLIS) > 0;
     }
   }
 
-  private int move(NativeFunction way, byte[] bytes, int from, int length) throws IOException {
+  private int transfer(NativeFunction operation, byte[] bytes, int from, int length) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment part = arena.allocate(length);
-      if (way == WRITE) {
+      if (operation == WRITE) {
         MemorySegment.copy(bytes, from, part, ValueLayout.JAVA_BYTE, 0, length);
       }
-      int moved = SystemCalls.uninterrupted(way, keyboard, part.address(), length);
+      int moved = SystemCalls.uninterrupted(operation, masterFd, part.address(), length);
       if (moved == -EAGAIN) {
         return 0;
       }
       SystemCalls.require(moved, "use a terminal");
-      if (way == READ) {
+      if (operation == READ) {
         MemorySegment.copy(part, ValueLayout.JAVA_BYTE, 0, bytes, from, moved);
       }
       return moved;
@@ -153,8 +153,8 @@ public final class PseudoTerminal implements AutoCloseable {
     try {
       if (!closed) {
         closed = true;
-        SystemCalls.close(keyboard);
-        SystemCalls.close(screen);
+        SystemCalls.close(masterFd);
+        SystemCalls.close(slaveFd);
       }
     } finally {
       use.writeLock().unlock();

@@ -117,14 +117,14 @@ public final class SystemCalls {
   }
 
   /** Returns the system's message for an error number. */
-  public static String words(int errno) {
+  public static String errorMessage(int errno) {
     return MemorySegment.ofAddress(STRERROR.call(errno).value()).reinterpret(Integer.MAX_VALUE).getString(0);
   }
 
   /** @throws IOException naming the attempted operation if the call failed */
-  static int require(int result, String tried) throws IOException {
+  static int require(int result, String action) throws IOException {
     if (result < 0) {
-      throw new IOException("cannot " + tried + ": " + words(-result));
+      throw new IOException("cannot " + action + ": " + errorMessage(-result));
     }
     return result;
   }

@@ -17,8 +17,8 @@ public final class ContainerMeter {
 
   /** Deep enough for a rootless Engine: user.slice/user-N.slice/user@N.service/user.slice/docker-ID.scope. */
   private static final int SEARCH_DEPTH = 6;
-  private static final Pattern OF_A_CONTAINER = Pattern.compile("[0-9a-f]{64}");
-  private static final Pattern BETWEEN_NAMES = Pattern.compile("[/\n]");
+  private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern NAME_SEPARATOR = Pattern.compile("[/\n]");
 
   private final KernelFiles files;
   private final String containerId;
@@ -65,7 +65,7 @@ public final class ContainerMeter {
   }
 
   private boolean isInside(long process) {
-    return BETWEEN_NAMES.splitAsStream(files.ofProcess(process, "cgroup")).anyMatch(this::isOwnName);
+    return NAME_SEPARATOR.splitAsStream(files.ofProcess(process, "cgroup")).anyMatch(this::isOwnName);
   }
 
   /** Docker's {@code ID} and {@code docker-ID.scope}, Podman's {@code libpod-ID}; not the group of Podman's monitor. */
@@ -100,7 +100,7 @@ public final class ContainerMeter {
           if (isOwnName(name) && !name.endsWith(".mount")) {
             return Optional.of(parent.resolve(name));
           }
-          if (!OF_A_CONTAINER.matcher(name).find() && Files.isDirectory(parent.resolve(name))) {
+          if (!CONTAINER_ID.matcher(name).find() && Files.isDirectory(parent.resolve(name))) {
             next.add(parent.resolve(name));
           }
         }

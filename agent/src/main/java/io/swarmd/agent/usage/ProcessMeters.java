@@ -28,7 +28,7 @@ public final class ProcessMeters {
   private static final int FULL_LISTING_EVERY = 30;
 
   /** A task joins its groups right after its start, or never. */
-  private static final int LOOKS_FOR_GROUP = 3;
+  private static final int MAX_GROUP_LOOKUPS = 3;
 
   private final KernelFiles files;
 
@@ -94,7 +94,7 @@ public final class ProcessMeters {
     private final long startTicks;
     private final boolean ownNetwork;
     private Optional<ControlGroup> group = Optional.empty();
-    private int looksLeft = LOOKS_FOR_GROUP;
+    private int lookupsLeft = MAX_GROUP_LOOKUPS;
     private boolean ended;
     private long usedListing;
     private long lastTicks;
@@ -115,8 +115,8 @@ public final class ProcessMeters {
         if (ended) {
           return Optional.empty();
         }
-        if (group.isEmpty() && looksLeft > 0) {
-          looksLeft--;
+        if (group.isEmpty() && lookupsLeft > 0) {
+          lookupsLeft--;
           group = joinedGroup();
         }
         TaskCounters.Builder counters = group.flatMap(ControlGroup::read).orElseGet(() -> sumOfProcesses(first));
@@ -141,7 +141,7 @@ public final class ProcessMeters {
       usedListing = listings;
       TaskCounters.Builder counters = TaskCounters.newBuilder();
       long ticks = 0;
-      for (long member : family()) {
+      for (long member : processTree()) {
         Optional<Stat> now = member == pid ? first
             : stat(member).filter(stat -> stat.startTicks() == listed.get(member).startTicks());
         if (now.isPresent()) {
@@ -155,7 +155,7 @@ public final class ProcessMeters {
       return counters.setCpuNanos(totalTicks * NANOS_PER_TICK);
     }
 
-    private Set<Long> family() {
+    private Set<Long> processTree() {
       Set<Long> family = new LinkedHashSet<>();
       Deque<Long> waiting = new ArrayDeque<>(List.of(pid));
       while (!waiting.isEmpty()) {

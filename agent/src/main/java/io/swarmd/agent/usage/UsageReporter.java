@@ -30,7 +30,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
 
   private static final Duration PERIOD = Duration.ofSeconds(10);
   /** For managers that do not support the call, in case they get upgraded. */
-  private static final Duration PERIOD_IF_UNKNOWN = Duration.ofMinutes(5);
+  private static final Duration PERIOD_IF_UNSUPPORTED = Duration.ofMinutes(5);
 
   private final Environment environment;
   private final EventLoop loop;
@@ -112,9 +112,9 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
       reportedAny = report.getTasksCount() > 0;
       leader.apply(report.build()).whenComplete((answer, failure) -> {
         if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-          loop.execute(() -> quietUntilNanos = now + PERIOD_IF_UNKNOWN.toNanos());
+          loop.execute(() -> quietUntilNanos = now + PERIOD_IF_UNSUPPORTED.toNanos());
         } else if (failure == null && answer.getReadCount() > 0) {
-          loop.execute(() -> readPages(report.getTasksList(), answer.getReadMap()));
+          loop.execute(() -> scrapeMetrics(report.getTasksList(), answer.getReadMap()));
         }
       });
     }
@@ -124,7 +124,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
    * Scrapes the metrics that the leader requests (docs/reference/dispatch/resource-usage.md, 14.3). Reports never wait for a
    * task.
    */
-  private void readPages(List<TaskCounters> running, Map<String, String> labels) {
+  private void scrapeMetrics(List<TaskCounters> running, Map<String, String> labels) {
     Map<String, ErrorCounters> byService = new HashMap<>();
     labels.forEach((serviceId, label) -> ErrorCounters.parse(label).ifPresent(counters -> byService.put(serviceId, counters)));
     running.stream().map(counters -> tasks.get(counters.getTaskId()))

@@ -3,7 +3,7 @@ package io.swarmd.agent.volume;
 import io.swarmd.agent.database.TaskDatabase;
 import io.swarmd.agent.exec.MountedVolume;
 import io.swarmd.agent.exec.TaskController;
-import io.swarmd.agent.volume.VolumeWaits.Obstacle;
+import io.swarmd.agent.volume.VolumeWaits.Blocker;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -38,7 +38,7 @@ public final class NodeVolumes {
 
   private static final Logger log = LoggerFactory.getLogger(NodeVolumes.class);
   /** How long a node that leaves its cluster waits for its drivers. */
-  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * The parts of the worker that volumes use.
@@ -68,7 +68,7 @@ public final class NodeVolumes {
   public NodeVolumes(NodeStorage storage, Context context) {
     this.storage = storage;
     this.context = context;
-    this.waits = new VolumeWaits(context.loop(), this::obstacle);
+    this.waits = new VolumeWaits(context.loop(), this::blocker);
     storage.onChange(() -> context.guarded().accept(() -> List.copyOf(volumes.values()).forEach(Volume::driverChanged)));
   }
 
@@ -162,23 +162,23 @@ public final class NodeVolumes {
         .orElseThrow(() -> new IllegalArgumentException("volume " + volumeId + " is not mounted"));
   }
 
-  private Optional<Obstacle> obstacle(Task task) {
-    return task.getVolumesList().stream().flatMap(attached -> obstacle(attached).stream()).findFirst();
+  private Optional<Blocker> blocker(Task task) {
+    return task.getVolumesList().stream().flatMap(attached -> blocker(attached).stream()).findFirst();
   }
 
-  private Optional<Obstacle> obstacle(VolumeAttachment attached) {
+  private Optional<Blocker> blocker(VolumeAttachment attached) {
     Volume volume = volumes.get(attached.getId());
     if (volume == null) {
-      return Optional.of(new Obstacle(attached.getSource(), "it is not attached to this node yet", false));
+      return Optional.of(new Blocker(attached.getSource(), "it is not attached to this node yet", false));
     }
-    return volume.obstacle(attached.getSource());
+    return volume.blocker(attached.getSource());
   }
 
   /** Unmounts all volumes because the node leaves its cluster. Completes also if a driver fails. */
   public CompletableFuture<Void> leave() {
     CompletableFuture<Void> left = new CompletableFuture<>();
     leaving = Optional.of(left);
-    context.loop().schedule(LEAVE_LIMIT, () -> left.complete(null));
+    context.loop().schedule(LEAVE_TIMEOUT, () -> left.complete(null));
     List.copyOf(volumes.values()).forEach(volume -> volume.release(volume.assigned));
     checkLeft();
     return left;
@@ -204,7 +204,7 @@ public final class NodeVolumes {
     private boolean isPaused;
     private int failures;
     private Optional<Throwable> problem = Optional.empty();
-    private Timer again = () -> { };
+    private Timer retryTimer = () -> { };
 
     Volume(VolumeAssignment assigned) {
       this.assigned = assigned;
@@ -235,7 +235,7 @@ public final class NodeVolumes {
     }
 
     private void tryNow() {
-      again.cancel();
+      retryTimer.cancel();
       isPaused = false;
       problem = Optional.empty();
       failures = 0;
@@ -286,7 +286,7 @@ public final class NodeVolumes {
           failed.accept(failure);
         }
         proceed();
-        waits.look();
+        waits.recheck();
         checkLeft();
       }));
     }
@@ -308,12 +308,12 @@ public final class NodeVolumes {
       }
       // A volume that is not unmounted blocks its next node, so that is always tried again.
       if (!isWanted || DriverFailure.isTransient(failure)) {
-        goOnLater();
+        retryLater();
       }
     }
 
-    private void goOnLater() {
-      again = context.loop().schedule(DriverFailure.pause(failures), () -> context.guarded().accept(() -> {
+    private void retryLater() {
+      retryTimer = context.loop().schedule(DriverFailure.backoff(failures), () -> context.guarded().accept(() -> {
         isPaused = false;
         proceed();
       }));
@@ -346,20 +346,20 @@ public final class NodeVolumes {
           }, unheard -> {
             failures++;
             isPaused = true;
-            goOnLater();
+            retryLater();
           });
     }
 
-    Optional<Obstacle> obstacle(String name) {
+    Optional<Blocker> blocker(String name) {
       if (!isWanted) {
-        return Optional.of(new Obstacle(name, "it is being unmounted", false));
+        return Optional.of(new Blocker(name, "it is being unmounted", false));
       }
       if (isMounted) {
         return Optional.empty();
       }
       String driver = "CSI plugin " + assigned.getDriver().getName();
-      return Optional.of(problem.map(failure -> new Obstacle(name, driver + ": " + DriverFailure.reason(failure),
-          !DriverFailure.isTransient(failure))).orElseGet(() -> new Obstacle(name, driver + " is mounting it", false)));
+      return Optional.of(problem.map(failure -> new Blocker(name, driver + ": " + DriverFailure.reason(failure),
+          !DriverFailure.isTransient(failure))).orElseGet(() -> new Blocker(name, driver + " is mounting it", false)));
     }
   }
 }

@@ -19,39 +19,39 @@ import java.util.function.Function;
 final class VolumeWaits {
 
   /** Short waits are not worth a message. */
-  private static final Duration UNSEEN = Duration.ofSeconds(1);
+  private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
   /** After this, the task fails so that it can be rescheduled. */
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /**
    * The reason a task is waiting.
    *
-   * @param isLasting whether waiting cannot help
+   * @param isPermanent whether waiting cannot help
    */
-  record Obstacle(String volume, String reason, boolean isLasting) {}
+  record Blocker(String volume, String reason, boolean isPermanent) {}
 
   private final EventLoop loop;
-  private final Function<Task, Optional<Obstacle>> obstacles;
+  private final Function<Task, Optional<Blocker>> blockers;
   private final Map<String, Wait> waits = new HashMap<>();
 
-  /** @param obstacles returns what blocks a task; empty if it can proceed */
-  VolumeWaits(EventLoop loop, Function<Task, Optional<Obstacle>> obstacles) {
+  /** @param blockers returns what blocks a task; empty if it can proceed */
+  VolumeWaits(EventLoop loop, Function<Task, Optional<Blocker>> blockers) {
     this.loop = loop;
-    this.obstacles = obstacles;
+    this.blockers = blockers;
   }
 
   /** Completes when nothing blocks the task. */
   CompletableFuture<Void> await(Task task) {
     Wait wait = waits.computeIfAbsent(task.getId(), id -> new Wait(task));
-    wait.answer = new CompletableFuture<>();
-    CompletableFuture<Void> answer = wait.answer;
-    wait.look();
-    return answer;
+    wait.result = new CompletableFuture<>();
+    CompletableFuture<Void> result = wait.result;
+    wait.recheck();
+    return result;
   }
 
   /** Rechecks all tasks after a change. */
-  void look() {
-    List.copyOf(waits.values()).forEach(Wait::look);
+  void recheck() {
+    List.copyOf(waits.values()).forEach(Wait::recheck);
   }
 
   void forget(String taskId) {
@@ -61,56 +61,56 @@ final class VolumeWaits {
   private final class Wait {
 
     private final Task task;
-    private final Timer limit;
-    private CompletableFuture<Void> answer = new CompletableFuture<>();
+    private final Timer deadline;
+    private CompletableFuture<Void> result = new CompletableFuture<>();
     private Optional<Timer> report = Optional.empty();
     private String reportedReason = "";
-    private boolean isTooLong;
+    private boolean timedOut;
 
     Wait(Task task) {
       this.task = task;
-      this.limit = loop.schedule(LIMIT, () -> {
-        isTooLong = true;
-        look();
+      this.deadline = loop.schedule(TIMEOUT, () -> {
+        timedOut = true;
+        recheck();
       });
     }
 
-    void look() {
-      if (answer.isDone()) {
+    void recheck() {
+      if (result.isDone()) {
         return;
       }
-      Optional<Obstacle> obstacle = obstacles.apply(task);
-      if (obstacle.isEmpty()) {
+      Optional<Blocker> blocker = blockers.apply(task);
+      if (blocker.isEmpty()) {
         end();
-        answer.complete(null);
-      } else if (obstacle.get().isLasting() || isTooLong) {
+        result.complete(null);
+      } else if (blocker.get().isPermanent() || timedOut) {
         end();
-        answer.completeExceptionally(inVain(obstacle.get()));
-      } else if (report.isEmpty() && !obstacle.get().reason().equals(reportedReason)) {
-        report = Optional.of(loop.schedule(UNSEEN, this::reportReason));
+        result.completeExceptionally(permanentFailure(blocker.get()));
+      } else if (report.isEmpty() && !blocker.get().reason().equals(reportedReason)) {
+        report = Optional.of(loop.schedule(REPORT_DELAY, this::reportReason));
       }
     }
 
-    private IllegalStateException inVain(Obstacle obstacle) {
-      return obstacle.isLasting()
-          ? new IllegalStateException("volume " + obstacle.volume() + " cannot be mounted: " + obstacle.reason())
-          : new IllegalStateException("volume " + obstacle.volume() + " was not mounted within " + LIMIT.toMinutes()
-              + " minutes: " + obstacle.reason());
+    private IllegalStateException permanentFailure(Blocker blocker) {
+      return blocker.isPermanent()
+          ? new IllegalStateException("volume " + blocker.volume() + " cannot be mounted: " + blocker.reason())
+          : new IllegalStateException("volume " + blocker.volume() + " was not mounted within " + TIMEOUT.toMinutes()
+              + " minutes: " + blocker.reason());
     }
 
     private void reportReason() {
       report = Optional.empty();
-      obstacles.apply(task).filter(obstacle -> !answer.isDone() && !obstacle.reason().equals(reportedReason))
-          .ifPresent(obstacle -> {
-            reportedReason = obstacle.reason();
-            answer.completeExceptionally(
-                new TemporaryFailure("waiting for volume " + obstacle.volume() + ": " + obstacle.reason()));
+      blockers.apply(task).filter(blocker -> !result.isDone() && !blocker.reason().equals(reportedReason))
+          .ifPresent(blocker -> {
+            reportedReason = blocker.reason();
+            result.completeExceptionally(
+                new TemporaryFailure("waiting for volume " + blocker.volume() + ": " + blocker.reason()));
           });
     }
 
     void end() {
       waits.remove(task.getId());
-      limit.cancel();
+      deadline.cancel();
       report.ifPresent(Timer::cancel);
     }
   }

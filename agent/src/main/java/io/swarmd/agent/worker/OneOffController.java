@@ -29,17 +29,17 @@ final class OneOffController extends ForwardingController {
 
   private final EventLoop loop;
   private final AtomicBoolean hasClient = new AtomicBoolean();
-  private final CompletableFuture<Void> called = new CompletableFuture<>();
+  private final CompletableFuture<Void> clientConnected = new CompletableFuture<>();
   private final CompletableFuture<Void> started;
-  private final CompletableFuture<Void> left = new CompletableFuture<>();
+  private final CompletableFuture<Void> clientDisconnected = new CompletableFuture<>();
   /** Present once the task is ready for its client. */
-  private volatile Optional<Timer> patience = Optional.empty();
+  private volatile Optional<Timer> connectTimer = Optional.empty();
 
   OneOffController(TaskController controller, EventLoop loop) {
     super(controller);
     this.loop = loop;
     // Nothing is retried: the client gets each failure at once.
-    this.started = called.thenComposeAsync(_ -> controller.start(), loop).exceptionallyCompose(failure ->
+    this.started = clientConnected.thenComposeAsync(_ -> controller.start(), loop).exceptionallyCompose(failure ->
         CompletableFuture.failedFuture(FailureCause.of(failure) instanceof IllegalArgumentException wrong ? wrong
             : new IllegalStateException(StatusRules.text(failure))));
   }
@@ -51,38 +51,39 @@ final class OneOffController extends ForwardingController {
 
   @Override
   public CompletableFuture<Void> start() {
-    if (patience.isEmpty()) {
-      patience = Optional.of(loop.schedule(OneOff.PATIENCE, () -> giveUp("no client has connected to the one-off command")));
+    if (connectTimer.isEmpty()) {
+      connectTimer =
+          Optional.of(loop.schedule(OneOff.CONNECT_TIMEOUT, () -> abort("no client has connected to the one-off command")));
     }
     return started.copy();
   }
 
-  private void giveUp(String why) {
-    patience.ifPresent(Timer::cancel);
-    called.completeExceptionally(new IllegalStateException(why));
+  private void abort(String why) {
+    connectTimer.ifPresent(Timer::cancel);
+    clientConnected.completeExceptionally(new IllegalStateException(why));
   }
 
   @Override
   public CompletableFuture<Void> awaitEnd() {
     // The client of a task that an earlier agent has started is gone.
-    return hasClient.get() ? left.thenComposeAsync(_ -> controller.shutdown(), loop) : controller.shutdown();
+    return hasClient.get() ? clientDisconnected.thenComposeAsync(_ -> controller.shutdown(), loop) : controller.shutdown();
   }
 
   @Override
   public CompletableFuture<Void> shutdown() {
-    giveUp("the task is being stopped");
+    abort("the task is being stopped");
     return controller.shutdown();
   }
 
   @Override
   public CompletableFuture<Void> remove() {
-    giveUp("the task is being stopped");
+    abort("the task is being stopped");
     return controller.remove();
   }
 
   @Override
   public void close() {
-    patience.ifPresent(Timer::cancel);
+    connectTimer.ifPresent(Timer::cancel);
     controller.close();
   }
 
@@ -109,20 +110,20 @@ final class OneOffController extends ForwardingController {
       if (command.getWordsCount() > 0) {
         return task.run(command);
       }
-      if (patience.isEmpty() || called.isDone() || !hasClient.compareAndSet(false, true)) {
+      if (connectTimer.isEmpty() || clientConnected.isDone() || !hasClient.compareAndSet(false, true)) {
         throw new IllegalStateException("the one-off command does not wait for a client");
       }
       try {
-        return new Client(task.attach(command, this::start), left);
+        return new Client(task.attach(command, this::start), clientDisconnected);
       } catch (IOException | RuntimeException failure) {
-        called.completeExceptionally(failure);
-        left.complete(null);
+        clientConnected.completeExceptionally(failure);
+        clientDisconnected.complete(null);
         throw failure;
       }
     }
 
     private void start() {
-      called.complete(null);
+      clientConnected.complete(null);
       try {
         started.join();
       } catch (CompletionException failure) {
@@ -151,7 +152,7 @@ final class OneOffController extends ForwardingController {
     }
   }
 
-  private record Client(TaskConnection command, CompletableFuture<Void> left) implements TaskConnection {
+  private record Client(TaskConnection command, CompletableFuture<Void> clientDisconnected) implements TaskConnection {
 
     @Override
     public void write(byte[] bytes) throws IOException {
@@ -178,7 +179,7 @@ final class OneOffController extends ForwardingController {
       try {
         command.close();
       } finally {
-        left.complete(null);
+        clientDisconnected.complete(null);
       }
     }
   }

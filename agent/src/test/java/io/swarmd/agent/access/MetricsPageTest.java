@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(TEST_SECONDS)
 class MetricsPageTest {
 
-  private static final ErrorCounters ASKED =
+  private static final ErrorCounters REQUESTED =
       ErrorCounters.parse("9100/metrics requests{code=~5..} requests").orElseThrow();
   private static final String OK = "HTTP/1.1 200 OK\r\n";
   private static final String PAGE = """
@@ -55,7 +55,7 @@ class MetricsPageTest {
 
   private static CountedRequests read(String answer, boolean closes, Duration limit) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      CompletableFuture<CountedRequests> counts = MetricsPage.read(new Served(server), ASKED, limit);
+      CompletableFuture<CountedRequests> counts = MetricsPage.read(new Served(server), REQUESTED, limit);
       try (Socket task = server.accept()) {
         BufferedReader request = new BufferedReader(new InputStreamReader(task.getInputStream(), StandardCharsets.UTF_8));
         request.lines().takeWhile(line -> !line.isEmpty()).findFirst()
@@ -85,7 +85,7 @@ class MetricsPageTest {
   }
 
   @Test
-  void saysWhyItCannot() throws IOException {
+  void reportsScrapeFailures() throws IOException {
     assertThat(problem("HTTP/1.1 404 Not Found\r\n\r\n")).isEqualTo("9100/metrics: HTTP status 404");
     assertThat(problem("-ERR unknown command\r\n")).contains("the response is not HTTP");
     assertThat(problem(OK + "\r\n<html>")).endsWith("the page has no requests");
@@ -100,7 +100,7 @@ class MetricsPageTest {
   }
 
   @Test
-  void givesUpOnATaskThatDoesNotAnswer() throws IOException {
+  void timesOutOnUnresponsiveTask() throws IOException {
     assertThat(read("", false, Duration.ofMillis(100)).getProblem()).contains("no complete response");
   }
 }

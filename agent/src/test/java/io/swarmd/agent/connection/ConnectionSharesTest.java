@@ -10,7 +10,7 @@ class ConnectionSharesTest {
   private final TaskConnections.Shares shares = new TaskConnections.Shares();
 
   private long takeAll(String share) {
-    return Stream.generate(() -> shares.take(share)).takeWhile(taken -> taken).count();
+    return Stream.generate(() -> shares.tryAcquire(share)).takeWhile(taken -> taken).count();
   }
 
   @Test

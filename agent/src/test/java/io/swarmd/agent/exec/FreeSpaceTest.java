@@ -17,20 +17,20 @@ class FreeSpaceTest {
   }
 
   @Test
-  void aFullDiskIsSaidWithItsPlace() {
+  void reportsFullDiskWithPath() {
     assertThat(labels(3)).containsOnly(Map.entry(DiskLabels.FREE, "0"), Map.entry(DiskLabels.FULL, "no space left at /data"));
     assertThat(labels(700)).containsOnly(Map.entry(DiskLabels.FREE, "500 MiB"));
   }
 
   @Test
-  void aNearlyFullDiskIsSaidInStepsUntilItHasClearlyMoreRoom() {
+  void reportsNearlyFullDiskInStepsWithHysteresis() {
     assertThat(IntStream.of(84, 85, 89, 83, 82, 84, 91, 100, 93, 92, 10).mapToObj(used -> space
         .addUse(NodeDescription.getDefaultInstance(), used, 100 - used).getEngine().getLabelsOrDefault(DiskLabels.USED, "")))
         .containsExactly("", "85%", "85%", "85%", "", "", "90%", "95%", "95%", "90%", "");
   }
 
   @Test
-  void smallChangesAreNotWorthAWord() {
+  void ignoresSmallChanges() {
     assertThat(labels(20_500)).containsEntry(DiskLabels.FREE, "20 GiB");
     assertThat(labels(20_400)).containsEntry(DiskLabels.FREE, "20 GiB");
     assertThat(labels(18_000)).containsEntry(DiskLabels.FREE, "10 GiB");

@@ -57,7 +57,7 @@ class HealthTest {
 
   @Test
   void theVerdictTellsTheLastProbe() {
-    assertThat(after("+---").verdict())
+    assertThat(after("+---").unhealthyReason())
         .isEqualTo("unhealthy container: 3 health checks in a row failed, the last one: exit code 1");
   }
 

@@ -174,7 +174,7 @@ class ManagersImagesTest {
   }
 
   @Test
-  void managersSayWhereAnImageIsIfTheyCan() {
+  void managersLocateImageIfSupported() {
     assertThat(images.find(of("t1"))).contains(found());
     assertThat(images.find(of("older"))).isEmpty();
     assertThatThrownBy(() -> images.find(of("t2"))).isInstanceOf(TemporaryFailure.class)
@@ -194,7 +194,7 @@ class ManagersImagesTest {
   }
 
   @Test
-  void aPartIsReadFromAnyByteOn() throws IOException {
+  void readsBlobFromAnyOffset() throws IOException {
     ReadImageRequest request = ReadImageRequest.newBuilder().setDigest("layer").setOffset(1_000_001).build();
     try (InputStream part = images.read(request)) {
       assertThat(part.readAllBytes()).hasSize(1_999_999).endsWith(LAYER[LAYER.length - 1]);
@@ -206,7 +206,7 @@ class ManagersImagesTest {
   }
 
   @Test
-  void aSourceThatFailsSaysWhy() throws IOException {
+  void reportsSourceFailure() throws IOException {
     try (InputStream part = images.read(ReadImageRequest.newBuilder().setDigest("other").build())) {
       assertThatThrownBy(part::readAllBytes).isInstanceOf(IOException.class).hasMessage("w2 is away");
     }
@@ -230,30 +230,30 @@ class ManagersImagesTest {
     return message.hasTaken() ? next() : message;
   }
 
-  private void ask(ImageCall call, Optional<OfferedImages> offered) throws InterruptedException {
+  private void sendCall(ImageCall call, Optional<OfferedImages> offered) throws InterruptedException {
     asked = call;
     NodeFeatures features = new NodeFeatures(new Managers());
-    offered.ifPresent(own -> features.handle(ToCase.IMAGE, (request, answer) -> own.answer(request.getImage(), answer)));
+    offered.ifPresent(own -> features.handle(ToCase.IMAGE, (request, answer) -> own.handle(request.getImage(), answer)));
     new TaskConnections(new Managers(), features::handler).open(ConnectionRequest.newBuilder().setConnectionId("c1").build());
     assertThat(next().getConnectionId()).isEqualTo("c1");
   }
 
   @Test
-  void aManagersCallIsAnsweredWithoutATask() throws InterruptedException {
+  void handlesManagerCallWithoutTask() throws InterruptedException {
     ImageCall call = ImageCall.newBuilder().setRead(ReadImageRequest.newBuilder().setDigest("layer")).build();
-    ask(call, Optional.of((heard, answer) -> answer.write(heard.getRead().getDigestBytes().toByteArray())));
+    sendCall(call, Optional.of((heard, answer) -> answer.write(heard.getRead().getDigestBytes().toByteArray())));
     assertThat(next().hasOpened()).isTrue();
     assertThat(next().getOutput().toStringUtf8()).isEqualTo("layer");
 
-    ask(call, Optional.of((heard, answer) -> { }));
+    sendCall(call, Optional.of((heard, answer) -> { }));
     assertThat(next().hasOpened()).isTrue();
     assertThat(next().hasOutput()).isTrue();
 
-    ask(call, Optional.of((heard, answer) -> {
+    sendCall(call, Optional.of((heard, answer) -> {
       throw new IOException("no such image");
     }));
     assertThat(next().getRefusal()).isEqualTo("no such image");
-    ask(call, Optional.empty());
+    sendCall(call, Optional.empty());
     assertThat(next().getRefusal()).isEqualTo("this node has no images");
   }
 }

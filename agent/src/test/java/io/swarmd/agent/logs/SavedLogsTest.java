@@ -70,7 +70,7 @@ class SavedLogsTest {
   }
 
   @Test
-  void theEndOfALogOutlivesTheAgent() {
+  void logTailSurvivesAgentRestart() {
     save("a", "one", "two", "six", "ten");
     save("silent");
     saved.close();
@@ -83,7 +83,7 @@ class SavedLogsTest {
   }
 
   @Test
-  void theOldestGoFirstByNumberSizeAndAge() throws IOException {
+  void evictsOldestByCountSizeAndAge() throws IOException {
     List.of("d", "c", "b", "a").forEach(id -> save(id, "line"));
     assertThat(ids()).containsExactly("c", "b", "a");
 
@@ -98,7 +98,7 @@ class SavedLogsTest {
   }
 
   @Test
-  void anEngineThatHangsHoldsUpNoRemovalForLong() {
+  void hungEngineDelaysRemovalOnlyBriefly() {
     ScriptedLogs logs = new ScriptedLogs();
     List<CompletableFuture<Void>> removals = IntStream.range(0, 10).mapToObj(at -> saved.save(task("t" + at), logs)).toList();
     environment.runDue();
@@ -116,7 +116,7 @@ class SavedLogsTest {
   }
 
   @Test
-  void aDirectoryThatCannotBeWrittenHoldsUpNoRemoval() throws IOException {
+  void unwritableDirectoryDoesNotBlockRemoval() throws IOException {
     saved.close();
     saved = new SavedLogs(environment, Files.createFile(directory.resolve("file")));
     save("a", "line");

@@ -2,8 +2,8 @@ package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
 import static io.swarmd.agent.TestTasks.with;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -69,7 +69,7 @@ class HealthWatchTest {
 
   /** A task that sleeps and is probed ten times a second. */
   private static Task task(String check, int retries) {
-    return task(check, retries, Duration.newBuilder().setSeconds(PATIENCE_SECONDS).build());
+    return task(check, retries, Duration.newBuilder().setSeconds(WAIT_TIMEOUT_SECONDS).build());
   }
 
   private static Task task(String check, int retries, Duration timeout) {

@@ -48,7 +48,7 @@ class ProcessAccessTest {
   }
 
   @AfterEach
-  void end() {
+  void tearDown() {
     task.remove().join();
   }
 
@@ -113,7 +113,7 @@ class ProcessAccessTest {
 
   /** The command has ended, but a process that it started still holds its output open. */
   @Test
-  void whatACommandLeavesRunningIsNotWaitedFor() throws Exception {
+  void doesNotWaitForBackgroundProcesses() throws Exception {
     Recorder recorder = new Recorder();
     try (TaskConnection command = access.run(shell("sleep 300 & echo done").build())) {
       assertThat(command.listen(recorder)).isEqualTo(OptionalInt.of(0));
@@ -122,7 +122,7 @@ class ProcessAccessTest {
   }
 
   @Test
-  void whatCannotBeOpenedSaysWhy() {
+  void reportsOpenFailures() {
     assertThatThrownBy(() -> access.run(TaskCommand.newBuilder().addWords("no-such-program").build()))
         .isInstanceOf(CommandNotFound.class).hasMessageContaining("no-such-program");
     assertThatThrownBy(() -> access.run(shell("true").setDirectory("/nowhere").build()))

@@ -2,8 +2,8 @@ package io.swarmd.agent.process;
 
 import static io.swarmd.agent.TestTasks.command;
 import static io.swarmd.agent.TestTasks.with;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -283,7 +283,8 @@ class ProcessExecutorTest {
     TaskController adopted = executor.controller(task, NoDependencies.INSTANCE);
     assertThatThrownBy(() -> adopted.start().join()).hasRootCauseMessage("the process was never started");
     Process late = new ProcessBuilder("sh", records("a").script().toString()).start();
-    assertThat(late.onExit().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join().exitValue()).isEqualTo(LaunchScript.CLAIMED);
+    assertThat(late.onExit().orTimeout(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).join().exitValue())
+        .isEqualTo(LaunchScript.CLAIMED);
     assertThat(directory.resolve("ran")).doesNotExist();
   }
 

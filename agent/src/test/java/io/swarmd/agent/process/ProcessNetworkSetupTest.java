@@ -105,7 +105,7 @@ class ProcessNetworkSetupTest {
   }
 
   @BeforeEach
-  void makeNamespace() throws Exception {
+  void createNamespace() throws Exception {
     Tools.need(Tools.ROOT, "unshare", "umount");
     assumeThat(Namespaces.ofThisMachine().available()).as("namespaces for tasks").isTrue();
     Files.createDirectories(networks.file().getParent());
@@ -150,7 +150,7 @@ class ProcessNetworkSetupTest {
   }
 
   @Test
-  void aProcessThatAsksForNoNetworkKeepsTheMachines() throws IOException {
+  void processWithoutNetworksUsesHostNetwork() throws IOException {
     ProcessExecutor executor = ProcessExecutor.open(directory.resolve("tasks"), Optional.of(networks));
     Path seen = directory.resolve("seen");
 
@@ -178,7 +178,7 @@ class ProcessNetworkSetupTest {
   }
 
   @Test
-  void theNextAgentTakesTheNetworkOfARunningProcessUpAgain() throws IOException {
+  void restartedAgentAdoptsNetworkOfRunningProcess() throws IOException {
     Task task = networked("t1", "sleep", "60");
     ProcessExecutor executor = ProcessExecutor.open(directory.resolve("tasks"), Optional.of(networks));
     TaskController first = executor.controller(task, NoDependencies.INSTANCE);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessVolumesTest {
 
   @TempDir
-  Path folder;
+  Path directory;
   private Path volume;
   private Path target;
   private ProcessExecutor executor;
@@ -38,9 +38,9 @@ class ProcessVolumesTest {
 
   @BeforeEach
   void open() throws IOException {
-    volume = Files.createDirectory(folder.resolve("the volume"));
-    target = folder.resolve("seen/by the task");
-    executor = ProcessExecutor.open(folder.resolve("processes"));
+    volume = Files.createDirectory(directory.resolve("the volume"));
+    target = directory.resolve("seen/by the task");
+    executor = ProcessExecutor.open(directory.resolve("processes"));
   }
 
   @AfterEach
@@ -80,7 +80,7 @@ class ProcessVolumesTest {
 
   @Test
   @Tag("cluster-volumes-37")
-  void aProcessSeesTheFolderAndNobodyElseDoes() throws IOException {
+  void aProcessSeesTheDirectoryAndNobodyElseDoes() throws IOException {
     run("echo there > '" + target + "/hello'", false).join();
 
     assertThat(volume.resolve("hello")).hasContent("there");

@@ -115,7 +115,7 @@ class NodeVolumesTest {
   }
 
   @Test
-  void aTaskSaysWhatItWaitsForAndWhy() {
+  void reportsWaitReason() {
     apply(update(user("a")));
     expect("a", TaskState.PREPARING, "");
     environment.runFor(Duration.ofSeconds(1));
@@ -132,7 +132,7 @@ class NodeVolumesTest {
   }
 
   @Test
-  void aMountThatFailsForGoodFailsTheTask() {
+  void permanentMountFailureFailsTask() {
     storage.fail("mount v", Status.Code.INVALID_ARGUMENT, "unknown file system zfs");
     apply(update(user("a")), mount(DATA));
 
@@ -154,7 +154,7 @@ class NodeVolumesTest {
   }
 
   @Test
-  void aFailedMountIsRepeatedLessAndLessOften() {
+  void retriesFailedMountWithBackoff() {
     storage.fail("mount v", Status.Code.UNAVAILABLE, "away");
     apply(mount(DATA));
     environment.runFor(Duration.ofSeconds(1));
@@ -186,7 +186,7 @@ class NodeVolumesTest {
   }
 
   @Test
-  void managersHearWhyAVolumeIsNotUnmounted() {
+  void reportsUnmountFailureToManagers() {
     apply(mount(DATA));
     storage.fail("unmount v", Status.Code.UNAVAILABLE, "away");
     apply(unmount(DATA));
@@ -212,7 +212,7 @@ class NodeVolumesTest {
   }
 
   @Test
-  void aReportThatIsNotHeardIsRepeatedWhenTheManagersAskAgain() {
+  void resendsLostReportOnRepeatedRequest() {
     apply(mount(DATA));
     heard = CompletableFuture.failedFuture(new IllegalStateException("no session"));
     apply(unmount(DATA));
@@ -265,7 +265,7 @@ class NodeVolumesTest {
 
   @Test
   @Tag("cluster-volumes-35")
-  void beforeATaskStartsItsVolumeIsLookedAtAgain() {
+  void rechecksVolumeBeforeTaskStarts() {
     apply(update(wanted(user("a"), TaskState.READY)), mount(DATA));
     expect("a", TaskState.READY, "");
     storage.calls.clear();

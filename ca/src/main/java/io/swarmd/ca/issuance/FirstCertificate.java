@@ -16,11 +16,11 @@ public final class FirstCertificate {
   private volatile Optional<Signer> latest = Optional.empty();
 
   /** The new node with its certificate; unchanged when the cluster has no key of its own. */
-  public Node sign(Node asking, Cluster cluster, Instant now) {
+  public Node sign(Node joining, Cluster cluster, Instant now) {
     Optional<Signer> signer = latest.<Signer>flatMap(known -> known.following(cluster)).or(() -> read(cluster, now));
     latest = signer;
     return signer.orElse(null) instanceof LocalSigner own
-        ? asking.toBuilder().setCertificate(own.answer(asking, now)).build() : asking;
+        ? joining.toBuilder().setCertificate(own.answer(joining, now)).build() : joining;
   }
 
   private static Optional<Signer> read(Cluster cluster, Instant now) {

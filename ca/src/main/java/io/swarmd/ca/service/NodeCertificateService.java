@@ -73,7 +73,7 @@ public final class NodeCertificateService extends NodeCAGrpc.NodeCAImplBase impl
       Answers.refuse(call, Answers.STARTING);
     } else if (Caller.current().hasCertificate()) {
       renew(Caller.current().nodeId(), request, call);
-    } else if (ReturnToken.isOne(request.getToken())) {
+    } else if (ReturnToken.isReturnToken(request.getToken())) {
       readmit(request, cluster.get(), call);
     } else {
       admit(request, cluster.get(), call);

@@ -83,17 +83,17 @@ public final class CoLocatedEngines extends Reconciler<String> {
 
   private void enter(String nodeId, Machine machine) {
     machines.put(nodeId, machine);
-    Set<String> here = nodes.computeIfAbsent(machine, same -> new LinkedHashSet<>());
-    here.add(nodeId);
-    here.forEach(this::enqueue);
+    Set<String> machineNodes = nodes.computeIfAbsent(machine, same -> new LinkedHashSet<>());
+    machineNodes.add(nodeId);
+    machineNodes.forEach(this::enqueue);
   }
 
   @Override
   protected void reconcile(String nodeId, StoreView view, Instant now) {
-    view.get(Table.NODE, nodeId).ifPresent(node -> note(node, nodeBeside(node, onMachineOf(nodeId, view))));
+    view.get(Table.NODE, nodeId).ifPresent(node -> recordCoLocation(node, coLocatedNode(node, onMachineOf(nodeId, view))));
   }
 
-  private void note(Node node, Optional<Node> beside) {
+  private void recordCoLocation(Node node, Optional<Node> beside) {
     Node noted = node.toBuilder().setSwarmdBeside(beside.map(Node::getId).orElse(""))
         .setManagerBeside(beside.filter(one -> one.getRole() == NodeRole.MANAGER).isPresent()).build();
     if (noted.equals(node)) {
@@ -102,7 +102,7 @@ public final class CoLocatedEngines extends Reconciler<String> {
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(new Unit.Update<>(Table.NODE, noted));
     if (!noted.getSwarmdBeside().equals(node.getSwarmdBeside())) {
-      beside.filter(CoLocatedEngines::leavesItsTasks)
+      beside.filter(CoLocatedEngines::shouldDrain)
           .ifPresent(manager -> writes.add(new Unit.Update<>(Table.NODE, drained(manager))));
     }
     write(node.getId(), new Unit(node.getId(), writes));
@@ -117,19 +117,19 @@ public final class CoLocatedEngines extends Reconciler<String> {
    * The swarmd node on the machine of an Engine. Several machines may appear under one address, so the result is empty when there
    * are several candidates. An Engine that is down counts as gone, unless a node was recorded for it while it was up.
    *
-   * @param here all nodes of its machine
+   * @param machineNodes all nodes of its machine
    */
-  private static Optional<Node> nodeBeside(Node node, List<Node> here) {
-    List<Node> engines = here.stream().filter(CoLocatedEngines::isEngine).toList();
-    List<Node> others = here.stream().filter(one -> !isEngine(one)).toList();
+  private static Optional<Node> coLocatedNode(Node node, List<Node> machineNodes) {
+    List<Node> engines = machineNodes.stream().filter(CoLocatedEngines::isEngine).toList();
+    List<Node> others = machineNodes.stream().filter(one -> !isEngine(one)).toList();
     return only(engines, engines.stream().filter(one -> !one.getSwarmdBeside().isEmpty()).toList())
         .filter(engine -> engine.getId().equals(node.getId())).flatMap(engine -> only(others, others));
   }
 
   /** The single node that is up, or the single candidate while none is. */
-  private static Optional<Node> only(List<Node> nodes, List<Node> whileNoneIsUp) {
+  private static Optional<Node> only(List<Node> nodes, List<Node> fallback) {
     List<Node> up = nodes.stream().filter(node -> !NodeFitness.down(node)).toList();
-    List<Node> choice = up.isEmpty() ? whileNoneIsUp : up;
+    List<Node> choice = up.isEmpty() ? fallback : up;
     return choice.size() == 1 ? Optional.of(choice.getFirst()) : Optional.empty();
   }
 
@@ -138,7 +138,7 @@ public final class CoLocatedEngines extends Reconciler<String> {
   }
 
   /** Its tasks would run on the same Engine, or nowhere. A manager that runs tasks as processes keeps them. */
-  private static boolean leavesItsTasks(Node manager) {
+  private static boolean shouldDrain(Node manager) {
     return manager.getRole() == NodeRole.MANAGER && manager.getSpec().getAvailability() == Availability.ACTIVE
         && !NetworkCarrier.runsProcesses(manager.getDescription());
   }

@@ -35,7 +35,7 @@ class RootRepairTest {
   }
 
   @Test
-  void aRotationThatIsUnderWayGoesOnWithTheSameTokens() {
+  void rotationInProgressContinuesWithSameTokens() {
     Cluster.Builder stored = sound.toBuilder();
     stored.getRootCaBuilder().getRootRotationBuilder().setCaCert(exposed);
     Cluster repaired = RootRepair.of(stored.build(), new SecureRandom()).orElseThrow();
@@ -44,7 +44,7 @@ class RootRepairTest {
   }
 
   @Test
-  void aSoundClusterAndOneWithNotesStayAsTheyAre() {
+  void validClusterAndOneWithCommentsAreUnchanged() {
     assertThat(RootRepair.of(sound, new SecureRandom())).isEmpty();
     Cluster.Builder noted = sound.toBuilder();
     noted.getRootCaBuilder().setCaCert(ByteString.copyFromUtf8("subject=CN = swarm-ca\n").concat(certificate));

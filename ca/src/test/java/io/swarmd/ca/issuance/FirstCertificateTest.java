@@ -23,7 +23,7 @@ class FirstCertificateTest {
   private final FirstCertificate certificates = new FirstCertificate();
   private final Cluster cluster = Requests.cluster(NOW);
 
-  private static Node asking() {
+  private static Node requestingNode() {
     Certificate.Builder certificate = Certificate.newBuilder().setCn("n1").setRole(NodeRole.WORKER).setCsr(Requests.csr());
     certificate.getStatusBuilder().setState(State.PENDING);
     return Node.newBuilder().setId("n1").setCertificate(certificate).build();
@@ -39,21 +39,21 @@ class FirstCertificateTest {
   }
 
   @Test
-  void theClusterSignsWithTheRootItHas() {
-    requireSigned(certificates.sign(asking(), cluster, NOW), cluster);
+  void clusterSignsWithCurrentRoot() {
+    requireSigned(certificates.sign(requestingNode(), cluster, NOW), cluster);
     Cluster other = Requests.cluster(NOW);
-    requireSigned(certificates.sign(asking(), other, NOW), other);
+    requireSigned(certificates.sign(requestingNode(), other, NOW), other);
   }
 
   @Test
-  void whereSomebodyElseSignsTheRequestStays() {
+  void requestStaysPendingWithExternalSigner() {
     Cluster.Builder keyless = cluster.toBuilder();
     keyless.getRootCaBuilder().clearCaKey();
     Cluster.Builder external = cluster.toBuilder();
     external.getSpecBuilder().getCaConfigBuilder().addExternalCasBuilder().setUrl("https://ca.example/sign");
-    Node asking = asking();
-    assertThat(certificates.sign(asking, cluster, NOW)).isNotEqualTo(asking);
-    assertThat(certificates.sign(asking, external.build(), NOW)).isEqualTo(asking);
-    assertThat(certificates.sign(asking, keyless.build(), NOW)).isEqualTo(asking);
+    Node requestingNode = requestingNode();
+    assertThat(certificates.sign(requestingNode, cluster, NOW)).isNotEqualTo(requestingNode);
+    assertThat(certificates.sign(requestingNode, external.build(), NOW)).isEqualTo(requestingNode);
+    assertThat(certificates.sign(requestingNode, keyless.build(), NOW)).isEqualTo(requestingNode);
   }
 }

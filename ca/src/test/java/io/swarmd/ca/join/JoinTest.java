@@ -1,6 +1,6 @@
 package io.swarmd.ca.join;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +57,7 @@ class JoinTest {
 
   private NodeCredentials join(String token) throws Exception {
     return authority.client(loop, directory).join(Optional.empty(), token, NodeSpec.Availability.PAUSE)
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private Node node(String id) {
@@ -78,7 +78,7 @@ class JoinTest {
     try (Renewer renewer = new Renewer(authority.environment, loop, identity, new CertificateFiles(directory),
         authority.managers(), Optional::empty)) {
       renewer.renewNow(Optional.empty());
-      assertThat(renewed.get(PATIENCE_SECONDS, TimeUnit.SECONDS).nodeId()).isEqualTo(worker.nodeId());
+      assertThat(renewed.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).nodeId()).isEqualTo(worker.nodeId());
     }
     assertThat(authority.store.view().all(Table.NODE)).hasSize(1);
   }
@@ -91,7 +91,7 @@ class JoinTest {
     assertThat(node(manager.nodeId()).getRole()).isEqualTo(NodeRole.MANAGER);
     ManagedChannel channel = NodeChannels.toManager(
         new NodeIdentity(manager), authority.managers().all().getFirst().address()).build();
-    assertThat(CAGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+    assertThat(CAGrpc.newBlockingStub(channel).withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance()).getUnlockKey().isEmpty()).isTrue();
     channel.shutdownNow();
   }
@@ -105,7 +105,7 @@ class JoinTest {
     ManagedChannel channel = NodeChannels.toAuthority(
         new NodeIdentity(worker), authority.managers().all().getFirst().address()).build();
     NodeCAGrpc.NodeCABlockingStub stub =
-        NodeCAGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        NodeCAGrpc.newBlockingStub(channel).withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     IssueNodeCertificateRequest request = IssueNodeCertificateRequest.newBuilder().setCsr(Requests.csr()).build();
     assertThatThrownBy(() -> stub.issueNodeCertificate(request)).isInstanceOf(StatusRuntimeException.class)
         .hasMessage("INVALID_ARGUMENT: A valid join token is necessary to join this cluster");
@@ -117,7 +117,7 @@ class JoinTest {
   void aWorkerThatWasOffForTooLongComesBack() throws Exception {
     NodeCredentials worker = join(authority.cluster.getRootCa().getJoinTokens().getWorker());
 
-    NodeCredentials renewed = comeBack(worker.nodeId(), Role.WORKER, 89).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    NodeCredentials renewed = comeBack(worker.nodeId(), Role.WORKER, 89).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
 
     assertThat(renewed.nodeId()).isEqualTo(worker.nodeId());
     assertThat(renewed.notAfter()).isAfter(authority.environment.now());
@@ -134,7 +134,7 @@ class JoinTest {
     authority.store.update(transaction -> {
       transaction.delete(Table.NODE, worker);
       return true;
-    }).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     refused(comeBack(worker, Role.WORKER, 1), "node " + worker + " not found");
   }
 
@@ -145,6 +145,6 @@ class JoinTest {
   }
 
   private static void refused(CompletableFuture<NodeCredentials> asked, String why) {
-    assertThatThrownBy(() -> asked.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).hasMessageContaining(why);
+    assertThatThrownBy(() -> asked.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining(why);
   }
 }

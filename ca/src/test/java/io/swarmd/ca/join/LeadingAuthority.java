@@ -1,6 +1,6 @@
 package io.swarmd.ca.join;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 
 import io.grpc.Server;
 import io.swarmd.api.Cluster;
@@ -59,7 +59,7 @@ final class LeadingAuthority implements AutoCloseable {
     Waits.await().until(() -> store.leading().isPresent());
     authority = CertificateAuthority.create(environment.now().minus(Duration.ofDays(365)));
     cluster = FirstObjects.cluster("c1", authority, ClusterSettings.defaults(), new SecureRandom());
-    store.update(transaction -> transaction.create(Table.CLUSTER, cluster)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    store.update(transaction -> transaction.create(Table.CLUSTER, cluster)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     ControlLoopRunner.start(environment, store, new SigningLoop(ExternalAuthorities.unreachable()), environment.newLoop("signing"),
         store.leading().orElseThrow(), Metrics.NONE);
     NodeIdentity manager = new NodeIdentity(NodeCredentials.issue(authority,

@@ -42,38 +42,38 @@ class CoLocatedEnginesTest {
     environment.runFor(Duration.ofSeconds(3));
   }
 
-  private String beside(String id) {
+  private String coLocatedNode(String id) {
     Node node = fixture.get(Table.NODE, id);
     return node.getSwarmdBeside() + (node.getManagerBeside() ? " manages" : "");
   }
 
   @Test
-  void anEngineOnTheMachineOfAManagerIsNoted() {
+  void recordsEngineOnManagerMachine() {
     fixture.commit(manager("m1", "10.0.0.1", "one"), manager("m2", "10.0.0.2", "two"), node("e1", "10.0.0.1", "one").build());
     lead();
-    assertThat(beside("e1")).isEqualTo("m1 manages");
-    assertThat(beside("m1")).isEmpty();
+    assertThat(coLocatedNode("e1")).isEqualTo("m1 manages");
+    assertThat(coLocatedNode("m1")).isEmpty();
     fixture.commit(node("e2", "10.0.0.2", "two").build(), node("e3", "10.0.0.2", "three").build());
     settle();
-    assertThat(beside("e2")).isEqualTo("m2 manages");
-    assertThat(beside("e3")).as("of another machine behind the same address").isEmpty();
+    assertThat(coLocatedNode("e2")).isEqualTo("m2 manages");
+    assertThat(coLocatedNode("e3")).as("of another machine behind the same address").isEmpty();
   }
 
   @Test
-  void itGoesWithTheManager() {
+  void recordIsRemovedWithManager() {
     fixture.commit(manager("m1", "10.0.0.1", "one"), node("e1", "10.0.0.1", "one").build());
     lead();
     fixture.commit(fixture.get(Table.NODE, "m1").toBuilder().setRole(NodeRole.WORKER).build());
     settle();
-    assertThat(beside("e1")).isEqualTo("m1");
+    assertThat(coLocatedNode("e1")).isEqualTo("m1");
     fixture.delete(Table.NODE, "m1");
     settle();
-    assertThat(beside("e1")).isEmpty();
+    assertThat(coLocatedNode("e1")).isEmpty();
   }
 
   /** Otherwise tasks for the machine's Engine would count as running on a hollow manager, or be rejected by that Engine. */
   @Test
-  void aManagerLeavesTheTasksToAnEngineThatComes() {
+  void managerIsDrainedWhenEngineJoins() {
     Node.Builder processes = node("m2", "10.0.0.2", "two").setRole(NodeRole.MANAGER);
     processes.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "process");
     fixture.commit(manager("m1", "10.0.0.1", "one"), processes.build());
@@ -97,21 +97,21 @@ class CoLocatedEnginesTest {
 
   /** Happens after an Engine has left and joined again. */
   @Test
-  void whoIsDownForGoodDoesNotCount() {
+  void ignoresPermanentlyDownNodes() {
     Node.Builder former = node("e0", "10.0.0.1", "one");
     former.getStatusBuilder().setState(NodeStatus.State.DOWN);
     fixture.commit(former.build(), manager("m1", "10.0.0.1", "one"));
     lead();
-    assertThat(beside("e0")).isEmpty();
+    assertThat(coLocatedNode("e0")).isEmpty();
     fixture.commit(node("e1", "10.0.0.1", "one").build());
     settle();
-    assertThat(beside("e1")).isEqualTo("m1 manages");
-    assertThat(beside("e0")).isEmpty();
+    assertThat(coLocatedNode("e1")).isEqualTo("m1 manages");
+    assertThat(coLocatedNode("e0")).isEmpty();
     Node.Builder restarting = fixture.get(Table.NODE, "e1").toBuilder();
     restarting.getStatusBuilder().setState(NodeStatus.State.DOWN);
     fixture.commit(restarting.build());
     settle();
-    assertThat(beside("e1")).as("while it is down itself").isEqualTo("m1 manages");
+    assertThat(coLocatedNode("e1")).as("while it is down itself").isEqualTo("m1 manages");
   }
 
   @Test
@@ -119,6 +119,6 @@ class CoLocatedEnginesTest {
     fixture.commit(manager("m1", "10.0.0.1", "same"), node("e1", "10.0.0.1", "same").build(),
         node("e2", "10.0.0.1", "same").build());
     lead();
-    assertThat(beside("e1") + beside("e2")).isEmpty();
+    assertThat(coLocatedNode("e1") + coLocatedNode("e2")).isEmpty();
   }
 }

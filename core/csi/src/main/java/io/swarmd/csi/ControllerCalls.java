@@ -15,8 +15,8 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Encodes calls to a CSI controller on another node, and their responses. The caller uses {@link #call} and {@link #answer}; the
- * node that runs the plugin uses {@link #make}.
+ * Encodes calls to a CSI controller on another node, and their responses. The caller uses {@link #call} and {@link
+ * #decodeResponse}; the node that runs the plugin uses {@link #execute}.
  */
 public final class ControllerCalls {
 
@@ -29,7 +29,7 @@ public final class ControllerCalls {
   }
 
   /** @throws StatusRuntimeException if the remote call failed, with the same status as a local call */
-  public static <A> A answer(MethodDescriptor<?, A> method, DriverAnswer answer) {
+  public static <A> A decodeResponse(MethodDescriptor<?, A> method, DriverAnswer answer) {
     if (answer.getCode() != Status.Code.OK.value()) {
       throw Status.fromCodeValue(answer.getCode()).withDescription(answer.getMessage()).asRuntimeException();
     }
@@ -37,15 +37,16 @@ public final class ControllerCalls {
   }
 
   /** Runs a call from another node. A failure is returned as a response. */
-  public static CompletableFuture<DriverAnswer> make(Driver driver, DriverCall call) {
+  public static CompletableFuture<DriverAnswer> execute(Driver driver, DriverCall call) {
     return ControllerGrpc.getServiceDescriptor().getMethods().stream()
         .filter(method -> method.getBareMethodName().equals(call.getMethod())).findFirst()
-        .map(method -> make(driver, method, call.getRequest()))
+        .map(method -> execute(driver, method, call.getRequest()))
         .orElseGet(() -> CompletableFuture.completedFuture(failed(Status.UNIMPLEMENTED.withDescription(
             "this node does not know the call " + call.getMethod() + ": upgrade its swarmd").asRuntimeException())));
   }
 
-  private static <Q, A> CompletableFuture<DriverAnswer> make(Driver driver, MethodDescriptor<Q, A> method, ByteString request) {
+  private static <Q, A> CompletableFuture<DriverAnswer> execute(Driver driver, MethodDescriptor<Q, A> method,
+      ByteString request) {
     return driver.call(method, method.parseRequest(request.newInput()))
         .thenApply(answer -> DriverAnswer.newBuilder().setResponse(bytes(method.streamResponse(answer))).build())
         .exceptionally(ControllerCalls::failed);

@@ -32,22 +32,22 @@ import java.util.concurrent.TimeUnit;
 public final class Driver implements AutoCloseable {
 
   /** The timeout of queries, which a plugin answers from memory. */
-  private static final Duration ANSWER = Duration.ofSeconds(15);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(15);
   /** The timeout of operations. A plugin may format a large disk first, and aborts that when the call ends. */
-  private static final Duration WORK = Duration.ofMinutes(2);
+  private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(2);
   private static final long NEVER_IDLE_DAYS = 10_000;
 
   private final EventLoopGroup thread =
       new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("storage-driver", true), NioIoHandler.newFactory());
   private final UnixDomainSocketAddress address;
   private final ManagedChannel channel;
-  private final Duration limit;
-  private final Runnable ended;
+  private final Duration timeout;
+  private final Runnable onExit;
   private Optional<CompletableFuture<DriverCapabilities>> capabilities = Optional.empty();
 
-  private Driver(Path socket, Duration limit, Runnable ended) {
-    this.limit = limit;
-    this.ended = ended;
+  private Driver(Path socket, Duration timeout, Runnable onExit) {
+    this.timeout = timeout;
+    this.onExit = onExit;
     this.address = UnixDomainSocketAddress.of(socket);
     this.channel = NettyChannelBuilder.forAddress(address)
         .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
@@ -67,21 +67,21 @@ public final class Driver implements AutoCloseable {
     return at(socket, () -> { });
   }
 
-  /** @param ended called when a connected plugin has exited; must not block */
-  static Driver at(Path socket, Runnable ended) {
-    return new Driver(socket, WORK, ended);
+  /** @param onExit called when a connected plugin has exited; must not block */
+  static Driver at(Path socket, Runnable onExit) {
+    return new Driver(socket, OPERATION_TIMEOUT, onExit);
   }
 
-  /** @param limit the timeout of every call */
-  static Driver at(Path socket, Duration limit) {
-    return new Driver(socket, limit, () -> { });
+  /** @param timeout the timeout of every call */
+  static Driver at(Path socket, Duration timeout) {
+    return new Driver(socket, timeout, () -> { });
   }
 
   private void watch(ConnectivityState seen) {
     channel.notifyWhenStateChanged(seen, () -> {
       if (seen == ConnectivityState.READY) {
-        forgetCapabilities();
-        ended.run();
+        invalidateCapabilities();
+        onExit.run();
       }
       ConnectivityState now = channel.getState(false);
       if (now != ConnectivityState.SHUTDOWN) {
@@ -101,63 +101,63 @@ public final class Driver implements AutoCloseable {
       capabilities = Optional.of(asked);
     }
     channel.resetConnectBackoff();
-    DriverCapabilities.ask(this).whenComplete((found, failure) -> {
+    DriverCapabilities.query(this).whenComplete((found, failure) -> {
       if (failure == null) {
         asked.complete(found);
       } else {
-        forget(asked);
+        invalidate(asked);
         asked.completeExceptionally(failure);
       }
     });
     return asked.copy();
   }
 
-  private synchronized void forgetCapabilities() {
+  private synchronized void invalidateCapabilities() {
     capabilities = Optional.empty();
   }
 
-  private synchronized void forget(CompletableFuture<DriverCapabilities> failed) {
+  private synchronized void invalidate(CompletableFuture<DriverCapabilities> failed) {
     capabilities = capabilities.filter(known -> known != failed);
   }
 
   /** Calls the plugin once it is ready and its capabilities are known. */
   public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
-    return capabilities().thenCompose(known -> send(method, request, limit));
+    return capabilities().thenCompose(known -> send(method, request, timeout));
   }
 
   /** Sends a query without waiting for the plugin to be ready. */
-  <Q, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
-    return send(method, request, limit.compareTo(ANSWER) < 0 ? limit : ANSWER);
+  <Q, A> CompletableFuture<A> query(MethodDescriptor<Q, A> method, Q request) {
+    return send(method, request, timeout.compareTo(QUERY_TIMEOUT) < 0 ? timeout : QUERY_TIMEOUT);
   }
 
   private <Q, A> CompletableFuture<A> send(MethodDescriptor<Q, A> method, Q request, Duration within) {
-    CompletableFuture<A> answer = new CompletableFuture<>();
+    CompletableFuture<A> response = new CompletableFuture<>();
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(within);
     ClientCalls.asyncUnaryCall(
-        channel.newCall(method, isToConnect() ? options.withWaitForReady() : options), request, new StreamObserver<A>() {
+        channel.newCall(method, shouldConnect() ? options.withWaitForReady() : options), request, new StreamObserver<A>() {
           @Override
           public void onNext(A value) {
-            answer.complete(value);
+            response.complete(value);
           }
 
           @Override
           public void onError(Throwable failure) {
-            answer.completeExceptionally(DriverFailure.of(method.getBareMethodName(), failure, within));
+            response.completeExceptionally(DriverFailure.of(method.getBareMethodName(), failure, within));
           }
 
           @Override
           public void onCompleted() {
-            answer.completeExceptionally(Status.INTERNAL.withDescription("the driver sent no response").asRuntimeException());
+            response.completeExceptionally(Status.INTERNAL.withDescription("the driver sent no response").asRuntimeException());
           }
         });
-    return answer;
+    return response;
   }
 
   /**
    * Whether a connection is missing but possible. A call that does not wait for it fails if an earlier connection attempt did,
    * however long ago.
    */
-  private boolean isToConnect() {
+  private boolean shouldConnect() {
     if (channel.getState(false) == ConnectivityState.READY) {
       return false;
     }

@@ -37,13 +37,13 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
     /** For a plugin that only mounts existing volumes. All its instances report this, on every node. */
     public static final Controller NONE = new Controller(false, false);
 
-    public static Controller of(ControllerGetCapabilitiesResponse answer) {
-      return new Controller(has(answer, ControllerServiceCapability.RPC.Type.CREATE_DELETE_VOLUME),
-          has(answer, ControllerServiceCapability.RPC.Type.PUBLISH_UNPUBLISH_VOLUME));
+    public static Controller of(ControllerGetCapabilitiesResponse response) {
+      return new Controller(has(response, ControllerServiceCapability.RPC.Type.CREATE_DELETE_VOLUME),
+          has(response, ControllerServiceCapability.RPC.Type.PUBLISH_UNPUBLISH_VOLUME));
     }
 
-    private static boolean has(ControllerGetCapabilitiesResponse answer, ControllerServiceCapability.RPC.Type type) {
-      return answer.getCapabilitiesList().stream().anyMatch(capability -> capability.getRpc().getType() == type);
+    private static boolean has(ControllerGetCapabilitiesResponse response, ControllerServiceCapability.RPC.Type type) {
+      return response.getCapabilitiesList().stream().anyMatch(capability -> capability.getRpc().getType() == type);
     }
   }
 
@@ -53,16 +53,16 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
    */
   public record OnNode(boolean stages, NodeGetInfoResponse info) {
 
-    private static boolean stages(NodeGetCapabilitiesResponse answer) {
-      return answer.getCapabilitiesList().stream().anyMatch(
+    private static boolean stages(NodeGetCapabilitiesResponse response) {
+      return response.getCapabilitiesList().stream().anyMatch(
           capability -> capability.getRpc().getType() == NodeServiceCapability.RPC.Type.STAGE_UNSTAGE_VOLUME);
     }
   }
 
   /** Fails with UNAVAILABLE if the plugin is not ready yet. */
-  static CompletableFuture<DriverCapabilities> ask(Driver driver) {
-    return driver.ask(IdentityGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance()).thenCompose(answer -> {
-      if (answer.hasReady() && !answer.getReady().getValue()) {
+  static CompletableFuture<DriverCapabilities> query(Driver driver) {
+    return driver.query(IdentityGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance()).thenCompose(response -> {
+      if (response.hasReady() && !response.getReady().getValue()) {
         throw Status.UNAVAILABLE.withDescription("the driver is not ready yet").asRuntimeException();
       }
       return controller(driver);
@@ -71,24 +71,26 @@ public record DriverCapabilities(Optional<Controller> controller, Optional<OnNod
 
   /** Some plugins report a controller even where they were started without it. */
   private static CompletableFuture<Optional<Controller>> controller(Driver driver) {
-    return driver.ask(IdentityGrpc.getGetPluginCapabilitiesMethod(), GetPluginCapabilitiesRequest.getDefaultInstance())
-        .thenCompose(answer -> answer.getCapabilitiesList().stream()
+    return driver.query(IdentityGrpc.getGetPluginCapabilitiesMethod(), GetPluginCapabilitiesRequest.getDefaultInstance())
+        .thenCompose(response -> response.getCapabilitiesList().stream()
             .noneMatch(capability -> capability.getService().getType() == Service.Type.CONTROLLER_SERVICE)
             ? CompletableFuture.completedFuture(Optional.of(Controller.NONE))
-            : askIfThere(driver, ControllerGrpc.getControllerGetCapabilitiesMethod(),
+            : queryIfImplemented(driver, ControllerGrpc.getControllerGetCapabilitiesMethod(),
                 ControllerGetCapabilitiesRequest.getDefaultInstance()).thenApply(found -> found.map(Controller::of)));
   }
 
   private static CompletableFuture<Optional<OnNode>> node(Driver driver) {
-    return askIfThere(driver, NodeGrpc.getNodeGetInfoMethod(), NodeGetInfoRequest.getDefaultInstance()).thenCompose(info ->
+    return queryIfImplemented(driver, NodeGrpc.getNodeGetInfoMethod(), NodeGetInfoRequest.getDefaultInstance())
+        .thenCompose(info ->
         info.isEmpty() ? CompletableFuture.completedFuture(Optional.empty())
-            : driver.ask(NodeGrpc.getNodeGetCapabilitiesMethod(), NodeGetCapabilitiesRequest.getDefaultInstance())
-                .thenApply(answer -> Optional.of(new OnNode(OnNode.stages(answer), info.get()))));
+            : driver.query(NodeGrpc.getNodeGetCapabilitiesMethod(), NodeGetCapabilitiesRequest.getDefaultInstance())
+                .thenApply(response -> Optional.of(new OnNode(OnNode.stages(response), info.get()))));
   }
 
   /** Empty if the plugin does not have the method. */
-  private static <Q, A> CompletableFuture<Optional<A>> askIfThere(Driver driver, MethodDescriptor<Q, A> method, Q request) {
-    return driver.ask(method, request).thenApply(Optional::of).exceptionallyCompose(failure ->
+  private static <Q, A> CompletableFuture<Optional<A>> queryIfImplemented(Driver driver, MethodDescriptor<Q, A> method,
+      Q request) {
+    return driver.query(method, request).thenApply(Optional::of).exceptionallyCompose(failure ->
         Status.fromThrowable(FailureCause.of(failure)).getCode() == Status.Code.UNIMPLEMENTED
             ? CompletableFuture.completedFuture(Optional.empty()) : CompletableFuture.failedFuture(FailureCause.of(failure)));
   }

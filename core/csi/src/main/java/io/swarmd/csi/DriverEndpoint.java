@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * @param staging parent of the directories in which volumes are staged
  * @param published parent of the directories that tasks use
  */
-public record DriverEndpoint(String name, Path socket, SharedFolder staging, SharedFolder published) {
+public record DriverEndpoint(String name, Path socket, SharedDirectory staging, SharedDirectory published) {
 
   /**
    * A directory that the plugin and this node both see.
@@ -17,10 +17,10 @@ public record DriverEndpoint(String name, Path socket, SharedFolder staging, Sha
    * @param driver its path for the plugin, which may have a file system of its own
    * @param node its path for all others
    */
-  public record SharedFolder(Path driver, Path node) {
+  public record SharedDirectory(Path driver, Path node) {
 
-    SharedFolder resolve(String name) {
-      return new SharedFolder(driver.resolve(name), node.resolve(name));
+    SharedDirectory resolve(String name) {
+      return new SharedDirectory(driver.resolve(name), node.resolve(name));
     }
   }
 }

@@ -10,24 +10,24 @@ import java.util.stream.Stream;
 /** Classifies failed calls to a CSI plugin. Pure functions. */
 public final class DriverFailure {
 
-  private static final Set<Status.Code> LASTING = Set.of(
+  private static final Set<Status.Code> PERMANENT = Set.of(
       Status.Code.INVALID_ARGUMENT, Status.Code.ALREADY_EXISTS, Status.Code.OUT_OF_RANGE, Status.Code.UNIMPLEMENTED,
       Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
-  private static final int DOUBLINGS_MAX = 10;
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+  private static final int MAX_DOUBLINGS = 10;
 
   private DriverFailure() {}
 
   /** Whether a retry may succeed. Otherwise the volume, a secret or the plugin must change first. */
   public static boolean isTransient(Throwable failure) {
-    return !LASTING.contains(status(failure).getCode());
+    return !PERMANENT.contains(status(failure).getCode());
   }
 
   /** The backoff before the next attempt, which grows with each failure. */
-  public static Duration pause(int failures) {
-    Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.clamp(failures - 1, 0, DOUBLINGS_MAX));
-    return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
+  public static Duration backoff(int failures) {
+    Duration pause = INITIAL_BACKOFF.multipliedBy(1L << Math.clamp(failures - 1, 0, MAX_DOUBLINGS));
+    return pause.compareTo(MAX_BACKOFF) < 0 ? pause : MAX_BACKOFF;
   }
 
   /** The plugin's error message, or the status code if there is none. */
@@ -42,11 +42,11 @@ public final class DriverFailure {
   }
 
   /** Replaces gRPC's messages, which do not help users. */
-  static StatusRuntimeException of(String method, Throwable failure, Duration limit) {
+  static StatusRuntimeException of(String method, Throwable failure, Duration timeout) {
     Status status = Status.fromThrowable(failure);
     return switch (status.getCode()) {
       case DEADLINE_EXCEEDED -> status.withDescription(
-          method + " timed out after " + limit.toSeconds() + " s").asRuntimeException();
+          method + " timed out after " + timeout.toSeconds() + " s").asRuntimeException();
       case UNAVAILABLE -> status.getCause() == null ? status.asRuntimeException()
           : status.withDescription("the driver does not respond").asRuntimeException();
       default -> status.asRuntimeException();

@@ -35,7 +35,7 @@ public final class NodeDrivers implements NodeStorage {
   private static final Logger log = LoggerFactory.getLogger(NodeDrivers.class);
 
   /** How long the first description of the node waits for plugins. */
-  private static final Duration FIRST_ANSWERS = Duration.ofSeconds(3);
+  private static final Duration INITIAL_PROBE_TIMEOUT = Duration.ofSeconds(3);
 
   private final EventLoop loop;
   private final List<DriverSource> sources;
@@ -43,7 +43,7 @@ public final class NodeDrivers implements NodeStorage {
   private final ExecutorService files =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("storage-files").daemon().factory());
   private final Map<DriverSource, List<DriverEndpoint>> found = new HashMap<>();
-  private final CompletableFuture<Void> firstAnswers = new CompletableFuture<>();
+  private final CompletableFuture<Void> initialProbes = new CompletableFuture<>();
   /** By their plain names. Replaced as a whole, so that any thread can read it. */
   private volatile Map<String, LocalDriver> drivers = Map.of();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -56,10 +56,10 @@ public final class NodeDrivers implements NodeStorage {
   /** Starts to discover plugins. If two sources have the same name, the first source wins. */
   public static NodeDrivers find(Environment environment, List<DriverSource> sources) {
     NodeDrivers drivers = new NodeDrivers(environment.newLoop("storage"), List.copyOf(sources));
-    drivers.loop.schedule(FIRST_ANSWERS, () -> drivers.firstAnswers.complete(null));
+    drivers.loop.schedule(INITIAL_PROBE_TIMEOUT, () -> drivers.initialProbes.complete(null));
     drivers.sources.forEach(source ->
-        source.watch(endpoints -> drivers.loop.execute(() -> drivers.found(source, endpoints))));
-    drivers.loop.execute(drivers::checkFirstAnswers);
+        source.watch(endpoints -> drivers.loop.execute(() -> drivers.onDiscovered(source, endpoints))));
+    drivers.loop.execute(drivers::checkInitialProbes);
     return drivers;
   }
 
@@ -68,11 +68,11 @@ public final class NodeDrivers implements NodeStorage {
     listeners.add(listener);
   }
 
-  private void tellChange() {
+  private void notifyListeners() {
     listeners.forEach(Runnable::run);
   }
 
-  private void found(DriverSource source, List<DriverEndpoint> endpoints) {
+  private void onDiscovered(DriverSource source, List<DriverEndpoint> endpoints) {
     found.put(source, endpoints);
     Map<String, LocalDriver> now = new LinkedHashMap<>();
     sources.stream().flatMap(each -> found.getOrDefault(each, List.of()).stream()).forEach(endpoint ->
@@ -83,15 +83,15 @@ public final class NodeDrivers implements NodeStorage {
     drivers = now;
     gone.forEach(LocalDriver::close);
     now.values().forEach(LocalDriver::probe);
-    checkFirstAnswers();
+    checkInitialProbes();
     if (!gone.isEmpty()) {
-      tellChange();
+      notifyListeners();
     }
   }
 
-  private void checkFirstAnswers() {
-    if (found.size() == sources.size() && drivers.values().stream().allMatch(driver -> driver.asked)) {
-      firstAnswers.complete(null);
+  private void checkInitialProbes() {
+    if (found.size() == sources.size() && drivers.values().stream().allMatch(driver -> driver.probed)) {
+      initialProbes.complete(null);
     }
   }
 
@@ -102,17 +102,17 @@ public final class NodeDrivers implements NodeStorage {
     private final Driver client;
     private final VolumeMounts mounts;
     private volatile Optional<DriverCapabilities> capabilities = Optional.empty();
-    private boolean asked;
+    private boolean probed;
     /** A plugin that restarts quickly may be back before any query has failed. */
-    private boolean ended;
+    private boolean exited;
     private boolean closed;
     private int failures;
-    private Timer again = () -> { };
+    private Timer retryTimer = () -> { };
 
     LocalDriver(DriverEndpoint endpoint) {
       this.endpoint = endpoint;
       this.client = Driver.at(endpoint.socket(), () -> loop.execute(() -> {
-        ended = true;
+        exited = true;
         probe();
       }));
       this.mounts = new VolumeMounts(endpoint, client, files, ConcurrentHashMap.newKeySet());
@@ -120,33 +120,33 @@ public final class NodeDrivers implements NodeStorage {
 
     /** Queries the plugin's capabilities until it responds. */
     void probe() {
-      again.cancel();
+      retryTimer.cancel();
       if (!closed) {
-        client.capabilities().whenComplete((answer, failure) -> loop.execute(() -> {
+        client.capabilities().whenComplete((response, failure) -> loop.execute(() -> {
           if (closed) {
             return;
           }
           if (failure == null) {
-            answered(answer);
+            onCapabilities(response);
           } else {
             failed(failure);
           }
-          asked = true;
-          checkFirstAnswers();
+          probed = true;
+          checkInitialProbes();
         }));
       }
     }
 
-    private void answered(DriverCapabilities answer) {
-      if (ended || failures > 0 || !capabilities.equals(Optional.of(answer))) {
+    private void onCapabilities(DriverCapabilities response) {
+      if (exited || failures > 0 || !capabilities.equals(Optional.of(response))) {
         log.info("CSI plugin {} is ready", endpoint.name());
         if (capabilities.isPresent()) {
           mounts.confirmed().clear();
         }
-        capabilities = Optional.of(answer);
-        tellChange();
+        capabilities = Optional.of(response);
+        notifyListeners();
       }
-      ended = false;
+      exited = false;
       failures = 0;
     }
 
@@ -155,20 +155,20 @@ public final class NodeDrivers implements NodeStorage {
         log.info("CSI plugin {} is not ready: {}", endpoint.name(), DriverFailure.reason(failure));
       }
       failures++;
-      again.cancel();
-      again = loop.schedule(DriverFailure.pause(failures), this::probe);
+      retryTimer.cancel();
+      retryTimer = loop.schedule(DriverFailure.backoff(failures), this::probe);
     }
 
     void close() {
       closed = true;
-      again.cancel();
+      retryTimer.cancel();
       client.close();
     }
   }
 
   @Override
   public CompletableFuture<Offer> offer() {
-    return firstAnswers.thenApply(done -> {
+    return initialProbes.thenApply(done -> {
       List<NodeCSIInfo> volumes = new ArrayList<>();
       List<String> controllers = new ArrayList<>();
       for (LocalDriver driver : drivers.values()) {
@@ -181,11 +181,11 @@ public final class NodeDrivers implements NodeStorage {
     });
   }
 
-  private static NodeCSIInfo info(String driver, NodeGetInfoResponse answer) {
-    NodeCSIInfo.Builder info = NodeCSIInfo.newBuilder().setPluginName(driver).setNodeId(answer.getNodeId())
-        .setMaxVolumesPerNode(answer.getMaxVolumesPerNode());
-    if (answer.hasAccessibleTopology()) {
-      info.setAccessibleTopology(CsiConversions.fromDriver(answer.getAccessibleTopology()));
+  private static NodeCSIInfo info(String driver, NodeGetInfoResponse response) {
+    NodeCSIInfo.Builder info = NodeCSIInfo.newBuilder().setPluginName(driver).setNodeId(response.getNodeId())
+        .setMaxVolumesPerNode(response.getMaxVolumesPerNode());
+    if (response.hasAccessibleTopology()) {
+      info.setAccessibleTopology(CsiConversions.fromDriver(response.getAccessibleTopology()));
     }
     return info.build();
   }
@@ -212,7 +212,7 @@ public final class NodeDrivers implements NodeStorage {
 
   @Override
   public CompletableFuture<DriverAnswer> call(DriverCall call) {
-    return with(call.getDriver(), driver -> ControllerCalls.make(driver.client, call));
+    return with(call.getDriver(), driver -> ControllerCalls.execute(driver.client, call));
   }
 
   @Override

@@ -8,7 +8,7 @@ import io.swarmd.api.csi.NodePublishVolumeRequest;
 import io.swarmd.api.csi.NodeStageVolumeRequest;
 import io.swarmd.api.csi.NodeUnpublishVolumeRequest;
 import io.swarmd.api.csi.NodeUnstageVolumeRequest;
-import io.swarmd.csi.DriverEndpoint.SharedFolder;
+import io.swarmd.csi.DriverEndpoint.SharedDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,11 +31,11 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
 
   private static final Pattern SAFE_ID = Pattern.compile("\\w[\\w.-]*");
 
-  private SharedFolder staging(VolumeAssignment volume) {
+  private SharedDirectory staging(VolumeAssignment volume) {
     return endpoint.staging().resolve(safe(volume.getId()));
   }
 
-  private SharedFolder target(VolumeAssignment volume) {
+  private SharedDirectory target(VolumeAssignment volume) {
     return endpoint.published().resolve(safe(volume.getId()));
   }
 
@@ -54,7 +54,7 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
 
   CompletableFuture<Path> mount(VolumeAssignment volume, Map<String, String> secrets) {
     return CompletableFuture.supplyAsync(() -> MountTable.isMounted(target(volume).node()), files).thenCompose(mounted ->
-        mounted ? confirm(volume, secrets) : mountAnew(volume, secrets));
+        mounted ? confirm(volume, secrets) : stageAndPublish(volume, secrets));
   }
 
   /**
@@ -64,12 +64,12 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
   private CompletableFuture<Path> confirm(VolumeAssignment volume, Map<String, String> secrets) {
     Path target = target(volume).node();
     return confirmed.contains(volume.getId()) ? CompletableFuture.completedFuture(target)
-        : mountAnew(volume, secrets).exceptionallyAsync(_ -> usable(volume), files);
+        : stageAndPublish(volume, secrets).exceptionallyAsync(_ -> usable(volume), files);
   }
 
-  private CompletableFuture<Path> mountAnew(VolumeAssignment volume, Map<String, String> secrets) {
+  private CompletableFuture<Path> stageAndPublish(VolumeAssignment volume, Map<String, String> secrets) {
     return onNode().thenComposeAsync(node -> {
-      makeFolder(endpoint.published().node());
+      ensureDirectory(endpoint.published().node());
       return node.stages() ? stage(volume, secrets).thenApply(staged -> staging(volume).driver().toString())
           : CompletableFuture.completedFuture("");
     }, files).thenCompose(staged -> publish(volume, staged, secrets)).thenApplyAsync(published -> {
@@ -78,18 +78,18 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
     }, files);
   }
 
-  private static void makeFolder(Path folder) {
+  private static void ensureDirectory(Path directory) {
     try {
-      Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     } catch (IOException failure) {
-      throw new UncheckedIOException("directory " + folder + " cannot be created: " + failure.getMessage(), failure);
+      throw new UncheckedIOException("directory " + directory + " cannot be created: " + failure.getMessage(), failure);
     }
   }
 
   private CompletableFuture<?> stage(VolumeAssignment volume, Map<String, String> secrets) {
     // Even stat fails on a dead mount.
     if (!MountTable.isMounted(staging(volume).node())) {
-      makeFolder(staging(volume).node());
+      ensureDirectory(staging(volume).node());
     }
     return driver.call(NodeGrpc.getNodeStageVolumeMethod(), NodeStageVolumeRequest.newBuilder()
         .setVolumeId(volume.getVolumeId()).putAllPublishContext(volume.getPublishContextMap())
@@ -133,11 +133,11 @@ record VolumeMounts(DriverEndpoint endpoint, Driver driver, Executor files, Set<
   }
 
   /** Never deletes what is in the directory: that would be the volume's content. */
-  private static void deleteEmpty(Path folder) {
+  private static void deleteEmpty(Path directory) {
     try {
-      Files.deleteIfExists(folder);
+      Files.deleteIfExists(directory);
     } catch (IOException failure) {
-      throw new UncheckedIOException("staging directory " + folder + " cannot be deleted: " + failure.getMessage(), failure);
+      throw new UncheckedIOException("staging directory " + directory + " cannot be deleted: " + failure.getMessage(), failure);
     }
   }
 }

@@ -26,14 +26,14 @@ class CsiConversionsTest {
   }
 
   @Test
-  void foldersAndDevicesAreToldApart() {
+  void distinguishesDirectoriesFromDevices() {
     VolumeAccessMode device =
         VolumeAccessMode.newBuilder().setBlock(VolumeAccessMode.BlockVolume.getDefaultInstance()).build();
-    VolumeAccessMode folder = VolumeAccessMode.newBuilder().setMount(
+    VolumeAccessMode directory = VolumeAccessMode.newBuilder().setMount(
         VolumeAccessMode.MountVolume.newBuilder().setFsType("xfs").addMountFlags("noatime")).build();
 
     assertThat(CsiConversions.capability(device).hasBlock()).isTrue();
-    assertThat(CsiConversions.capability(folder).getMount()).isEqualTo(
+    assertThat(CsiConversions.capability(directory).getMount()).isEqualTo(
         VolumeCapability.MountVolume.newBuilder().setFsType("xfs").addMountFlags("noatime").build());
   }
 }

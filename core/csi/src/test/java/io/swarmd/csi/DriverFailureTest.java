@@ -14,25 +14,25 @@ class DriverFailureTest {
   @ParameterizedTest
   @EnumSource(value = Status.Code.class, names = {
       "UNAVAILABLE", "DEADLINE_EXCEEDED", "ABORTED", "INTERNAL", "RESOURCE_EXHAUSTED", "FAILED_PRECONDITION", "NOT_FOUND"})
-  void theSameCallMaySucceedLater(Status.Code code) {
+  void classifiesTransientFailures(Status.Code code) {
     assertThat(DriverFailure.isTransient(code.toStatus().asRuntimeException())).isTrue();
   }
 
   @ParameterizedTest
   @EnumSource(value = Status.Code.class, names = {
       "INVALID_ARGUMENT", "ALREADY_EXISTS", "OUT_OF_RANGE", "UNIMPLEMENTED", "PERMISSION_DENIED", "UNAUTHENTICATED"})
-  void theSameCallFailsAgain(Status.Code code) {
+  void classifiesPermanentFailures(Status.Code code) {
     assertThat(DriverFailure.isTransient(code.toStatus().asRuntimeException())).isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"1,100", "2,200", "3,400", "10,51200", "11,60000", "1000,60000"})
-  void eachFailureMakesTheNextPauseLonger(int failures, long millis) {
-    assertThat(DriverFailure.pause(failures)).isEqualTo(Duration.ofMillis(millis));
+  void backoffGrowsWithEachFailure(int failures, long millis) {
+    assertThat(DriverFailure.backoff(failures)).isEqualTo(Duration.ofMillis(millis));
   }
 
   @Test
-  void aFailureWithoutWordsIsCalledByItsCode() {
+  void failureWithoutMessageUsesStatusCode() {
     assertThat(DriverFailure.reason(Status.ABORTED.asRuntimeException())).isEqualTo("ABORTED");
     assertThat(DriverFailure.reason(Status.ABORTED.withDescription(" busy\n").asRuntimeException())).isEqualTo("busy");
   }

@@ -45,14 +45,14 @@ class DriverTest {
       .addVolumeCapabilities(CsiConversions.capability(VolumeAccessMode.getDefaultInstance())).build();
 
   @TempDir
-  Path folder;
+  Path directory;
   private Path socket;
   private FolderStore store;
 
   @BeforeEach
-  void makeStore() throws IOException {
-    socket = folder.resolve("csi.sock");
-    store = FolderStore.in(folder.resolve("store"));
+  void createStore() throws IOException {
+    socket = directory.resolve("csi.sock");
+    store = FolderStore.in(directory.resolve("store"));
   }
 
   private FolderDriver start(FolderDriver.Settings settings) throws IOException {
@@ -69,7 +69,7 @@ class DriverTest {
   }
 
   @Test
-  void asksWhatTheDriverCanDoBeforeTheFirstCallOnly() throws IOException {
+  void queriesCapabilitiesOnlyBeforeFirstCall() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1")); Driver driver = Driver.at(socket)) {
       CreateVolumeResponse made = driver.call(ControllerGrpc.getCreateVolumeMethod(), DATA).join();
       driver.call(ControllerGrpc.getCreateVolumeMethod(), DATA).join();
@@ -82,7 +82,7 @@ class DriverTest {
 
   @Test
   @Tag("cluster-volumes-9")
-  void tellsWhatTheDriverCanDo() throws IOException {
+  void reportsCapabilities() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1").withoutAttaching().withoutStaging().withVolumesMax(3));
         Driver driver = Driver.at(socket)) {
       DriverCapabilities capabilities = driver.capabilities().join();
@@ -124,7 +124,7 @@ class DriverTest {
   }
 
   @Test
-  void asksAgainAfterARestart() throws IOException {
+  void queriesAgainAfterRestart() throws IOException {
     AtomicInteger ends = new AtomicInteger();
     try (Driver driver = Driver.at(socket, ends::incrementAndGet)) {
       try (FolderDriver first = start(FolderDriver.Settings.of("n1"))) {
@@ -165,33 +165,33 @@ class DriverTest {
   }
 
   @Test
-  void callsFromOtherNodesAreMadeHere() throws IOException {
+  void executesCallsFromOtherNodes() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1")); Driver driver = Driver.at(socket)) {
       DriverCall call = ControllerCalls.call("folders", ControllerGrpc.getCreateVolumeMethod(), DATA);
-      DriverAnswer answer = ControllerCalls.make(driver, call).join();
+      DriverAnswer answer = ControllerCalls.execute(driver, call).join();
 
-      assertThat(ControllerCalls.answer(ControllerGrpc.getCreateVolumeMethod(), answer).getVolume().getVolumeId())
+      assertThat(ControllerCalls.decodeResponse(ControllerGrpc.getCreateVolumeMethod(), answer).getVolume().getVolumeId())
           .isEqualTo("id-data");
     }
   }
 
   @Test
-  void failuresTravelToWhoeverCalled() throws IOException {
+  void propagatesFailuresToCaller() throws IOException {
     store.fail("DeleteVolume", Status.Code.OUT_OF_RANGE);
     try (FolderDriver running = start(FolderDriver.Settings.of("n1")); Driver driver = Driver.at(socket)) {
-      DriverAnswer answer = ControllerCalls.make(driver, ControllerCalls.call("folders",
+      DriverAnswer answer = ControllerCalls.execute(driver, ControllerCalls.call("folders",
           ControllerGrpc.getDeleteVolumeMethod(), DeleteVolumeRequest.newBuilder().setVolumeId("id-data").build())).join();
 
-      assertThatThrownBy(() -> ControllerCalls.answer(ControllerGrpc.getDeleteVolumeMethod(), answer))
+      assertThatThrownBy(() -> ControllerCalls.decodeResponse(ControllerGrpc.getDeleteVolumeMethod(), answer))
           .isInstanceOf(StatusRuntimeException.class)
           .hasMessage("OUT_OF_RANGE: the test wants DeleteVolume to fail");
     }
   }
 
   @Test
-  void callsOfLaterReleasesAreRefused() {
+  void rejectsCallsOfLaterReleases() {
     try (Driver driver = Driver.at(socket)) {
-      DriverAnswer answer = ControllerCalls.make(driver, DriverCall.newBuilder().setMethod("Fly").build()).join();
+      DriverAnswer answer = ControllerCalls.execute(driver, DriverCall.newBuilder().setMethod("Fly").build()).join();
 
       assertThat(answer.getCode()).isEqualTo(Status.Code.UNIMPLEMENTED.value());
       assertThat(answer.getMessage()).isEqualTo("this node does not know the call Fly: upgrade its swarmd");

@@ -38,20 +38,20 @@ class NodeDriversTest {
       .setDriver(Driver.newBuilder().setName("folders:latest")).build();
 
   @TempDir
-  Path folder;
+  Path directory;
   private FolderStore store;
   private NodeDrivers drivers;
 
   @BeforeEach
-  void openFolder() throws IOException {
-    store = FolderStore.in(folder.resolve("store"));
-    drivers = NodeDrivers.find(new RealEnvironment(), List.of(DriverFolder.open(folder.resolve("csi"))));
+  void openDirectory() throws IOException {
+    store = FolderStore.in(directory.resolve("store"));
+    drivers = NodeDrivers.find(new RealEnvironment(), List.of(DriverDirectory.open(directory.resolve("csi"))));
   }
 
   @AfterEach
   void close() throws Exception {
     drivers.close();
-    FolderMounts.removeBelow(folder);
+    FolderMounts.removeBelow(directory);
   }
 
   private FolderDriver start(FolderDriver.Settings settings) throws IOException {
@@ -59,7 +59,7 @@ class NodeDriversTest {
   }
 
   private FolderDriver start(String name, FolderDriver.Settings settings) throws IOException {
-    return FolderDriver.start(folder.resolve("csi").resolve(name).resolve("csi.sock"), store, settings);
+    return FolderDriver.start(directory.resolve("csi").resolve(name).resolve("csi.sock"), store, settings);
   }
 
   private void awaitDriver() {
@@ -67,7 +67,7 @@ class NodeDriversTest {
   }
 
   /** Creates a volume and attaches it to the node, as the leader does. */
-  private void makeVolume() {
+  private void createAttachedVolume() {
     drivers.call(ControllerCalls.call("folders", ControllerGrpc.getCreateVolumeMethod(), CreateVolumeRequest.newBuilder()
         .setName("data").addVolumeCapabilities(CsiConversions.capability(DATA.getAccessMode())).build())).join();
     drivers.call(ControllerCalls.call("folders", ControllerGrpc.getControllerPublishVolumeMethod(),
@@ -80,7 +80,7 @@ class NodeDriversTest {
   }
 
   @Test
-  void describesDriversThatComeAndGo() throws IOException {
+  void describesAddedAndRemovedDrivers() throws IOException {
     assertThat(drivers.offer().join()).isEqualTo(new NodeStorage.Offer(List.of(), List.of()));
 
     try (FolderDriver running = start(FolderDriver.Settings.of("n1").inZone("a").withVolumesMax(5))) {
@@ -99,7 +99,7 @@ class NodeDriversTest {
   void stagesThenPublishes() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"))) {
       awaitDriver();
-      makeVolume();
+      createAttachedVolume();
 
       Path mounted = drivers.mount(DATA, Map.of()).join();
       Files.writeString(mounted.resolve("hello"), "there");
@@ -116,14 +116,14 @@ class NodeDriversTest {
   void unpublishesThenUnstages() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"))) {
       awaitDriver();
-      makeVolume();
+      createAttachedVolume();
       Path mounted = drivers.mount(DATA, Map.of()).join();
 
       drivers.unmount(DATA).join();
       drivers.unmount(DATA).join();
 
       assertThat(mounted).doesNotExist();
-      assertThat(folder.resolve("csi/folders/staged")).isEmptyDirectory();
+      assertThat(directory.resolve("csi/folders/staged")).isEmptyDirectory();
       assertThat(nodeCalls()).containsExactly("NodeStageVolume", "NodePublishVolume", "NodeUnpublishVolume",
           "NodeUnstageVolume", "NodeUnpublishVolume", "NodeUnstageVolume");
     }
@@ -135,7 +135,7 @@ class NodeDriversTest {
   void aDriverWithoutStagingOnlyPublishes() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1").withoutStaging())) {
       awaitDriver();
-      makeVolume();
+      createAttachedVolume();
       drivers.mount(DATA, Map.of()).join();
       drivers.unmount(DATA).join();
 
@@ -152,11 +152,11 @@ class NodeDriversTest {
   void aVolumeWhoseMountIsGoneIsMountedAgain() throws Exception {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"))) {
       awaitDriver();
-      makeVolume();
+      createAttachedVolume();
       drivers.mount(DATA, Map.of()).join();
       Files.writeString(store.volume("id-data").resolve("hello"), "there");
 
-      FolderMounts.removeBelow(folder);
+      FolderMounts.removeBelow(directory);
       Path mounted = drivers.mount(DATA, Map.of()).join();
 
       assertThat(mounted.resolve("hello")).hasContent("there");
@@ -166,10 +166,10 @@ class NodeDriversTest {
 
   @Test
   @Needs(Tools.ROOT)
-  void aReadOnlyVolumeIsMountedSo() throws IOException {
+  void mountsReadOnlyVolumeReadOnly() throws IOException {
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"))) {
       awaitDriver();
-      makeVolume();
+      createAttachedVolume();
       Path mounted = drivers.mount(DATA.toBuilder()
           .setAccessMode(VolumeAccessMode.newBuilder().setSharing(Sharing.READ_ONLY)).build(), Map.of()).join();
 
@@ -185,7 +185,7 @@ class NodeDriversTest {
         VolumeAccessMode.newBuilder().setBlock(VolumeAccessMode.BlockVolume.getDefaultInstance())).build();
     try (FolderDriver running = start(FolderDriver.Settings.of("n1"))) {
       awaitDriver();
-      makeVolume();
+      createAttachedVolume();
       Path mounted = drivers.mount(disk, Map.of()).join();
 
       assertThat(Files.readAttributes(mounted, "unix:mode").get("mode")).asString().satisfies(
@@ -198,16 +198,16 @@ class NodeDriversTest {
   @Test
   @Needs(Tools.ROOT)
   @Tag("cluster-volumes-36")
-  void aDriverThatHangsHoldsUpNoOther() throws IOException {
-    try (FolderDriver hanging = FolderDriver.start(folder.resolve("csi/stuck/csi.sock"),
-            FolderStore.in(folder.resolve("stuck")), FolderDriver.Settings.of("n1").withoutAttaching());
+  void hungDriverDoesNotBlockOthers() throws IOException {
+    try (FolderDriver hanging = FolderDriver.start(directory.resolve("csi/stuck/csi.sock"),
+            FolderStore.in(directory.resolve("stuck")), FolderDriver.Settings.of("n1").withoutAttaching());
         FolderDriver running = start(FolderDriver.Settings.of("n1"))) {
       await().until(() -> drivers.offer().join().volumes().size() == 2);
-      FolderStore.in(folder.resolve("stuck")).hang("NodeStageVolume");
+      FolderStore.in(directory.resolve("stuck")).hang("NodeStageVolume");
       var stuck = drivers.mount(DATA.toBuilder().setDriver(Driver.newBuilder().setName("stuck")).build(), Map.of());
-      await().until(() -> FolderStore.in(folder.resolve("stuck")).calls().stream()
+      await().until(() -> FolderStore.in(directory.resolve("stuck")).calls().stream()
           .anyMatch(call -> call.outcome().equals("hangs")));
-      makeVolume();
+      createAttachedVolume();
 
       assertThat(drivers.mount(DATA, Map.of()).join()).isDirectory();
       assertThat(stuck).isNotDone();
@@ -223,7 +223,7 @@ class NodeDriversTest {
   }
 
   @Test
-  void tellsThatADriverWasStartedAgain() throws IOException {
+  void reportsDriverRestart() throws IOException {
     AtomicInteger changes = new AtomicInteger();
     drivers.onChange(changes::incrementAndGet);
     start(FolderDriver.Settings.of("n1")).kill();
@@ -240,10 +240,10 @@ class NodeDriversTest {
 
   @Test
   @Needs(Tools.ROOT)
-  void aDriverThatWasStartedAgainIsAskedToRepairItsMounts() throws IOException {
+  void restartedDriverRepairsItsMounts() throws IOException {
     try (FolderDriver first = start(FolderDriver.Settings.of("n1"))) {
       awaitDriver();
-      makeVolume();
+      createAttachedVolume();
       Path mounted = drivers.mount(DATA, Map.of()).join();
 
       first.kill();

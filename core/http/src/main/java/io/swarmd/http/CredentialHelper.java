@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 public record CredentialHelper(String name, int seconds) {
 
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_OUTPUT_BYTES = 1 << 20;
 
   /** The user name for which the secret is a token instead of a password. */
   public static final String TOKEN = "<token>";
@@ -31,7 +31,7 @@ public record CredentialHelper(String name, int seconds) {
    * @param path where the program is looked for, as in {@code PATH}
    * @param variables set for the program, beside those of this process
    */
-  public Optional<String> ask(String registry, String path, Map<String, String> variables) throws IOException {
+  public Optional<String> query(String registry, String path, Map<String, String> variables) throws IOException {
     Path program = Stream.of(path.split(File.pathSeparator))
         .map(directory -> Path.of(directory, "docker-credential-" + name)).filter(Files::isExecutable).findFirst()
         .orElseThrow(() -> failure("is not on the PATH"));
@@ -51,7 +51,7 @@ public record CredentialHelper(String name, int seconds) {
       } catch (IOException unread) {
         // It exited without reading; its exit code decides.
       }
-      String answer = new String(asked.getInputStream().readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+      String answer = new String(asked.getInputStream().readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
       int code = asked.waitFor();
       if (ended.isCompletedExceptionally()) {
         throw failure("gave no login within " + seconds + " s");

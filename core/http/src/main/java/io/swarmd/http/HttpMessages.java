@@ -11,7 +11,7 @@ import org.eclipse.jetty.util.BufferUtil;
 /** Parses an Engine's small HTTP messages from a socket that no HTTP library can own. Not thread-safe. */
 public final class HttpMessages {
 
-  private static final int MOST_BODY_BYTES = 1 << 20;
+  private static final int MAX_BODY_BYTES = 1 << 20;
 
   /**
    * @param method empty in a response
@@ -62,8 +62,8 @@ public final class HttpMessages {
       } else {
         message.endInput();
       }
-      if (Math.max(message.parser.getContentLength(), body.size()) > MOST_BODY_BYTES) {
-        throw new IOException("a message of more than " + MOST_BODY_BYTES + " bytes");
+      if (Math.max(message.parser.getContentLength(), body.size()) > MAX_BODY_BYTES) {
+        throw new IOException("a message of more than " + MAX_BODY_BYTES + " bytes");
       }
     }
     return Optional.of(

@@ -38,16 +38,16 @@ final class HttpsProxy extends ProxySelector {
       return Optional.empty();
     }
     // The value is never quoted, as it may have a password.
-    String refusal = "HTTPS_PROXY must be http://HOST:PORT, with USER:PASSWORD@ before the host if the proxy needs them";
+    String errorMessage = "HTTPS_PROXY must be http://HOST:PORT, with USER:PASSWORD@ before the host if the proxy needs them";
     try {
       URI address = new URI(text.contains("://") ? text : "http://" + text);
       if (address.getHost() == null || !address.getScheme().equalsIgnoreCase("http") || address.getPort() > 65_535) {
-        throw new IOException(refusal);
+        throw new IOException(errorMessage);
       }
       return Optional.of(new HttpsProxy(address, Stream.of(variable(environment, "NO_PROXY").toLowerCase(Locale.ROOT).split(","))
           .map(String::strip).filter(entry -> !entry.isEmpty()).toList()));
     } catch (URISyntaxException _) {
-      throw new IOException(refusal);
+      throw new IOException(errorMessage);
     }
   }
 

@@ -43,10 +43,10 @@ public final class OutboundClient implements AutoCloseable {
   public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(55);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int MOST_BYTES = 1024 * 1024;
-  private static final int MOST_SHOWN = 300;
+  private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
+  private static final int MAX_SHOWN_LENGTH = 300;
 
-  public record Answer(int status, String body) {}
+  public record Response(int status, String body) {}
 
   private final HttpClient client;
   private final Optional<HttpsProxy> proxy;
@@ -55,10 +55,10 @@ public final class OutboundClient implements AutoCloseable {
   /**
    * For a provider, which may be behind the proxy of {@code HTTPS_PROXY}.
    *
-   * @param authorities PEM of the server's CAs; empty for the system CAs
+   * @param caPem PEM of the server's CAs; empty for the system CAs
    */
-  public OutboundClient(String authorities) throws IOException {
-    this(trustingClient(authorities), HttpsProxy.of(System::getenv), TIMEOUT);
+  public OutboundClient(String caPem) throws IOException {
+    this(trustingClient(caPem), HttpsProxy.of(System::getenv), TIMEOUT);
   }
 
   private OutboundClient(HttpClient.Builder builder, Optional<HttpsProxy> proxy, Duration timeout) {
@@ -73,10 +73,10 @@ public final class OutboundClient implements AutoCloseable {
     return new OutboundClient(settings.proxy(HttpClient.Builder.NO_PROXY), Optional.empty(), timeout);
   }
 
-  private static HttpClient.Builder trustingClient(String authorities) throws IOException {
+  private static HttpClient.Builder trustingClient(String caPem) throws IOException {
     try {
       SSLContext tls = SSLContext.getInstance("TLS");
-      tls.init(null, TrustedAuthorities.of(authorities), null);
+      tls.init(null, TrustedAuthorities.of(caPem), null);
       return HttpClient.newBuilder().sslContext(tls);
     } catch (GeneralSecurityException unreadable) {
       throw new IOException("the CA certificates cannot be read: " + unreadable.getMessage(), unreadable);
@@ -84,8 +84,8 @@ public final class OutboundClient implements AutoCloseable {
   }
 
   /** For a manager. It is reached directly, as by all other commands, and may itself have to wait for the provider. */
-  public static OutboundClient forManager(String authorities) throws IOException {
-    return new OutboundClient(trustingClient(authorities), Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
+  public static OutboundClient forManager(String caPem) throws IOException {
+    return new OutboundClient(trustingClient(caPem), Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
   }
 
   /** For a library that makes its own requests, with the same CAs and proxy. */
@@ -128,28 +128,28 @@ public final class OutboundClient implements AutoCloseable {
   /** Makes a server's text one short line that is safe on a terminal. */
   public static String shown(String text) {
     String line = text.strip().replaceAll("[\\p{Cc}\\p{Cf}\\s]+", " ");
-    return line.length() <= MOST_SHOWN ? line : line.substring(0, MOST_SHOWN) + "...";
+    return line.length() <= MAX_SHOWN_LENGTH ? line : line.substring(0, MAX_SHOWN_LENGTH) + "...";
   }
 
-  public Answer get(String url) throws IOException {
+  public Response get(String url) throws IOException {
     return send(url, HttpRequest.newBuilder());
   }
 
   /** A request on behalf of a user. */
-  public Answer get(String url, String accessToken) throws IOException {
+  public Response get(String url, String accessToken) throws IOException {
     if (!accessToken.matches("[!-~]+")) {
       throw new IOException("the access token is malformed");
     }
     return send(url, HttpRequest.newBuilder().header("Authorization", "Bearer " + accessToken));
   }
 
-  public Answer post(String url, Map<String, String> form) throws IOException {
+  public Response post(String url, Map<String, String> form) throws IOException {
     return post(url, "application/x-www-form-urlencoded", form.entrySet().stream()
         .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
         .collect(Collectors.joining("&")));
   }
 
-  public Answer post(String url, String type, String body) throws IOException {
+  public Response post(String url, String type, String body) throws IOException {
     return send(url, HttpRequest.newBuilder().header("Content-Type", type).POST(BodyPublishers.ofString(body)));
   }
 
@@ -170,41 +170,41 @@ public final class OutboundClient implements AutoCloseable {
         .map(login -> "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private Answer send(String url, HttpRequest.Builder request) throws IOException {
-    return send(address(url), request.header("Accept", "application/json"), MOST_BYTES);
+  private Response send(String url, HttpRequest.Builder request) throws IOException {
+    return send(address(url), request.header("Accept", "application/json"), MAX_RESPONSE_BYTES);
   }
 
   /** Fails unless the whole response arrives within the client's timeout and the size limit. */
-  public Answer send(URI url, HttpRequest.Builder request, int maxBytes) throws IOException {
+  public Response send(URI url, HttpRequest.Builder request, int maxBytes) throws IOException {
     Optional<HttpsProxy> used = proxy.filter(given -> given.isFor(url));
     used.flatMap(HttpsProxy::authorization).ifPresent(login -> request.header("Proxy-Authorization", login));
-    String way = url + used.map(given -> " (through the proxy " + given + ")").orElse("");
+    String destination = url + used.map(given -> " (through the proxy " + given + ")").orElse("");
     var sent = client.sendAsync(request.uri(url).build(),
         BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), maxBytes));
     try {
       HttpResponse<String> response = sent.get(timeout.toSeconds(), TimeUnit.SECONDS);
-      return new Answer(response.statusCode(), response.body());
+      return new Response(response.statusCode(), response.body());
     } catch (TimeoutException late) {
-      throw new IOException(way + " did not respond within " + timeout.toSeconds() + " s", late);
+      throw new IOException(destination + " did not respond within " + timeout.toSeconds() + " s", late);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException(url + ": interrupted");
     } catch (ExecutionException failed) {
-      throw new IOException(way + ": " + reason(failed), failed);
+      throw new IOException(destination + ": " + reason(failed), failed);
     } finally {
       sent.cancel(true);
     }
   }
 
   /** Whether the server's certificate was rejected. */
-  public static boolean isDistrust(Throwable failure) {
-    return failure != null && (failure instanceof CertificateException || isDistrust(failure.getCause()));
+  public static boolean isUntrusted(Throwable failure) {
+    return failure != null && (failure instanceof CertificateException || isUntrusted(failure.getCause()));
   }
 
   /** Like {@link #rootCause}, with advice if the server's certificate is not trusted. */
   public static String reason(Throwable failure) {
     String text = rootCause(failure);
-    if (!isDistrust(failure)) {
+    if (!isUntrusted(failure)) {
       return text;
     }
     return "its certificate is not trusted (" + (text.contains("certification path")

@@ -36,12 +36,12 @@ public final class TrustedAuthorities {
   /** @param pem empty for the system CAs */
   public static TrustManager[] of(String pem) throws GeneralSecurityException, IOException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(pem.isEmpty() ? ofMachine().orElse(null) : store(parse(pem)));
+    factory.init(pem.isEmpty() ? systemStore().orElse(null) : store(parse(pem)));
     return factory.getTrustManagers();
   }
 
   /** Empty if the user has configured a Java trust store, which then applies. */
-  private static Optional<KeyStore> ofMachine() throws GeneralSecurityException, IOException {
+  private static Optional<KeyStore> systemStore() throws GeneralSecurityException, IOException {
     if (!System.getProperty("javax.net.ssl.trustStore", "NONE").equals("NONE")) {
       return Optional.empty();
     }

@@ -25,7 +25,7 @@ class HttpsProxyTest {
   }
 
   @Test
-  void aRefusalDoesNotShowThePassword() {
+  void errorDoesNotShowPassword() {
     assertThatThrownBy(() -> HttpsProxy.of(Map.of("HTTPS_PROXY", "socks5://ann:hush@proxy")::get))
         .hasMessageStartingWith("HTTPS_PROXY must be").hasMessageNotContaining("hush");
   }

@@ -30,7 +30,7 @@ public final class SharedLoop extends ForwardingEnvironment {
 
   @Override
   public EventLoop newLoop(String name) {
-    return new Turns(name);
+    return new MemberLoop(name);
   }
 
   private boolean isLong(long sinceNanos) {
@@ -38,24 +38,24 @@ public final class SharedLoop extends ForwardingEnvironment {
   }
 
   /** One of the loops. It has its own task queue; each turn, on whatever thread, runs one task. */
-  private final class Turns implements EventLoop {
+  private final class MemberLoop implements EventLoop {
 
     private final String name;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final Set<SharedTimer> alarms = ConcurrentHashMap.newKeySet();
+    private final Set<SharedTimer> timers = ConcurrentHashMap.newKeySet();
     /**
      * Whether a turn is running or requested: there is one at a time. The thread that sets it has exclusive access to what
      * follows.
      */
-    private final AtomicBoolean atWork = new AtomicBoolean();
-    private long atWorkSince;
+    private final AtomicBoolean active = new AtomicBoolean();
+    private long activeSince;
     private boolean busy;
     private volatile EventLoop own;
     /** The loop on which a task of this loop is running now. */
     private volatile EventLoop running;
     private volatile boolean closed;
 
-    Turns(String name) {
+    MemberLoop(String name) {
       this.name = name;
     }
 
@@ -68,15 +68,15 @@ public final class SharedLoop extends ForwardingEnvironment {
     }
 
     private void begin() {
-      if (!tasks.isEmpty() && atWork.compareAndSet(false, true)) {
-        atWorkSince = monotonicNanos();
-        askForTurn();
+      if (!tasks.isEmpty() && active.compareAndSet(false, true)) {
+        activeSince = monotonicNanos();
+        requestTurn();
       }
     }
 
-    private void askForTurn() {
+    private void requestTurn() {
       EventLoop next = busy || taskStarted.filter(SharedLoop.this::isLong).isPresent() ? ownLoop() : shared;
-      next.execute(() -> turn(next));
+      next.execute(() -> runTurn(next));
     }
 
     private EventLoop ownLoop() {
@@ -89,7 +89,7 @@ public final class SharedLoop extends ForwardingEnvironment {
       return own;
     }
 
-    private void turn(EventLoop here) {
+    private void runTurn(EventLoop here) {
       Runnable task = tasks.poll();
       running = here;
       if (here == shared) {
@@ -104,18 +104,18 @@ public final class SharedLoop extends ForwardingEnvironment {
         if (here == shared) {
           taskStarted = Optional.empty();
         }
-        goOn();
+        scheduleNext();
       }
     }
 
-    private void goOn() {
-      busy = isLong(atWorkSince);
+    private void scheduleNext() {
+      busy = isLong(activeSince);
       if (closed) {
         tasks.clear();
       } else if (!tasks.isEmpty()) {
-        askForTurn();
+        requestTurn();
       } else {
-        atWork.set(false);
+        active.set(false);
         begin();
       }
     }
@@ -123,7 +123,7 @@ public final class SharedLoop extends ForwardingEnvironment {
     @Override
     public Timer schedule(Duration delay, Runnable task) {
       SharedTimer alarm = new SharedTimer(task);
-      alarms.add(alarm);
+      timers.add(alarm);
       if (delay.isPositive()) {
         EventLoop here = running;
         alarm.timer = (here != null && here.inLoop() ? here : shared).schedule(delay, () -> execute(alarm));
@@ -150,7 +150,7 @@ public final class SharedLoop extends ForwardingEnvironment {
     @Override
     public void close() {
       closed = true;
-      alarms.forEach(SharedTimer::cancel);
+      timers.forEach(SharedTimer::cancel);
       EventLoop made = own;
       if (made != null) {
         made.close();
@@ -169,14 +169,14 @@ public final class SharedLoop extends ForwardingEnvironment {
 
       @Override
       public void run() {
-        if (alarms.remove(this)) {
+        if (timers.remove(this)) {
           task.run();
         }
       }
 
       @Override
       public void cancel() {
-        alarms.remove(this);
+        timers.remove(this);
         timer.cancel();
       }
     }

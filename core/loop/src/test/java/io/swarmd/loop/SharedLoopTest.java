@@ -20,7 +20,7 @@ class SharedLoopTest {
   private final List<String> seen = new ArrayList<>();
 
   @Test
-  void tasksOfAllLoopsRunInTheOrderTheyWereGiven() {
+  void tasksOfAllLoopsRunInSubmissionOrder() {
     one.schedule(Duration.ofSeconds(1), () -> seen.add("timer"));
     two.execute(() -> seen.add("first"));
     one.execute(() -> seen.add("second"));
@@ -29,7 +29,7 @@ class SharedLoopTest {
   }
 
   @Test
-  void eachIsALoopOfItsOwn() {
+  void loopsAreSeparate() {
     one.execute(() -> seen.add("in one: " + one.inLoop() + ", in two: " + two.inLoop()));
     two.schedule(Duration.ZERO, () -> seen.add("in one: " + one.inLoop() + ", in two: " + two.inLoop()));
     environment.runDue();
@@ -61,7 +61,7 @@ class SharedLoopTest {
 
   @Test
   @Timeout(60)
-  void aLoopWithMuchToDoLeavesTheThreadToTheOthers() throws InterruptedException {
+  void busyLoopReleasesSharedThread() throws InterruptedException {
     SharedLoop threads = new SharedLoop(new RealEnvironment(), "shared");
     EventLoop busy = threads.newLoop("busy");
     EventLoop other = threads.newLoop("other");

@@ -22,7 +22,7 @@ class ThreadLoopTest {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   @AfterEach
-  void end() {
+  void tearDown() {
     loop.close();
   }
 
@@ -52,7 +52,7 @@ class ThreadLoopTest {
 
   @Test
   @Tag("longer")
-  void aLoopThatFallsAsleepMissesNoTask() {
+  void loopGoingIdleMissesNoTask() {
     EventLoop other = new RealEnvironment().newLoop("other");
     pass(100_000, loop, other);
     done.join();
@@ -69,7 +69,7 @@ class ThreadLoopTest {
   }
 
   @Test
-  void timersRunInTheOrderOfTheirTimeAndThoseOfOneTimeAsTheyWereMade() {
+  void timersRunByDeadlineThenCreationOrder() {
     List<String> seen = new ArrayList<>();
     // Java links a lambda at its first use. On a busy machine that could exceed the gap between the timers.
     Runnable first = () -> seen.add("first");
@@ -87,13 +87,13 @@ class ThreadLoopTest {
   @Test
   void aTimerRunsAlthoughTasksNeverEnd() {
     loop.schedule(Duration.ofMillis(1), () -> done.complete(null));
-    loop.execute(this::goOnUntilDone);
+    loop.execute(this::resubmitUntilDone);
     done.join();
   }
 
-  private void goOnUntilDone() {
+  private void resubmitUntilDone() {
     if (!done.isDone()) {
-      loop.execute(this::goOnUntilDone);
+      loop.execute(this::resubmitUntilDone);
     }
   }
 
@@ -156,7 +156,7 @@ class ThreadLoopTest {
   }
 
   @Test
-  void aLoopThatSleepsEndsWhenItIsClosed() throws InterruptedException {
+  void idleLoopExitsWhenClosed() throws InterruptedException {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
     loop.execute(() -> thread.complete(Thread.currentThread()));
     Thread sleeping = thread.join();

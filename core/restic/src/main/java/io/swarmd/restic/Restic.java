@@ -29,24 +29,24 @@ import java.util.stream.Stream;
 /**
  * Runs restic for one target. Calls block and are thread-safe. Their exceptions have messages for users, without keys.
  *
- * @param patience how long restic may transfer no data, or find the repository locked, before it is aborted
- * @param folders reaches the target if it is a directory on a node
+ * @param idleTimeout how long restic may transfer no data, or find the repository locked, before it is aborted
+ * @param directories reaches the target if it is a directory on a node
  */
-public record Restic(BackupTarget target, Duration patience, Folders folders) {
+public record Restic(BackupTarget target, Duration idleTimeout, Directories directories) {
 
   public static final String MISSING = "restic is not installed";
   /** Configurable so that tests are fast. */
-  public static final Duration PATIENCE = Duration.parse(System.getProperty("swarmd.backup.patience", "PT2M"));
+  public static final Duration DEFAULT_IDLE_TIMEOUT = Duration.parse(System.getProperty("swarmd.backup.patience", "PT2M"));
 
-  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   /** The daemon's other variables are excluded, as they may hold keys that are not the target's. */
   private static final Pattern INHERITED = Pattern.compile("(?i)PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY");
 
   /** Calls the node that has a target's directory. Blocks. Throws a user-facing error if there is no response. */
   @FunctionalInterface
-  public interface Folders {
+  public interface Directories {
 
-    Folders NONE = (_, _) -> FolderAnswer.newBuilder().setError("this manager cannot call nodes").build();
+    Directories NONE = (_, _) -> FolderAnswer.newBuilder().setError("this manager cannot call nodes").build();
 
     FolderAnswer call(BackupTarget target, FolderCall call) throws IOException;
   }
@@ -102,13 +102,13 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
     }
   }
 
-  public Restic(BackupTarget target, Folders folders) {
-    this(target, PATIENCE, folders);
+  public Restic(BackupTarget target, Directories directories) {
+    this(target, DEFAULT_IDLE_TIMEOUT, directories);
   }
 
   public static boolean isInstalled() {
     return Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "restic")));
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "restic")));
   }
 
   /** Checks that the repository can be read and written, and creates it if there is none. Returns whether it did. */
@@ -155,12 +155,12 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
 
   /** Runs in a directory, retrying while another restic has locked the repository. */
   public void run(Path directory, OutputStream output, List<String> arguments) throws IOException {
-    for (Duration waited = Duration.ZERO; ; waited = waited.plus(PAUSE)) {
+    for (Duration waited = Duration.ZERO; ; waited = waited.plus(RETRY_DELAY)) {
       try {
         new ResticProcess(this, builder(arguments).directory(directory.toFile())).run(Optional.empty(), output);
         return;
       } catch (Failure failure) {
-        if (failure.reason() != Reason.LOCKED || waited.compareTo(patience.dividedBy(2)) >= 0) {
+        if (failure.reason() != Reason.LOCKED || waited.compareTo(idleTimeout.dividedBy(2)) >= 0) {
           throw failure;
         }
       }
@@ -171,13 +171,13 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
   /**
    * Calls the node with the directory. restic would exit on some failures, so this waits for a new leader or a restarted node.
    */
-  FolderAnswer askNode(FolderCall call) throws IOException {
+  FolderAnswer callNode(FolderCall call) throws IOException {
     long start = System.nanoTime();
     while (true) {
       try {
-        return folders.call(target, call);
+        return directories.call(target, call);
       } catch (IOException unanswered) {
-        if (System.nanoTime() - start >= patience.dividedBy(2).toNanos()) {
+        if (System.nanoTime() - start >= idleTimeout.dividedBy(2).toNanos()) {
           throw unanswered;
         }
       }
@@ -187,7 +187,7 @@ public record Restic(BackupTarget target, Duration patience, Folders folders) {
 
   private static void pause() throws InterruptedIOException {
     try {
-      Thread.sleep(PAUSE);
+      Thread.sleep(RETRY_DELAY);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("swarmd is stopping");

@@ -25,19 +25,19 @@ final class ResticProcess {
   private static final String GUARD = "read -r pid || exit; cat && test -s \"$0\" || kill -KILL \"$pid\"";
   /** Less than this is restic's own overhead, such as lock renewal. */
   private static final long PROGRESS_BYTES = 64 << 10;
-  private static final int LOOKS = 8;
-  private static final int KEPT_CHARACTERS = 64 << 10;
-  private static final int LONGEST_MESSAGE = 300;
+  private static final int CHECKS_PER_TIMEOUT = 8;
+  private static final int MAX_STDERR_LENGTH = 64 << 10;
+  private static final int MAX_MESSAGE_LENGTH = 300;
   /** A dump may wait for a lock of its database, and its reader may be a database that builds an index. */
-  private static final int TIMES_FOR_OTHERS = 30;
+  private static final int PIPE_TIMEOUT_FACTOR = 30;
 
   private final Restic restic;
   private final ProcessBuilder builder;
   @SuppressWarnings("JdkObsolete") // one thread writes it while another reads
   private final StringBuffer errors = new StringBuffer();
   /** Whether restic waits for the writer of its input or the reader of its output, and not for the target. */
-  private volatile boolean waitsForOthers;
-  private volatile Optional<String> givenUp = Optional.empty();
+  private volatile boolean blockedOnPipe;
+  private volatile Optional<String> abortReason = Optional.empty();
   private volatile Restic.Reason reason = Restic.Reason.OTHER;
 
   ResticProcess(Restic restic, ProcessBuilder builder) {
@@ -50,7 +50,7 @@ final class ResticProcess {
       runGuarded(input, output);
       return;
     }
-    try (FolderProxy proxy = new FolderProxy(restic)) {
+    try (DirectoryProxy proxy = new DirectoryProxy(restic)) {
       builder.environment().put("RESTIC_REPOSITORY", proxy.repository());
       try {
         runGuarded(input, output);
@@ -63,19 +63,20 @@ final class ResticProcess {
   }
 
   private void runGuarded(Optional<Restic.Input> input, OutputStream output) throws IOException {
-    Path whole = Files.createTempFile("swarmd-restic", "");
+    Path completionMarker = Files.createTempFile("swarmd-restic", "");
     List<Process> both = List.of();
     try {
       both = ProcessBuilder.startPipeline(List.of(
-          new ProcessBuilder("sh", "-c", GUARD, whole.toString()).redirectError(ProcessBuilder.Redirect.DISCARD), builder));
+          new ProcessBuilder("sh", "-c", GUARD, completionMarker.toString()).redirectError(ProcessBuilder.Redirect.DISCARD),
+          builder));
       Process process = both.getLast();
       OutputStream pipe = both.getFirst().getOutputStream();
       pipe.write((process.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
       pipe.flush();
-      Thread listener = Thread.ofPlatform().daemon().name("restic-errors").start(() -> listen(process));
+      Thread listener = Thread.ofPlatform().daemon().name("restic-errors").start(() -> readErrors(process));
       Thread.ofVirtual().name("restic-watch").start(() -> watch(process));
       input.ifPresent(source -> Thread.ofPlatform().daemon().name("restic-input")
-          .start(() -> feed(source, pipe, whole, process)));
+          .start(() -> feed(source, pipe, completionMarker, process)));
       copy(process.getInputStream(), output);
       listener.join();
       requireSuccess(process.waitFor());
@@ -85,30 +86,30 @@ final class ResticProcess {
     } finally {
       // restic first: killing the guard would close its input.
       both.reversed().forEach(Process::destroyForcibly);
-      Files.deleteIfExists(whole);
+      Files.deleteIfExists(completionMarker);
     }
   }
 
   private void copy(InputStream from, OutputStream to) throws IOException {
     byte[] part = new byte[(int) PROGRESS_BYTES];
     for (int length = from.read(part); length >= 0; length = from.read(part)) {
-      waitsForOthers = true;
+      blockedOnPipe = true;
       to.write(part, 0, length);
-      waitsForOthers = false;
+      blockedOnPipe = false;
     }
   }
 
-  private void feed(Restic.Input source, OutputStream pipe, Path whole, Process process) {
+  private void feed(Restic.Input source, OutputStream pipe, Path completionMarker, Process process) {
     Feed feed = new Feed(pipe);
     try {
-      waitsForOthers = true;
+      blockedOnPipe = true;
       source.writeTo(feed);
-      waitsForOthers = false;
-      Files.writeString(whole, "whole");
+      blockedOnPipe = false;
+      Files.writeString(completionMarker, "whole");
       pipe.close();
     } catch (IOException | RuntimeException failure) {
       if (!feed.broken) {
-        giveUp(process, String.valueOf(failure.getMessage()));
+        abort(process, String.valueOf(failure.getMessage()));
       }
     }
   }
@@ -130,46 +131,47 @@ final class ResticProcess {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      waitsForOthers = false;
+      blockedOnPipe = false;
       broken = true;
       pipe.write(bytes, offset, length);
       pipe.flush();
       broken = false;
-      waitsForOthers = true;
+      blockedOnPipe = true;
     }
   }
 
   /** A full target receives each upload and then rejects it. restic retries for many minutes, which looks like progress. */
-  static final class Refusals {
+  static final class RetryTracker {
 
     private static final Pattern RETRY = Pattern.compile("(\\w+\\(<.*?>).* returned error, retrying after \\S+: (.*)");
-    private static final int TRIES = 3;
+    private static final int MIN_ATTEMPTS = 3;
 
-    private record Tries(Duration first, int count) {}
+    private record Attempts(Duration first, int count) {}
 
-    private final Map<String, Tries> files = new HashMap<>();
-    private final Duration longest;
+    private final Map<String, Attempts> files = new HashMap<>();
+    private final Duration timeout;
 
-    Refusals(Duration longest) {
-      this.longest = longest;
+    RetryTracker(Duration timeout) {
+      this.timeout = timeout;
     }
 
     /**
      * The target's error, once it has rejected one file repeatedly for a long time. Isolated errors of a large backup do not add
      * up.
      */
-    Optional<String> lasting(String line, Duration now) {
+    Optional<String> persistentError(String line, Duration now) {
       Matcher retry = RETRY.matcher(line);
       if (!retry.find()) {
         return Optional.empty();
       }
-      Tries tries = files.merge(retry.group(1), new Tries(now, 1), (old, _) -> new Tries(old.first(), old.count() + 1));
-      return Optional.of(retry.group(2)).filter(_ -> tries.count() >= TRIES && now.minus(tries.first()).compareTo(longest) >= 0);
+      Attempts tries = files.merge(retry.group(1), new Attempts(now, 1), (old, _) -> new Attempts(old.first(), old.count() + 1));
+      return Optional.of(retry.group(2)).filter(_ -> tries.count() >= MIN_ATTEMPTS
+          && now.minus(tries.first()).compareTo(timeout) >= 0);
     }
   }
 
-  private void listen(Process process) {
-    Refusals refusals = new Refusals(restic.patience().dividedBy(2));
+  private void readErrors(Process process) {
+    RetryTracker refusals = new RetryTracker(restic.idleTimeout().dividedBy(2));
     try (var lines = process.errorReader(StandardCharsets.UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         Restic.Reason said = Restic.Reason.of(line);
@@ -177,9 +179,10 @@ final class ResticProcess {
           reason = said;
         }
         String shown = restic.withoutKeys(line);
-        errors.append(shown).append('\n').delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
-        refusals.lasting(shown, Duration.ofNanos(System.nanoTime())).filter(_ -> givenUp.isEmpty()).ifPresent(answer ->
-            giveUp(process, "target " + restic.target().getName() + " keeps failing, and may be full: " + shortened(answer)));
+        errors.append(shown).append('\n').delete(0, Math.max(0, errors.length() - MAX_STDERR_LENGTH));
+        refusals.persistentError(shown, Duration.ofNanos(System.nanoTime())).filter(_ -> abortReason.isEmpty())
+            .ifPresent(answer ->
+            abort(process, "target " + restic.target().getName() + " keeps failing, and may be full: " + shortened(answer)));
       }
     } catch (IOException closed) {
       // The process was stopped.
@@ -192,17 +195,17 @@ final class ResticProcess {
     int idle = 0;
     int idleForOthers = 0;
     try {
-      while (!process.waitFor(restic.patience().dividedBy(LOOKS))) {
-        long now = moved(process);
+      while (!process.waitFor(restic.idleTimeout().dividedBy(CHECKS_PER_TIMEOUT))) {
+        long now = transferredBytes(process);
         if (now - moved >= PROGRESS_BYTES) {
           moved = now;
           idle = 0;
           idleForOthers = 0;
-        } else if (waitsForOthers && ++idleForOthers >= LOOKS * TIMES_FOR_OTHERS) {
-          giveUp(process, "the dump stalled for " + restic.patience().multipliedBy(TIMES_FOR_OTHERS).toSeconds() + " s");
-        } else if (!waitsForOthers && ++idle >= LOOKS) {
-          giveUp(process, "target " + restic.target().getName() + " did not respond for " + restic.patience().toSeconds() + " s"
-              + (errors.isEmpty() ? "" : ": " + complaint()));
+        } else if (blockedOnPipe && ++idleForOthers >= CHECKS_PER_TIMEOUT * PIPE_TIMEOUT_FACTOR) {
+          abort(process, "the dump stalled for " + restic.idleTimeout().multipliedBy(PIPE_TIMEOUT_FACTOR).toSeconds() + " s");
+        } else if (!blockedOnPipe && ++idle >= CHECKS_PER_TIMEOUT) {
+          abort(process, "target " + restic.target().getName() + " did not respond for " + restic.idleTimeout().toSeconds() + " s"
+              + (errors.isEmpty() ? "" : ": " + errorSummary()));
         }
       }
     } catch (InterruptedException interrupted) {
@@ -211,7 +214,7 @@ final class ResticProcess {
   }
 
   /** The bytes that the process has read and written, also over the network. */
-  private static long moved(Process process) {
+  private static long transferredBytes(Process process) {
     try {
       return Files.readAllLines(Path.of("/proc/" + process.pid(), "io")).stream().filter(line -> line.matches("[rw]char: \\d+"))
           .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1))).sum();
@@ -221,8 +224,8 @@ final class ResticProcess {
   }
 
   /** Lets restic remove its lock, if the target allows. It creates no snapshot after this signal. */
-  private void giveUp(Process process, String why) {
-    givenUp = givenUp.or(() -> Optional.of(why));
+  private void abort(Process process, String why) {
+    abortReason = abortReason.or(() -> Optional.of(why));
     try {
       new ProcessBuilder("sh", "-c", "kill -INT " + process.pid()).start().waitFor();
       process.waitFor(Duration.ofSeconds(2));
@@ -235,33 +238,34 @@ final class ResticProcess {
   }
 
   private void requireSuccess(int exitCode) throws IOException {
-    if (givenUp.isPresent()) {
-      throw new IOException(givenUp.get());
+    if (abortReason.isPresent()) {
+      throw new IOException(abortReason.get());
     }
     if (exitCode != 0) {
-      throw new Restic.Failure("target " + restic.target().getName() + ": " + why(exitCode), exitCode, errors.toString(), reason);
+      throw new Restic.Failure("target " + restic.target().getName() + ": " + failureMessage(exitCode), exitCode,
+          errors.toString(), reason);
     }
   }
 
-  private String why(int exitCode) {
+  private String failureMessage(int exitCode) {
     String repository = restic.target().getRepository();
     return switch (reason) {
       case NO_REPOSITORY -> "there is no repository at " + repository
           + (restic.target().getNodeId().isEmpty() ? " (was it moved or deleted?)" : " (is its disk mounted?)");
       case WRONG_PASSWORD -> "the repository at " + repository + " has another password";
-      case LOCKED, OTHER -> errors.isEmpty() ? "restic exited with " + exitCode : complaint();
+      case LOCKED, OTHER -> errors.isEmpty() ? "restic exited with " + exitCode : errorSummary();
     };
   }
 
   /** The most informative line. */
-  private String complaint() {
+  private String errorSummary() {
     List<String> lines = errors.toString().lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
     return shortened(lines.stream().filter(each -> each.startsWith("Fatal: ")).findFirst()
         .or(() -> lines.stream().findFirst()).orElse("").replace("Fatal: ", ""));
   }
 
   private static String shortened(String line) {
-    return line.length() <= LONGEST_MESSAGE ? line
-        : line.substring(0, LONGEST_MESSAGE / 2) + "..." + line.substring(line.length() - LONGEST_MESSAGE / 2);
+    return line.length() <= MAX_MESSAGE_LENGTH ? line
+        : line.substring(0, MAX_MESSAGE_LENGTH / 2) + "..." + line.substring(line.length() - MAX_MESSAGE_LENGTH / 2);
   }
 }

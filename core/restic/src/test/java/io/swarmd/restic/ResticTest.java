@@ -27,8 +27,8 @@ class ResticTest {
   }
 
   @Test
-  void streamThatBreaksOffIsNoSnapshotAndAWrongPasswordOpensNone(@TempDir Path folder) throws IOException {
-    Restic restic = new Restic(at(folder.toString()), Restic.Folders.NONE);
+  void truncatedStreamCreatesNoSnapshotAndWrongPasswordFails(@TempDir Path directory) throws IOException {
+    Restic restic = new Restic(at(directory.toString()), Restic.Directories.NONE);
     restic.run("init");
     assertThatThrownBy(() -> restic.save("dump", into -> {
       into.write(new byte[1 << 20]);
@@ -41,38 +41,39 @@ class ResticTest {
     assertThat(restic.run("dump", snapshots.getFirst().getId(), "dump")).isEqualTo("x");
 
     // This password is masked in restic's own message.
-    assertThatThrownBy(new Restic(restic.target().toBuilder().setPassword("wrong").build(), Restic.Folders.NONE)::openOrCreate)
-        .hasMessage("target offsite: the repository at " + folder + " has another password")
+    assertThatThrownBy(new Restic(restic.target().toBuilder().setPassword("wrong").build(),
+        Restic.Directories.NONE)::openOrCreate)
+        .hasMessage("target offsite: the repository at " + directory + " has another password")
         .isInstanceOfSatisfying(Restic.Failure.class,
             failure -> assertThat(failure.reason()).isEqualTo(Restic.Reason.WRONG_PASSWORD));
   }
 
   @Test
-  void onlyAFileThatIsRefusedOftenAndForLongEndsTheRun() {
+  void onlyPersistentlyRejectedFileAbortsRun() {
     String line = "Save(<data/%s>) returned error, retrying after 552.330144ms: "
         + "client.PutObject: We encountered an internal error";
-    ResticProcess.Refusals refusals = new ResticProcess.Refusals(Duration.ofSeconds(60));
+    ResticProcess.RetryTracker refusals = new ResticProcess.RetryTracker(Duration.ofSeconds(60));
     for (int second : List.of(0, 1, 2, 59)) {
-      assertThat(refusals.lasting(line.formatted("6c9710b28d"), Duration.ofSeconds(second))).isEmpty();
+      assertThat(refusals.persistentError(line.formatted("6c9710b28d"), Duration.ofSeconds(second))).isEmpty();
     }
     for (int second : List.of(59, 200)) {
-      assertThat(refusals.lasting(line.formatted("85caaacc32"), Duration.ofSeconds(second))).isEmpty();
+      assertThat(refusals.persistentError(line.formatted("85caaacc32"), Duration.ofSeconds(second))).isEmpty();
     }
-    assertThat(refusals.lasting(line.formatted("6c9710b28d"), Duration.ofSeconds(200)))
+    assertThat(refusals.persistentError(line.formatted("6c9710b28d"), Duration.ofSeconds(200)))
         .contains("client.PutObject: We encountered an internal error");
   }
 
   @Test
-  void targetThatHangsIsGivenUp() throws IOException {
+  void hungTargetTimesOut() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Restic restic = new Restic(at("s3:http://127.0.0.1:" + silent.getLocalPort() + "/bucket"), Duration.ofSeconds(1),
-          Restic.Folders.NONE);
+          Restic.Directories.NONE);
       assertThatThrownBy(restic::openOrCreate).hasMessage("target offsite did not respond for 1 s");
     }
   }
 
   @Test
-  void callToAFolderIsRepeatedWhileNoManagerLeads() throws IOException {
+  void directoryCallIsRetriedWithoutLeader() throws IOException {
     AtomicInteger calls = new AtomicInteger();
     Restic restic = new Restic(at("node:w2:/srv"), (_, _) -> {
       if (calls.incrementAndGet() == 1) {
@@ -81,7 +82,7 @@ class ResticTest {
       return FolderAnswer.newBuilder().setSize(7).build();
     });
 
-    assertThat(restic.askNode(FolderCall.getDefaultInstance()).getSize()).isEqualTo(7);
+    assertThat(restic.callNode(FolderCall.getDefaultInstance()).getSize()).isEqualTo(7);
   }
 
   @Test

@@ -15,7 +15,7 @@ public record StateDigest(long high, long low) {
   public static final StateDigest FOUNDING = new StateDigest(0, 0);
 
   /** Looking up the algorithm takes longer than hashing. A digest resets itself after each result. */
-  private static final ThreadLocal<MessageDigest> HASHES = ThreadLocal.withInitial(Sha256::begin);
+  private static final ThreadLocal<MessageDigest> HASHES = ThreadLocal.withInitial(Sha256::newDigest);
 
   /** The digest after this entry is applied. */
   public StateDigest after(byte[] entry) {

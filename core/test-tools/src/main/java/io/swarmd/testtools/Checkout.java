@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 public final class Checkout {
 
   /** The top directory. Tests run in their module's directory, which is somewhere below it. */
-  public static final Path ROOT = above(Path.of("").toAbsolutePath());
+  public static final Path ROOT = findRoot(Path.of("").toAbsolutePath());
 
   private Checkout() {}
 
@@ -29,10 +29,10 @@ public final class Checkout {
     }
   }
 
-  private static Path above(Path folder) {
-    if (folder == null) {
+  private static Path findRoot(Path directory) {
+    if (directory == null) {
       throw new IllegalStateException("tests must run in a folder of the repository");
     }
-    return Files.isDirectory(folder.resolve(".mvn")) ? folder : above(folder.getParent());
+    return Files.isDirectory(directory.resolve(".mvn")) ? directory : findRoot(directory.getParent());
   }
 }

@@ -23,7 +23,7 @@ public final class Ports {
   private static final int FIRST = 20_000;
   private static final int END = 65_536;
   private static final int BLOCK = 100;
-  private static final Ports OF_THIS_PROCESS = new Ports();
+  private static final Ports INSTANCE = new Ports();
 
   /** A socket on the first port of a block claims the block. The kernel ends the claim with the process. */
   private final List<Socket> claims = new ArrayList<>();
@@ -33,7 +33,7 @@ public final class Ports {
 
   /** Returns a port on which nobody listens, and never the same one twice. */
   public static int free() {
-    return OF_THIS_PROCESS.take();
+    return INSTANCE.take();
   }
 
   synchronized int take() {
@@ -44,7 +44,7 @@ public final class Ports {
           if (isUnused(port)) {
             return port;
           }
-        } else if (kernelChoosesFrom(port, port + BLOCK - 1) || !claim(port)) {
+        } else if (overlapsEphemeralRange(port, port + BLOCK - 1) || !claim(port)) {
           next = port + BLOCK;
         }
       }
@@ -55,7 +55,7 @@ public final class Ports {
   }
 
   /** Whether the kernel may give one of these ports to a client, or to a server that binds port 0. */
-  static boolean kernelChoosesFrom(int first, int last) throws IOException {
+  static boolean overlapsEphemeralRange(int first, int last) throws IOException {
     String[] range = Files.readAllLines(Path.of("/proc/sys/net/ipv4/ip_local_port_range")).getFirst().split("\\s+", -1);
     return first <= Integer.parseInt(range[1]) && last >= Integer.parseInt(range[0]);
   }

@@ -14,12 +14,12 @@ final class RepeatCommand {
   static String of(Method test, String options) {
     Class<?> type = test.getDeclaringClass();
     String name = type.getName().substring(type.getName().lastIndexOf('.') + 1);
-    return "mvn -q test -pl %s -Dtest='%s#%s' %s".formatted(Checkout.ROOT.relativize(moduleFolder(type)), name, test.getName(),
+    return "mvn -q test -pl %s -Dtest='%s#%s' %s".formatted(Checkout.ROOT.relativize(moduleDirectory(type)), name, test.getName(),
         options);
   }
 
   /** Test classes are in {@code MODULE/target/test-classes}. */
-  static Path moduleFolder(Class<?> type) {
+  static Path moduleDirectory(Class<?> type) {
     return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString())).resolve("../..").normalize();
   }
 }

@@ -33,14 +33,14 @@ public final class SeedSearch {
   private static final String WHOLE_CLUSTER = "SimulationTest";
   private static final int WHOLE_CLUSTER_SHARES = 40;
   private static final Duration PROGRESS = Duration.ofMinutes(1);
-  private static final int LINES_OF_A_FIND = 12;
+  private static final int MAX_FINDING_LINES = 12;
 
   private final Launcher launcher = LauncherFactory.create();
   private final List<Target> targets;
   private final long firstSeed;
   private final LongSupplier nanos;
   private final PrintStream out;
-  private final List<String> finds = new CopyOnWriteArrayList<>();
+  private final List<String> findings = new CopyOnWriteArrayList<>();
 
   SeedSearch(List<Class<?>> classes, long firstSeed, LongSupplier nanos, PrintStream out) {
     this.firstSeed = firstSeed;
@@ -87,13 +87,13 @@ public final class SeedSearch {
         progress = nanos.getAsLong() + PROGRESS.toNanos();
       }
     }
-    return finds.isEmpty();
+    return findings.isEmpty();
   }
 
   void report() {
     targets.forEach(target -> out.println(target.searched()));
     out.println("In all: " + totals());
-    finds.forEach(out::println);
+    findings.forEach(out::println);
   }
 
   private Optional<Target> next(long end) {
@@ -107,7 +107,7 @@ public final class SeedSearch {
         properties.stream().filter(target -> target.runs == FACTORS.size()).count(), properties.size(), FACTORS.getLast(),
         targets.stream().filter(Target::isWholeCluster).mapToLong(target -> target.runs).sum(), WHOLE_CLUSTER,
         targets.stream().filter(target -> !target.isProperty && !target.isWholeCluster()).mapToLong(target -> target.runs).sum(),
-        finds.size());
+        findings.size());
   }
 
   /** One test method. Each of its runs has the next seed. */
@@ -143,7 +143,7 @@ public final class SeedSearch {
     void run() {
       String seed = Long.toString(firstSeed + runs);
       // Surefire sets this, too. Tests find the files of their module by it.
-      System.setProperty("basedir", RepeatCommand.moduleFolder(method.getDeclaringClass()).toString());
+      System.setProperty("basedir", RepeatCommand.moduleDirectory(method.getDeclaringClass()).toString());
       long began = nanos.getAsLong();
       Optional<Throwable> failure = isProperty ? runProperty(seed) : runSeeded(seed);
       lastRun = nanos.getAsLong() - began;
@@ -151,9 +151,9 @@ public final class SeedSearch {
       failure.ifPresent(found -> {
         String repeat = RepeatCommand.of(method, isProperty
             ? PropertySeeds.options(seed, FACTORS.get(runs)) : "-D" + Seeds.SEED + "=" + seed);
-        finds.add(repeat);
+        findings.add(repeat);
         out.println("FOUND in " + name() + ":");
-        found.toString().lines().filter(line -> !line.startsWith(RepeatCommand.INTRODUCTION)).limit(LINES_OF_A_FIND)
+        found.toString().lines().filter(line -> !line.startsWith(RepeatCommand.INTRODUCTION)).limit(MAX_FINDING_LINES)
             .forEach(line -> out.println("  " + line));
         out.println("  " + RepeatCommand.INTRODUCTION + repeat);
       });

@@ -15,22 +15,22 @@ public final class Seeds {
   private Seeds() {}
 
   /** The seeds from 1 to the given default, unless overridden. */
-  public static long[] first(int usual) {
-    return isOne() ? new long[] {one(0)} : LongStream.rangeClosed(1, number("simulation.seeds", usual)).toArray();
+  public static long[] first(int defaultValue) {
+    return isSingle() ? new long[] {one(0)} : LongStream.rangeClosed(1, number("simulation.seeds", defaultValue)).toArray();
   }
 
   /** The seed of a test that has only one. */
-  public static long one(long usual) {
-    return number(SEED, usual);
+  public static long one(long defaultValue) {
+    return number(SEED, defaultValue);
   }
 
   /** Whether a single seed was requested. A test then cannot expect outcomes that only some seeds produce. */
-  public static boolean isOne() {
+  public static boolean isSingle() {
     return System.getProperty(SEED) != null;
   }
 
   /** {@link Long#getLong} would use the default for a mistyped value, and the test would pass. */
-  private static long number(String property, long usual) {
-    return Long.parseLong(System.getProperty(property, Long.toString(usual)));
+  private static long number(String property, long defaultValue) {
+    return Long.parseLong(System.getProperty(property, Long.toString(defaultValue)));
   }
 }

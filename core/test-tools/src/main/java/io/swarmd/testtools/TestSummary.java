@@ -62,10 +62,10 @@ public final class TestSummary {
       throws IOException, ParserConfigurationException, SAXException {
     TestSummary summary = new TestSummary(maySkip);
     DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    try (Stream<Path> folders = Files.walk(modules, 3)) {
-      for (Path folder : folders.map(module -> module.resolve("target/surefire-reports")).filter(Files::isDirectory)
+    try (Stream<Path> directories = Files.walk(modules, 3)) {
+      for (Path directory : directories.map(module -> module.resolve("target/surefire-reports")).filter(Files::isDirectory)
           .sorted().toList()) {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
           for (Path file : files.filter(file -> file.getFileName().toString().matches("TEST-.*\\.xml")).sorted().toList()) {
             if (!Files.getLastModifiedTime(file).toInstant().isBefore(since)) {
               summary.add(parser.parse(file.toFile()).getDocumentElement(), !file.toString().endsWith("-longer.xml"));

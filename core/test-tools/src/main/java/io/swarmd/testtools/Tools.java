@@ -37,7 +37,7 @@ public final class Tools {
 
   public static boolean has(String program) {
     return program.equals(ROOT) ? isRoot() : Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-        .map(folder -> Path.of(folder, program)).anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
+        .map(directory -> Path.of(directory, program)).anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
   }
 
   /** Why tests that need these programs are skipped here; empty where they run. */

@@ -8,13 +8,13 @@ import org.awaitility.core.ConditionFactory;
 public final class Waits {
 
   /** How long a test waits for one condition or response. */
-  public static final int PATIENCE_SECONDS = 60;
+  public static final int WAIT_TIMEOUT_SECONDS = 60;
 
-  /** The same limit as {@link #PATIENCE_SECONDS}. */
-  public static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_SECONDS);
+  /** The same limit as {@link #WAIT_TIMEOUT_SECONDS}. */
+  public static final Duration WAIT_TIMEOUT = Duration.ofSeconds(WAIT_TIMEOUT_SECONDS);
 
   /** The limit for {@code @Timeout}. A failing wait expires first, as its message is more useful. */
-  public static final int TEST_SECONDS = 3 * PATIENCE_SECONDS;
+  public static final int TEST_SECONDS = 3 * WAIT_TIMEOUT_SECONDS;
 
   private Waits() {}
 
@@ -23,13 +23,13 @@ public final class Waits {
     return Duration.ofMillis(Math.min(50 + 50L * attempts, 500));
   }
 
-  /** Starts a wait of at most {@link #PATIENCE}. Awaitility's default is 10 s. */
+  /** Starts a wait of at most {@link #WAIT_TIMEOUT}. Awaitility's default is 10 s. */
   public static ConditionFactory await() {
-    return Awaitility.await().atMost(PATIENCE);
+    return Awaitility.await().atMost(WAIT_TIMEOUT);
   }
 
   /** Begins a wait whose failure names what did not happen. */
-  public static ConditionFactory await(String what) {
-    return Awaitility.await(what).atMost(PATIENCE);
+  public static ConditionFactory await(String description) {
+    return Awaitility.await(description).atMost(WAIT_TIMEOUT);
   }
 }

@@ -16,7 +16,7 @@ import org.opentest4j.TestAbortedException;
 class NeedsTest {
 
   @Test
-  void namesWhatIsMissing() {
+  void namesMissingPrograms() {
     assertThatThrownBy(() -> Tools.need(false, "sh", "no-such-program", "nor-this"))
         .isInstanceOf(TestAbortedException.class).hasMessage("needs no-such-program, nor-this");
     assertThatCode(() -> Tools.need(false, "sh")).doesNotThrowAnyException();
@@ -29,7 +29,7 @@ class NeedsTest {
   }
 
   @Test
-  void theQuickRunLeavesOutTheTestsThatNeedSomething() {
+  void quickRunExcludesTestsWithRequirements() {
     EngineTestKit.engine("junit-jupiter").selectors(selectClass(Sample.class)).filters(TagFilter.excludeTags("longer"))
         .execute().testEvents().assertStatistics(counts -> counts.started(0).skipped(0));
   }

@@ -23,15 +23,15 @@ class PortsTest {
     }
     assertThat(ports).doesNotHaveDuplicates();
     for (int port : ports) {
-      assertThat(Ports.kernelChoosesFrom(port, port)).as("port %d", port).isFalse();
+      assertThat(Ports.overlapsEphemeralRange(port, port)).as("port %d", port).isFalse();
     }
     try (ServerSocket chosen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      assertThat(Ports.kernelChoosesFrom(chosen.getLocalPort(), chosen.getLocalPort())).isTrue();
+      assertThat(Ports.overlapsEphemeralRange(chosen.getLocalPort(), chosen.getLocalPort())).isTrue();
     }
   }
 
   @Test
-  void aPortOnWhichSomebodyListensIsLeftOut() throws IOException {
+  void skipsPortInUse() throws IOException {
     Ports ports = new Ports();
     try (ServerSocket server = new ServerSocket(ports.take() + 1, 1, InetAddress.getLoopbackAddress())) {
       assertThat(ports.take()).isGreaterThan(server.getLocalPort());

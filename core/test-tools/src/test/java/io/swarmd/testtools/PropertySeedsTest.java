@@ -22,7 +22,7 @@ class PropertySeedsTest {
   private static final List<Long> tried = new ArrayList<>();
 
   @TempDir
-  private Path folder;
+  private Path directory;
   private List<Throwable> failures;
 
   /** Only the tests below run these. */
@@ -51,7 +51,7 @@ class PropertySeedsTest {
 
   @BeforeEach
   @AfterEach
-  void forgetOptions() {
+  void clearOptions() {
     System.clearProperty(PropertySeeds.SEED);
     System.clearProperty(PropertySeeds.FACTOR);
   }
@@ -59,7 +59,7 @@ class PropertySeedsTest {
   private List<Long> run(String method) {
     tried.clear();
     failures = EngineTestKit.engine("jqwik").selectors(selectMethod(Sample.class.getName() + "#" + method))
-        .configurationParameter("jqwik.database", folder.resolve("failures").toString())
+        .configurationParameter("jqwik.database", directory.resolve("failures").toString())
         .configurationParameter("jqwik.reporting.usejunitplatform", "true").execute().testEvents().failed()
         .map(event -> event.getRequiredPayload(TestExecutionResult.class).getThrowable().orElseThrow()).toList();
     return List.copyOf(tried);
@@ -101,7 +101,7 @@ class PropertySeedsTest {
   }
 
   @Test
-  void aFactorOfZeroIsRefused() {
+  void rejectsFactorOfZero() {
     System.setProperty(PropertySeeds.FACTOR, "0");
     assertThat(run("twenty(long)")).isEmpty();
     assertThat(failures).singleElement().extracting(Throwable::getMessage)

@@ -56,7 +56,7 @@ class SeedSearchTest {
   }
 
   @BeforeEach
-  void setTheClockBack() {
+  void resetClock() {
     tried.clear();
   }
 
@@ -69,7 +69,7 @@ class SeedSearchTest {
   }
 
   @Test
-  void itPrintsAFindAndGoesOnUntilTheTimeIsOver() {
+  void printsFindingAndContinuesUntilDeadline() {
     assertThat(search(Simulated.class, 1)).isFalse();
     assertThat(tried).hasSize(60).doesNotHaveDuplicates().startsWith(500L).endsWith(559L);
     assertThat(printed.toString()).contains("the rule", "-Dtest='SeedSearchTest$Simulated#failsOnce' -Dsimulation.seed=507",

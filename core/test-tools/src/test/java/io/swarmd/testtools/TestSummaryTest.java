@@ -18,8 +18,8 @@ class TestSummaryTest {
   @TempDir private Path modules;
 
   private void report(String module, String name, Instant written, String cases) throws IOException {
-    Path folder = Files.createDirectories(modules.resolve(module).resolve("target/surefire-reports"));
-    Path file = Files.writeString(folder.resolve("TEST-" + name + ".xml"),
+    Path directory = Files.createDirectories(modules.resolve(module).resolve("target/surefire-reports"));
+    Path file = Files.writeString(directory.resolve("TEST-" + name + ".xml"),
         "<testsuite name='a." + name + "' tests='1'>" + cases + "</testsuite>");
     Files.setLastModifiedTime(file, FileTime.from(written));
   }

@@ -34,9 +34,9 @@ public record NodeVolume(VolumeAssignment assignment, State state) {
   }
 
   /** Docker Engines look for the driver by the name that they themselves report, which may end with {@code :latest}. */
-  private static Driver driver(Driver asked, Optional<Node> node) {
+  private static Driver driver(Driver requested, Optional<Node> node) {
     return node.stream().flatMap(there -> there.getDescription().getCsiInfoList().stream()).map(NodeCSIInfo::getPluginName)
-        .filter(name -> DriverName.isSame(name, asked.getName())).findFirst()
-        .map(name -> asked.toBuilder().setName(name).build()).orElse(asked);
+        .filter(name -> DriverName.isSame(name, requested.getName())).findFirst()
+        .map(name -> requested.toBuilder().setName(name).build()).orElse(requested);
   }
 }

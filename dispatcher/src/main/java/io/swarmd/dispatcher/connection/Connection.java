@@ -33,7 +33,7 @@ final class Connection {
   private volatile Optional<End<ToTask>> node = Optional.empty();
   private volatile long lastMessageNanos;
   private boolean clientCompleted;
-  private boolean over;
+  private boolean closed;
 
   /**
    * Creates a connection that waits for its node.
@@ -55,13 +55,13 @@ final class Connection {
     return share;
   }
 
-  boolean isOf(String caller) {
+  boolean belongsTo(String caller) {
     return nodeId.equals(caller);
   }
 
   /** Joins the call of the node. Returns false if the connection has ended. */
   synchronized boolean join(End<ToTask> side) {
-    if (over) {
+    if (closed) {
       return false;
     }
     node = Optional.of(side);
@@ -110,10 +110,10 @@ final class Connection {
   /** Ends both sides, once; the client receives the status. */
   void end(Status why) {
     synchronized (this) {
-      if (over) {
+      if (closed) {
         return;
       }
-      over = true;
+      closed = true;
     }
     client.end(why);
     node.ifPresent(side -> side.end(Status.OK));

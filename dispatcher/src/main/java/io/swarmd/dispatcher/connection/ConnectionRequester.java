@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionRequester {
 
-  static final Status NOTHING_ASKED =
+  static final Status MISSING_TARGET =
       Status.INVALID_ARGUMENT.withDescription("the first message must say what to connect to");
 
   private static final Logger log = LoggerFactory.getLogger(ConnectionRequester.class);
@@ -70,12 +70,12 @@ final class ConnectionRequester {
   Optional<String> open(ToTask message, Connection.End<FromTask> client, Optional<String> byNode, Optional<User> user) {
     ToCase kind = message.getOpen().getToCase();
     if (kind == ToCase.TO_NOT_SET) {
-      return refuse(client, NOTHING_ASKED);
+      return reject(client, MISSING_TARGET);
     }
     return TO_TASK.contains(kind) ? openToTask(message, client, byNode, user) : openToNode(message, client, byNode);
   }
 
-  private static Optional<String> refuse(Connection.End<FromTask> client, Status why) {
+  private static Optional<String> reject(Connection.End<FromTask> client, Status why) {
     client.end(why);
     return Optional.empty();
   }
@@ -88,14 +88,14 @@ final class ConnectionRequester {
     Optional<Status> refusal = task.isPresent() ? Reachability.obstacle(task.get(), view)
         : Optional.of(Status.NOT_FOUND.withDescription("task " + wanted.getTaskId() + " not found"));
     if (refusal.isPresent()) {
-      return refuse(client, refusal.get());
+      return reject(client, refusal.get());
     }
     String nodeId = task.get().getNodeId();
     String share = share(task.get(), wanted, user, view);
     Optional<String> id = connections.begin(nodeId, share, message, client);
     id.ifPresent(waiting -> {
       log(task.get(), NodeName.of(view.get(Table.NODE, nodeId), nodeId), wanted, byNode);
-      ask(waiting, nodeId, task.get().getId(), share);
+      requestConnection(waiting, nodeId, task.get().getId(), share);
     });
     return id;
   }
@@ -111,14 +111,14 @@ final class ConnectionRequester {
   private Optional<String> openToNode(ToTask message, Connection.End<FromTask> client, Optional<String> byNode) {
     String nodeId = message.getOpen().getNodeId();
     if (byNode.isPresent()) {
-      return refuse(client, Status.PERMISSION_DENIED.withDescription(
+      return reject(client, Status.PERMISSION_DENIED.withDescription(
           SUBJECTS.getOrDefault(message.getOpen().getToCase(), "calls to a node") + " are for managers alone"));
     }
     if (store.view().get(Table.NODE, nodeId).isEmpty()) {
-      return refuse(client, Status.NOT_FOUND.withDescription("node " + nodeId + " not found"));
+      return reject(client, Status.NOT_FOUND.withDescription("node " + nodeId + " not found"));
     }
     Optional<String> id = connections.begin(nodeId, Connections.NODE_CALLS, message, client);
-    id.ifPresent(waiting -> ask(waiting, nodeId, "", ""));
+    id.ifPresent(waiting -> requestConnection(waiting, nodeId, "", ""));
     return id;
   }
 
@@ -131,7 +131,7 @@ final class ConnectionRequester {
   }
 
   /** @param taskId empty for a call to the node */
-  private void ask(String id, String nodeId, String taskId, String share) {
+  private void requestConnection(String id, String nodeId, String taskId, String share) {
     ConnectionRequest.Builder request = ConnectionRequest.newBuilder().setConnectionId(id).setTaskId(taskId).setShare(share);
     group.members().stream().filter(member -> member.raftId() == group.ownRaftId()).findFirst()
         .ifPresent((Member own) -> request.setManagerId(own.nodeId()).setManagerAddress(own.address()));
@@ -156,16 +156,16 @@ final class ConnectionRequester {
     static Optional<Status> obstacle(Task task, StoreView view) {
       String name = TaskName.of(task);
       if (task.getNodeId().isEmpty()) {
-        return refusal("task " + name + " is on no node yet: \"swarmctl service ps "
+        return rejection("task " + name + " is on no node yet: \"swarmctl service ps "
             + task.getServiceAnnotations().getName() + "\" shows why");
       }
       Optional<Node> node = view.get(Table.NODE, task.getNodeId());
       if (node.isEmpty()) {
-        return refusal("task " + name + " was on node " + task.getNodeId() + ", which was removed");
+        return rejection("task " + name + " was on node " + task.getNodeId() + ", which was removed");
       }
       String host = node.get().getDescription().getHostname();
       if (NetworkCarrier.of(node.get()) == NetworkCarrier.DOCKER_ENGINE) {
-        return refusal("task " + name + " runs on " + host + ", a Docker Engine, which allows only local access: log in there, "
+        return rejection("task " + name + " runs on " + host + ", a Docker Engine, which allows only local access: log in there, "
             + "or use \"docker -H ssh://" + host + "\" with the container " + name);
       }
       if (node.get().getStatus().getState() == NodeStatus.State.DOWN) {
@@ -174,7 +174,7 @@ final class ConnectionRequester {
       return Optional.empty();
     }
 
-    private static Optional<Status> refusal(String text) {
+    private static Optional<Status> rejection(String text) {
       return Optional.of(Status.FAILED_PRECONDITION.withDescription(text));
     }
   }

@@ -39,14 +39,14 @@ public final class ConnectionRequestsService extends ConnectionRequestsGrpc.Conn
   }
 
   @Override
-  public void ask(AskForConnectionRequest request, StreamObserver<AskForConnectionResponse> answer) {
-    leading.get().ifPresentOrElse(calls -> calls.ask(request).whenComplete((sent, failure) -> {
+  public void ask(AskForConnectionRequest request, StreamObserver<AskForConnectionResponse> observer) {
+    leading.get().ifPresentOrElse(calls -> calls.requestConnection(request).whenComplete((sent, failure) -> {
       if (failure == null) {
-        answer.onNext(AskForConnectionResponse.getDefaultInstance());
-        answer.onCompleted();
+        observer.onNext(AskForConnectionResponse.getDefaultInstance());
+        observer.onCompleted();
       } else {
-        answer.onError(failure);
+        observer.onError(failure);
       }
-    }), () -> answer.onError(NOT_LEADING.asRuntimeException()));
+    }), () -> observer.onError(NOT_LEADING.asRuntimeException()));
   }
 }

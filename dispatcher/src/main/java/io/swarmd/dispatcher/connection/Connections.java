@@ -76,7 +76,7 @@ final class Connections {
 
   /** The connection with this id, if the caller is the node that was asked for it. */
   Optional<Connection> find(String id, String caller) {
-    return find(id).filter(connection -> connection.isOf(caller));
+    return find(id).filter(connection -> connection.belongsTo(caller));
   }
 
   void end(String id, Status why) {

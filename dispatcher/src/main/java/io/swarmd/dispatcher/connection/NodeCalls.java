@@ -67,7 +67,7 @@ public final class NodeCalls implements AutoCloseable {
   }
 
   /** Completes when the request was sent to the node. Fails with a gRPC status if the node does not connect in time. */
-  CompletableFuture<Void> ask(AskForConnectionRequest request) {
+  CompletableFuture<Void> requestConnection(AskForConnectionRequest request) {
     Waiting wanted = new Waiting(request.getRequest(), new CompletableFuture<>());
     loop.execute(() -> {
       Outlet<ConnectionRequest> node = listening.get(request.getNodeId());

@@ -40,7 +40,7 @@ public final class NodeRpc {
   static final String SCHEDULE = "the schedule";
 
   /** A manager has a thousand calls to nodes open at most. */
-  private static final int AT_ONCE = 100;
+  private static final int MAX_CONCURRENT_CALLS = 100;
 
   private final EventLoop loop;
   private final Connections connections;
@@ -83,7 +83,7 @@ public final class NodeRpc {
       Function<String, CompletableFuture<T>> call) {
     Map<String, T> results = Collections.synchronizedMap(new LinkedHashMap<>());
     Queue<String> waiting = new ConcurrentLinkedQueue<>(nodeIds);
-    return CompletableFuture.allOf(IntStream.range(0, Math.min(AT_ONCE, nodeIds.size()))
+    return CompletableFuture.allOf(IntStream.range(0, Math.min(MAX_CONCURRENT_CALLS, nodeIds.size()))
         .mapToObj(_ -> callNext(waiting, call, results)).toArray(CompletableFuture[]::new)).thenApply(_ -> results);
   }
 
@@ -97,9 +97,9 @@ public final class NodeRpc {
   }
 
   /** Parses the response to a {@link #call}; throws a gRPC status if it is malformed. */
-  public static <T> T parse(Parser<T> parser, ByteString answer) {
+  public static <T> T parse(Parser<T> parser, ByteString response) {
     try {
-      return parser.parseFrom(answer);
+      return parser.parseFrom(response);
     } catch (InvalidProtocolBufferException unreadable) {
       throw Status.INTERNAL.withDescription("the node's response cannot be read").withCause(unreadable).asRuntimeException();
     }
@@ -186,7 +186,7 @@ public final class NodeRpc {
   /** Keeps the exit code of a command and the tail of its output. Thread-safe. */
   private static final class CommandOutput {
 
-    private static final int KEPT_BYTES = 1024;
+    private static final int MAX_TAIL_BYTES = 1024;
 
     private final CommandEnd.Builder end = CommandEnd.newBuilder();
     private ByteString tail = ByteString.EMPTY;
@@ -196,14 +196,14 @@ public final class NodeRpc {
         end.setExitCode(message.getExitCode());
       }
       ByteString all = tail.concat(message.getOutput()).concat(message.getErrorOutput());
-      tail = all.substring(Math.max(0, all.size() - KEPT_BYTES));
+      tail = all.substring(Math.max(0, all.size() - MAX_TAIL_BYTES));
     }
 
     synchronized CommandEnd result(Status status) {
       if (!end.hasExitCode()) {
         String error = status.isOk() ? "the task ended before the command"
             : Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
-        end.setError(error.substring(0, Math.min(error.length(), KEPT_BYTES)));
+        end.setError(error.substring(0, Math.min(error.length(), MAX_TAIL_BYTES)));
       }
       if (end.hasError() || end.getExitCode() != 0) {
         end.setOutput(tail.toStringUtf8());

@@ -54,7 +54,7 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
     this.leader = leader;
     this.limits = limits;
     this.connections = new Connections(environment, loop, limits);
-    this.requester = new ConnectionRequester(connections, store, group, this::askLeader);
+    this.requester = new ConnectionRequester(connections, store, group, this::requestViaLeader);
   }
 
   /** This manager's own calls to nodes. */
@@ -62,10 +62,10 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
     return new NodeRpc(loop, connections, requester);
   }
 
-  private CompletableFuture<Void> askLeader(AskForConnectionRequest request) {
+  private CompletableFuture<Void> requestViaLeader(AskForConnectionRequest request) {
     Optional<NodeCalls> own = leading.get();
     if (own.isPresent()) {
-      CompletableFuture<Void> sent = own.get().ask(request);
+      CompletableFuture<Void> sent = own.get().requestConnection(request);
       // A term that has just ended drops the request.
       loop.schedule(limits.opening(), () -> sent.completeExceptionally(NodeCalls.REPLACED.asRuntimeException()));
       return sent;
@@ -74,7 +74,7 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
     ConnectionRequestsGrpc.newStub(leader).withDeadlineAfter(limits.opening().toMillis(), TimeUnit.MILLISECONDS)
         .ask(request, new StreamObserver<>() {
           @Override
-          public void onNext(AskForConnectionResponse asked) {
+          public void onNext(AskForConnectionResponse response) {
             sent.complete(null);
           }
 
@@ -90,22 +90,22 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
   }
 
   @Override
-  public void findTask(FindTaskRequest request, StreamObserver<FindTaskResponse> answer) {
+  public void findTask(FindTaskRequest request, StreamObserver<FindTaskResponse> observer) {
     try {
       TaskSearch search = new TaskSearch(policy.visibleTo(CallingUser.current(), store.view()));
       Task task = request.getByPlace()
-          ? search.findOrPlaced(request.getReference()) : search.find(request.getReference());
-      answer.onNext(FindTaskResponse.newBuilder().setTaskId(task.getId()).setName(TaskName.of(task))
+          ? search.findIncludingSlots(request.getReference()) : search.find(request.getReference());
+      observer.onNext(FindTaskResponse.newBuilder().setTaskId(task.getId()).setName(TaskName.of(task))
           .setServiceName(task.getServiceAnnotations().getName()).setNodeId(task.getNodeId()).build());
-      answer.onCompleted();
+      observer.onCompleted();
     } catch (StatusRuntimeException refused) {
-      answer.onError(refused);
+      observer.onError(refused);
     }
   }
 
   @Override
-  public StreamObserver<ToTask> connect(StreamObserver<FromTask> answers) {
-    ServerCallStreamObserver<FromTask> call = (ServerCallStreamObserver<FromTask>) answers;
+  public StreamObserver<ToTask> connect(StreamObserver<FromTask> responses) {
+    ServerCallStreamObserver<FromTask> call = (ServerCallStreamObserver<FromTask>) responses;
     call.disableAutoRequest();
     Client client = new Client(new ServerCallEnd<>(call), Caller.current());
     call.setOnCancelHandler(client::left);
@@ -114,8 +114,8 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
   }
 
   @Override
-  public StreamObserver<FromTask> carry(StreamObserver<ToTask> answers) {
-    ServerCallStreamObserver<ToTask> call = (ServerCallStreamObserver<ToTask>) answers;
+  public StreamObserver<FromTask> carry(StreamObserver<ToTask> responses) {
+    ServerCallStreamObserver<ToTask> call = (ServerCallStreamObserver<ToTask>) responses;
     call.disableAutoRequest();
     Node node = new Node(new ServerCallEnd<>(call), Caller.current().nodeId());
     call.setOnCancelHandler(node::lost);
@@ -163,7 +163,7 @@ public final class TaskConnectionsService extends TaskConnectionsGrpc.TaskConnec
     public void onCompleted() {
       id.flatMap(connections::find).ifPresent(Connection::clientCompleted);
       if (id.isEmpty()) {
-        side.end(ConnectionRequester.NOTHING_ASKED);
+        side.end(ConnectionRequester.MISSING_TARGET);
       }
     }
   }

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 record TaskSearch(StoreView view) {
 
   /** Shorter prefixes of a container id would often match a container that the user does not mean. */
-  private static final int SHORTEST_BEGINNING = 6;
-  private static final int SHOWN = 5;
+  private static final int MIN_PREFIX_LENGTH = 6;
+  private static final int MAX_SHOWN = 5;
 
   /**
    * Finds a task by its id, name or container.
@@ -32,9 +32,9 @@ record TaskSearch(StoreView view) {
   /**
    * Like {@link #find}, but also finds the running task of a slot, such as {@code web.2}, and the only running task of a service.
    */
-  Task findOrPlaced(String reference) {
+  Task findIncludingSlots(String reference) {
     List<Task> named = named(reference);
-    return only(reference, named.isEmpty() ? placed(reference) : named);
+    return only(reference, named.isEmpty() ? bySlot(reference) : named);
   }
 
   private List<Task> named(String reference) {
@@ -44,7 +44,7 @@ record TaskSearch(StoreView view) {
     }
     List<Task> byName = view.byName(Table.TASK, reference).stream()
         .filter(task -> TaskName.of(task).equals(reference)).toList();
-    return byName.isEmpty() && reference.length() >= SHORTEST_BEGINNING
+    return byName.isEmpty() && reference.length() >= MIN_PREFIX_LENGTH
         ? view.all(Table.TASK).stream().filter(task -> container(task).startsWith(reference)).toList() : byName;
   }
 
@@ -52,7 +52,7 @@ record TaskSearch(StoreView view) {
     return task.getStatus().getContainer().getContainerId();
   }
 
-  private List<Task> placed(String reference) {
+  private List<Task> bySlot(String reference) {
     List<Task> ofService = running(reference);
     int dot = reference.lastIndexOf('.');
     return ofService.isEmpty() && dot > 0 ? running(reference.substring(0, dot)).stream()
@@ -78,7 +78,7 @@ record TaskSearch(StoreView view) {
     }
     if (found.size() > 1) {
       throw Status.INVALID_ARGUMENT.withDescription(reference + " matches " + found.size() + " tasks: name one, such as "
-          + found.stream().limit(SHOWN).map(TaskName::of).collect(Collectors.joining(", "))).asRuntimeException();
+          + found.stream().limit(MAX_SHOWN).map(TaskName::of).collect(Collectors.joining(", "))).asRuntimeException();
     }
     return found.getFirst();
   }

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 public interface ImageCalls {
 
   /** Returns the response type that the call specifies. Fails with a gRPC status if the node is unreachable or rejects it. */
-  CompletableFuture<ByteString> ask(String nodeId, ImageCall call, Duration limit);
+  CompletableFuture<ByteString> send(String nodeId, ImageCall call, Duration timeout);
 
   static ImageCalls over(NodeRpc rpc) {
-    return (nodeId, call, limit) -> rpc.call(OpenConnection.newBuilder().setNodeId(nodeId).setImage(call).build(), limit);
+    return (nodeId, call, timeout) -> rpc.call(OpenConnection.newBuilder().setNodeId(nodeId).setImage(call).build(), timeout);
   }
 }

@@ -46,14 +46,14 @@ import java.util.stream.Collectors;
  */
 public final class ImageFinder implements AutoCloseable {
 
-  private static final Duration BRIEF = Duration.ofSeconds(10);
+  private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
   /** A node may have to save the image first. */
-  private static final Duration SAVING = Duration.ofMinutes(10);
+  private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(10);
   /** After this the node is told to wait, which shows users the reason. */
-  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(15);
-  private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
+  private static final Duration RESPONSE_DEADLINE = Duration.ofSeconds(15);
+  private static final Duration SEARCH_TTL = Duration.ofMinutes(10);
   private static final int PERMIT_BYTES = 16;
-  private static final int NAMES_MAX = 3;
+  private static final int MAX_NAMES = 3;
 
   private final Environment environment;
   private final EventLoop loop;
@@ -70,7 +70,7 @@ public final class ImageFinder implements AutoCloseable {
     private KnownImage known;
     private long usedNanos;
     /** Requesters that resume once the nodes respond; null if no query is running. */
-    private List<Asker> waiting;
+    private List<Requester> waiting;
 
     Search(WantedImage wanted, KnownImage known) {
       this.wanted = wanted;
@@ -78,9 +78,9 @@ public final class ImageFinder implements AutoCloseable {
     }
   }
 
-  /** @param wasRefused whether its registry pull has just failed */
-  private record Asker(
-      String taskId, String nodeId, Set<String> failed, boolean wasRefused, CompletableFuture<FindImageResponse> answer) {}
+  /** @param pullFailed whether its registry pull has just failed */
+  private record Requester(
+      String taskId, String nodeId, Set<String> failed, boolean pullFailed, CompletableFuture<FindImageResponse> answer) {}
 
   /** @param secrets generates read permits */
   public ImageFinder(Environment environment, long term, Store store, ImageCalls nodes, RandomGenerator secrets) {
@@ -101,7 +101,7 @@ public final class ImageFinder implements AutoCloseable {
       try {
         StoreView view = store.view();
         Task task = OwnTask.require(request.getTaskId(), nodeId, view);
-        begin(task, view, request, new Asker(task.getId(), nodeId, Set.copyOf(request.getFailedNodesList()),
+        begin(task, view, request, new Requester(task.getId(), nodeId, Set.copyOf(request.getFailedNodesList()),
             !request.getRegistryError().isEmpty(), answer));
       } catch (StatusRuntimeException refused) {
         answer.completeExceptionally(refused);
@@ -113,69 +113,69 @@ public final class ImageFinder implements AutoCloseable {
     return answer;
   }
 
-  private void begin(Task task, StoreView view, FindImageRequest request, Asker asker) {
-    Node node = view.get(Table.NODE, asker.nodeId()).orElse(Node.getDefaultInstance());
+  private void begin(Task task, StoreView view, FindImageRequest request, Requester requester) {
+    Node node = view.get(Table.NODE, requester.nodeId()).orElse(Node.getDefaultInstance());
     WantedImage wanted = WantedImage.of(task, node);
-    if (RegistryOnly.holds(task, view)) {
-      RegistryOnly.answer(request, asker.answer());
+    if (RegistryOnly.applies(task, view)) {
+      RegistryOnly.respond(request, requester.answer());
       return;
     }
-    forgetOld(view);
+    evictExpired(view);
     Search search = searches.computeIfAbsent(wanted,
         image -> new Search(image, KnownImage.NOTHING.withCopies(Progress.copiesOfTasks(image, view))));
     search.usedNanos = environment.monotonicNanos();
-    search.known = heard(search, request, asker);
-    loop.schedule(ANSWER_WITHIN, () -> tell(asker, waiting("querying nodes for it", 1)));
-    proceed(search, asker);
+    search.known = recordOutcome(search, request, requester);
+    loop.schedule(RESPONSE_DEADLINE, () -> respond(requester, waiting("querying nodes for it", 1)));
+    proceed(search, requester);
   }
 
   /** Records the outcome of the last response to this task. */
-  private KnownImage heard(Search search, FindImageRequest request, Asker asker) {
-    KnownImage known = search.known.withoutTransfer(asker.taskId());
-    boolean isPulling = known.registry() instanceof RegistryState.Pulling pulling && pulling.taskId().equals(asker.taskId());
+  private KnownImage recordOutcome(Search search, FindImageRequest request, Requester requester) {
+    KnownImage known = search.known.withoutTransfer(requester.taskId());
+    boolean isPulling = known.registry() instanceof RegistryState.Pulling pulling && pulling.taskId().equals(requester.taskId());
     if (!request.getRegistryError().isEmpty() && (isPulling || !(known.registry() instanceof RegistryState.Pulling))) {
       known = known.with(SourceRules.failure(known.registry(), request.getRegistryError(), environment.monotonicNanos()));
     } else if (isPulling) {
-      known = known.with(new RegistryState.Unasked());
+      known = known.with(new RegistryState.NotQueried());
     }
     // A node that has an image with this digest does not ask. An older node does not know the id, and asks anyway.
-    return search.wanted.isPinned() && !search.wanted.isId() ? known.withoutCopy(asker.nodeId()) : known;
+    return search.wanted.isPinned() && !search.wanted.isId() ? known.withoutCopy(requester.nodeId()) : known;
   }
 
-  private void proceed(Search search, Asker asker) {
-    if (asker.answer().isDone()) {
+  private void proceed(Search search, Requester requester) {
+    if (requester.answer().isDone()) {
       return;
     }
     if (search.waiting != null) {
-      search.waiting.add(asker);
+      search.waiting.add(requester);
       return;
     }
     StoreView view = store.view();
     search.known = Progress.of(search.known, view);
     long now = environment.monotonicNanos();
     KnownImage usable = SourceRules.withoutCycles(search.known,
-        searches.values().stream().flatMap(each -> each.known.transfers().values().stream()), asker.nodeId());
-    Step usual = SourceRules.next(usable, search.wanted.isPinned(), asker.nodeId(), asker.failed(), now);
+        searches.values().stream().flatMap(each -> each.known.transfers().values().stream()), requester.nodeId());
+    Step usual = SourceRules.next(usable, search.wanted.isPinned(), requester.nodeId(), requester.failed(), now);
     Step step = search.wanted.isId() ? SourceRules.withoutRegistry(usual, usable, now)
-        : isInUpdate(asker.taskId(), view) ? SourceRules.inUpdate(usual, asker.wasRefused()) : usual;
+        : isInUpdate(requester.taskId(), view) ? SourceRules.inUpdate(usual, requester.pullFailed()) : usual;
     switch (step) {
-      case Step.Keep keep -> tell(asker, found(source(asker.nodeId(),
-          search.known.copies().get(asker.nodeId()).toBuilder().clearManifest().build(), view)));
-      case Step.Take take -> offer(search, asker, take.nodeId());
-      case Step.Describe describe -> describe(search, asker, describe.nodeId());
-      case Step.AskAllNodes all -> askAllNodes(search, asker, view);
-      case Step.AskRegistry registry -> {
+      case Step.Keep keep -> respond(requester, found(source(requester.nodeId(),
+          search.known.copies().get(requester.nodeId()).toBuilder().clearManifest().build(), view)));
+      case Step.CopyFrom take -> offer(search, requester, take.nodeId());
+      case Step.Describe describe -> describe(search, requester, describe.nodeId());
+      case Step.QueryAllNodes all -> queryAllNodes(search, requester, view);
+      case Step.PullFromRegistry registry -> {
         search.known = search.known.with(new RegistryState.Pulling(
-            asker.taskId(), asker.nodeId(), SourceRules.failures(search.known.registry())));
-        tell(asker, FindImageResponse.newBuilder().setAskRegistry(AskRegistry.getDefaultInstance()).build());
+            requester.taskId(), requester.nodeId(), SourceRules.failures(search.known.registry())));
+        respond(requester, FindImageResponse.newBuilder().setAskRegistry(AskRegistry.getDefaultInstance()).build());
       }
       case Step.UseSpare spare -> {
-        search.known = search.known.withCopies(TagChoice.preferred(search.known.spare(), view)).asked(Map.of(), now);
-        proceed(search, asker);
+        search.known = search.known.withCopies(TagChoice.preferred(search.known.spare(), view)).queried(Map.of(), now);
+        proceed(search, requester);
       }
-      case Step.Wait wait -> tell(asker, waiting(wait.waitsFor().isEmpty() ? wait.reason()
+      case Step.Wait wait -> respond(requester, waiting(wait.waitsFor().isEmpty() ? wait.reason()
           : names(wait.waitsFor(), view) + (wait.waitsFor().size() == 1 ? " gets it first" : " get it first"), wait.seconds()));
-      case Step.Fail fail -> asker.answer()
+      case Step.Fail fail -> requester.answer()
           .completeExceptionally(Status.NOT_FOUND.withDescription(fail.reason()).asRuntimeException());
     }
   }
@@ -187,8 +187,8 @@ public final class ImageFinder implements AutoCloseable {
             && service.getSpecVersion().equals(task.getSpecVersion()))).isPresent();
   }
 
-  private static void tell(Asker asker, FindImageResponse response) {
-    asker.answer().complete(response);
+  private static void respond(Requester requester, FindImageResponse response) {
+    requester.answer().complete(response);
   }
 
   private static FindImageResponse waiting(String reason, int seconds) {
@@ -196,9 +196,9 @@ public final class ImageFinder implements AutoCloseable {
   }
 
   private static String names(List<String> nodeIds, StoreView view) {
-    String names = nodeIds.stream().limit(NAMES_MAX).map(id -> NodeName.of(view.get(Table.NODE, id), id))
+    String names = nodeIds.stream().limit(MAX_NAMES).map(id -> NodeName.of(view.get(Table.NODE, id), id))
         .collect(Collectors.joining(", "));
-    return nodeIds.size() <= NAMES_MAX ? names : names + " and " + (nodeIds.size() - NAMES_MAX) + " more";
+    return nodeIds.size() <= MAX_NAMES ? names : names + " and " + (nodeIds.size() - MAX_NAMES) + " more";
   }
 
   private static FindImageResponse found(ImageSource.Builder source) {
@@ -211,78 +211,80 @@ public final class ImageFinder implements AutoCloseable {
   }
 
   /** Queries nodes; all requesters of the image then resume together. */
-  private <T> void whileWaiting(Search search, Asker asker, CompletableFuture<T> question, BiConsumer<T, Throwable> answered) {
-    search.waiting = new ArrayList<>(List.of(asker));
-    question.whenCompleteAsync((answer, failure) -> {
-      answered.accept(answer, failure);
-      List<Asker> goingOn = search.waiting;
+  private <T> void whileWaiting(Search search, Requester requester, CompletableFuture<T> pendingQuery,
+      BiConsumer<T, Throwable> onResult) {
+    search.waiting = new ArrayList<>(List.of(requester));
+    pendingQuery.whenCompleteAsync((answer, failure) -> {
+      onResult.accept(answer, failure);
+      List<Requester> goingOn = search.waiting;
       search.waiting = null;
       goingOn.forEach(each -> proceed(search, each));
     }, loop);
   }
 
-  private void askAllNodes(Search search, Asker asker, StoreView view) {
-    DescribeImageRequest question =
+  private void queryAllNodes(Search search, Requester requester, StoreView view) {
+    DescribeImageRequest pendingQuery =
         DescribeImageRequest.newBuilder().setReference(search.wanted.reference()).setBrief(true).build();
     NodeQuery<ImageDescription> query =
-        new NodeQuery<>(ImageCall.newBuilder().setDescribe(question).build(), ImageDescription.parser(), BRIEF);
-    whileWaiting(search, asker, query.askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes),
+        new NodeQuery<>(ImageCall.newBuilder().setDescribe(pendingQuery).build(), ImageDescription.parser(), SHORT_TIMEOUT);
+    whileWaiting(search, requester, query.queryAll(NodeQuery.queryable(view).stream().map(Node::getId).toList(), nodes),
         (outcomes, impossible) -> {
           Map<String, ImageDescription> found = new HashMap<>(TagChoice.found(outcomes));
           found.values().removeIf(image -> !search.wanted.fits(image));
           long now = environment.monotonicNanos();
-          search.known = search.wanted.isPinned() ? search.known.withCopies(found).asked(Map.of(), now)
-              : search.known.withCopies(TagChoice.beforeRegistry(search.wanted.reference(), found, view)).asked(found, now);
+          search.known = search.wanted.isPinned() ? search.known.withCopies(found).queried(Map.of(), now)
+              : search.known.withCopies(TagChoice.beforeRegistry(search.wanted.reference(), found, view)).queried(found, now);
         });
   }
 
-  private void describe(Search search, Asker asker, String nodeId) {
+  private void describe(Search search, Requester requester, String nodeId) {
     ImageDescription known = search.known.copies().get(nodeId);
     String reference = search.wanted.isPinned() || known.getId().isEmpty() ? search.wanted.reference() : known.getId();
     NodeQuery<ImageDescription> query = new NodeQuery<>(ImageCall.newBuilder()
-        .setDescribe(DescribeImageRequest.newBuilder().setReference(reference)).build(), ImageDescription.parser(), SAVING);
-    whileWaiting(search, asker, query.ask(nodeId, nodes), (image, failure) ->
+        .setDescribe(DescribeImageRequest.newBuilder().setReference(reference)).build(), ImageDescription.parser(), SAVE_TIMEOUT);
+    whileWaiting(search, requester, query.query(nodeId, nodes), (image, failure) ->
         search.known = failure == null && !image.getManifest().isEmpty() && search.wanted.fits(image)
             ? search.known.withCopy(nodeId, image) : search.known.withoutCopy(nodeId));
   }
 
   /** Authorizes the reader at the source, then notifies the reader. */
-  private void offer(Search search, Asker asker, String nodeId) {
+  private void offer(Search search, Requester requester, String nodeId) {
     ImageDescription image = search.known.offer(nodeId).orElseThrow();
     boolean stillReceives = !search.known.copies().containsKey(nodeId);
-    Transfer transfer = new Transfer(asker.nodeId(), nodeId, image);
-    search.known = search.known.withTransfer(asker.taskId(), transfer);
+    Transfer transfer = new Transfer(requester.nodeId(), nodeId, image);
+    search.known = search.known.withTransfer(requester.taskId(), transfer);
     byte[] random = new byte[PERMIT_BYTES];
     secrets.nextBytes(random);
     ByteString permit = ByteString.copyFrom(random);
-    ImageCall call = ImageCall.newBuilder().setPermit(ImagePermit.newBuilder().setNodeId(asker.nodeId())
-        .setImageDigest(image.getDigest()).setPermit(permit).setPlace(place(asker.nodeId())).setStillReceives(stillReceives))
+    ImageCall call = ImageCall.newBuilder().setPermit(ImagePermit.newBuilder().setNodeId(requester.nodeId())
+        .setImageDigest(image.getDigest()).setPermit(permit).setPlace(networkNode(requester.nodeId()))
+        .setStillReceives(stillReceives))
         .build();
-    new NodeQuery<>(call, ImageServer.parser(), BRIEF).ask(nodeId, nodes).whenCompleteAsync((server, failure) -> {
+    new NodeQuery<>(call, ImageServer.parser(), SHORT_TIMEOUT).query(nodeId, nodes).whenCompleteAsync((server, failure) -> {
       // Managers relay few images at a time. Relaying one that has not arrived yet could deadlock.
       boolean isServed = failure == null && !(stillReceives && server.getAddress().isEmpty());
-      if (isServed && asker.answer().complete(found(
-          source(nodeId, image, store.view()).setPermit(permit).setAddress(server.getAddress()).setPlace(place(nodeId))))) {
+      if (isServed && requester.answer().complete(found(
+          source(nodeId, image, store.view()).setPermit(permit).setAddress(server.getAddress()).setPlace(networkNode(nodeId))))) {
         return;
       }
-      if (transfer.equals(search.known.transfers().get(asker.taskId()))) {
-        search.known = search.known.withoutTransfer(asker.taskId());
+      if (transfer.equals(search.known.transfers().get(requester.taskId()))) {
+        search.known = search.known.withoutTransfer(requester.taskId());
       }
       if (!isServed) {
         search.known = stillReceives ? search.known.withSilent(nodeId) : search.known.withoutCopy(nodeId);
       }
-      proceed(search, asker);
+      proceed(search, requester);
     }, loop);
   }
 
-  private NetworkNode place(String nodeId) {
+  private NetworkNode networkNode(String nodeId) {
     return store.view().get(Table.NODE, nodeId).map(NodeItem::of).orElse(NetworkNode.getDefaultInstance());
   }
 
   /** A tag stays resolved for a service as long as that exists. */
-  private void forgetOld(StoreView view) {
+  private void evictExpired(StoreView view) {
     long now = environment.monotonicNanos();
-    searches.values().removeIf(search -> search.waiting == null && now - search.usedNanos > FORGET_AFTER.toNanos()
+    searches.values().removeIf(search -> search.waiting == null && now - search.usedNanos > SEARCH_TTL.toNanos()
         && search.wanted.version().flatMap(version -> view.get(Table.SERVICE, version.serviceId())).isEmpty());
   }
 
@@ -312,8 +314,8 @@ public final class ImageFinder implements AutoCloseable {
 
     static Map<String, ImageDescription> copiesOfTasks(WantedImage wanted, StoreView view) {
       Map<String, ImageDescription> copies = new HashMap<>();
-      view.all(Table.TASK).stream().filter(task -> isPrepared(task) && wanted.isOf(task)).forEach(task ->
-          view.get(Table.NODE, task.getNodeId()).filter(NodeQuery::isAskable)
+      view.all(Table.TASK).stream().filter(task -> isPrepared(task) && wanted.isUsedBy(task)).forEach(task ->
+          view.get(Table.NODE, task.getNodeId()).filter(NodeQuery::isQueryable)
               .filter(node -> WantedImage.of(task, node).architecture().equals(wanted.architecture()))
               .ifPresent(node -> copies.put(node.getId(), ImageDescription.getDefaultInstance())));
       return copies;
@@ -323,21 +325,21 @@ public final class ImageFinder implements AutoCloseable {
     static KnownImage of(KnownImage known, StoreView view) {
       KnownImage next = known;
       for (String nodeId : known.copies().keySet()) {
-        if (view.get(Table.NODE, nodeId).filter(NodeQuery::isAskable).isEmpty()) {
+        if (view.get(Table.NODE, nodeId).filter(NodeQuery::isQueryable).isEmpty()) {
           next = next.withoutCopy(nodeId);
         }
       }
       for (Map.Entry<String, Transfer> entry : known.transfers().entrySet()) {
         Transfer transfer = entry.getValue();
-        if (!isGoingOn(entry.getKey(), transfer.to(), view)) {
+        if (!isInProgress(entry.getKey(), transfer.to(), view)) {
           // The manifest is the node's own, as it depends on how its Engine stores images.
           next = end(next, entry.getKey(), transfer.to(), transfer.image().toBuilder().clearManifest().build(), view)
               .withoutTransfer(entry.getKey());
         }
       }
-      if (known.registry() instanceof RegistryState.Pulling pulling && !isGoingOn(pulling.taskId(), pulling.nodeId(), view)) {
+      if (known.registry() instanceof RegistryState.Pulling pulling && !isInProgress(pulling.taskId(), pulling.nodeId(), view)) {
         next = end(next, pulling.taskId(), pulling.nodeId(), ImageDescription.getDefaultInstance(), view)
-            .with(new RegistryState.Unasked());
+            .with(new RegistryState.NotQueried());
       }
       return next;
     }
@@ -347,10 +349,10 @@ public final class ImageFinder implements AutoCloseable {
           ? known.withCopy(nodeId, image) : known;
     }
 
-    private static boolean isGoingOn(String taskId, String nodeId, StoreView view) {
+    private static boolean isInProgress(String taskId, String nodeId, StoreView view) {
       return view.get(Table.TASK, taskId).filter(task -> task.getStatus().getStateValue() <= TaskState.PREPARING_VALUE
           && task.getDesiredState().getNumber() <= TaskState.RUNNING_VALUE).isPresent()
-          && view.get(Table.NODE, nodeId).filter(NodeQuery::isAskable).isPresent();
+          && view.get(Table.NODE, nodeId).filter(NodeQuery::isQueryable).isPresent();
     }
   }
 }

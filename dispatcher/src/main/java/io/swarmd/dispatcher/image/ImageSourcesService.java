@@ -21,15 +21,15 @@ public final class ImageSourcesService extends ImageSourcesGrpc.ImageSourcesImpl
   }
 
   @Override
-  public void find(FindImageRequest request, StreamObserver<FindImageResponse> answer) {
+  public void find(FindImageRequest request, StreamObserver<FindImageResponse> observer) {
     String nodeId = Caller.current().nodeId();
     leading.get().ifPresentOrElse(finder -> finder.find(nodeId, request).whenComplete((response, failure) -> {
       if (failure == null) {
-        answer.onNext(response);
-        answer.onCompleted();
+        observer.onNext(response);
+        observer.onCompleted();
       } else {
-        answer.onError(failure);
+        observer.onError(failure);
       }
-    }), () -> answer.onError(NOT_LEADING.asRuntimeException()));
+    }), () -> observer.onError(NOT_LEADING.asRuntimeException()));
   }
 }

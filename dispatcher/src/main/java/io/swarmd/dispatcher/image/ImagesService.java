@@ -26,7 +26,7 @@ import io.swarmd.api.v1.RemoveImages;
 import io.swarmd.api.v1.StoredImage;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.image.NodeQuery.Outcome;
-import io.swarmd.dispatcher.image.RelayLimiter.Journey;
+import io.swarmd.dispatcher.image.RelayLimiter.Delivery;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.image.ImageName;
@@ -52,7 +52,7 @@ import java.util.concurrent.CompletableFuture;
 public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   /** More would delay this manager's Raft traffic. */
-  private static final int IMAGES_AT_ONCE = 2;
+  private static final int MAX_CONCURRENT_IMAGES = 2;
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
   /** Nodes may have to save an image, or delete many. */
   private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
@@ -60,7 +60,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   private final Store store;
   private final NodeRpc rpc;
   private final ImageCalls nodes;
-  private final RelayLimiter relays = new RelayLimiter(IMAGES_AT_ONCE);
+  private final RelayLimiter relays = new RelayLimiter(MAX_CONCURRENT_IMAGES);
 
   public ImagesService(Store store, NodeRpc rpc) {
     this.store = store;
@@ -69,40 +69,40 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   }
 
   @Override
-  public void read(ReadImageRequest request, StreamObserver<ImageBytes> answer) {
+  public void read(ReadImageRequest request, StreamObserver<ImageBytes> observer) {
     String caller = Caller.current().nodeId();
     try {
       OwnTask.require(request.getTaskId(), caller, store.view());
     } catch (StatusRuntimeException refused) {
-      answer.onError(refused);
+      observer.onError(refused);
       return;
     }
-    Journey journey = new Journey(caller, request.getImageDigest());
+    Delivery journey = new Delivery(caller, request.getImageDigest());
     NodeRpc.Relay relay = rpc.stream(
         OpenConnection.newBuilder().setNodeId(request.getNodeId()).setImage(ImageCall.newBuilder().setRead(request)).build(),
-        (ServerCallStreamObserver<ImageBytes>) answer, failure -> failure);
+        (ServerCallStreamObserver<ImageBytes>) observer, failure -> failure);
     relays.enter(journey, () -> relay.start().whenComplete((_, _) -> relays.leave(journey)));
   }
 
   @Override
-  public void describe(DescribeImageRequest request, StreamObserver<DescribeImageResponse> answer) {
+  public void describe(DescribeImageRequest request, StreamObserver<DescribeImageResponse> observer) {
     List<String> asked = request.getNodeId().isEmpty()
-        ? NodeQuery.askable(store.view()).stream().map(Node::getId).toList() : List.of(request.getNodeId());
+        ? NodeQuery.queryable(store.view()).stream().map(Node::getId).toList() : List.of(request.getNodeId());
     String managerId = Caller.current().nodeId();
-    describing(request.toBuilder().setBrief(true).build(), SHORT_TIMEOUT).askAll(asked, nodes)
+    describing(request.toBuilder().setBrief(true).build(), SHORT_TIMEOUT).queryAll(asked, nodes)
         .thenCompose(outcomes -> {
           List<CompletableFuture<Optional<ImageDescription>>> whole = preferredOfEachPlatform(outcomes, managerId).stream()
               .map(found -> request.getBrief() || found.getValue().getFromRegistry()
                   ? CompletableFuture.completedFuture(Optional.of(withDigest(found.getValue(), request.getReference())))
-                  : whole(found.getKey(), found.getValue())).toList();
+                  : fullDescription(found.getKey(), found.getValue())).toList();
           return CompletableFuture.allOf(whole.toArray(CompletableFuture[]::new)).thenApply(done ->
               DescribeImageResponse.newBuilder().addAllImages(whole.stream().flatMap(each -> each.join().stream()).toList())
                   .build());
-        }).whenComplete((response, failure) -> respond(answer, response, failure));
+        }).whenComplete((response, failure) -> respond(observer, response, failure));
   }
 
-  private static NodeQuery<ImageDescription> describing(DescribeImageRequest request, Duration limit) {
-    return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), limit);
+  private static NodeQuery<ImageDescription> describing(DescribeImageRequest request, Duration timeout) {
+    return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), timeout);
   }
 
   /** Gives an image of a registry the digest that it has there under the wanted name. */
@@ -112,8 +112,8 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   }
 
   /** Empty if the node fails meanwhile. */
-  private CompletableFuture<Optional<ImageDescription>> whole(String nodeId, ImageDescription brief) {
-    return describing(DescribeImageRequest.newBuilder().setReference(brief.getId()).build(), LONG_TIMEOUT).ask(nodeId, nodes)
+  private CompletableFuture<Optional<ImageDescription>> fullDescription(String nodeId, ImageDescription brief) {
+    return describing(DescribeImageRequest.newBuilder().setReference(brief.getId()).build(), LONG_TIMEOUT).query(nodeId, nodes)
         .thenApply(image -> Optional.of(image).filter(found -> !found.getManifest().isEmpty())
             .map(found -> found.toBuilder().setTaggedBySwarmd(brief.getTaggedBySwarmd()).build()))
         .exceptionally(failure -> Optional.empty());
@@ -131,9 +131,9 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   }
 
   @Override
-  public void list(ListImagesRequest request, StreamObserver<ListImagesResponse> answer) {
+  public void list(ListImagesRequest request, StreamObserver<ListImagesResponse> observer) {
     list().whenComplete((lists, failure) ->
-        respond(answer, ListImagesResponse.newBuilder().addAllNodes(failure == null ? lists : List.of()).build(), failure));
+        respond(observer, ListImagesResponse.newBuilder().addAllNodes(failure == null ? lists : List.of()).build(), failure));
   }
 
   /** The lists of all nodes that run containers, by name. Those that cannot be queried have an error instead. */
@@ -141,7 +141,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
     StoreView view = store.view();
     NodeQuery<NodeImages> query = new NodeQuery<>(
         ImageCall.newBuilder().setList(ListImagesRequest.getDefaultInstance()).build(), NodeImages.parser(), SHORT_TIMEOUT);
-    return query.askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes).thenApply(outcomes -> {
+    return query.queryAll(NodeQuery.queryable(view).stream().map(Node::getId).toList(), nodes).thenApply(outcomes -> {
       List<NodeImages> lists = new ArrayList<>();
       outcomes.forEach((nodeId, outcome) -> lists.add(named(view, nodeId, outcome)));
       view.all(Table.NODE).stream().filter(node -> !outcomes.containsKey(node.getId()))
@@ -157,8 +157,8 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   }
 
   private static NodeImages named(StoreView view, String nodeId, Outcome<NodeImages> outcome) {
-    return outcome.isAnswer() ? list(view, nodeId).addAllImages(outcome.answer().getImagesList())
-        .setError(outcome.answer().getError()).build()
+    return outcome.isAnswer() ? list(view, nodeId).addAllImages(outcome.response().getImagesList())
+        .setError(outcome.response().getError()).build()
         : list(view, nodeId).setError(reason(outcome.failure())).build();
   }
 
@@ -178,7 +178,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   }
 
   @Override
-  public void prune(PruneImagesRequest request, StreamObserver<PruneImagesResponse> answer) {
+  public void prune(PruneImagesRequest request, StreamObserver<PruneImagesResponse> observer) {
     UnneededImages unneeded = UnneededImages.of(store.view());
     list().thenCompose(lists -> {
       List<CompletableFuture<NodeImages>> gone = lists.stream().map(list -> {
@@ -188,16 +188,16 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
       }).toList();
       return CompletableFuture.allOf(gone.toArray(CompletableFuture[]::new))
           .thenApply(done -> pruned(gone.stream().map(CompletableFuture::join).toList()));
-    }).whenComplete((response, failure) -> respond(answer, response, failure));
+    }).whenComplete((response, failure) -> respond(observer, response, failure));
   }
 
   @Override
-  public void listPruned(ListPrunedRequest request, StreamObserver<PrunedImages> answer) {
+  public void listPruned(ListPrunedRequest request, StreamObserver<PrunedImages> observer) {
     try {
-      respond(answer, PrunedImages.newBuilder().addAllImages(PruneRecord.read(store.view().get(Table.RESOURCE, PruneRecord.ID)))
+      respond(observer, PrunedImages.newBuilder().addAllImages(PruneRecord.read(store.view().get(Table.RESOURCE, PruneRecord.ID)))
           .build(), null);
     } catch (UnreadableRecordException unreadable) {
-      answer.onError(Status.FAILED_PRECONDITION.withDescription(unreadable.getMessage()).asRuntimeException());
+      observer.onError(Status.FAILED_PRECONDITION.withDescription(unreadable.getMessage()).asRuntimeException());
     }
   }
 
@@ -207,7 +207,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
         .build();
     StoreView view = store.view();
     return new NodeQuery<>(ImageCall.newBuilder().setRemove(ids).build(), NodeImages.parser(), LONG_TIMEOUT)
-        .ask(chosen.getNodeId(), nodes)
+        .query(chosen.getNodeId(), nodes)
         .handle((removed, failure) -> named(view, chosen.getNodeId(), new Outcome<>(removed, failure)));
   }
 
@@ -216,12 +216,12 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
         nodes.stream().flatMap(node -> node.getImagesList().stream()).mapToLong(StoredImage::getSize).sum()).build();
   }
 
-  private static <T extends Message> void respond(StreamObserver<T> answer, T response, Throwable failure) {
+  private static <T extends Message> void respond(StreamObserver<T> observer, T response, Throwable failure) {
     if (failure == null) {
-      answer.onNext(response);
-      answer.onCompleted();
+      observer.onNext(response);
+      observer.onCompleted();
     } else {
-      answer.onError(FailureCause.of(failure));
+      observer.onError(FailureCause.of(failure));
     }
   }
 }

@@ -17,13 +17,13 @@ import java.util.function.Consumer;
  * @param transfers from node to node, by the waiting task
  * @param silent the nodes that cannot serve while still receiving
  * @param registry the state of the registry pull
- * @param askedNanos when all nodes were last queried
+ * @param queriedNanos when all nodes were last queried
  */
 record KnownImage(Map<String, ImageDescription> copies, Map<String, ImageDescription> spare, Map<String, Transfer> transfers,
-    Set<String> silent, RegistryState registry, OptionalLong askedNanos) {
+    Set<String> silent, RegistryState registry, OptionalLong queriedNanos) {
 
   static final KnownImage NOTHING =
-      new KnownImage(Map.of(), Map.of(), Map.of(), Set.of(), new RegistryState.Unasked(), OptionalLong.empty());
+      new KnownImage(Map.of(), Map.of(), Map.of(), Set.of(), new RegistryState.NotQueried(), OptionalLong.empty());
 
   /** @param image what the source offers */
   record Transfer(String to, String from, ImageDescription image) {}
@@ -31,7 +31,7 @@ record KnownImage(Map<String, ImageDescription> copies, Map<String, ImageDescrip
   /** One node at a time pulls from the registry for all. */
   sealed interface RegistryState {
 
-    record Unasked() implements RegistryState {}
+    record NotQueried() implements RegistryState {}
 
     /** @param failures how often others failed before, in a row */
     record Pulling(String taskId, String nodeId, int failures) implements RegistryState {}
@@ -39,13 +39,13 @@ record KnownImage(Map<String, ImageDescription> copies, Map<String, ImageDescrip
     /**
      * @param failures in a row
      * @param isFinal whether the registry has no image of this name
-     * @param againNanos when it may be retried
+     * @param retryAtNanos when it may be retried
      */
-    record Failed(String reason, int failures, boolean isFinal, long againNanos) implements RegistryState {}
+    record Failed(String reason, int failures, boolean isFinal, long retryAtNanos) implements RegistryState {}
   }
 
   KnownImage with(RegistryState now) {
-    return new KnownImage(copies, spare, transfers, silent, now, askedNanos);
+    return new KnownImage(copies, spare, transfers, silent, now, queriedNanos);
   }
 
   KnownImage withCopy(String nodeId, ImageDescription image) {
@@ -57,10 +57,10 @@ record KnownImage(Map<String, ImageDescription> copies, Map<String, ImageDescrip
   }
 
   KnownImage withCopies(Map<String, ImageDescription> now) {
-    return new KnownImage(Map.copyOf(now), spare, transfers, silent, registry, askedNanos);
+    return new KnownImage(Map.copyOf(now), spare, transfers, silent, registry, queriedNanos);
   }
 
-  KnownImage asked(Map<String, ImageDescription> outdated, long nanos) {
+  KnownImage queried(Map<String, ImageDescription> outdated, long nanos) {
     return new KnownImage(copies, Map.copyOf(outdated), transfers, silent, registry, OptionalLong.of(nanos));
   }
 
@@ -73,13 +73,13 @@ record KnownImage(Map<String, ImageDescription> copies, Map<String, ImageDescrip
   }
 
   private KnownImage withTransfers(Map<String, Transfer> now) {
-    return new KnownImage(copies, spare, now, silent, registry, askedNanos);
+    return new KnownImage(copies, spare, now, silent, registry, queriedNanos);
   }
 
   KnownImage withSilent(String nodeId) {
     Set<String> more = new HashSet<>(silent);
     more.add(nodeId);
-    return new KnownImage(copies, spare, transfers, Set.copyOf(more), registry, askedNanos);
+    return new KnownImage(copies, spare, transfers, Set.copyOf(more), registry, queriedNanos);
   }
 
   private static <V> Map<String, V> changed(Map<String, V> map, Consumer<Map<String, V>> change) {

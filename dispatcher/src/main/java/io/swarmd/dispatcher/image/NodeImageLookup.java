@@ -15,8 +15,8 @@ import io.swarmd.dispatcher.image.NodeQuery.Outcome;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.image.ImageName;
+import io.swarmd.model.image.PullFailureKind;
 import io.swarmd.model.image.RegistryLogin;
-import io.swarmd.model.image.RegistryRefusal;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
@@ -43,14 +43,14 @@ public final class NodeImageLookup implements ImageLookup {
   private static final Duration ALL_NODES_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration REGISTRY_TIMEOUT_IN_CREATE = Duration.ofSeconds(3);
   /** How long calls skip a registry after it timed out. */
-  private static final Duration SILENCE_REMEMBERED = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT_COOLDOWN = Duration.ofMinutes(1);
 
   private final Environment environment;
   private final Store store;
   private final ImageCalls nodes;
-  private final Map<Silence, Long> silentSince = new ConcurrentHashMap<>();
+  private final Map<TimedOutRegistry, Long> timedOutAt = new ConcurrentHashMap<>();
 
-  private record Silence(String host, Duration timeout) {}
+  private record TimedOutRegistry(String host, Duration timeout) {}
 
   public NodeImageLookup(Environment environment, Store store, ImageCalls nodes) {
     this.environment = environment;
@@ -71,14 +71,14 @@ public final class NodeImageLookup implements ImageLookup {
   /** Empty if no node can be queried. */
   private Optional<Search> search(ServiceSpec spec, String managerId, boolean isNew) {
     StoreView view = store.view();
-    return view.get(Table.NODE, managerId).filter(NodeImageLookup::asksRegistries)
-        .or(() -> view.all(Table.NODE).stream().filter(NodeImageLookup::asksRegistries).findFirst())
+    return view.get(Table.NODE, managerId).filter(NodeImageLookup::canQueryRegistries)
+        .or(() -> view.all(Table.NODE).stream().filter(NodeImageLookup::canQueryRegistries).findFirst())
         .map(first -> new Search(spec, managerId, first.getId(), isNew, view));
   }
 
-  private static boolean asksRegistries(Node node) {
+  private static boolean canQueryRegistries(Node node) {
     String executor = node.getDescription().getEngine().getLabelsOrDefault(NetworkCarrier.EXECUTOR_LABEL, "");
-    return executor.equals("docker") && NodeQuery.isAskable(node) && !Release.FIFTH.isUnknownTo(node.getDescription());
+    return executor.equals("docker") && NodeQuery.isQueryable(node) && !Release.FIFTH.isUnknownTo(node.getDescription());
   }
 
   private static <T> CompletableFuture<Optional<T>> nothing() {
@@ -116,7 +116,7 @@ public final class NodeImageLookup implements ImageLookup {
 
     CompletableFuture<Optional<ResolvedImage>> resolve() {
       CompletableFuture<ImageDescription> onManager = firstNodeId.equals(managerId) && !isRegistryOnly()
-          ? describing(container.getImage(), TIMEOUT).ask(managerId, nodes)
+          ? describing(container.getImage(), TIMEOUT).query(managerId, nodes)
           : CompletableFuture.completedFuture(ImageDescription.getDefaultInstance());
       return onManager.thenCompose(this::resolveWith).exceptionally(_ -> Optional.empty());
     }
@@ -125,25 +125,25 @@ public final class NodeImageLookup implements ImageLookup {
       if (TagChoice.isOwnBuild(own) && ImageName.of(container.getImage()).isPlain()) {
         return result(byId(own));
       }
-      return askRegistry(container.getImage()).thenCompose(answer -> answer.getDigest().isEmpty()
+      return queryRegistry(container.getImage()).thenCompose(answer -> answer.getDigest().isEmpty()
           ? resolveWithoutRegistry(own, !answer.getError().isEmpty())
           : result(ResolvedImage.newBuilder().setReference(container.getImage()).setDigest(answer.getDigest()).build()));
     }
 
-    /** @param isRefused false if the registry did not respond, so a task may still pull the image */
-    private CompletableFuture<Optional<ResolvedImage>> resolveWithoutRegistry(ImageDescription own, boolean isRefused) {
+    /** @param isRejected false if the registry did not respond, so a task may still pull the image */
+    private CompletableFuture<Optional<ResolvedImage>> resolveWithoutRegistry(ImageDescription own, boolean isRejected) {
       if (TagChoice.isOwnBuild(own)) {
         return result(byId(own));
       }
       boolean wasOfNode = ResolvedImages.id(container).isPresent();
-      if (isRegistryOnly() || !isRefused && !wasOfNode) {
+      if (isRegistryOnly() || !isRejected && !wasOfNode) {
         return nothing();
       }
       if (ResolvedImages.of(container).isPresent() && !wasOfNode) {
         // An outage of the registry must not bring an unpushed build or an outdated copy into the service.
         return result(container.getResolvedImage());
       }
-      return askAllNodes(container.getImage()).thenApply(TagChoice::found).thenApply(this::chooseAmong);
+      return queryAllNodes(container.getImage()).thenApply(TagChoice::found).thenApply(this::chooseAmong);
     }
 
     private Optional<ResolvedImage> chooseAmong(Map<String, ImageDescription> found) {
@@ -169,12 +169,12 @@ public final class NodeImageLookup implements ImageLookup {
     CompletableFuture<Optional<Missing>> findMissing() {
       ServiceConstraints constraints = ServiceConstraints.of(spec.getTask());
       List<Node> candidates = view.all(Table.NODE).stream().filter(constraints::met).filter(this::mayRunImage).toList();
-      if (candidates.isEmpty() || !candidates.stream().allMatch(NodeQuery::isAskable)) {
+      if (candidates.isEmpty() || !candidates.stream().allMatch(NodeQuery::isQueryable)) {
         return nothing();
       }
       String reference = ResolvedImages.exactReference(container);
-      return askAllNodes(reference).thenCompose(outcomes -> {
-        if (!outcomes.values().stream().allMatch(outcome -> outcome.isAnswer() && outcome.answer().getId().isEmpty())) {
+      return queryAllNodes(reference).thenCompose(outcomes -> {
+        if (!outcomes.values().stream().allMatch(outcome -> outcome.isAnswer() && outcome.response().getId().isEmpty())) {
           return nothing();
         }
         return WantedImage.isId(reference) ? result(new Missing("no node has " + reference, true))
@@ -191,36 +191,37 @@ public final class NodeImageLookup implements ImageLookup {
     /** Nodes have routes and credential helpers of their own, so all of them must fail. Usually the first one does not. */
     private CompletableFuture<Optional<Missing>> findMissingAtRegistry(String reference, List<Node> candidates) {
       List<String> others = candidates.stream().map(Node::getId).filter(id -> !id.equals(firstNodeId)).toList();
-      return askRegistry(reference).thenCompose(first -> {
+      return queryRegistry(reference).thenCompose(first -> {
         if (first.getError().isEmpty()) {
           return nothing();
         }
         Missing missing = new Missing("no node has it, and the registry answered: " + first.getError(),
-            RegistryRefusal.of(first.getError()) == RegistryRefusal.DENIED);
-        return registryQuery(reference, ALL_NODES_TIMEOUT).askAll(others, nodes)
-            .thenApply(outcomes -> Optional.of(missing).filter(_ -> outcomes.values().stream().allMatch(Search::isRefusal)));
+            PullFailureKind.of(first.getError()) == PullFailureKind.DENIED);
+        return registryQuery(reference, ALL_NODES_TIMEOUT).queryAll(others, nodes)
+            .thenApply(outcomes -> Optional.of(missing).filter(_ -> outcomes.values().stream().allMatch(Search::isRejection)));
       });
     }
 
-    private static boolean isRefusal(Outcome<RegistryAnswer> outcome) {
-      return outcome.isAnswer() && !outcome.answer().getError().isEmpty();
+    private static boolean isRejection(Outcome<RegistryAnswer> outcome) {
+      return outcome.isAnswer() && !outcome.response().getError().isEmpty();
     }
 
-    private CompletableFuture<Map<String, Outcome<ImageDescription>>> askAllNodes(String reference) {
-      return describing(reference, ALL_NODES_TIMEOUT).askAll(NodeQuery.askable(view).stream().map(Node::getId).toList(), nodes);
+    private CompletableFuture<Map<String, Outcome<ImageDescription>>> queryAllNodes(String reference) {
+      return describing(reference, ALL_NODES_TIMEOUT).queryAll(NodeQuery.queryable(view).stream().map(Node::getId).toList(),
+          nodes);
     }
 
     /** The result is empty if there was no response. */
-    private CompletableFuture<RegistryAnswer> askRegistry(String reference) {
+    private CompletableFuture<RegistryAnswer> queryRegistry(String reference) {
       NodeQuery<RegistryAnswer> query = registryQuery(reference, isNew ? REGISTRY_TIMEOUT_IN_CREATE : TIMEOUT);
-      Silence silence = new Silence(ImageName.of(reference).host(), query.limit());
-      silentSince.values().removeIf(since -> environment.monotonicNanos() - since > SILENCE_REMEMBERED.toNanos());
-      if (silentSince.containsKey(silence)) {
+      TimedOutRegistry silence = new TimedOutRegistry(ImageName.of(reference).host(), query.timeout());
+      timedOutAt.values().removeIf(since -> environment.monotonicNanos() - since > TIMEOUT_COOLDOWN.toNanos());
+      if (timedOutAt.containsKey(silence)) {
         return CompletableFuture.completedFuture(RegistryAnswer.getDefaultInstance());
       }
-      return query.ask(firstNodeId, nodes).exceptionally(failure -> {
+      return query.query(firstNodeId, nodes).exceptionally(failure -> {
         if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
-          silentSince.put(silence, environment.monotonicNanos());
+          timedOutAt.put(silence, environment.monotonicNanos());
         }
         return RegistryAnswer.getDefaultInstance();
       });

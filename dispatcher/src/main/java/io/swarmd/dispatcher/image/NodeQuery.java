@@ -20,24 +20,24 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param <T> the response type
  */
-record NodeQuery<T extends Message>(ImageCall call, Parser<T> answers, Duration limit) {
+record NodeQuery<T extends Message>(ImageCall call, Parser<T> parser, Duration timeout) {
 
   /** The ready nodes that run containers, without Docker Engines, which do not know the call. */
-  static List<Node> askable(StoreView view) {
-    return view.all(Table.NODE).stream().filter(NodeQuery::isAskable).toList();
+  static List<Node> queryable(StoreView view) {
+    return view.all(Table.NODE).stream().filter(NodeQuery::isQueryable).toList();
   }
 
-  static boolean isAskable(Node node) {
+  static boolean isQueryable(Node node) {
     return node.getStatus().getState() == NodeStatus.State.READY && NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE
         && !NetworkCarrier.runsProcesses(node.getDescription());
   }
 
-  CompletableFuture<T> ask(String nodeId, ImageCalls nodes) {
-    return nodes.ask(nodeId, call, limit).thenApply(answer -> NodeRpc.parse(answers, answer));
+  CompletableFuture<T> query(String nodeId, ImageCalls nodes) {
+    return nodes.send(nodeId, call, timeout).thenApply(response -> NodeRpc.parse(parser, response));
   }
 
   /** A node's response or failure. */
-  record Outcome<T>(T answer, Throwable failure) {
+  record Outcome<T>(T response, Throwable failure) {
 
     boolean isAnswer() {
       return failure == null;
@@ -45,7 +45,7 @@ record NodeQuery<T extends Message>(ImageCall call, Parser<T> answers, Duration 
   }
 
   /** Queries many nodes; completes when each has responded or failed. */
-  CompletableFuture<Map<String, Outcome<T>>> askAll(Collection<String> nodeIds, ImageCalls nodes) {
-    return NodeRpc.callEach(nodeIds, nodeId -> ask(nodeId, nodes).handle(Outcome::new));
+  CompletableFuture<Map<String, Outcome<T>>> queryAll(Collection<String> nodeIds, ImageCalls nodes) {
+    return NodeRpc.callEach(nodeIds, nodeId -> query(nodeId, nodes).handle(Outcome::new));
   }
 }

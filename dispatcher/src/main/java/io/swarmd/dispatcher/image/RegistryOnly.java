@@ -23,7 +23,7 @@ final class RegistryOnly {
   private RegistryOnly() {}
 
   /** Whether the task's service has the label, or another with this image that is of the same team or of none. */
-  static boolean holds(Task task, StoreView view) {
+  static boolean applies(Task task, StoreView view) {
     return ServiceOption.REGISTRY_ONLY.isOn(task.getServiceAnnotations()) || view.all(Table.SERVICE).stream()
         .filter(service -> ServiceOption.REGISTRY_ONLY.isOn(service.getSpec()))
         .filter(service -> isSame(image(service), task.getSpec().getContainer().getImage()))
@@ -41,7 +41,7 @@ final class RegistryOnly {
         || first.hasDigest() && first.digest().equals(second.digest());
   }
 
-  static void answer(FindImageRequest request, CompletableFuture<FindImageResponse> answer) {
+  static void respond(FindImageRequest request, CompletableFuture<FindImageResponse> answer) {
     String error = request.getRegistryError();
     if (error.isEmpty()) {
       answer.complete(FindImageResponse.newBuilder().setAskRegistry(AskRegistry.getDefaultInstance()).build());
@@ -49,7 +49,7 @@ final class RegistryOnly {
     }
     String reason = "the registry answered: " + error + " (other nodes are not asked, because of the label "
         + ServiceOption.REGISTRY_ONLY.label() + ")";
-    if (SourceRules.failure(new RegistryState.Unasked(), error, 0).isFinal()) {
+    if (SourceRules.failure(new RegistryState.NotQueried(), error, 0).isFinal()) {
       answer.completeExceptionally(Status.NOT_FOUND.withDescription(reason).asRuntimeException());
     } else {
       answer.complete(FindImageResponse.newBuilder()

@@ -13,42 +13,42 @@ import java.util.Queue;
 final class RelayLimiter {
 
   /** One image being relayed to one node. */
-  record Journey(String nodeId, String imageDigest) {}
+  record Delivery(String nodeId, String imageDigest) {}
 
-  private final int most;
+  private final int maxImages;
   /** How many parts of each image are in flight. */
-  private final Map<Journey, Integer> going = new HashMap<>();
-  private final Map<Journey, Queue<Runnable>> waiting = new LinkedHashMap<>();
+  private final Map<Delivery, Integer> inFlight = new HashMap<>();
+  private final Map<Delivery, Queue<Runnable>> waiting = new LinkedHashMap<>();
 
-  RelayLimiter(int most) {
-    this.most = most;
+  RelayLimiter(int maxImages) {
+    this.maxImages = maxImages;
   }
 
   /** Starts a part now or when it is its turn. Each started part has to {@link #leave}. */
-  void enter(Journey journey, Runnable start) {
+  void enter(Delivery delivery, Runnable start) {
     synchronized (this) {
-      if (!going.containsKey(journey) && going.size() >= most) {
-        waiting.computeIfAbsent(journey, first -> new ArrayDeque<>()).add(start);
+      if (!inFlight.containsKey(delivery) && inFlight.size() >= maxImages) {
+        waiting.computeIfAbsent(delivery, first -> new ArrayDeque<>()).add(start);
         return;
       }
-      going.merge(journey, 1, Integer::sum);
+      inFlight.merge(delivery, 1, Integer::sum);
     }
     start.run();
   }
 
-  void leave(Journey journey) {
+  void leave(Delivery delivery) {
     Queue<Runnable> next;
     synchronized (this) {
-      if (going.merge(journey, -1, Integer::sum) > 0) {
+      if (inFlight.merge(delivery, -1, Integer::sum) > 0) {
         return;
       }
-      going.remove(journey);
+      inFlight.remove(delivery);
       if (waiting.isEmpty()) {
         return;
       }
-      Journey first = waiting.keySet().iterator().next();
+      Delivery first = waiting.keySet().iterator().next();
       next = waiting.remove(first);
-      going.put(first, next.size());
+      inFlight.put(first, next.size());
     }
     next.forEach(Runnable::run);
   }

@@ -2,7 +2,7 @@ package io.swarmd.dispatcher.image;
 
 import io.swarmd.dispatcher.image.KnownImage.RegistryState;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
-import io.swarmd.model.image.RegistryRefusal;
+import io.swarmd.model.image.PullFailureKind;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 final class SourceRules {
 
   /** More concurrent readers through managers would not be faster. */
-  private static final int READERS_MAX = 2;
-  private static final Duration ASK_NODES_AGAIN = Duration.ofSeconds(10);
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
-  private static final Duration FIRST_PAUSE_AT_LIMIT = Duration.ofMinutes(1);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(30);
-  private static final int LONGEST_WAIT_SECONDS = 10;
+  private static final int MAX_READERS = 2;
+  private static final Duration NODE_QUERY_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(10);
+  private static final Duration INITIAL_RATE_LIMIT_BACKOFF = Duration.ofMinutes(1);
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(30);
+  private static final int MAX_WAIT_SECONDS = 10;
 
   private SourceRules() {}
 
@@ -33,14 +33,14 @@ final class SourceRules {
     record Keep() implements Step {}
 
     /** It gets the image from this node. */
-    record Take(String nodeId) implements Step {}
+    record CopyFrom(String nodeId) implements Step {}
 
     /** This node must describe its image first. */
     record Describe(String nodeId) implements Step {}
 
-    record AskAllNodes() implements Step {}
+    record QueryAllNodes() implements Step {}
 
-    record AskRegistry() implements Step {}
+    record PullFromRegistry() implements Step {}
 
     /** The registry failed: fall back to the nodes' copies. */
     record UseSpare() implements Step {}
@@ -60,85 +60,85 @@ final class SourceRules {
     if (image.copies().containsKey(nodeId) && !failed.contains(nodeId)) {
       return new Step.Keep();
     }
-    Set<String> useless = fedBy(image.transfers().values(), nodeId);
-    useless.addAll(failed);
-    useless.add(nodeId);
-    Optional<String> source = source(image, useless);
+    Set<String> excluded = downstreamOf(image.transfers().values(), nodeId);
+    excluded.addAll(failed);
+    excluded.add(nodeId);
+    Optional<String> source = source(image, excluded);
     if (source.isPresent()) {
       boolean isDescribed = image.offer(source.get()).filter(offer -> !offer.getManifest().isEmpty()).isPresent();
-      return isDescribed ? new Step.Take(source.get()) : new Step.Describe(source.get());
+      return isDescribed ? new Step.CopyFrom(source.get()) : new Step.Describe(source.get());
     }
     List<String> receivers = image.transfers().values().stream().map(Transfer::to)
-        .filter(other -> !useless.contains(other)).distinct().sorted().toList();
+        .filter(other -> !excluded.contains(other)).distinct().sorted().toList();
     if (!receivers.isEmpty()) {
       return new Step.Wait(receivers, "", 1);
     }
     if (image.registry() instanceof RegistryState.Pulling pulling) {
       return new Step.Wait(List.of(pulling.nodeId()), "", 2);
     }
-    return image.askedNanos().isEmpty() ? new Step.AskAllNodes() : elsewhere(image, isPinned, nowNanos);
+    return image.queriedNanos().isEmpty() ? new Step.QueryAllNodes() : withoutSource(image, isPinned, nowNanos);
   }
 
   /**
    * The step for a task of an update. Its predecessor may have stopped, so it does not wait for the registry: it fails, and the
    * update pauses or rolls back. It tries once itself, because its login may differ, or the cause be gone.
    *
-   * @param hasAsked whether the registry has just rejected this task
+   * @param hasTried whether the registry has just rejected this task
    */
-  static Step inUpdate(Step usual, boolean hasAsked) {
-    String reason = switch (usual) {
+  static Step inUpdate(Step defaultStep, boolean hasTried) {
+    String reason = switch (defaultStep) {
       case Step.Wait wait -> wait.reason();
       case Step.Fail fail -> fail.reason();
       default -> "";
     };
-    return reason.isEmpty() ? usual : hasAsked ? new Step.Fail(reason) : new Step.AskRegistry();
+    return reason.isEmpty() ? defaultStep : hasTried ? new Step.Fail(reason) : new Step.PullFromRegistry();
   }
 
   /** The step for an image that only nodes can have. Whatever the registry has under its tag is another image. */
-  static Step withoutRegistry(Step usual, KnownImage image, long nowNanos) {
-    if (!(usual instanceof Step.AskRegistry)) {
-      return usual;
+  static Step withoutRegistry(Step defaultStep, KnownImage image, long nowNanos) {
+    if (!(defaultStep instanceof Step.PullFromRegistry)) {
+      return defaultStep;
     }
-    return nowNanos - image.askedNanos().orElseThrow() >= ASK_NODES_AGAIN.toNanos() ? new Step.AskAllNodes()
+    return nowNanos - image.queriedNanos().orElseThrow() >= NODE_QUERY_INTERVAL.toNanos() ? new Step.QueryAllNodes()
         : new Step.Wait(List.of(), "no node has the image that the tag was resolved to: update the service with --force",
-            LONGEST_WAIT_SECONDS);
+            MAX_WAIT_SECONDS);
   }
 
   /** No node can serve the image. */
-  private static Step elsewhere(KnownImage image, boolean isPinned, long nowNanos) {
+  private static Step withoutSource(KnownImage image, boolean isPinned, long nowNanos) {
     if (!(image.registry() instanceof RegistryState.Failed failure)) {
-      return new Step.AskRegistry();
+      return new Step.PullFromRegistry();
     }
     if (!image.spare().isEmpty()) {
       return new Step.UseSpare();
     }
-    if (nowNanos - image.askedNanos().getAsLong() >= ASK_NODES_AGAIN.toNanos()) {
-      return new Step.AskAllNodes();
+    if (nowNanos - image.queriedNanos().getAsLong() >= NODE_QUERY_INTERVAL.toNanos()) {
+      return new Step.QueryAllNodes();
     }
-    if (nowNanos - failure.againNanos() >= 0) {
-      return new Step.AskRegistry();
+    if (nowNanos - failure.retryAtNanos() >= 0) {
+      return new Step.PullFromRegistry();
     }
     // An image with a digest existed somewhere, and its node may return. An unknown tag may be a typo.
     String reason = "no node has it, and the registry answered: " + failure.reason();
     if (failure.isFinal() && !isPinned) {
       return new Step.Fail(reason);
     }
-    long seconds = Duration.ofNanos(failure.againNanos() - nowNanos).toSeconds() + 1;
-    return new Step.Wait(List.of(), reason, (int) Math.min(seconds, LONGEST_WAIT_SECONDS));
+    long seconds = Duration.ofNanos(failure.retryAtNanos() - nowNanos).toSeconds() + 1;
+    return new Step.Wait(List.of(), reason, (int) Math.min(seconds, MAX_WAIT_SECONDS));
   }
 
   /**
    * The node to read from. Each serves one other at a time where possible, also while it still receives; the first bytes then
    * reach the last node early.
    */
-  private static Optional<String> source(KnownImage image, Set<String> useless) {
+  private static Optional<String> source(KnownImage image, Set<String> excluded) {
     Stream<Candidate> copies = image.copies().entrySet().stream()
         .map(copy -> new Candidate(copy.getKey(), readers(image, copy.getKey()), false, copy.getValue().getManifest().isEmpty()));
     Stream<Candidate> receivers = image.transfers().values().stream().map(Transfer::to).distinct()
         .filter(other -> !image.copies().containsKey(other) && !image.silent().contains(other))
         .map(other -> new Candidate(other, readers(image, other), true, false));
-    return Stream.concat(copies, receivers).filter(candidate -> !useless.contains(candidate.nodeId()))
-        .filter(candidate -> candidate.readers() < (candidate.stillReceives() ? 1 : READERS_MAX))
+    return Stream.concat(copies, receivers).filter(candidate -> !excluded.contains(candidate.nodeId()))
+        .filter(candidate -> candidate.readers() < (candidate.stillReceives() ? 1 : MAX_READERS))
         .min(Candidate.ORDER).map(Candidate::nodeId);
   }
 
@@ -161,14 +161,14 @@ final class SourceRules {
   static KnownImage withoutCycles(KnownImage image, Stream<Transfer> all, String nodeId) {
     Set<String> digests = image.transfers().values().stream().map(own -> own.image().getDigest()).collect(Collectors.toSet());
     KnownImage usable = image;
-    for (String fed : fedBy(all.filter(transfer -> digests.contains(transfer.image().getDigest())).toList(), nodeId)) {
+    for (String fed : downstreamOf(all.filter(transfer -> digests.contains(transfer.image().getDigest())).toList(), nodeId)) {
       usable = usable.withSilent(fed);
     }
     return usable;
   }
 
   /** The nodes whose bytes come from this one, also by way of others: it cannot read from them. */
-  private static Set<String> fedBy(Collection<Transfer> transfers, String nodeId) {
+  private static Set<String> downstreamOf(Collection<Transfer> transfers, String nodeId) {
     Set<String> fed = new HashSet<>();
     boolean grows = true;
     while (grows) {
@@ -183,17 +183,17 @@ final class SourceRules {
   /** The registry's state after a failure. A rate limit causes a longer backoff. */
   static RegistryState.Failed failure(RegistryState before, String reason, long nowNanos) {
     int failures = 1 + failures(before);
-    RegistryRefusal refusal = RegistryRefusal.of(reason);
-    Duration first = refusal == RegistryRefusal.LIMIT ? FIRST_PAUSE_AT_LIMIT : FIRST_PAUSE;
+    PullFailureKind refusal = PullFailureKind.of(reason);
+    Duration first = refusal == PullFailureKind.LIMIT ? INITIAL_RATE_LIMIT_BACKOFF : INITIAL_BACKOFF;
     Duration pause = first.multipliedBy(1L << Math.min(failures - 1, 10));
-    return new RegistryState.Failed(reason, failures, refusal == RegistryRefusal.DENIED,
-        nowNanos + (pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE).toNanos());
+    return new RegistryState.Failed(reason, failures, refusal == PullFailureKind.DENIED,
+        nowNanos + (pause.compareTo(MAX_BACKOFF) < 0 ? pause : MAX_BACKOFF).toNanos());
   }
 
   /** The number of consecutive registry failures. */
   static int failures(RegistryState registry) {
     return switch (registry) {
-      case RegistryState.Unasked unasked -> 0;
+      case RegistryState.NotQueried unasked -> 0;
       case RegistryState.Pulling pulling -> pulling.failures();
       case RegistryState.Failed failed -> failed.failures();
     };

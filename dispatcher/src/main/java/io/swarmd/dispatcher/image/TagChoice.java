@@ -54,8 +54,9 @@ final class TagChoice {
 
   /** The images of the nodes that have one. */
   static Map<String, ImageDescription> found(Map<String, Outcome<ImageDescription>> outcomes) {
-    return outcomes.entrySet().stream().filter(node -> node.getValue().isAnswer() && !node.getValue().answer().getId().isEmpty())
-        .collect(Collectors.toMap(Map.Entry::getKey, node -> node.getValue().answer()));
+    return outcomes.entrySet().stream().filter(node -> node.getValue().isAnswer() && !node.getValue().response().getId()
+        .isEmpty())
+        .collect(Collectors.toMap(Map.Entry::getKey, node -> node.getValue().response()));
   }
 
   private static boolean isManager(String nodeId, StoreView view) {

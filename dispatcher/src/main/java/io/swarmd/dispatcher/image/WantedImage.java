@@ -56,7 +56,7 @@ record WantedImage(String reference, Optional<Version> version, String architect
   }
 
   /** Whether a task specifies the same image, on any architecture. */
-  boolean isOf(Task task) {
+  boolean isUsedBy(Task task) {
     String image = ResolvedImages.pullReference(task.getSpec().getContainer());
     return version.map(own -> own.equals(Version.of(task))).orElseGet(() -> image.equals(reference)
         || !reference.startsWith(ID) && image.endsWith("@" + ImageName.of(reference).digest()));

@@ -15,13 +15,14 @@ import java.util.concurrent.CompletableFuture;
 /** Queries nodes for their local volumes. Thread-safe. */
 public record NodeVolumeCalls(NodeRpc rpc) {
 
-  private static final Duration LISTING = Duration.ofSeconds(10);
-  private static final Duration REMOVAL = Duration.ofSeconds(50);
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration REMOVE_TIMEOUT = Duration.ofSeconds(50);
 
   /** Returns each node's response by its id. That of a failed node has the reason. */
-  public CompletableFuture<Map<String, NodeVolumes>> ask(List<String> nodeIds, LocalVolumesCall call) {
+  public CompletableFuture<Map<String, NodeVolumes>> query(List<String> nodeIds, LocalVolumesCall call) {
     return NodeRpc.callEach(nodeIds, nodeId -> rpc.call(
-            OpenConnection.newBuilder().setNodeId(nodeId).setLocalVolumes(call).build(), call.getRemove() ? REMOVAL : LISTING)
+            OpenConnection.newBuilder().setNodeId(nodeId).setLocalVolumes(call).build(), call.getRemove() ? REMOVE_TIMEOUT
+            : LIST_TIMEOUT)
         .thenApply(answer -> NodeRpc.parse(NodeVolumes.parser(), answer)).exceptionally(NodeVolumeCalls::failed));
   }
 

@@ -47,19 +47,19 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
   }
 
   @Override
-  public void read(ReadVolumeRequest request, StreamObserver<ImageBytes> answer) {
+  public void read(ReadVolumeRequest request, StreamObserver<ImageBytes> observer) {
     StoreView view = store.view();
     try {
       Task task = OwnTask.require(request.getTaskId(), Caller.current().nodeId(), view);
       VolumeCall call = callFor(task, request.getMount(), view);
       // Not UNAVAILABLE, because the reader would then avoid this manager.
       nodes.stream(OpenConnection.newBuilder().setNodeId(task.getCopyFromNodeId()).setVolume(call).build(),
-          (ServerCallStreamObserver<ImageBytes>) answer, failure -> Status.FAILED_PRECONDITION.withDescription(
+          (ServerCallStreamObserver<ImageBytes>) observer, failure -> Status.FAILED_PRECONDITION.withDescription(
               ReasonCode.SOURCE_NODE_FAILED + call.getNodeName() + ": "
                   + Objects.requireNonNullElse(failure.getDescription(), failure.getCode())))
           .start();
     } catch (StatusRuntimeException refused) {
-      answer.onError(refused);
+      observer.onError(refused);
     }
   }
 
@@ -71,16 +71,16 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
   static VolumeCall callFor(Task task, int mount, StoreView view) {
     if (task.getCopyFromNodeId().isEmpty() || !TaskStates.wanted(task)
         || TaskStates.observed(task) > TaskState.READY_VALUE) {
-      throw waitsForNoCopy(task);
+      throw noCopyPending(task);
     }
     Node source = view.get(Table.NODE, task.getCopyFromNodeId())
-        .orElseThrow(() -> refusal("node " + task.getCopyFromNodeId() + ", which has it, was removed"));
+        .orElseThrow(() -> rejection("node " + task.getCopyFromNodeId() + ", which has it, was removed"));
     String name = NodeName.of(source);
     if (source.getStatus().getState() == NodeStatus.State.DOWN) {
-      throw refusal("node " + name + ", which has it, is down");
+      throw rejection("node " + name + ", which has it, is down");
     }
     if (!Sticky.copies(source)) {
-      throw refusal("node " + name + ", which has it, has no swarmd that could send it");
+      throw rejection("node " + name + ", which has it, has no swarmd that could send it");
     }
     Task named = TaskTemplates.expand(SlotVolumes.named(task).toBuilder().setNodeId(source.getId()).build(),
         source.getDescription());
@@ -90,30 +90,30 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
     }
     // The home may just have been forgotten. What the source has must not get the id of the next data.
     String dataId = Homes.copiedData(task, task.getSpec().getContainer().getMounts(mount), view)
-        .orElseThrow(() -> waitsForNoCopy(task));
+        .orElseThrow(() -> noCopyPending(task));
     return VolumeCall.newBuilder().setTaskId(task.getId()).setNodeName(name).setVolume(SlotVolume.newBuilder()
         .setName(named.getSpec().getContainer().getMounts(mount).getSource()).setServiceId(task.getServiceId())
         .setSlot(task.getSlot()).setDataId(dataId)).build();
   }
 
-  private static StatusRuntimeException waitsForNoCopy(Task task) {
+  private static StatusRuntimeException noCopyPending(Task task) {
     return Status.PERMISSION_DENIED.withDescription("task " + task.getId() + " waits for no copy").asRuntimeException();
   }
 
-  private static StatusRuntimeException refusal(String text) {
+  private static StatusRuntimeException rejection(String text) {
     return Status.FAILED_PRECONDITION.withDescription(text).asRuntimeException();
   }
 
   @Override
-  public void checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> answer) {
+  public void checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> observer) {
     String caller = Caller.current().nodeId();
     store.readBarrier().thenApply(current -> isStoredElsewhere(request.getVolume(), caller, store.view()))
         .whenComplete((elsewhere, failure) -> {
           if (failure == null) {
-            answer.onNext(CheckOldCopyResponse.newBuilder().setStoredElsewhere(elsewhere).build());
-            answer.onCompleted();
+            observer.onNext(CheckOldCopyResponse.newBuilder().setStoredElsewhere(elsewhere).build());
+            observer.onCompleted();
           } else {
-            answer.onError(Status.UNAVAILABLE.withDescription("no leader confirms this manager's state").asRuntimeException());
+            observer.onError(Status.UNAVAILABLE.withDescription("no leader confirms this manager's state").asRuntimeException());
           }
         });
   }

@@ -18,7 +18,7 @@ import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.route.Door;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import java.util.LinkedHashSet;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  */
 record AttachedTask(
     String nodeId, String serviceId, List<NetworkEndpoint> endpoints, List<NetworkEndpoint> own, List<IngressPort> ports,
-    boolean serving, boolean door) {
+    boolean serving, boolean proxy) {
 
   /**
    * Empty if the task has no node, has ended, or uses no network.
@@ -63,7 +63,7 @@ record AttachedTask(
                 : with(standby, endpoint(task, attachment, node, serving)), Collectors.toList())));
     List<IngressPort> ports = ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations());
     AttachedTask attached = new AttachedTask(
-        task.getNodeId(), task.getServiceId(), endpoints.get(false), endpoints.get(true), ports, serving, Door.is(task));
+        task.getNodeId(), task.getServiceId(), endpoints.get(false), endpoints.get(true), ports, serving, RouteProxy.is(task));
     return Optional.of(attached).filter(some -> !some.networkIds().isEmpty() || !ports.isEmpty());
   }
 
@@ -88,7 +88,7 @@ record AttachedTask(
         : ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations()).stream()
             .filter(port -> port.getHostAddressesCount() == 0).toList();
     // A proxy only connects to others in the networks of routes.
-    boolean isClient = Door.is(task) && !NetworkTraits.ingress(attachment.getNetwork());
+    boolean isClient = RouteProxy.is(task) && !NetworkTraits.ingress(attachment.getNetwork());
     return NetworkEndpoint.newBuilder()
         .setTaskId(task.getId())
         .setNetworkId(attachment.getNetwork().getId())
@@ -108,7 +108,7 @@ record AttachedTask(
 
   List<String> networkIds() {
     Stream<String> ids = Stream.concat(endpoints.stream(), own.stream()).map(NetworkEndpoint::getNetworkId);
-    return (door ? Stream.concat(ids, Stream.of(Topics.DOOR)) : ids).toList();
+    return (proxy ? Stream.concat(ids, Stream.of(Topics.PROXY)) : ids).toList();
   }
 
   /** The names under which containers of a network find this one, as with a Docker Engine. Pure. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class ChangeLog {
 
   /** At least this many removals are kept. */
-  static final int REMOVALS = 1_000;
+  static final int MIN_RETAINED_REMOVALS = 1_000;
 
   private final LongSupplier numbers;
   /** The number of the last change of each item; the key is the item's removal. */
@@ -56,7 +56,7 @@ final class ChangeLog {
       return false;
     }
     removed.put(next(removal), removal);
-    if (removed.size() > Math.max(REMOVALS, present.size())) {
+    if (removed.size() > Math.max(MIN_RETAINED_REMOVALS, present.size())) {
       Map.Entry<Long, NetworkChange> oldest = removed.pollFirstEntry();
       last.remove(oldest.getValue());
       forgotten = oldest.getKey();
@@ -86,7 +86,7 @@ final class ChangeLog {
   }
 
   /** Whether {@link #since} returns every change after the number. */
-  boolean remembers(long number) {
+  boolean canResumeAfter(long number) {
     return number >= forgotten;
   }
 

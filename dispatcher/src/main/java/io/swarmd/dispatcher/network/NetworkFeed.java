@@ -41,7 +41,7 @@ public final class NetworkFeed {
   private final Map<String, NodeStream> streams = new HashMap<>();
   private Optional<TopicUpdater> topicUpdater = Optional.empty();
   private Optional<Subscription> changes = Optional.empty();
-  private boolean flushPlanned;
+  private boolean flushScheduled;
   private boolean ended;
 
   public NetworkFeed(Environment environment, Store store, NetworkLimits limits) {
@@ -119,7 +119,7 @@ public final class NetworkFeed {
     loop.execute(() -> {
       if (!ended) {
         topicUpdater().dataAddresses(networkId, places);
-        planFlush();
+        scheduleFlush();
       }
     });
   }
@@ -134,28 +134,28 @@ public final class NetworkFeed {
 
     @Override
     public boolean isWokenBy(Change<?> change, StoreView after) {
-      return (change.table() != Table.SECRET && change.table() != Table.RESOURCE) || DoorItems.areChangedBy(change, after);
+      return (change.table() != Table.SECRET && change.table() != Table.RESOURCE) || ProxyItems.areChangedBy(change, after);
     }
 
     @Override
     public void onChanges(ChangeSet changeSet) {
       topicUpdater().apply(changeSet);
-      planFlush();
+      scheduleFlush();
     }
 
     @Override
     public void onResync(StoreView view) {
       topicUpdater().replace(view);
-      planFlush();
+      scheduleFlush();
     }
   }
 
   /** Flushes after the change sets that have already arrived, so that they are sent together. */
-  private void planFlush() {
-    if (!flushPlanned) {
-      flushPlanned = true;
+  private void scheduleFlush() {
+    if (!flushScheduled) {
+      flushScheduled = true;
       loop.execute(() -> {
-        flushPlanned = false;
+        flushScheduled = false;
         topicUpdater().topics().pendingChanges().notifyStreams(nodeId -> Optional.ofNullable(streams.get(nodeId)))
             .forEach(NodeStream::flush);
       });

@@ -48,9 +48,9 @@ public final class NetworksService implements BindableService, NetworksGrpc.Asyn
   }
 
   @Override
-  public void watchNetworks(WatchNetworksRequest request, StreamObserver<NetworksMessage> answers) {
+  public void watchNetworks(WatchNetworksRequest request, StreamObserver<NetworksMessage> responses) {
     String nodeId = Caller.current().nodeId();
-    GrpcOutlet.open(answers, encoding, outlet -> feed.watch(nodeId, request.getKnownVersion(), outlet));
+    GrpcOutlet.open(responses, encoding, outlet -> feed.watch(nodeId, request.getKnownVersion(), outlet));
   }
 
   /**
@@ -60,14 +60,14 @@ public final class NetworksService implements BindableService, NetworksGrpc.Asyn
   private static final class SharedEncoding implements Marshaller<NetworksMessage> {
 
     /** The number of cached messages. None is much larger than the limit in {@link NetworkLimits}. */
-    private static final int REMEMBERED = 16;
+    private static final int CACHE_SIZE = 16;
     /** Smaller messages are encoded faster than they are found in the cache. */
-    private static final int WORTHWHILE_BYTES = 4 << 10;
+    private static final int MIN_CACHED_BYTES = 4 << 10;
 
-    private final Map<NetworksMessage, byte[]> latest = new LinkedHashMap<>(REMEMBERED, 0.75f, true) {
+    private final Map<NetworksMessage, byte[]> latest = new LinkedHashMap<>(CACHE_SIZE, 0.75f, true) {
       @Override
       protected boolean removeEldestEntry(Map.Entry<NetworksMessage, byte[]> eldest) {
-        return size() > REMEMBERED;
+        return size() > CACHE_SIZE;
       }
     };
 
@@ -80,7 +80,7 @@ public final class NetworksService implements BindableService, NetworksGrpc.Asyn
 
     @Override
     public InputStream stream(NetworksMessage message) {
-      return new Encoded(message.getSerializedSize() < WORTHWHILE_BYTES ? message.toByteArray() : shared(message));
+      return new Encoded(message.getSerializedSize() < MIN_CACHED_BYTES ? message.toByteArray() : shared(message));
     }
 
     /** Synchronized, so that concurrent callers wait for the first one instead of encoding the same message again. */

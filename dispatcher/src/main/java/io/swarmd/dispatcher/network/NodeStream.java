@@ -90,7 +90,7 @@ final class NodeStream {
 
   private void read() {
     Set<Topic> topics = topicUpdater.topics().of(nodeId);
-    complete |= !followed.stream().allMatch(topic -> topic.remembers(number));
+    complete |= !followed.stream().allMatch(topic -> topic.canResumeAfter(number));
     unsent = TopicDiff.changes(complete ? Set.of() : followed, number, topics);
     if (ignoresHostAddresses) {
       unsent = unsent.stream().map(change -> change.getPort().getHostAddressesCount() > 0 ? Removals.of(change) : change)

@@ -53,7 +53,7 @@ final class Topic {
   }
 
   /** Whether a reader can continue after this number. */
-  boolean remembers(long number) {
-    return items.remembers(number) && nodes.remembers(number);
+  boolean canResumeAfter(long number) {
+    return items.canResumeAfter(number) && nodes.canResumeAfter(number);
   }
 }

@@ -48,7 +48,7 @@ final class TopicUpdater {
   private final GossipRelays gossipRelays = new GossipRelays(topics);
   private final TunnelRelays tunnelRelays = new TunnelRelays();
   private final PublishedServices publishedServices = new PublishedServices(topics, publishedPorts);
-  private final DoorItems doorItems = new DoorItems(topics);
+  private final ProxyItems proxyItems = new ProxyItems(topics);
   /** The overlay networks. */
   private final Map<String, Network> networks = new HashMap<>();
 
@@ -84,7 +84,7 @@ final class TopicUpdater {
         update(change.object());
       }
     }
-    doorItems.apply(changes.changes(), view);
+    proxyItems.apply(changes.changes(), view);
     publishRest();
   }
 
@@ -112,7 +112,7 @@ final class TopicUpdater {
     findIngress();
     Stream.of(Table.CLUSTER, Table.NODE, Table.SERVICE, Table.TASK)
         .forEach(table -> now.all(table).forEach(this::update));
-    doorItems.replace(now);
+    proxyItems.replace(now);
     publishRest();
   }
 

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /** All topics, the topics that each node needs, and the changes that were not sent yet. */
 final class Topics {
 
-  /** A pseudo network of a proxy, so that its node gets {@link #door} while it runs one. */
-  static final String DOOR = "door/";
+  /** A pseudo network of a proxy, so that its node gets {@link #proxy} while it runs one. */
+  static final String PROXY = "door/";
 
   private final Map<String, Topic> networks = new HashMap<>();
   /** The items that are sent to one node only: its tasks behind published ports, and itself. */
@@ -23,7 +23,7 @@ final class Topics {
   private final Topic ports = new Topic(Optional.empty(), this::nextNumber);
   private final Topic ingressNodes = new Topic(Optional.empty(), this::nextNumber);
   private final Topic ingressTasks = new Topic(Optional.empty(), this::nextNumber);
-  private final Topic door = new Topic(Optional.empty(), this::nextNumber);
+  private final Topic proxy = new Topic(Optional.empty(), this::nextNumber);
   private final Topic tunnels = new Topic(Optional.empty(), this::nextNumber);
   private final Topic tunnelRelays = new Topic(Optional.empty(), this::nextNumber);
   /** The overlay networks that contain Docker Engines. */
@@ -70,8 +70,8 @@ final class Topics {
   }
 
   /** Routes and their keys. */
-  Topic door() {
-    return door;
+  Topic proxy() {
+    return proxy;
   }
 
   /** All nodes with a tunnel, sent to those that forward packets between them. Empty while there is no need for that. */
@@ -170,8 +170,8 @@ final class Topics {
       network(id).ifPresent(topics::add);
       if (ingressId.equals(Optional.of(id))) {
         topics.add(ingressNodes);
-      } else if (id.equals(DOOR)) {
-        topics.add(door);
+      } else if (id.equals(PROXY)) {
+        topics.add(proxy);
       }
     }
     NetworkChange node = Removals.node(nodeId);

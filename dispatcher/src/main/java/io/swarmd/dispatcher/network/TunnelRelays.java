@@ -61,20 +61,20 @@ final class TunnelRelays {
     }
   }
 
-  /** @param by 1 for a new node, -1 for a removed one */
-  private void count(NetworkNode item, int by) {
-    add(nodesBySite, item.getTunnel().getSite(), by);
+  /** @param delta 1 for a new node, -1 for a removed one */
+  private void count(NetworkNode item, int delta) {
+    add(nodesBySite, item.getTunnel().getSite(), delta);
     checkReports(item.getNodeId());
     if (item.getReady()) {
       for (String id : item.getTunnel().getUnreachableNodeIdsList()) {
-        add(reports, id, by);
+        add(reports, id, delta);
         checkReports(id);
       }
     }
   }
 
-  private static void add(Map<String, Integer> counts, String key, int by) {
-    counts.merge(key, by, (before, more) -> before + more == 0 ? null : before + more);
+  private static void add(Map<String, Integer> counts, String key, int delta) {
+    counts.merge(key, delta, (before, more) -> before + more == 0 ? null : before + more);
   }
 
   /** A lost or removed node does not respond either, but needs no relay. */

@@ -28,7 +28,7 @@ public final class CurrentDispatcher {
   }
 
   /** Fails the calls that wait for a dispatcher, because this manager no longer leads. */
-  public synchronized void lost() {
+  public synchronized void leadershipLost() {
     if (!started.isDone()) {
       started.completeExceptionally(new Refusal(Refusal.Reason.STOPPED));
       end();
@@ -36,13 +36,13 @@ public final class CurrentDispatcher {
   }
 
   /** The current dispatcher; empty if there is none. */
-  Optional<Dispatcher> now() {
+  Optional<Dispatcher> current() {
     CompletableFuture<Dispatcher> present = started;
     return present.isDone() && !present.isCompletedExceptionally() ? Optional.of(present.join()) : Optional.empty();
   }
 
   /** Completes when there is a dispatcher, which may be at once. Fails if none is expected. */
-  CompletableFuture<Dispatcher> soon() {
+  CompletableFuture<Dispatcher> whenStarted() {
     CompletableFuture<Dispatcher> present = started;
     return present.isDone() || leading.getAsBoolean()
         ? present : CompletableFuture.failedFuture(new Refusal(Refusal.Reason.STOPPED));

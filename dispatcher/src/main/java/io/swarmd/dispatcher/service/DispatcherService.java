@@ -56,7 +56,7 @@ public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
    * the next attempt.
    */
   public DispatcherService(CurrentDispatcher present, Supplier<Optional<String>> ownAddress, Executor encoding) {
-    this(present::now, present::soon, ownAddress, encoding);
+    this(present::current, present::whenStarted, ownAddress, encoding);
   }
 
   private DispatcherService(Supplier<Optional<Dispatcher>> leading, Supplier<CompletableFuture<Dispatcher>> soon,

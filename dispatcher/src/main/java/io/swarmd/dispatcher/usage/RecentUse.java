@@ -29,9 +29,9 @@ final class RecentUse implements TaskUse {
    * The counters of one report.
    *
    * @param clockNanos by the node's clock
-   * @param heardNanos by this manager's
+   * @param receivedNanos by this manager's
    */
-  private record Sample(long clockNanos, long heardNanos, TaskCounters counters) {}
+  private record Sample(long clockNanos, long receivedNanos, TaskCounters counters) {}
 
   /** @param expiry how long metrics count after a task's last report */
   RecentUse(Environment environment, Duration expiry) {
@@ -39,7 +39,7 @@ final class RecentUse implements TaskUse {
     this.expiry = expiry;
   }
 
-  void note(Task task, TaskCounters counters, long clockNanos, StoreView view) {
+  void addSample(Task task, TaskCounters counters, long clockNanos, StoreView view) {
     if (view.get(Table.SERVICE, task.getServiceId()).filter(of -> Scaling.isSet(of.getSpec().getAnnotations())).isPresent()) {
       Stream<Sample> kept = tasks.getOrDefault(task.getId(), List.of()).stream()
           .filter(sample -> clockNanos - sample.clockNanos > 0 && clockNanos - sample.clockNanos <= SPAN.toNanos());
@@ -48,20 +48,20 @@ final class RecentUse implements TaskUse {
     }
   }
 
-  void forgetExpired() {
+  void evictExpired() {
     long now = environment.monotonicNanos();
     tasks.values().removeIf(samples -> isExpired(samples, now));
   }
 
   private boolean isExpired(List<Sample> samples, long nowNanos) {
-    return nowNanos - samples.getLast().heardNanos > expiry.toNanos();
+    return nowNanos - samples.getLast().receivedNanos > expiry.toNanos();
   }
 
   @Override
   public Optional<Use> of(String taskId, Duration within) {
     long now = environment.monotonicNanos();
     List<Sample> samples = tasks.getOrDefault(taskId, List.of()).stream()
-        .filter(sample -> Duration.ofNanos(now - sample.heardNanos).compareTo(within) <= 0).toList();
+        .filter(sample -> Duration.ofNanos(now - sample.receivedNanos).compareTo(within) <= 0).toList();
     if (samples.size() < 2 || isExpired(samples, now)) {
       return Optional.empty();
     }

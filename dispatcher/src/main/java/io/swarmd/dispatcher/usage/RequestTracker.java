@@ -37,17 +37,17 @@ final class RequestTracker implements RequestCounts {
               .map(label -> new Trial(service.getRollout().getTrial().getVersion(), label));
     }
 
-    boolean isOfDoors() {
+    boolean isOfProxies() {
       return label.strip().equals(ErrorCounters.ROUTE);
     }
   }
 
   /**
    * @param last the counters as they were last read
-   * @param grown by how much they have grown in this trial
+   * @param increase by how much they have grown in this trial
    * @param problem of the last report
    */
-  private record Reading(Trial trial, Optional<Counts> last, Counts grown, String problem, long heardNanos) {
+  private record Reading(Trial trial, Optional<Counts> last, Counts increase, String problem, long receivedNanos) {
 
     static Reading none(Trial trial) {
       return new Reading(trial, Optional.empty(), new Counts(0, 0), "", 0);
@@ -55,10 +55,10 @@ final class RequestTracker implements RequestCounts {
 
     Reading after(CountedRequests read, long nowNanos) {
       if (!read.getProblem().isEmpty()) {
-        return new Reading(trial, last, grown, read.getProblem(), nowNanos);
+        return new Reading(trial, last, increase, read.getProblem(), nowNanos);
       }
       Counts now = new Counts(Math.round(read.getBad()), Math.round(read.getAll()));
-      return new Reading(trial, Optional.of(now), grown.plus(now.since(last.orElse(now))), "", nowNanos);
+      return new Reading(trial, Optional.of(now), increase.plus(now.since(last.orElse(now))), "", nowNanos);
     }
   }
 
@@ -68,31 +68,31 @@ final class RequestTracker implements RequestCounts {
   }
 
   /** Records the counts of a node's own tasks, and returns what it should scrape next. */
-  ReportUsageResponse take(String nodeId, ReportUsageRequest report, StoreView view) {
+  ReportUsageResponse update(String nodeId, ReportUsageRequest report, StoreView view) {
     ReportUsageResponse.Builder answer = ReportUsageResponse.newBuilder();
     Map<String, Optional<Trial>> trials = new HashMap<>();
     for (TaskCounters counters : report.getTasksList()) {
       view.get(Table.TASK, counters.getTaskId()).filter(task -> task.getNodeId().equals(nodeId)).map(Task::getServiceId)
           .ifPresent(serviceId -> trials.computeIfAbsent(serviceId, id -> view.get(Table.SERVICE, id).flatMap(Trial::of))
               .ifPresentOrElse(trial -> {
-                if (!trial.isOfDoors()) {
+                if (!trial.isOfProxies()) {
                   answer.putRead(serviceId, trial.label());
                 }
-                take(counters, trial);
+                update(counters, trial);
               }, () -> tasks.remove(counters.getTaskId())));
     }
     return answer.build();
   }
 
   /** Records the totals of tasks whose service uses proxy counters. */
-  void takeFromDoors(Map<String, Counts> totals, StoreView view) {
+  void updateFromProxies(Map<String, Counts> totals, StoreView view) {
     totals.forEach((taskId, counts) -> view.get(Table.TASK, taskId).flatMap(task -> view.get(Table.SERVICE, task.getServiceId()))
-        .flatMap(Trial::of).filter(Trial::isOfDoors).ifPresent(trial -> take(TaskCounters.newBuilder().setTaskId(taskId)
+        .flatMap(Trial::of).filter(Trial::isOfProxies).ifPresent(trial -> update(TaskCounters.newBuilder().setTaskId(taskId)
             .setRequests(CountedRequests.newBuilder().setBad((double) counts.bad()).setAll((double) counts.all())).build(),
             trial)));
   }
 
-  private void take(TaskCounters counters, Trial trial) {
+  private void update(TaskCounters counters, Trial trial) {
     tasks.computeIfPresent(counters.getTaskId(), (id, known) -> known.trial().equals(trial) ? known : null);
     if (counters.hasRequests()) {
       tasks.put(counters.getTaskId(), tasks.getOrDefault(counters.getTaskId(), Reading.none(trial))
@@ -100,12 +100,12 @@ final class RequestTracker implements RequestCounts {
     }
   }
 
-  void forgetExpired() {
+  void evictExpired() {
     tasks.values().removeIf(this::isExpired);
   }
 
   private boolean isExpired(Reading reading) {
-    return environment.monotonicNanos() - reading.heardNanos() > expiry.toNanos();
+    return environment.monotonicNanos() - reading.receivedNanos() > expiry.toNanos();
   }
 
   private Optional<Reading> current(String taskId) {
@@ -120,6 +120,7 @@ final class RequestTracker implements RequestCounts {
   /** For display: the requests since the task was first scraped in this trial. */
   Optional<CountedRequests> shown(String taskId) {
     return current(taskId).map(reading -> CountedRequests.newBuilder()
-        .setBad((double) reading.grown().bad()).setAll((double) reading.grown().all()).setProblem(reading.problem()).build());
+        .setBad((double) reading.increase().bad()).setAll((double) reading.increase().all()).setProblem(reading.problem())
+        .build());
   }
 }

@@ -23,7 +23,7 @@ public final class UsageServices {
     return new UsageReportsGrpc.UsageReportsImplBase() {
       @Override
       public void report(ReportUsageRequest request, StreamObserver<ReportUsageResponse> observer) {
-        answer(tracker.report(Caller.current().nodeId(), request), observer);
+        respond(tracker.report(Caller.current().nodeId(), request), observer);
       }
     };
   }
@@ -37,13 +37,13 @@ public final class UsageServices {
           observer.onError(Status.INVALID_ARGUMENT.withDescription("history needs either service_id or node_id")
               .asRuntimeException());
         } else {
-          answer(tracker.list(request, CallingUser.current()), observer);
+          respond(tracker.list(request, CallingUser.current()), observer);
         }
       }
     };
   }
 
-  private static <R> void answer(CompletableFuture<R> answer, StreamObserver<R> observer) {
+  private static <R> void respond(CompletableFuture<R> answer, StreamObserver<R> observer) {
     answer.whenComplete((response, failure) -> {
       if (failure == null) {
         observer.onNext(response);

@@ -13,7 +13,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.rollout.RequestCounts;
-import io.swarmd.model.route.Door;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Store;
@@ -50,10 +50,10 @@ public final class UsageTracker implements TaskUse {
   private final Store store;
   private final StoredPolicy policy = new StoredPolicy();
   private final RequestTracker requests;
-  private final DoorTracker doors;
+  private final ProxyTracker proxies;
   private final Map<String, NodeReport> nodes = new HashMap<>();
-  private final Curves serviceCurves = new Curves();
-  private final Curves nodeCurves = new Curves();
+  private final TimeSeries serviceSeries = new TimeSeries();
+  private final TimeSeries nodeSeries = new TimeSeries();
   private final RecentUse recent;
   private boolean scheduled;
 
@@ -61,9 +61,9 @@ public final class UsageTracker implements TaskUse {
    * The last report of a node.
    *
    * @param clockNanos by the node's clock
-   * @param heardNanos by this manager's
+   * @param receivedNanos by this manager's
    */
-  private record NodeReport(long clockNanos, long heardNanos, Map<String, Measured> tasks) {}
+  private record NodeReport(long clockNanos, long receivedNanos, Map<String, Measured> tasks) {}
 
   private record Measured(String taskId, String serviceId, String nodeId, TaskCounters counters, Rates rates) {}
 
@@ -71,7 +71,7 @@ public final class UsageTracker implements TaskUse {
   public UsageTracker(Environment environment, Store store) {
     this.environment = environment;
     this.requests = new RequestTracker(environment, EXPIRY);
-    this.doors = new DoorTracker(environment, EXPIRY);
+    this.proxies = new ProxyTracker(environment, EXPIRY);
     this.loop = environment.newLoop("usage");
     this.store = store;
     this.recent = new RecentUse(environment, EXPIRY);
@@ -80,8 +80,8 @@ public final class UsageTracker implements TaskUse {
   /** Records a node's report. Metrics of other nodes' tasks are ignored. */
   public CompletableFuture<ReportUsageResponse> report(String nodeId, ReportUsageRequest report) {
     return CompletableFuture.supplyAsync(() -> {
-      take(nodeId, report);
-      return requests.take(nodeId, report, store.view());
+      update(nodeId, report);
+      return requests.update(nodeId, report, store.view());
     }, loop);
   }
 
@@ -90,11 +90,11 @@ public final class UsageTracker implements TaskUse {
     return requests;
   }
 
-  public DoorTracker doors() {
-    return doors;
+  public ProxyTracker proxies() {
+    return proxies;
   }
 
-  private void take(String nodeId, ReportUsageRequest report) {
+  private void update(String nodeId, ReportUsageRequest report) {
     NodeReport last = nodes.getOrDefault(nodeId, new NodeReport(report.getClockNanos(), 0, Map.of()));
     long passed = report.getClockNanos() - last.clockNanos();
     if (passed == 0 && !last.tasks().isEmpty()) {
@@ -105,9 +105,9 @@ public final class UsageTracker implements TaskUse {
     for (TaskCounters counters : report.getTasksList()) {
       view.get(Table.TASK, counters.getTaskId()).filter(task -> task.getNodeId().equals(nodeId)).ifPresent(task -> {
         tasks.put(task.getId(), measured(task, last.tasks().get(task.getId()), counters, passed));
-        recent.note(task, counters, report.getClockNanos(), view);
-        if (counters.hasDoor() && Door.is(task)) {
-          requests.takeFromDoors(doors.take(task.getId(), counters.getDoor(), report.getClockNanos()), view);
+        recent.addSample(task, counters, report.getClockNanos(), view);
+        if (counters.hasDoor() && RouteProxy.is(task)) {
+          requests.updateFromProxies(proxies.update(task.getId(), counters.getDoor(), report.getClockNanos()), view);
         }
       });
     }
@@ -118,7 +118,7 @@ public final class UsageTracker implements TaskUse {
   @Override
   public Optional<Use> of(String taskId, Duration within) {
     Optional<Use> used = recent.of(taskId, within);
-    double rate = within.isNegative() ? Double.NaN : doors.rate(taskId);
+    double rate = within.isNegative() ? Double.NaN : proxies.rate(taskId);
     return Double.isNaN(rate) ? used : Optional.of(
         new Use(used.map(Use::cpus).orElse(Double.NaN), used.map(Use::memoryBytes).orElse(Double.NaN), rate));
   }
@@ -138,21 +138,21 @@ public final class UsageTracker implements TaskUse {
   /** Every metric has changed since the last step. Without metrics or history there is no timer. */
   private void step() {
     scheduled = false;
-    requests.forgetExpired();
-    doors.forgetExpired();
+    requests.evictExpired();
+    proxies.evictExpired();
     long now = environment.monotonicNanos();
     nodes.values().removeIf(report -> isExpired(report, now));
-    recent.forgetExpired();
+    recent.evictExpired();
     List<Measured> tasks = current(nodes.values().stream(), "", now);
-    serviceCurves.add(sums(tasks, Measured::serviceId), now);
-    nodeCurves.add(sums(tasks, Measured::nodeId), now);
-    if (!nodes.isEmpty() || !nodeCurves.isEmpty()) {
+    serviceSeries.add(sums(tasks, Measured::serviceId), now);
+    nodeSeries.add(sums(tasks, Measured::nodeId), now);
+    if (!nodes.isEmpty() || !nodeSeries.isEmpty()) {
       schedule();
     }
   }
 
   private static boolean isExpired(NodeReport report, long nowNanos) {
-    return nowNanos - report.heardNanos() > EXPIRY.toNanos();
+    return nowNanos - report.receivedNanos() > EXPIRY.toNanos();
   }
 
   /** Leaves out tasks that have ended since their node reported. */
@@ -175,10 +175,10 @@ public final class UsageTracker implements TaskUse {
 
   /** Sums up only the tasks that the user sees. */
   CompletableFuture<ListUsageResponse> list(ListUsageRequest request, Optional<User> user) {
-    return CompletableFuture.supplyAsync(() -> answer(request, user), loop);
+    return CompletableFuture.supplyAsync(() -> buildResponse(request, user), loop);
   }
 
-  private ListUsageResponse answer(ListUsageRequest request, Optional<User> user) {
+  private ListUsageResponse buildResponse(ListUsageRequest request, Optional<User> user) {
     StoreView view = store.view();
     Rights rights = policy.rightsOf(user, view);
     long now = environment.monotonicNanos();
@@ -199,7 +199,7 @@ public final class UsageTracker implements TaskUse {
     }
     if (history) {
       answer.addAllHistory(request.getServiceId().isEmpty()
-          ? nodeCurves.points(request.getNodeId(), now) : serviceCurves.points(request.getServiceId(), now));
+          ? nodeSeries.points(request.getNodeId(), now) : serviceSeries.points(request.getServiceId(), now));
     }
     return answer.build();
   }
@@ -211,15 +211,15 @@ public final class UsageTracker implements TaskUse {
   }
 
   /** The sums of the last 15 minutes, by service or by node. */
-  private static final class Curves {
+  private static final class TimeSeries {
 
     private record Point(long nanos, Rates rates) {}
 
-    private final Map<String, Deque<Point>> curves = new HashMap<>();
+    private final Map<String, Deque<Point>> series = new HashMap<>();
 
     void add(Map<String, Rates> sums, long nowNanos) {
-      sums.forEach((id, rates) -> curves.computeIfAbsent(id, none -> new ArrayDeque<>()).add(new Point(nowNanos, rates)));
-      curves.values().removeIf(curve -> {
+      sums.forEach((id, rates) -> series.computeIfAbsent(id, none -> new ArrayDeque<>()).add(new Point(nowNanos, rates)));
+      series.values().removeIf(curve -> {
         while (!curve.isEmpty() && nowNanos - curve.getFirst().nanos() >= HISTORY.toNanos()) {
           curve.removeFirst();
         }
@@ -228,11 +228,11 @@ public final class UsageTracker implements TaskUse {
     }
 
     boolean isEmpty() {
-      return curves.isEmpty();
+      return series.isEmpty();
     }
 
     List<UsagePoint> points(String id, long nowNanos) {
-      return Stream.ofNullable(curves.get(id)).flatMap(Deque::stream).map(point -> UsagePoint.newBuilder()
+      return Stream.ofNullable(series.get(id)).flatMap(Deque::stream).map(point -> UsagePoint.newBuilder()
           .setSecondsAgo((int) Duration.ofNanos(nowNanos - point.nanos()).toSeconds())
           .setTasks(point.rates().tasks()).setUse(point.rates().toWire()).build()).toList();
     }

@@ -33,7 +33,7 @@ class DockerSocketTest {
   }
 
   @Test
-  void onTheMachineOfAManagerItIsTheManagers() {
+  void usesSocketOfCoLocatedManager() {
     Node.Builder manager = Node.newBuilder().setId("manager");
     manager.getDescriptionBuilder().getEngineBuilder().putLabels(DockerSocketMount.LABEL, "/run/swarmd-docker.sock");
     Node silent = Node.newBuilder().setId("silent").build();

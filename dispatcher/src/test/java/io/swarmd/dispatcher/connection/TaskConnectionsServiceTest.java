@@ -76,7 +76,7 @@ class TaskConnectionsServiceTest {
   private boolean leads = true;
 
   @BeforeEach
-  void begin() {
+  void setUp() {
     Node.Builder node = Samples.node("n1", NodeStatus.State.READY).toBuilder();
     node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "process");
     store.commit(node.build(), Samples.task("t1", "n1", TaskState.RUNNING));
@@ -89,7 +89,7 @@ class TaskConnectionsServiceTest {
   }
 
   @AfterEach
-  void end() {
+  void tearDown() {
     channels.forEach(ManagedChannel::shutdownNow);
     servers.forEach(Server::shutdownNow);
   }
@@ -156,7 +156,7 @@ class TaskConnectionsServiceTest {
   }
 
   @Test
-  void theNodeIsAskedAndBothHearEachOther() {
+  void nodeConnectsAndDataFlowsBothWays() {
     Answers<ConnectionRequest> requests = listen("n1");
     User user = new User().connect();
     assertThat(requests.messages).singleElement().satisfies(request -> {
@@ -179,7 +179,7 @@ class TaskConnectionsServiceTest {
   }
 
   @Test
-  void noOtherNodeMayAnswer() {
+  void noOtherNodeMayConnect() {
     Answers<ConnectionRequest> requests = listen("n1");
     User user = new User().connect();
     Answers<ToTask> answers = new Answers<>();
@@ -195,7 +195,7 @@ class TaskConnectionsServiceTest {
   }
 
   @Test
-  void aNodeThatComesLateToTheLeaderIsWaitedForAndOneThatNeverComesIsNot() {
+  void waitsForLateNodeAndTimesOutOnAbsentOne() {
     User first = new User().connect();
     environment.runFor(Duration.ofSeconds(5));
     assertThat(listen("n1").messages).hasSize(1);
@@ -208,14 +208,14 @@ class TaskConnectionsServiceTest {
   }
 
   @Test
-  void aNodeWithoutASessionIsGivenUp() {
+  void nodeWithoutSessionTimesOut() {
     User user = new User().connect();
     environment.runFor(LIMITS.connecting());
     assertThat(user.answers.failure()).startsWith("FAILED_PRECONDITION: the node has no session with the leader");
   }
 
   @Test
-  void whatIsTooMuchIsRefusedAndWhatIsQuietForLongEnds() {
+  void rejectsExcessAndClosesIdleConnections() {
     Answers<ConnectionRequest> requests = listen("n1");
     List<User> users = List.of(new User().connect(), new User().connect());
     requests.messages.forEach(request -> openFromNode("n1", request.getConnectionId(), new Answers<>()));
@@ -259,7 +259,7 @@ class TaskConnectionsServiceTest {
   }
 
   @Test
-  void onlyAFollowerAsksTheLeaderOverAChannel() {
+  void onlyFollowerCallsLeaderOverChannel() {
     Answers<ConnectionRequest> requests = listen("n1");
     leads = false;
     call();
@@ -368,7 +368,7 @@ class TaskConnectionsServiceTest {
   }
 
   @Test
-  void aManagerThatStopsSaysSo() {
+  void stoppingManagerNotifiesClients() {
     listen("n1");
     User user = new User().connect();
     service.endStreams();

@@ -47,11 +47,11 @@ class TaskSearchTest {
   }
 
   private String placed(String reference) {
-    return new TaskSearch(store.view()).findOrPlaced(reference).getId();
+    return new TaskSearch(store.view()).findIncludingSlots(reference).getId();
   }
 
   @Test
-  void aTaskGoesByItsIdItsNameAndItsContainer() {
+  void findsTaskByIdNameAndContainer() {
     store.commit(service("s1", "web"), task("t1", 1, "n1", TaskState.RUNNING, "abcdef0123"),
         task("t2", 2, "n2", TaskState.RUNNING, "abcdff0123"));
     assertThat(found("t1")).isEqualTo("t1");
@@ -63,7 +63,7 @@ class TaskSearchTest {
   }
 
   @Test
-  void theTaskThatRunsInAPlaceStandsForIt() {
+  void findsRunningTaskBySlot() {
     store.commit(service("s1", "web"), task("t0", 1, "n1", TaskState.FAILED, ""), task("t1", 1, "n1", TaskState.RUNNING, ""),
         task("t2", 2, "n2", TaskState.RUNNING, ""));
     assertThat(placed("web.1")).isEqualTo("t1");
@@ -75,7 +75,7 @@ class TaskSearchTest {
   }
 
   @Test
-  void theTaskOfAGlobalServiceHasItsNodeForAPlace() {
+  void findsGlobalTaskByNode() {
     store.commit(service("s1", "web"), node("n1", NodeStatus.State.READY, true), task("t1", 0, "n1", TaskState.RUNNING, ""),
         task("t2", 0, "n2", TaskState.RUNNING, ""));
     assertThat(placed("web.host-n1")).isEqualTo("t1");
@@ -88,7 +88,7 @@ class TaskSearchTest {
   }
 
   @Test
-  void whatCannotBeReachedSaysWhyAndWhatToDo() {
+  void unreachableTaskReportsReasonAndFix() {
     store.commit(node("ours", NodeStatus.State.READY, true), node("down", NodeStatus.State.DOWN, true),
         node("stock", NodeStatus.State.READY, false));
     assertThat(obstacle(task("t1", 1, "ours", TaskState.RUNNING, ""))).isEmpty();

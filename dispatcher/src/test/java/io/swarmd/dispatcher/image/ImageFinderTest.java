@@ -53,7 +53,7 @@ class ImageFinderTest {
   }
 
   @BeforeEach
-  void begin() {
+  void setUp() {
     for (int number = 1; number <= 10; number++) {
       store.commit(node("n" + number, "x86_64"));
     }
@@ -77,7 +77,7 @@ class ImageFinderTest {
     store.commit(Samples.in(store.store().view().get(Table.TASK, id).orElseThrow(), state));
   }
 
-  private CompletableFuture<FindImageResponse> ask(FindImageRequest.Builder request) {
+  private CompletableFuture<FindImageResponse> requestImage(FindImageRequest.Builder request) {
     String nodeId = store.store().view().get(Table.TASK, request.getTaskId()).map(Task::getNodeId).orElse("n1");
     CompletableFuture<FindImageResponse> answer = finder.find(nodeId, request.build());
     environment.runDue();
@@ -86,7 +86,7 @@ class ImageFinderTest {
   }
 
   private FindImageResponse find(String taskId, String... failed) {
-    return ask(FindImageRequest.newBuilder().setTaskId(taskId).addAllFailedNodes(List.of(failed))).join();
+    return requestImage(FindImageRequest.newBuilder().setTaskId(taskId).addAllFailedNodes(List.of(failed))).join();
   }
 
   private String source(String taskId, String... failed) {
@@ -101,15 +101,15 @@ class ImageFinderTest {
     return found.getWait().getReason();
   }
 
-  private CompletableFuture<FindImageResponse> refused(String taskId, String error) {
-    return ask(FindImageRequest.newBuilder().setTaskId(taskId).setRegistryError(error));
+  private CompletableFuture<FindImageResponse> afterPullFailure(String taskId, String error) {
+    return requestImage(FindImageRequest.newBuilder().setTaskId(taskId).setRegistryError(error));
   }
 
   private static Status status(CompletableFuture<?> failed) {
     return Status.fromThrowable(failed.exceptionNow());
   }
 
-  private void isToldToAskTheRegistry(String taskId) {
+  private void assertPullsFromRegistry(String taskId) {
     assertThat(find(taskId).getAnswerCase()).isEqualTo(AnswerCase.ASK_REGISTRY);
   }
 
@@ -143,7 +143,7 @@ class ImageFinderTest {
 
   @Test
   @Tag("images-between-nodes-20")
-  void aNodeIsToldOnlyOfImagesOfItsOwnTasks() {
+  void nodeFindsOnlyImagesOfItsOwnTasks() {
     nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1));
     task("t2", "n2", PINNED);
     CompletableFuture<FindImageResponse> foreign = finder.find("n3", FindImageRequest.newBuilder().setTaskId("t2").build());
@@ -210,8 +210,8 @@ class ImageFinderTest {
   @Tag("images-between-nodes-10")
   void withoutASourceATaskWaitsAndSaysWhy() {
     task("t2", "n2", PINNED);
-    isToldToAskTheRegistry("t2");
-    assertThat(refused("t2", "pull access denied for myapp").join().getWait().getReason())
+    assertPullsFromRegistry("t2");
+    assertThat(afterPullFailure("t2", "pull access denied for myapp").join().getWait().getReason())
         .isEqualTo("no node has it, and the registry answered: pull access denied for myapp");
     nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1));
     environment.runFor(Duration.ofSeconds(10));
@@ -219,10 +219,10 @@ class ImageFinderTest {
   }
 
   @Test
-  void aTagThatNobodyKnowsFailsTheTask() {
+  void unknownTagFailsTask() {
     task("t2", "n2", "mysql:typo");
-    isToldToAskTheRegistry("t2");
-    Status status = status(refused("t2", "manifest unknown"));
+    assertPullsFromRegistry("t2");
+    Status status = status(afterPullFailure("t2", "manifest unknown"));
     assertThat(status.getCode()).isEqualTo(Status.Code.NOT_FOUND);
     assertThat(status.getDescription()).contains("manifest unknown");
   }
@@ -233,13 +233,13 @@ class ImageFinderTest {
     nodes.put("n1", "nginx:1", ScriptedNodes.image("older", true, 1));
     nodes.put("n4", "nginx:1", ScriptedNodes.image("newer", true, 2));
     task("t2", "n2", "nginx:1");
-    isToldToAskTheRegistry("t2");
-    assertThat(refused("t2", "connection refused").join().getSource().getNodeId()).as("the manager").isEqualTo("n1");
+    assertPullsFromRegistry("t2");
+    assertThat(afterPullFailure("t2", "connection refused").join().getSource().getNodeId()).as("the manager").isEqualTo("n1");
   }
 
   @Test
   @Tag("images-between-nodes-13")
-  void oneOfTenNodesAsksTheRegistry() {
+  void oneOfTenNodesPulls() {
     List<AnswerCase> answers = new ArrayList<>();
     for (int number = 1; number <= 10; number++) {
       task("t" + number, "n" + number, "nginx@sha256:web");
@@ -255,18 +255,18 @@ class ImageFinderTest {
 
   @Test
   @Tag("images-between-nodes-14")
-  void aRegistryWithALimitIsAskedByOneNodeLater() {
+  void rateLimitedRegistryIsRetriedByOneNode() {
     task("t1", "n1", "nginx@sha256:web");
     task("t2", "n2", "nginx@sha256:web");
-    isToldToAskTheRegistry("t1");
-    assertThat(refused("t1", LIMIT).join().getWait().getReason()).contains(LIMIT);
+    assertPullsFromRegistry("t1");
+    assertThat(afterPullFailure("t1", LIMIT).join().getWait().getReason()).contains(LIMIT);
     environment.runFor(Duration.ofSeconds(50));
     assertThat(waits("t1")).contains(LIMIT);
     assertThat(waits("t2")).contains(LIMIT);
     environment.runFor(Duration.ofSeconds(11));
-    isToldToAskTheRegistry("t2");
+    assertPullsFromRegistry("t2");
     assertThat(waits("t1")).isEqualTo("n2 gets it first");
-    refused("t2", LIMIT);
+    afterPullFailure("t2", LIMIT);
     environment.runFor(Duration.ofSeconds(70));
     assertThat(waits("t1")).as("the next pause is longer").contains(LIMIT);
   }
@@ -289,8 +289,8 @@ class ImageFinderTest {
   void aWorkersBuildComesAfterTheRegistry() {
     nodes.put("n3", "myapp:1", ScriptedNodes.image("unpushed", false, 1));
     task("t2", "n2", "myapp:1");
-    isToldToAskTheRegistry("t2");
-    assertThat(refused("t2", "manifest unknown").join().getSource().getNodeId()).isEqualTo("n3");
+    assertPullsFromRegistry("t2");
+    assertThat(afterPullFailure("t2", "manifest unknown").join().getSource().getNodeId()).isEqualTo("n3");
   }
 
   private void resolvedTask(String id, String nodeId) {
@@ -314,12 +314,12 @@ class ImageFinderTest {
 
     store.commit(node("arm", "aarch64"));
     resolvedTask("t4", "arm");
-    isToldToAskTheRegistry("t4");
+    assertPullsFromRegistry("t4");
   }
 
   @Test
   @Tag("images-between-nodes-29")
-  void aNewLeaderGoesOn() {
+  void newLeaderContinues() {
     nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1));
     task("t2", "n2", PINNED);
     assertThat(source("t2")).isEqualTo("n1");
@@ -340,9 +340,10 @@ class ImageFinderTest {
     store.commit(service.build());
     task("t2", "n2", PINNED);
     task("t3", "n3", PINNED);
-    isToldToAskTheRegistry("t2");
-    isToldToAskTheRegistry("t3");
-    assertThat(refused("t2", "connection refused").join().getWait().getReason()).contains(ServiceOption.REGISTRY_ONLY.label());
+    assertPullsFromRegistry("t2");
+    assertPullsFromRegistry("t3");
+    assertThat(afterPullFailure("t2", "connection refused").join().getWait().getReason())
+        .contains(ServiceOption.REGISTRY_ONLY.label());
     assertThat(nodes.calls).isEmpty();
   }
 
@@ -369,11 +370,11 @@ class ImageFinderTest {
     nodes.put("n1", "multi@sha256:index", ScriptedNodes.image("index", true, 1));
     store.commit(node("arm", "aarch64"));
     task("t1", "arm", "multi@sha256:index");
-    isToldToAskTheRegistry("t1");
+    assertPullsFromRegistry("t1");
   }
 
   @Test
-  void aNodeThatIsAwayIsNotNamed() {
+  void unavailableNodeIsNotASource() {
     nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1));
     nodes.put("n3", PINNED, ScriptedNodes.image("built", false, 1));
     task("t2", "n2", PINNED);
@@ -386,7 +387,7 @@ class ImageFinderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"no basic auth credentials", "manifest unknown", LIMIT, "connection refused"})
-  void inAnUpdateEachTaskAsksOnceAndFails(String error) {
+  void inUpdateEachTaskPullsOnceAndFails(String error) {
     task("t1", "n1", PINNED);
     task("t2", "n2", PINNED);
     Task first = store.store().view().get(Table.TASK, "t1").orElseThrow();
@@ -395,16 +396,16 @@ class ImageFinderTest {
     service.getUpdateStatusBuilder().setState(UpdateStatus.UpdateState.UPDATING);
     store.commit(service.build());
 
-    isToldToAskTheRegistry("t1");
-    assertThat(status(refused("t1", error)).getDescription()).endsWith("the registry answered: " + error);
-    isToldToAskTheRegistry("t2");
+    assertPullsFromRegistry("t1");
+    assertThat(status(afterPullFailure("t1", error)).getDescription()).endsWith("the registry answered: " + error);
+    assertPullsFromRegistry("t2");
   }
 
   @Test
   void aDigestWith429InItIsNoRateLimit() {
     task("t1", "n1", "app:1");
-    isToldToAskTheRegistry("t1");
-    assertThat(status(refused("t1", "Head v2/app/blobs/sha256:ab429c: no basic auth credentials")).getCode())
+    assertPullsFromRegistry("t1");
+    assertThat(status(afterPullFailure("t1", "Head v2/app/blobs/sha256:ab429c: no basic auth credentials")).getCode())
         .isEqualTo(Status.Code.NOT_FOUND);
   }
 

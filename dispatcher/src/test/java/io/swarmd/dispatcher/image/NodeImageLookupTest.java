@@ -42,7 +42,7 @@ class NodeImageLookupTest {
     return ResolvedImages.with(spec, lookup.resolve(spec, "n1", false).resultNow());
   }
 
-  private String meaning(ServiceSpec spec) {
+  private String resolution(ServiceSpec spec) {
     return ResolvedImages.exactReference(resolved(spec).getTask().getContainer());
   }
 
@@ -50,7 +50,7 @@ class NodeImageLookupTest {
     List.of("n1", "n2", "n3").forEach(id -> nodes.registry.put(id, RegistryAnswer.newBuilder().setError(error).build()));
   }
 
-  private void registryAnswers(String nodeId) {
+  private void registryResponds(String nodeId) {
     nodes.registry.put(nodeId, RegistryAnswer.newBuilder().setDigest("sha256:pushed").build());
   }
 
@@ -62,18 +62,18 @@ class NodeImageLookupTest {
   void theRegistryComesFirstThenTheCalledManagerThenOtherNodes() {
     registryFails("manifest unknown");
     nodes.put("n2", TAG, ScriptedNodes.image("newer", false, 2));
-    assertThat(meaning(spec(TAG))).isEqualTo("sha256:id-newer");
+    assertThat(resolution(spec(TAG))).isEqualTo("sha256:id-newer");
     nodes.put("n1", TAG, ScriptedNodes.image("older", false, 1));
-    assertThat(meaning(spec(TAG))).isEqualTo("sha256:id-older");
+    assertThat(resolution(spec(TAG))).isEqualTo("sha256:id-older");
     assertThat(lookup.resolve(spec(TAG), "n2", false).resultNow()).map(ResolvedImage::getId).contains("sha256:id-newer");
-    registryAnswers("n1");
-    assertThat(meaning(spec(TAG))).isEqualTo(TAG + "@sha256:pushed");
+    registryResponds("n1");
+    assertThat(resolution(spec(TAG))).isEqualTo(TAG + "@sha256:pushed");
   }
 
   @Test
   void theManagersBuildWithAPlainNameTakesOneCall() {
     nodes.put("n1", "app", ScriptedNodes.image("built", false, 1));
-    assertThat(meaning(spec("app"))).isEqualTo("sha256:id-built");
+    assertThat(resolution(spec("app"))).isEqualTo("sha256:id-built");
     assertThat(nodes.calls).containsExactly("has n1 app");
   }
 
@@ -84,24 +84,24 @@ class NodeImageLookupTest {
     nodes.put("n3", "app", ScriptedNodes.image("built", false, 1));
     ServiceSpec running = resolved(spec("app"));
     nodes.away.add("n3");
-    assertThat(meaning(running)).isEqualTo("sha256:id-built");
+    assertThat(resolution(running)).isEqualTo("sha256:id-built");
   }
 
   @Test
   void anOutageOfTheRegistryBringsNoUnpushedBuild() {
     nodes.put("n2", TAG, ScriptedNodes.image("unpushed", false, 1));
-    assertThat(meaning(spec(TAG))).as("silence means unknown").isEqualTo(TAG);
+    assertThat(resolution(spec(TAG))).as("silence means unknown").isEqualTo(TAG);
     environment.runFor(Duration.ofMinutes(2));
-    registryAnswers("n1");
+    registryResponds("n1");
     ServiceSpec running = resolved(spec(TAG));
     registryFails("connection refused");
-    assertThat(meaning(running)).isEqualTo(TAG + "@sha256:pushed");
+    assertThat(resolution(running)).isEqualTo(TAG + "@sha256:pushed");
   }
 
   @Test
   void createsWaitForASilentRegistryOnceAMinute() {
     assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isEmpty();
-    registryAnswers("n1");
+    registryResponds("n1");
     assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isEmpty();
     environment.runFor(Duration.ofSeconds(61));
     assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isPresent();
@@ -113,7 +113,7 @@ class NodeImageLookupTest {
     environment.runFor(Duration.ofMinutes(2));
     registryFails("connection refused");
     assertThat(missing()).map(ImageLookup.Missing::isFinal).contains(false);
-    registryAnswers("n3");
+    registryResponds("n3");
     assertThat(missing()).as("one node can pull it").isEmpty();
     registryFails("manifest unknown");
     assertThat(missing()).map(ImageLookup.Missing::isFinal).contains(true);

@@ -2,7 +2,7 @@ package io.swarmd.dispatcher.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.dispatcher.image.RelayLimiter.Journey;
+import io.swarmd.dispatcher.image.RelayLimiter.Delivery;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class RelayLimiterTest {
   private final List<String> started = new ArrayList<>();
 
   private void enter(String nodeId, String part) {
-    turns.enter(new Journey(nodeId, "image"), () -> started.add(nodeId + "/" + part));
+    turns.enter(new Delivery(nodeId, "image"), () -> started.add(nodeId + "/" + part));
   }
 
   @Test
@@ -25,11 +25,11 @@ class RelayLimiterTest {
     enter("n4", "a");
     enter("n3", "b");
     assertThat(started).containsExactly("n1/a", "n2/a", "n1/b");
-    turns.leave(new Journey("n1", "image"));
+    turns.leave(new Delivery("n1", "image"));
     assertThat(started).as("a part of the first image still passes").hasSize(3);
-    turns.leave(new Journey("n1", "image"));
+    turns.leave(new Delivery("n1", "image"));
     assertThat(started).endsWith("n3/a", "n3/b").hasSize(5);
-    turns.leave(new Journey("n2", "image"));
+    turns.leave(new Delivery("n2", "image"));
     assertThat(started).endsWith("n4/a");
   }
 }

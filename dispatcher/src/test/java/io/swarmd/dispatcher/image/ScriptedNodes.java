@@ -47,7 +47,7 @@ final class ScriptedNodes implements ImageCalls {
   }
 
   @Override
-  public CompletableFuture<ByteString> ask(String nodeId, ImageCall call, Duration limit) {
+  public CompletableFuture<ByteString> send(String nodeId, ImageCall call, Duration limit) {
     if (away.contains(nodeId)) {
       return CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException());
     }

@@ -34,14 +34,14 @@ class UnneededImagesTest {
   }
 
   @BeforeEach
-  void begin() {
+  void setUp() {
     store.commit(Service.newBuilder().setId("s1").setSpec(spec("myapp:3@sha256:three"))
         .setPreviousSpec(spec("myapp:2@sha256:two"))
         .build(), task("t1", "job:1", TaskState.RUNNING), task("t2", "old:1", TaskState.SHUTDOWN));
     unneeded = UnneededImages.of(store.store().view());
   }
 
-  private boolean goes(StoredImage.Builder image) {
+  private boolean isRemovable(StoredImage.Builder image) {
     return unneeded.has(image.build());
   }
 
@@ -51,29 +51,29 @@ class UnneededImagesTest {
 
   @Test
   void imagesOfServicesBeforeAndAfterTheirUpdateStay() {
-    assertThat(goes(named("docker.io/library/myapp:3"))).isFalse();
-    assertThat(goes(named("myapp@sha256:two"))).isFalse();
-    assertThat(goes(StoredImage.newBuilder().addDigests("sha256:two"))).isFalse();
-    assertThat(goes(named("job:1"))).isFalse();
+    assertThat(isRemovable(named("docker.io/library/myapp:3"))).isFalse();
+    assertThat(isRemovable(named("myapp@sha256:two"))).isFalse();
+    assertThat(isRemovable(StoredImage.newBuilder().addDigests("sha256:two"))).isFalse();
+    assertThat(isRemovable(named("job:1"))).isFalse();
   }
 
   @Test
   void anImageStaysHoweverItIsNamed() {
     store.commit(task("t3", "sha256:" + "a".repeat(64), TaskState.PENDING), task("t4", "b".repeat(12), TaskState.PENDING));
     unneeded = UnneededImages.of(store.store().view());
-    assertThat(goes(named("other:1").setId("sha256:" + "a".repeat(64)))).isFalse();
-    assertThat(goes(named("other:1").setId("sha256:" + "b".repeat(64)))).isFalse();
-    assertThat(goes(named("other:1").setId("sha256:two"))).isFalse();
-    assertThat(goes(named("localhost/job:1"))).isFalse();
-    assertThat(goes(named("localhost/other:1").setId("sha256:" + "c".repeat(64)))).isTrue();
+    assertThat(isRemovable(named("other:1").setId("sha256:" + "a".repeat(64)))).isFalse();
+    assertThat(isRemovable(named("other:1").setId("sha256:" + "b".repeat(64)))).isFalse();
+    assertThat(isRemovable(named("other:1").setId("sha256:two"))).isFalse();
+    assertThat(isRemovable(named("localhost/job:1"))).isFalse();
+    assertThat(isRemovable(named("localhost/other:1").setId("sha256:" + "c".repeat(64)))).isTrue();
   }
 
   @Test
-  void othersGoUnlessAContainerUsesThemOrNobodyKnowsWhatTheyAre() {
-    assertThat(goes(named("myapp:1"))).isTrue();
-    assertThat(goes(named("old:1"))).isTrue();
-    assertThat(goes(StoredImage.newBuilder().addDigests("sha256:one"))).isTrue();
-    assertThat(goes(named("myapp:1").setInUse(true))).isFalse();
-    assertThat(goes(StoredImage.newBuilder())).isFalse();
+  void othersAreRemovedUnlessInUseOrUnidentified() {
+    assertThat(isRemovable(named("myapp:1"))).isTrue();
+    assertThat(isRemovable(named("old:1"))).isTrue();
+    assertThat(isRemovable(StoredImage.newBuilder().addDigests("sha256:one"))).isTrue();
+    assertThat(isRemovable(named("myapp:1").setInUse(true))).isFalse();
+    assertThat(isRemovable(StoredImage.newBuilder())).isFalse();
   }
 }

@@ -51,7 +51,7 @@ class VolumeMovesServiceTest {
     return task;
   }
 
-  private SlotVolume asked(Task.Builder task, int mount) {
+  private SlotVolume requested(Task.Builder task, int mount) {
     return VolumeMovesService.callFor(task.build(), mount, store.store().view()).getVolume();
   }
 
@@ -67,11 +67,11 @@ class VolumeMovesServiceTest {
   private SlotVolume sent() {
     store.commit(node("old", NodeStatus.State.READY), node("new", NodeStatus.State.READY), SlotHome.EXTENSION);
     setHome("old");
-    return asked(task(), 0);
+    return requested(task(), 0);
   }
 
   @Test
-  void oldCopyOfAVolumeGoesOnlyWhileItsHomeHasTheSameData() {
+  void oldCopyIsRemovedOnlyWhileHomeHasSameData() {
     Node.Builder other = Node.newBuilder().setId("other");
     other.getStatusBuilder().setState(NodeStatus.State.READY);
     VolumeHome home = VolumeHome.undecided("data").on(other.build());
@@ -92,15 +92,16 @@ class VolumeMovesServiceTest {
   void nodeGetsOnlyTheVolumesOfATaskThatWaitsForThem() {
     store.commit(node("lost", NodeStatus.State.DOWN));
     assertThat(sent().toBuilder().clearDataId().build()).isEqualTo(VOLUME);
-    assertThat(asked(task(), 1).getName()).isEqualTo("db.2.var-lib-x.47593b0f");
+    assertThat(requested(task(), 1).getName()).isEqualTo("db.2.var-lib-x.47593b0f");
     for (int mount : new int[] {2, 3, -1}) {
-      assertThatThrownBy(() -> asked(task(), mount)).hasMessageContaining("is not a movable volume");
+      assertThatThrownBy(() -> requested(task(), mount)).hasMessageContaining("is not a movable volume");
     }
-    assertThat(asked(task().setDesiredState(TaskState.COMPLETE).setJobIteration(Version.getDefaultInstance()), 0).getName())
+    assertThat(requested(task().setDesiredState(TaskState.COMPLETE).setJobIteration(Version.getDefaultInstance()), 0).getName())
         .as("for a job").isEqualTo(VOLUME.getName());
-    assertThatThrownBy(() -> asked(task().clearCopyFromNodeId(), 0)).hasMessageContaining("waits for no copy");
-    assertThatThrownBy(() -> asked(task().setDesiredState(TaskState.SHUTDOWN), 0)).hasMessageContaining("waits for no copy");
-    assertThatThrownBy(() -> asked(task().setCopyFromNodeId("lost"), 0)).hasMessageContaining("host-lost, which has it, is down");
+    assertThatThrownBy(() -> requested(task().clearCopyFromNodeId(), 0)).hasMessageContaining("waits for no copy");
+    assertThatThrownBy(() -> requested(task().setDesiredState(TaskState.SHUTDOWN), 0)).hasMessageContaining("waits for no copy");
+    assertThatThrownBy(() -> requested(task().setCopyFromNodeId("lost"), 0))
+        .hasMessageContaining("host-lost, which has it, is down");
   }
 
   @Test
@@ -141,7 +142,7 @@ class VolumeMovesServiceTest {
     setHome("third");
     assertThat(isOld(copy, "old")).as("the slot began anew").isFalse();
 
-    SlotVolume later = asked(task().setCopyFromNodeId("third"), 0);
+    SlotVolume later = requested(task().setCopyFromNodeId("third"), 0);
     setHome("new");
     assertThat(isOld(copy, "old")).as("other data has moved").isFalse();
     assertThat(isOld(later, "third")).isTrue();
@@ -161,6 +162,6 @@ class VolumeMovesServiceTest {
     sent();
     setHome("");
     setHome("new");
-    assertThatThrownBy(() -> asked(task(), 0)).hasMessageContaining("waits for no copy");
+    assertThatThrownBy(() -> requested(task(), 0)).hasMessageContaining("waits for no copy");
   }
 }

@@ -62,13 +62,13 @@ class ItemsTest {
   @ParameterizedTest
   @CsvSource({"ASSIGNED, RUNNING, false", "STARTING, RUNNING, false", "RUNNING, RUNNING, true",
       "RUNNING, SHUTDOWN, false", "RUNNING, REMOVE, false"})
-  void aTaskServesWhileItRunsAndIsToRun(TaskState observed, TaskState desired, boolean serving) {
+  void taskServesWhileActualAndDesiredStateAreRunning(TaskState observed, TaskState desired, boolean serving) {
     assertThat(endpoint(task(observed).setDesiredState(desired)).getServing()).isEqualTo(serving);
   }
 
   @ParameterizedTest
   @CsvSource({"PENDING", "COMPLETE", "SHUTDOWN", "FAILED", "ORPHANED"})
-  void aTaskThatIsOnNoNodeOrIsOverIsInNoNetwork(TaskState observed) {
+  void unassignedOrFinishedTaskIsInNoNetwork(TaskState observed) {
     assertThat(AttachedTask.of(task(observed).build(), HOST, TaskSets.ONE)).isEmpty();
   }
 
@@ -80,7 +80,7 @@ class ItemsTest {
   }
 
   @Test
-  void networksThatANodeMakesForItselfAreNotTold() {
+  void nodeLocalNetworksAreNotPublished() {
     Task.Builder task = task(TaskState.RUNNING);
     NetworkAttachment.Builder attachment = task.getNetworksBuilder(0);
     attachment.getNetworkBuilder().getDriverStateBuilder().setName("bridge");
@@ -88,7 +88,7 @@ class ItemsTest {
   }
 
   @Test
-  void aServiceIsToldWithItsAddressOrWithoutOne() {
+  void serviceIsPublishedWithOrWithoutAddress() {
     Service service = NetworkSamples.service("web", List.of("net", "bridge"));
     NetworkService item = NetworkService.newBuilder().setServiceId("web").setNetworkId("net").setName("web")
         .addAliases("alias-web").addVirtualAddresses("10.0.1.3").build();
@@ -101,7 +101,7 @@ class ItemsTest {
   }
 
   @Test
-  void aServiceThatWaitsForItsAddressIsNotToldAsOneWithout() {
+  void serviceAwaitingAddressIsNotPublishedWithoutOne() {
     Service.Builder service = NetworkSamples.service("web", List.of("net")).toBuilder();
     service.getEndpointBuilder().clearVirtualIps();
     assertThat(ServiceItems.of(service.build(), id -> true)).isEmpty();
@@ -113,7 +113,7 @@ class ItemsTest {
   }
 
   @Test
-  void aNodeIsReachedWhereItSaysElseWhereItWasSeen() {
+  void usesAdvertisedAddressElseObservedOne() {
     Node.Builder node = NetworkSamples.node("n", NodeStatus.State.READY).toBuilder()
         .addAttachments(NetworkSamples.attachment("net", "10.0.1.9/24"));
     assertThat(itemOf(node.build())).isEqualTo(NetworkNode.newBuilder().setNodeId("n").setDataAddress("192.0.2.1")
@@ -154,7 +154,7 @@ class ItemsTest {
 
   @Test
   @Tag("encrypted-networks-16")
-  void aNodeWhoseKeyIsRefusedHasNoTunnel() {
+  void nodeWithRejectedKeyHasNoTunnel() {
     Node.Builder node =
         NetworkSamples.withTunnel(NetworkSamples.node("n", NodeStatus.State.READY), "192.0.2.1").toBuilder();
     assertThat(itemOf(node.build()).hasTunnel()).isTrue();

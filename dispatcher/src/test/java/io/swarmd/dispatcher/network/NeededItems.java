@@ -51,7 +51,7 @@ public final class NeededItems {
   public Set<NetworkChange> of(String nodeId) {
     Set<String> mine = tasks.stream().filter(task -> task.nodeId().equals(nodeId))
         .flatMap(task -> task.networkIds().stream()).collect(Collectors.toSet());
-    Set<String> ofEngines = tellsEngines(nodeId) ? view.all(Table.NODE).stream()
+    Set<String> ofEngines = isGossipRelay(nodeId) ? view.all(Table.NODE).stream()
         .flatMap(node -> EngineItems.balancers(node).stream()).map(NetworkEndpoint::getNetworkId).collect(Collectors.toSet())
         : Set.of();
     boolean needsPorts = ingress.filter(ofEngines::contains).isPresent();
@@ -95,7 +95,7 @@ public final class NeededItems {
   }
 
   /** Whether some nodes are in different sites, or ready ones do not reach each other. */
-  private boolean areApart() {
+  private boolean needRelays() {
     List<NetworkNode> ready = withTunnel().stream().filter(NetworkNode::getReady).toList();
     Set<String> unreachable = ready.stream().flatMap(node -> node.getTunnel().getUnreachableNodeIdsList().stream())
         .collect(Collectors.toSet());
@@ -105,7 +105,7 @@ public final class NeededItems {
 
   /** The first three labelled nodes that can be reached from everywhere, or else managers. */
   public Set<String> relays() {
-    if (!areApart()) {
+    if (!needRelays()) {
       return Set.of();
     }
     List<Node> fit = withTunnel().stream().filter(TunnelRelays::canForward)
@@ -120,12 +120,12 @@ public final class NeededItems {
     boolean ingressEncrypted = overlays.stream()
         .anyMatch(network -> ingress.equals(Optional.of(network.getId())) && NetworkTraits.tunnelled(network));
     return other.hasTunnel() && withTunnel().stream().anyMatch(node -> node.getNodeId().equals(nodeId))
-        && (other.getNodeId().equals(nodeId) && (areApart() || ingressEncrypted)
+        && (other.getNodeId().equals(nodeId) && (needRelays() || ingressEncrypted)
             || relays().contains(nodeId) || relays().contains(other.getNodeId()));
   }
 
   /** The first two suitable nodes. */
-  private boolean tellsEngines(String nodeId) {
+  private boolean isGossipRelay(String nodeId) {
     return view.all(Table.NODE).stream().filter(node -> GossipRelays.isSuitable(node, NodeItem.of(node, ingress)))
         .map(Node::getId)
         .sorted().limit(2).anyMatch(nodeId::equals);

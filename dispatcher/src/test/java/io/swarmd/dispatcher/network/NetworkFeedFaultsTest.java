@@ -201,8 +201,8 @@ class NetworkFeedFaultsTest {
       readers.forEach((nodeId, reader) -> {
         long before = reader.items().version();
         for (NetworksMessage message : reader.outlet().take()) {
-          reader.items().take(message);
-          if (reader.items().whole()) {
+          reader.items().apply(message);
+          if (reader.items().isComplete()) {
             assertThat(message.getVersion()).as("seed %d: never back", seed).isGreaterThanOrEqualTo(before);
             assertThat(reader.items().items()).as("seed %d: %s at %d", seed, nodeId, message.getVersion())
                 .isEqualTo(new NeededItems(history.get(message.getVersion())).of(nodeId));
@@ -224,7 +224,7 @@ class NetworkFeedFaultsTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Tag(Seeds.TAG)
-  void aNodeKnowsWhatItNeeds(long seed) {
+  void nodeHasExactlyTheNeededItems(long seed) {
     Run run = new Run(seed);
     IntStream.range(0, NODES).forEach(node -> run.open("node-" + node));
     for (int step = 0; step < STEPS; step++) {

@@ -81,7 +81,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  void theFirstChangeGoesAtOnceAndTheNextGather() {
+  void sendsFirstChangeImmediatelyAndBatchesTheRest() {
     RecordingOutlet<NetworksMessage> outlet = quiet("a");
     store.commit(in("b2", "b", TaskState.ASSIGNED));
     assertThat(outlet.take()).hasSize(1);
@@ -95,7 +95,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  void whatNobodyMaySendToAnyMoreDoesNotWait() {
+  void sendsWithdrawalsImmediately() {
     RecordingOutlet<NetworksMessage> outlet = quiet("a");
     store.commit(in("b2", "b", TaskState.RUNNING));
     outlet.take();
@@ -181,7 +181,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  void aNewLeaderThatHasNotHeardOfNodesYetTakesNoneAway() {
+  void newLeaderKeepsNodesInUnknownState() {
     RecordingOutlet<NetworksMessage> outlet = quiet("a");
     store.commit(node("b", NodeStatus.State.UNKNOWN));
     environment.runFor(Duration.ofSeconds(1));
@@ -251,7 +251,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  void aSlowReaderIsToldHowThingsAreAndNotHowTheyWere() {
+  void slowReaderGetsOnlyLatestState() {
     RecordingOutlet<NetworksMessage> outlet = quiet("a");
     outlet.blocked(true);
     for (int round = 0; round < 100; round++) {
@@ -270,10 +270,10 @@ class NetworkFeedTest {
   }
 
   @Test
-  void whoMissedForgottenRemovalsIsToldEverythingAgain() {
+  void readerThatMissedEvictedRemovalsGetsFullState() {
     RecordingOutlet<NetworksMessage> outlet = quiet("a");
     outlet.blocked(true);
-    for (int number = 0; number <= ChangeLog.REMOVALS; number++) {
+    for (int number = 0; number <= ChangeLog.MIN_RETAINED_REMOVALS; number++) {
       store.commit(in("b-" + number, "b", TaskState.ASSIGNED));
       store.delete(Table.TASK, "b-" + number);
     }
@@ -287,7 +287,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  void aManagerThatLagsWaitsUntilItKnowsAsMuchAsTheNode() {
+  void laggingManagerWaitsForNodeVersion() {
     follower.caughtUp = new CompletableFuture<>();
     RecordingOutlet<NetworksMessage> outlet = watch("a", store.view().version() + 1);
     assertThat(outlet.take()).isEmpty();
@@ -301,7 +301,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  void aNodeThatBeginsIsToldNothingBeforeTheManagerKnowsTheNewest() {
+  void startingNodeWaitsUntilManagerIsCurrent() {
     follower.caughtUp = new CompletableFuture<>();
     RecordingOutlet<NetworksMessage> outlet = watch("a", 0);
     assertThat(outlet.take()).isEmpty();
@@ -351,7 +351,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  void inOneSiteNodesHearOfTunnelsInTheirNetworksOnly() {
+  void inOneSiteNodesGetOnlyTunnelsOfTheirNetworks() {
     store.commit(withTunnel("a", SITE), manager(withTunnel("b", SITE)));
     RecordingOutlet<NetworksMessage> near = quiet("a");
     RecordingOutlet<NetworksMessage> far = quiet("c");
@@ -411,7 +411,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  void aChangedKeyIsToldAtOnce() {
+  void sendsChangedKeyImmediately() {
     store.commit(withTunnel("a", SITE), withTunnel("b", SITE));
     RecordingOutlet<NetworksMessage> outlet = quiet("a");
     store.commit(in("b2", "b", TaskState.ASSIGNED));
@@ -425,7 +425,7 @@ class NetworkFeedTest {
 
   @Test
   @Tag("encrypted-networks-14")
-  void tunnelsStayWhileNoManagerHearsOfNodes() {
+  void tunnelsSurviveLossOfManagerContact() {
     store.commit(withTunnel("a", SITE), withTunnel("b", SITE));
     RecordingOutlet<NetworksMessage> outlet = quiet("a");
     feed.endStreams();

@@ -73,7 +73,7 @@ class NetworksServiceTest {
   }
 
   @Test
-  void theCallerIsToldWhatItNeeds() {
+  void callerReceivesNeededItems() {
     IntStream.range(0, 100).forEach(number -> store.commit(
         NetworkSamples.task("t" + number, "a", "web", TaskState.RUNNING, List.of("net"))));
     Answers<NetworksMessage> first = watch();
@@ -84,7 +84,7 @@ class NetworksServiceTest {
   }
 
   @Test
-  void callsOfAManagerThatStopsEndWell() {
+  void stoppingManagerCompletesCalls() {
     Answers<NetworksMessage> answers = watch();
     feed.endStreams();
     environment.runDue();

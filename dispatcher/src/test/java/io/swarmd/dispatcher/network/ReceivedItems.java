@@ -15,7 +15,7 @@ public final class ReceivedItems {
   private long version;
   private boolean more;
 
-  public void take(NetworksMessage message) {
+  public void apply(NetworksMessage message) {
     if (message.getComplete()) {
       items.clear();
     }
@@ -47,7 +47,7 @@ public final class ReceivedItems {
   }
 
   /** Whether the last message completed an update. */
-  public boolean whole() {
+  public boolean isComplete() {
     return !more;
   }
 
@@ -58,7 +58,7 @@ public final class ReceivedItems {
   /** The items after a list of messages. */
   static ReceivedItems after(List<NetworksMessage> messages) {
     ReceivedItems received = new ReceivedItems();
-    messages.forEach(received::take);
+    messages.forEach(received::apply);
     return received;
   }
 }

@@ -187,13 +187,13 @@ class DispatcherServiceTest {
     serve(new DispatcherService(present, Optional::empty, Runnable::run));
     Answers<SessionMessage> refused = session();
     assertThatThrownBy(() -> beat("any")).hasMessage("ABORTED: dispatcher is stopped");
-    present.lost();
+    present.leadershipLost();
     assertThat(refused.failure()).isEqualTo("ABORTED: dispatcher is stopped");
 
     Answers<SessionMessage> answers = session();
     assertThat(answers.messages).isEmpty();
     present.begin(fixture.dispatcher);
-    present.lost();
+    present.leadershipLost();
     fixture.environment.runDue();
     assertThat(answers.messages.getLast().getNode().getId()).isEqualTo("n1");
     beat(answers.messages.getLast().getSessionId());

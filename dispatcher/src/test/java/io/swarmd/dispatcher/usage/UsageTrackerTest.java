@@ -44,7 +44,7 @@ class UsageTrackerTest {
   private final UsageTracker tracker = new UsageTracker(environment, store.store());
 
   @BeforeEach
-  void begin() {
+  void setUp() {
     store.commit(task("web1", "web", "n1", TaskState.RUNNING));
     store.commit(task("web2", "web", "n2", TaskState.RUNNING));
     store.commit(task("db1", "db", "n1", TaskState.RUNNING));
@@ -102,7 +102,7 @@ class UsageTrackerTest {
   }
 
   @Test
-  void membersGetTheFiguresOfTheirOwnTasks() {
+  void membersGetMetricsOfTheirOwnTasks() {
     tryVersion(0);
     Service.Builder web = store.get(Table.SERVICE, "web").toBuilder();
     web.getSpecBuilder().getAnnotationsBuilder().setName("shop_web");
@@ -122,7 +122,7 @@ class UsageTrackerTest {
   }
 
   @Test
-  void pagesAreReadOnlyWhileAVersionIsTried() {
+  void scrapesOnlyDuringTrial() {
     tryVersion(0);
     assertThat(reportRequests("n1", counted(1, 2))).isEmpty();
     tryVersion(5);
@@ -136,7 +136,7 @@ class UsageTrackerTest {
   }
 
   @Test
-  void peopleSeeTheRequestsOfThisTrial() {
+  void showsRequestsOfCurrentTrial() {
     tryVersion(5);
     List.of(counted(50, 1000), counted(52, 1100), counted(1, 10)).forEach(requests -> reportRequests("n1", requests));
     assertThat(tasks().getLast().getRequests()).as("with a restart of the counters").isEqualTo(counted(3, 110));
@@ -151,7 +151,7 @@ class UsageTrackerTest {
   }
 
   @Test
-  void ratesGoByTheClockOfEachNodeAndAreSummedUp() {
+  void ratesUseNodeClocksAndAreSummed() {
     report("n1", 500, counters("web1", 7, 100), counters("db1", 0, 1000));
     report("n2", -40, counters("web2", 0, 300));
     report("n1", 510, counters("web1", 12, 200), counters("db1", 20, 1000));
@@ -165,7 +165,7 @@ class UsageTrackerTest {
   }
 
   @Test
-  void whatIsNotKnownIsAbsentAndNeverZero() {
+  void unknownValuesAreAbsentNotZero() {
     report("n1", 0, counters("web1", 7, 100).toBuilder().setReceivedBytes(900).setSentBytes(0).build());
     assertThat(tasks().getFirst().getUse()).isEqualTo(UsageRates.newBuilder().setMemoryBytes(100).build());
     report("n1", 10, counters("web1", 7, 100).toBuilder().setReceivedBytes(20).setSentBytes(50).build());
@@ -190,7 +190,7 @@ class UsageTrackerTest {
   }
 
   @Test
-  void figuresEndWithTheTaskAndWithASilentNode() {
+  void metricsExpireWithTaskOrSilentNode() {
     report("n1", 0, counters("web1", 0, 100), counters("db1", 0, 100));
     report("n2", 0, counters("web2", 0, 100));
     store.commit(task("db1", "db", "n1", TaskState.FAILED));
@@ -204,7 +204,7 @@ class UsageTrackerTest {
   }
 
   @Test
-  void curvesHaveTheLastQuarterOfAnHour() {
+  void historyCoversLast15Minutes() {
     for (int step = 0; step < 100; step++) {
       report("n1", step * 10L, counters("web1", step * 5L, step));
       environment.runFor(Duration.ofSeconds(10));
@@ -219,16 +219,16 @@ class UsageTrackerTest {
   }
 
   @Test
-  void aPortCountsAsClosedOnlyWhileNoDoorHasGotAnAnswer() {
+  void portIsClosedOnlyWhileNoProxyGotAResponse() {
     RouteStatus route = RouteStatus.newBuilder().setName("shop.test").build();
     RouteCounters.Builder counted = RouteCounters.newBuilder().setName("shop.test");
-    tracker.doors().take("door1",
+    tracker.proxies().update("door1",
         DoorCounters.newBuilder().addRoutes(counted.clone().setProblem(ReasonCode.ROUTE_PORT_CLOSED + "80")).build(), 1);
-    tracker.doors().take("door2", DoorCounters.newBuilder().addRoutes(counted).build(), 1);
-    assertThat(tracker.doors().addTo(route).getProblem()).isEqualTo(ReasonCode.ROUTE_PORT_CLOSED + "80");
+    tracker.proxies().update("door2", DoorCounters.newBuilder().addRoutes(counted).build(), 1);
+    assertThat(tracker.proxies().addTo(route).getProblem()).isEqualTo(ReasonCode.ROUTE_PORT_CLOSED + "80");
 
-    tracker.doors().take("door2", DoorCounters.newBuilder().addRoutes(counted.setAnswered(true)).build(), 2);
+    tracker.proxies().update("door2", DoorCounters.newBuilder().addRoutes(counted.setAnswered(true)).build(), 2);
 
-    assertThat(tracker.doors().addTo(route).getProblem()).isEmpty();
+    assertThat(tracker.proxies().addTo(route).getProblem()).isEmpty();
   }
 }

@@ -132,7 +132,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     boolean open = parts.send(BackupPart.newBuilder().setBegin(BackupBegin.newBuilder()
         .setManifest(frames.manifest()).setRestoreKey(given.isPresent() ? "" : key.text())
         .setMaybeOutdated(outdated)).build());
-    MessageDigest digest = Sha256.begin();
+    MessageDigest digest = Sha256.newDigest();
     long bytes = 0;
     while (open && frames.hasNext()) {
       byte[] frame = frames.next();

@@ -41,25 +41,25 @@ public final class EarlyElection {
 
   private static final Logger log = LoggerFactory.getLogger(EarlyElection.class);
 
-  private static final Duration AGAIN = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final RaftServer.Division division;
   private final Outgoing outgoing;
-  private final ElectionQueries questions;
+  private final ElectionQueries queries;
   private final Contacts contacts;
   private final VotePromise promise;
-  private final AtomicInteger reasons = new AtomicInteger();
+  private final AtomicInteger pendingChecks = new AtomicInteger();
 
   public EarlyElection(RaftServer.Division division, Outgoing outgoing) {
     this.division = division;
     this.outgoing = outgoing;
-    this.questions = new ElectionQueries(division, outgoing);
+    this.queries = new ElectionQueries(division, outgoing);
     this.contacts = new Contacts(outgoing.longestLease());
     this.promise = new VotePromise(outgoing.lease().duration());
   }
 
-  public void heardFrom(PeerId peer) {
-    contacts.heardFrom(peer);
+  public void recordContact(PeerId peer) {
+    contacts.recordContact(peer);
   }
 
   /**
@@ -81,13 +81,13 @@ public final class EarlyElection {
 
   /** Runs on its own thread, one at a time; a call in the meantime makes it check again. */
   private void check() {
-    if (reasons.getAndIncrement() == 0) {
+    if (pendingChecks.getAndIncrement() == 0) {
       Thread.ofVirtual().name("early-election").start(() -> {
         int known;
         do {
-          known = reasons.get();
+          known = pendingChecks.get();
           electIfNeeded();
-        } while (!reasons.compareAndSet(known, 0));
+        } while (!pendingChecks.compareAndSet(known, 0));
       });
     }
   }
@@ -108,7 +108,7 @@ public final class EarlyElection {
     RaftPeerId leader = info.getLeaderId();
     long term = info.getCurrentTerm();
     while (leader != null && leader.equals(info.getLeaderId()) && info.isFollower() && !tryElection(leader, term)) {
-      Thread.sleep(AGAIN);
+      Thread.sleep(RETRY_DELAY);
     }
   }
 
@@ -122,7 +122,7 @@ public final class EarlyElection {
       return true;
     }
     long asked = System.nanoTime();
-    if (!questions.agreed(others, term, members.getCurrentPeers().size())) {
+    if (!queries.agreed(others, term, members.getCurrentPeers().size())) {
       return false;
     }
     promise.give(term);
@@ -130,14 +130,14 @@ public final class EarlyElection {
       return false;
     }
     log.info("the leader's process has ended: this manager starts an election");
-    questions.startElection(leader);
+    queries.startElection(leader);
     return true;
   }
 
   /** Whether the leader's process seems to have ended; waits until its lease is over. */
   private boolean hasEnded(RaftPeerId leader) throws InterruptedException {
     PeerId peer = PeerId.of(leader);
-    Optional<Contacts.Contact> last = contacts.with(peer).filter(Contacts.Contact::isBrokenOff);
+    Optional<Contacts.Contact> last = contacts.with(peer).filter(Contacts.Contact::isDisconnected);
     if (last.isEmpty() || !outgoing.address(leader).map(LivenessPort::isClosed).orElse(false)) {
       return false;
     }
@@ -150,7 +150,7 @@ public final class EarlyElection {
    *
    * @param reply Ratis' reply; in a pre-vote, it may be negative only because of a leader that has exited
    */
-  public RequestVoteReplyProto answer(RequestVoteRequestProto request, RequestVoteReplyProto reply)
+  public RequestVoteReplyProto respond(RequestVoteRequestProto request, RequestVoteReplyProto reply)
       throws InterruptedException {
     RaftPeerId leader = division.getInfo().getLeaderId();
     CandidateChoice candidate = CandidateChoice.of(request);
@@ -237,47 +237,47 @@ public final class EarlyElection {
     /**
      * The contact with one peer; replaced whenever the peer is heard from.
      *
-     * @param heardNanos when it was last heard from
+     * @param lastContactNanos when it was last heard from
      * @param lease its lease if it leads
      */
-    record Contact(long heardNanos, int streams, Lease lease) {
+    record Contact(long lastContactNanos, int streams, Lease lease) {
 
       /** Whether all connections on which it sent entries and heartbeats are closed. */
-      boolean isBrokenOff() {
+      boolean isDisconnected() {
         return streams == 0;
       }
 
       private Contact with(int more) {
-        return new Contact(heardNanos, streams + more, lease);
+        return new Contact(lastContactNanos, streams + more, lease);
       }
 
       /** When its lease has certainly expired if it is not heard from again. */
       long leaseEndNanos() {
-        return heardNanos + lease.over().toNanos();
+        return lastContactNanos + lease.expiry().toNanos();
       }
     }
 
     private final Map<PeerId, Contact> contacts = new ConcurrentHashMap<>();
-    private final Lease longest;
+    private final Lease maxLease;
 
-    /** @param longest the lease assumed for peers that do not report theirs */
-    Contacts(Lease longest) {
-      this.longest = longest;
+    /** @param maxLease the lease assumed for peers that do not report theirs */
+    Contacts(Lease maxLease) {
+      this.maxLease = maxLease;
     }
 
-    void heardFrom(PeerId peer) {
+    void recordContact(PeerId peer) {
       contacts.compute(peer, (id, before) ->
-          new Contact(System.nanoTime(), before == null ? 0 : before.streams(), before == null ? longest : before.lease()));
+          new Contact(System.nanoTime(), before == null ? 0 : before.streams(), before == null ? maxLease : before.lease()));
     }
 
     void streamOpened(PeerId peer, Optional<Lease> lease) {
-      contacts.compute(peer, (id, before) -> new Contact(before == null ? System.nanoTime() : before.heardNanos(),
-          before == null ? 1 : before.streams() + 1, lease.orElse(longest)));
+      contacts.compute(peer, (id, before) -> new Contact(before == null ? System.nanoTime() : before.lastContactNanos(),
+          before == null ? 1 : before.streams() + 1, lease.orElse(maxLease)));
     }
 
     /** Returns whether that was the peer's last open stream. */
     boolean streamEnded(PeerId peer) {
-      return contacts.computeIfPresent(peer, (id, before) -> before.with(-1)).isBrokenOff();
+      return contacts.computeIfPresent(peer, (id, before) -> before.with(-1)).isDisconnected();
     }
 
     Optional<Contact> with(PeerId peer) {
@@ -291,10 +291,10 @@ public final class EarlyElection {
    */
   private static final class VotePromise {
 
-    private record Given(long term, long atNanos) {}
+    private record Promise(long term, long atNanos) {}
 
     private final long candidateNanos;
-    private volatile Given given = new Given(-1, 0);
+    private volatile Promise given = new Promise(-1, 0);
 
     /**
      * @param candidate the time within which the candidate must start its election after it began to ask; the promise lasts twice
@@ -305,24 +305,24 @@ public final class EarlyElection {
     }
 
     void give(long term) {
-      given = new Given(term, System.nanoTime());
+      given = new Promise(term, System.nanoTime());
     }
 
     boolean holds(long term) {
-      Given last = given;
+      Promise last = given;
       return last.term() == term && System.nanoTime() - last.atNanos() < 2 * candidateNanos;
     }
 
     /** Whether all members that agreed after this time still keep their promise, and will until the vote. */
-    boolean coversAgreementsSince(long askedNanos) {
-      return System.nanoTime() - askedNanos < candidateNanos;
+    boolean coversAgreementsSince(long requestedNanos) {
+      return System.nanoTime() - requestedNanos < candidateNanos;
     }
   }
 
   /** A port on which a manager listens as long as its process lives. */
   private static final class LivenessPort {
 
-    private static final Duration LIMIT = Duration.ofMillis(200);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(200);
 
     private LivenessPort() {}
 
@@ -330,7 +330,7 @@ public final class EarlyElection {
     static boolean isClosed(String address) {
       HostAndPort target = HostAndPort.parse(address);
       try (Socket socket = new Socket()) {
-        socket.connect(new InetSocketAddress(target.host(), target.port()), (int) LIMIT.toMillis());
+        socket.connect(new InetSocketAddress(target.host(), target.port()), (int) CONNECT_TIMEOUT.toMillis());
         return false;
       } catch (ConnectException refused) {
         return true;

@@ -21,7 +21,7 @@ import org.apache.ratis.util.Timestamp;
  */
 public final class LeadershipCheck {
 
-  private record Asked(Timestamp at, CompletableFuture<Void> sure) {}
+  private record PendingRead(Timestamp at, CompletableFuture<Void> confirmed) {}
 
   /** A follower that is asked to take over starts its election at once and ignores the lease, so until then there is no lease. */
   private static final int HANDING_OVER_LEASES = 10;
@@ -29,7 +29,7 @@ public final class LeadershipCheck {
   private final Lease lease;
   private volatile Timestamp leaseFrom = Timestamp.currentTime();
   private final Set<StreamAppender> appenders = ConcurrentHashMap.newKeySet();
-  private final Queue<Asked> waiting = new ConcurrentLinkedQueue<>();
+  private final Queue<PendingRead> waiting = new ConcurrentLinkedQueue<>();
 
   LeadershipCheck(Lease lease) {
     this.lease = lease;
@@ -39,19 +39,19 @@ public final class LeadershipCheck {
   public CompletableFuture<Void> confirm(RaftServer.Division division) {
     Timestamp now = Timestamp.currentTime();
     boolean mayHaveLease = now.compareTo(leaseFrom) >= 0;
-    if (majorityAnswered(division, mayHaveLease ? now.addTimeMs(-lease.duration().toMillis()) : now)) {
+    if (majorityResponded(division, mayHaveLease ? now.addTimeMs(-lease.duration().toMillis()) : now)) {
       return CompletableFuture.completedFuture(null);
     }
-    Asked asked = new Asked(now, new CompletableFuture<>());
-    waiting.add(asked);
+    PendingRead pending = new PendingRead(now, new CompletableFuture<>());
+    waiting.add(pending);
     appenders.forEach(StreamAppender::triggerHeartbeat);
     if (appenders.isEmpty()) {
       failAll();
     }
-    return asked.sure();
+    return pending.confirmed();
   }
 
-  private boolean majorityAnswered(RaftServer.Division division, Timestamp since) {
+  private boolean majorityResponded(RaftServer.Division division, Timestamp since) {
     Set<RaftPeerId> answered = appenders.stream()
         .filter(appender -> appender.isRunning()
             && appender.getFollower().getLastRespondedAppendEntriesSendTime().compareTo(since) >= 0)
@@ -71,23 +71,23 @@ public final class LeadershipCheck {
     leaseFrom = Timestamp.currentTime().addTimeMs(HANDING_OVER_LEASES * lease.duration().toMillis());
   }
 
-  void begun(StreamAppender appender) {
+  void onStarted(StreamAppender appender) {
     appenders.add(appender);
   }
 
   /** The follower of this appender has responded. */
-  void answered(StreamAppender appender) {
-    waiting.removeIf(asked -> {
-      boolean sure = majorityAnswered(appender.getServer(), asked.at());
-      if (sure) {
+  void onResponse(StreamAppender appender) {
+    waiting.removeIf(pending -> {
+      boolean confirmed = majorityResponded(appender.getServer(), pending.at());
+      if (confirmed) {
         // Callbacks may take long, and this is a thread of the transport.
-        asked.sure().completeAsync(() -> null);
+        pending.confirmed().completeAsync(() -> null);
       }
-      return sure;
+      return confirmed;
     });
   }
 
-  void ended(StreamAppender appender) {
+  void onStopped(StreamAppender appender) {
     appenders.remove(appender);
     if (appenders.isEmpty()) {
       failAll();
@@ -95,8 +95,8 @@ public final class LeadershipCheck {
   }
 
   private void failAll() {
-    for (Asked asked = waiting.poll(); asked != null; asked = waiting.poll()) {
-      asked.sure().completeExceptionally(new IOException("this manager no longer leads"));
+    for (PendingRead pending = waiting.poll(); pending != null; pending = waiting.poll()) {
+      pending.confirmed().completeExceptionally(new IOException("this manager no longer leads"));
     }
   }
 }

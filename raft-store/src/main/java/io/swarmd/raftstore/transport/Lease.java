@@ -9,12 +9,12 @@ import java.time.Duration;
  */
 public record Lease(Duration duration) {
 
-  private static final Duration LONGEST = Duration.ofMillis(500);
+  private static final Duration MAX_DURATION = Duration.ofMillis(500);
 
   /** The lease for an election timeout. */
   public static Lease of(Duration electionTimeout) {
     Duration half = electionTimeout.dividedBy(2);
-    return new Lease(half.compareTo(LONGEST) < 0 ? half : LONGEST);
+    return new Lease(half.compareTo(MAX_DURATION) < 0 ? half : MAX_DURATION);
   }
 
   /** How often an idle leader must send heartbeats so that its lease never expires. */
@@ -23,7 +23,7 @@ public record Lease(Duration duration) {
   }
 
   /** How long after its last message a leader's lease has certainly expired, even if clocks differ by a tenth. */
-  public Duration over() {
+  public Duration expiry() {
     return duration.plus(duration.dividedBy(10));
   }
 }

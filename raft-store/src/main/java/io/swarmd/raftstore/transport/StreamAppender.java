@@ -61,7 +61,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
 
   @Override
   public void run() throws InterruptedException, IOException {
-    outgoing.stillLeading().begun(this);
+    outgoing.stillLeading().onStarted(this);
     try {
       while (isRunning()) {
         long pause = step();
@@ -71,7 +71,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
         }
       }
     } finally {
-      outgoing.stillLeading().ended(this);
+      outgoing.stillLeading().onStopped(this);
       if (streams != null) {
         streams.end(new IllegalStateException("the appender has stopped"));
       }
@@ -231,7 +231,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
     if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
       // A refusal means that another manager may lead, so it must not extend the lease.
       sent.ifPresent(request -> getFollower().updateLastRespondedAppendEntriesSendTime(request.at()));
-      outgoing.stillLeading().answered(this);
+      outgoing.stillLeading().onResponse(this);
     }
     conclude(reply);
     getLeaderState().onAppendEntriesReply(this, reply);

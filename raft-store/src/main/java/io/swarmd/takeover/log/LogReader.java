@@ -54,7 +54,7 @@ public final class LogReader {
     }
     LogReader reader = new LogReader(snapshot);
     boolean first = true;
-    for (Iterator<Segment> files = Segment.behind(snapshot, all).iterator(); files.hasNext();) {
+    for (Iterator<Segment> files = Segment.after(snapshot, all).iterator(); files.hasNext();) {
       Segment segment = files.next();
       reader.read(segment.file(), first, !files.hasNext());
       first = false;
@@ -66,7 +66,7 @@ public final class LogReader {
     try (SegmentReader in = new SegmentReader(file)) {
       int place = 0;
       for (Optional<Frame> frame = in.next(); frame.isPresent(); frame = in.next()) {
-        Optional<LogRecord> record = frame.get().record().filter(read -> isWhole(read, first));
+        Optional<LogRecord> record = frame.get().record().filter(read -> isIntact(read, first));
         if (record.isEmpty()) {
           if (last && place > 0 && frame.get().isUnfinished()) {
             unfinished = true;
@@ -77,7 +77,7 @@ public final class LogReader {
         if (place < HEAD.size() ? record.get().getType() != HEAD.get(place) : HEAD.contains(record.get().getType())) {
           throw new DamagedFile(file, frame.get().offset(), "a record is not where it belongs");
         }
-        take(record.get(), file, frame.get().offset());
+        applyRecord(record.get(), file, frame.get().offset());
         place++;
       }
       if (place < HEAD.size()) {
@@ -88,7 +88,7 @@ public final class LogReader {
   }
 
   /** Each file starts with the current checksum; for the first file read there is nothing to compare it with. */
-  private boolean isWhole(LogRecord record, boolean first) {
+  private boolean isIntact(LogRecord record, boolean first) {
     if (record.getType() == CHECKSUM && first) {
       sum.continueFrom(record.getCrc());
       return true;
@@ -100,7 +100,7 @@ public final class LogReader {
   }
 
   /** The checksum does not cover a record's type, so this checks that each record has exactly the fields of its type. */
-  private void take(LogRecord record, Path file, long offset) {
+  private void applyRecord(LogRecord record, Path file, long offset) {
     try {
       switch ((int) record.getType()) {
         case METADATA -> self = RaftMember.parseFrom(record.getData());
@@ -170,7 +170,7 @@ public final class LogReader {
      *
      * @throws DamagedFile when one of them is missing
      */
-    static List<Segment> behind(long index, List<Segment> all) {
+    static List<Segment> after(long index, List<Segment> all) {
       int first = all.size() - 1;
       while (first >= 0 && all.get(first).firstIndex > index) {
         first--;
@@ -193,7 +193,7 @@ public final class LogReader {
     private static final int BUFFER_BYTES = 1 << 16;
     /** Records start at multiples of this. */
     private static final int WORD_BYTES = Long.BYTES;
-    private static final long MOST_BYTES = 1L << 30;
+    private static final long MAX_RECORD_BYTES = 1L << 30;
     private static final int LENGTH_BITS = 56;
     private static final int PADDING_MASK = WORD_BYTES - 1;
 
@@ -218,7 +218,7 @@ public final class LogReader {
         return Optional.empty();
       }
       if (size - offset < WORD_BYTES) {
-        throw cut();
+        throw truncated();
       }
       long word = Long.reverseBytes(in.readLong());
       if (word == 0) {
@@ -226,8 +226,8 @@ public final class LogReader {
       }
       long length = word & (1L << LENGTH_BITS) - 1;
       int padding = word < 0 ? (int) (word >>> LENGTH_BITS) & PADDING_MASK : 0;
-      if (length + padding > Math.min(size - offset - WORD_BYTES, MOST_BYTES)) {
-        throw cut();
+      if (length + padding > Math.min(size - offset - WORD_BYTES, MAX_RECORD_BYTES)) {
+        throw truncated();
       }
       byte[] content = in.readNBytes(Math.toIntExact(length + padding));
       Frame frame = new Frame(offset + WORD_BYTES, content, (int) length);
@@ -248,7 +248,7 @@ public final class LogReader {
       return false;
     }
 
-    private DamagedFile cut() {
+    private DamagedFile truncated() {
       return new DamagedFile(file, offset, "begins a record that goes beyond the end of the file");
     }
 

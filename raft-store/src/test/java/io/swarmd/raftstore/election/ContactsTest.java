@@ -12,29 +12,29 @@ import org.junit.jupiter.api.Test;
 class ContactsTest {
 
   private static final PeerId LEADER = PeerId.parse("a1.node1");
-  private static final Lease LONGEST = new Lease(Duration.ofSeconds(1));
+  private static final Lease MAX_LEASE = new Lease(Duration.ofSeconds(1));
 
-  private final Contacts contacts = new Contacts(LONGEST);
+  private final Contacts contacts = new Contacts(MAX_LEASE);
 
   private Duration leaseLeft() {
     Contacts.Contact last = contacts.with(LEADER).orElseThrow();
-    return Duration.ofNanos(last.leaseEndNanos() - last.heardNanos());
+    return Duration.ofNanos(last.leaseEndNanos() - last.lastContactNanos());
   }
 
   @Test
-  void aLeaderThatDoesNotSayItsLeaseHasTheLongest() {
+  void unreportedLeaseDefaultsToMaximum() {
     contacts.streamOpened(LEADER, Optional.empty());
-    assertThat(leaseLeft()).isEqualTo(LONGEST.over());
+    assertThat(leaseLeft()).isEqualTo(MAX_LEASE.expiry());
   }
 
   /** The lease may change when a manager is upgraded. */
   @Test
-  void whatALeaderSaysLastHolds() {
+  void lastReportedLeaseApplies() {
     contacts.streamOpened(LEADER, Optional.empty());
-    contacts.heardFrom(LEADER);
+    contacts.recordContact(LEADER);
     Lease own = new Lease(Duration.ofMillis(500));
     contacts.streamOpened(LEADER, Optional.of(own));
-    contacts.heardFrom(LEADER);
-    assertThat(leaseLeft()).isEqualTo(own.over());
+    contacts.recordContact(LEADER);
+    assertThat(leaseLeft()).isEqualTo(own.expiry());
   }
 }

@@ -15,7 +15,7 @@ class WriteQueueTest {
   }
 
   @Test
-  void aBatchHoldsWhatIsWorthWritingAtOnce() {
+  void limitsBatchSize() {
     WriteQueue queue = new WriteQueue(Long.MAX_VALUE);
     queue.add(step(5 * MIB));
     assertThat(queue.fillsBatch()).isFalse();

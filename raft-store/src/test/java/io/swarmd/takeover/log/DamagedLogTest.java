@@ -21,7 +21,7 @@ class DamagedLogTest {
 
   @Test
   @Tag("takeover-4")
-  void aFlippedBitInAnyByteIsNoticedOrMeansNothing() throws IOException {
+  void anyBitFlipIsDetectedOrHarmless() throws IOException {
     EngineFiles files = new EngineFiles(base, "thecluster", new KnownManager("self", "198.51.100.2:2377"))
         .create(Cluster.newBuilder().setId("thecluster").build());
     Path log = files.log().getFirst();

@@ -19,7 +19,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.address.Subnet;
-import io.swarmd.model.route.Door;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -109,10 +109,10 @@ final class Allocation {
     book.addTask(task.getId(), task.getServiceId());
     release(subject, StoredClaims.of(task));
     use.put(task).forEach(this::reconsiderNode);
-    if (Door.is(task)) {
+    if (RouteProxy.is(task)) {
       doors.add(task.getId());
     }
-    if (TaskStates.observed(task) == TaskState.NEW_VALUE || Door.is(task)) {
+    if (TaskStates.observed(task) == TaskState.NEW_VALUE || RouteProxy.is(task)) {
       reconsider(subject);
     } else {
       ignore(subject);

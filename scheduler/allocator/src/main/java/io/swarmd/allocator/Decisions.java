@@ -5,10 +5,10 @@ import io.swarmd.allocator.Allocation.Change;
 import io.swarmd.allocator.book.Book;
 import io.swarmd.allocator.book.Subject;
 import io.swarmd.allocator.book.Subject.Kind;
-import io.swarmd.allocator.rule.DoorRule;
 import io.swarmd.allocator.rule.Lack;
 import io.swarmd.allocator.rule.NetworkRule;
 import io.swarmd.allocator.rule.NodeRule;
+import io.swarmd.allocator.rule.ProxyRule;
 import io.swarmd.allocator.rule.ServiceRule;
 import io.swarmd.allocator.rule.TaskRule;
 import io.swarmd.allocator.rule.Verdict;
@@ -18,7 +18,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.route.Door;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.route.RouteTable;
@@ -111,9 +111,9 @@ final class Decisions {
   }
 
   private Optional<Change> decideTask(Subject subject, Task task, StoreView view, Instant now) {
-    if (Door.is(task) && task.getStatus().getState() != TaskState.NEW) {
+    if (RouteProxy.is(task) && task.getStatus().getState() != TaskState.NEW) {
       routed = routed.or(() -> Optional.of(RouteTable.of(view).networkIds()));
-      return apply(subject, DoorRule.decide(task, routed.orElseThrow(), book));
+      return apply(subject, ProxyRule.decide(task, routed.orElseThrow(), book));
     }
     Verdict<Task> verdict = shares.limit(subject, task.getServiceId(), view, () -> tasks.of(task, view, now));
     Optional<Change> change = apply(subject, verdict);

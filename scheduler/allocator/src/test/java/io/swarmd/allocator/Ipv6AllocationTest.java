@@ -33,7 +33,7 @@ class Ipv6AllocationTest extends AllocatorFixture {
     return task1(taskId).getNetworks(0).getAddressesList();
   }
 
-  private static Task asking(String id, String networkId, String... addresses) {
+  private static Task taskRequesting(String id, String networkId, String... addresses) {
     Task.Builder task = task(id, "", networkId).toBuilder();
     task.getSpecBuilder().getNetworksBuilder(0).addAllAddresses(List.of(addresses));
     return task.build();
@@ -58,7 +58,7 @@ class Ipv6AllocationTest extends AllocatorFixture {
   }
 
   @Test
-  void subnetsNotNamedAreOfAPrefixOfTheCluster() {
+  void automaticSubnetsUseClusterPrefix() {
     Cluster one = Cluster.newBuilder().setId("one").build();
     String first = localSubnet(one, "a");
     assertThat(first).matches("fd[0-9a-f]{2}(:[0-9a-f]{1,4}){1,3}::/64").isEqualTo(localSubnet(one, "a"))
@@ -71,19 +71,20 @@ class Ipv6AllocationTest extends AllocatorFixture {
   }
 
   @Test
-  void whatDockerEnginesTakeForThemselvesIsNobodyElses() {
+  void addressesUsedByEnginesAreReserved() {
     Network.Builder named = dualStack("n", "fd00:9::/64").toBuilder();
     named.getSpecBuilder().getIpamBuilder().getConfigsBuilder(0).setGateway("fd00:9::2");
-    cluster.put(Table.NETWORK, named.build()).put(Table.TASK, task("t", "", "n"), asking("u", "n", "fd00:9::1")).settle();
+    cluster.put(Table.NETWORK, named.build()).put(Table.TASK, task("t", "", "n"), taskRequesting("u", "n", "fd00:9::1")).settle();
     assertThat(addresses("t")).contains("fd00:9::3/64");
     assertThat(stateOf("u")).isEqualTo(TaskState.NEW);
   }
 
   @Test
-  void askedAddressesOfOneFamilyLeaveTheOtherFree() {
+  void requestedAddressDoesNotConstrainOtherFamily() {
     cluster.put(Table.NETWORK, dualStack("n", "10.9.0.0/24", "fd00:9::/64"), network("old", "10.8.0.0/24"))
-        .put(Table.TASK, asking("a", "n", "fd00:9::dead:beef:0:1"), asking("b", "n", "10.9.0.77", "fd00:9::77/64"),
-            asking("taken", "n", "fd00:9::77"), asking("foreign", "old", "fd00:9::5")).settle();
+        .put(Table.TASK, taskRequesting("a", "n", "fd00:9::dead:beef:0:1"),
+            taskRequesting("b", "n", "10.9.0.77", "fd00:9::77/64"),
+            taskRequesting("taken", "n", "fd00:9::77"), taskRequesting("foreign", "old", "fd00:9::5")).settle();
     assertThat(addresses("a")).containsExactly("10.9.0.2/24", "fd00:9::dead:beef:0:1/64");
     assertThat(addresses("b")).containsExactly("10.9.0.77/24", "fd00:9::77/64");
     assertThat(task1("taken").getStatus().getErr()).startsWith("could not find an available IP in network ");
@@ -94,7 +95,7 @@ class Ipv6AllocationTest extends AllocatorFixture {
   }
 
   @Test
-  void aNewLeaderKnowsWhatIsGivenOfBothFamilies() {
+  void newLeaderRestoresAllocationsOfBothFamilies() {
     cluster.put(Table.NETWORK, dualStack("n")).put(Table.SERVICE, service("s", vip(), "n"))
         .put(Table.TASK, task("t", "s", "n")).settle();
     LoopOnState late = new LoopOnState(new Allocator(), cluster.state()).start().settle();
@@ -122,7 +123,7 @@ class Ipv6AllocationTest extends AllocatorFixture {
   }
 
   @Test
-  void whatAFailedProposalTookOfIpv6IsFree() {
+  void failedProposalReleasesIpv6Allocations() {
     cluster.put(Table.NETWORK, dualStack("n", "fd00:9::/64"));
     cluster.conflictNext();
     cluster.delete(Table.NETWORK, "n").put(Table.NETWORK, dualStack("other", "fd00:9::/56")).settle();

@@ -69,7 +69,7 @@ final class JobReconciler {
     JobTally tally = tally(job, view);
     for (long number : tally.takeChanged()) {
       Slot slot = Slot.numbered(job.getId(), number);
-      Collection<Task> tasks = ofInterest(job, Slots.tasks(slot, view));
+      Collection<Task> tasks = relevantTasks(job, Slots.tasks(slot, view));
       tally.count(number, tasks, task -> mayRestart(job, task));
       if (!plan(job, tasks, view).isEmpty()) {
         state.work().want(slot, Reason.CHECK);
@@ -82,7 +82,7 @@ final class JobReconciler {
     TaskTemplate template = maker.template(job, view, now);
     List<Slot> slots = open.stream().map(number -> Slot.numbered(job.getId(), number)).toList();
     state.work().launchAll(job.getId(), slots, (slot, later, at) -> {
-      List<Unit.Write> writes = removal(job, plan(job, ofInterest(job, Slots.tasks(slot, later)), later).remove());
+      List<Unit.Write> writes = removal(job, plan(job, relevantTasks(job, Slots.tasks(slot, later)), later).remove());
       fill(job, slot, maker.make(template, slot, TaskState.COMPLETE), writes);
       return writes;
     });
@@ -102,7 +102,7 @@ final class JobReconciler {
 
   private JobSlotPlan plan(Service job, Collection<Task> tasks, StoreView view) {
     JobSlotPlan plan = JobSlotPlan.of(tasks, Iteration.of(job), task -> Slots.lostItsNode(task, view), this::waiting);
-    return !retriesNothing(job) ? plan : new JobSlotPlan(plan.remove(),
+    return !retriesDisabled(job) ? plan : new JobSlotPlan(plan.remove(),
         Stream.of(plan.shutDown(), plan.restart(), waitingRetries(job, tasks), overdue(job, tasks)).flatMap(List::stream)
             .distinct().toList(), List.of());
   }
@@ -116,7 +116,7 @@ final class JobReconciler {
    * A timed-out run is not retried. A scheduled run loses its restart policy when the service is updated, while its tasks keep
    * theirs.
    */
-  private static boolean retriesNothing(Service job) {
+  private static boolean retriesDisabled(Service job) {
     return TimeLimit.isExceeded(job)
         || job.getScheduledRuns().hasRun() && RestartRule.of(job.getSpec().getTask()).condition() == RestartCondition.NONE;
   }
@@ -128,7 +128,7 @@ final class JobReconciler {
 
   /** Checks one slot of a job and proposes at most one unit. */
   void reconcileSlot(Service job, Slot slot, Collection<Task> all, StoreView view, Instant now) {
-    Collection<Task> tasks = ofInterest(job, all);
+    Collection<Task> tasks = relevantTasks(job, all);
     if (ServiceMode.of(job) == ServiceMode.GLOBAL_JOB) {
       onNode(job, slot, tasks, view, now);
       return;
@@ -146,7 +146,7 @@ final class JobReconciler {
         task -> mayRestart(job, task), this::waiting);
     List<Unit.Write> writes = removal(job, plan.remove());
     writes.addAll(Writes.desire(plan.shutDown(), TaskState.SHUTDOWN));
-    if (retriesNothing(job) && (!plan.create() || TimeLimit.isExceeded(job))) {
+    if (retriesDisabled(job) && (!plan.create() || TimeLimit.isExceeded(job))) {
       writes.addAll(Writes.desire(plan(job, tasks, view).shutDown().stream()
           .filter(task -> !plan.shutDown().contains(task) && !plan.remove().contains(task)).toList(), TaskState.SHUTDOWN));
       launch(job, slot, writes, List.of(), view, now);
@@ -163,15 +163,15 @@ final class JobReconciler {
    */
   private void refill(Service job, Slot slot, Collection<Task> before, List<Unit.Write> writes, StoreView view,
       Instant now) {
-    Task made = maker.make(maker.template(job, view, now), slot, TaskState.COMPLETE);
+    Task newTask = maker.make(maker.template(job, view, now), slot, TaskState.COMPLETE);
     if (before.stream().noneMatch(Iteration.of(job)::counts)) {
-      fill(job, slot, made, writes);
+      fill(job, slot, newTask, writes);
       state.work().launch(slot, writes, EnumSet.of(Reason.CHECK), Landing.NOTHING);
       return;
     }
-    fill(job, slot, state.histories().telling(made, slot, now), writes);
+    fill(job, slot, state.histories().telling(newTask, slot, now), writes);
     state.work().launch(slot, writes, EnumSet.of(Reason.CHECK),
-        (committed, at) -> state.histories().restarted(made, slot, now));
+        (committed, at) -> state.histories().restarted(newTask, slot, now));
   }
 
   private void launch(Service job, Slot slot, List<Unit.Write> writes, List<Task> failed, StoreView view,
@@ -185,14 +185,14 @@ final class JobReconciler {
   }
 
   /** The slot must be free after the earlier writes of the unit. */
-  private static void fill(Service job, Slot slot, Task made, List<Unit.Write> writes) {
+  private static void fill(Service job, Slot slot, Task newTask, List<Unit.Write> writes) {
     writes.add(Writes.asksTheSame(job));
     writes.add(Writes.free(slot));
-    writes.add(Writes.create(made));
+    writes.add(Writes.create(newTask));
   }
 
   /** Earlier scheduled runs are kept as history, like the earlier tasks of other services. */
-  private static Collection<Task> ofInterest(Service job, Collection<Task> tasks) {
+  private static Collection<Task> relevantTasks(Service job, Collection<Task> tasks) {
     return job.hasScheduledRuns()
         ? tasks.stream().filter(task -> Iteration.of(job).counts(task) || TaskStates.wanted(task)).toList() : tasks;
   }
@@ -202,7 +202,7 @@ final class JobReconciler {
   }
 
   private boolean mayRestart(Service job, Task task) {
-    return !retriesNothing(job) && state.histories().of(Slot.of(task, ServiceMode.of(job))).allowsRestartOf(task);
+    return !retriesDisabled(job) && state.histories().of(Slot.of(task, ServiceMode.of(job))).allowsRestartOf(task);
   }
 
   private boolean waiting(Task task) {

@@ -77,7 +77,7 @@ final class ServiceReconciler {
       remove(serviceId, tasks.stream().map(Slot::of).collect(Collectors.toCollection(LinkedHashSet::new)));
       return;
     }
-    letGo(service.get(), tasks);
+    releaseHeldTasks(service.get(), tasks);
     if (!ServiceMode.of(service.get()).job() && removeRuns(serviceId, tasks)) {
       return;
     }
@@ -94,7 +94,7 @@ final class ServiceReconciler {
   }
 
   /** Starts the tasks that waited for dependencies, except those that an update created alongside an older task. */
-  private void letGo(Service service, Collection<Task> tasks) {
+  private void releaseHeldTasks(Service service, Collection<Task> tasks) {
     if (service.getWaitsForOthers()) {
       return;
     }
@@ -112,15 +112,15 @@ final class ServiceReconciler {
 
   /** Removes the tasks of past runs from a service that had a schedule. The service is then reconciled again. */
   private boolean removeRuns(String serviceId, Collection<Task> tasks) {
-    LinkedHashSet<Slot> slots = tasks.stream().filter(ServiceReconciler::isOfRun).map(Slot::of)
+    LinkedHashSet<Slot> slots = tasks.stream().filter(ServiceReconciler::belongsToRun).map(Slot::of)
         .collect(Collectors.toCollection(LinkedHashSet::new));
     state.work().launchAll(serviceId, slots, (slot, view, now) -> Writes.desire(
-        Slots.tasks(slot, view).stream().filter(ServiceReconciler::isOfRun).toList(),
+        Slots.tasks(slot, view).stream().filter(ServiceReconciler::belongsToRun).toList(),
         TaskState.REMOVE));
     return !slots.isEmpty();
   }
 
-  private static boolean isOfRun(Task task) {
+  private static boolean belongsToRun(Task task) {
     return task.hasJobIteration() && !TaskStates.leaving(task);
   }
 

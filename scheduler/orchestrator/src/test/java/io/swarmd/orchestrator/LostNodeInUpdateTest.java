@@ -39,7 +39,7 @@ class LostNodeInUpdateTest {
   /** What happens to the node or to the task there. */
   enum NodeFault { REMOVED, DOWN, DRAINED, UNFIT, LEAVES, INTERRUPTED }
 
-  private static final Set<NodeFault> NODE_GOES = EnumSet.of(NodeFault.REMOVED, NodeFault.DOWN, NodeFault.DRAINED);
+  private static final Set<NodeFault> NODE_LOSS_FAULTS = EnumSet.of(NodeFault.REMOVED, NodeFault.DOWN, NodeFault.DRAINED);
 
   private final LoopRig rig = new LoopRig(new TaskOrchestrator(new SimulatedEnvironment(1)));
 
@@ -51,16 +51,16 @@ class LostNodeInUpdateTest {
 
   @ParameterizedTest
   @MethodSource("fates")
-  void theUpdateGoesOnAndItsTasksAreMadeElsewhere(NodeFault fate, UpdateOrder order, TaskState reached, boolean everyNode) {
+  void updateContinuesAndReschedulesTasks(NodeFault fate, UpdateOrder order, TaskState reached, boolean everyNode) {
     given(order, everyNode);
     bringFirstNewTaskTo(reached);
-    befalls(fate, firstNew().getNodeId());
+    injectFault(fate, firstNew().getNodeId());
     for (int rounds = 0; rounds < 60; rounds++) {
       act(TaskState.RUNNING);
       rig.pass(Duration.ofSeconds(1));
     }
     assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.COMPLETED);
-    assertThat(rig.wanted("s")).hasSize(everyNode && NODE_GOES.contains(fate) ? 2 : 3)
+    assertThat(rig.wanted("s")).hasSize(everyNode && NODE_LOSS_FAULTS.contains(fate) ? 2 : 3)
         .allSatisfy(task -> assertThat(image(task)).isEqualTo(NEW))
         .allSatisfy(task -> assertThat(task.getStatus().getState()).isEqualTo(TaskState.RUNNING));
   }
@@ -71,7 +71,7 @@ class LostNodeInUpdateTest {
   void aBadVersionIsStillDetected(NodeFault fate, UpdateOrder order, TaskState reached, boolean everyNode) {
     given(order, everyNode);
     bringFirstNewTaskTo(reached);
-    befalls(fate, firstNew().getNodeId());
+    injectFault(fate, firstNew().getNodeId());
     for (int rounds = 0; rounds < 60; rounds++) {
       act(TaskState.FAILED);
       rig.pass(Duration.ofSeconds(1));
@@ -129,7 +129,7 @@ class LostNodeInUpdateTest {
     }
   }
 
-  private void befalls(NodeFault fate, String nodeId) {
+  private void injectFault(NodeFault fate, String nodeId) {
     switch (fate) {
       case REMOVED -> rig.write(tx -> {
         rig.tasks("s").filter(task -> task.getNodeId().equals(nodeId) && !TaskStates.terminal(task))

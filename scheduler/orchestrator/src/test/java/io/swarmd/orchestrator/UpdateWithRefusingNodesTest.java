@@ -25,11 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Updates of a global service whose tasks some nodes reject, for example because they do not support its networks. */
 class UpdateWithRefusingNodesTest {
 
-  private static final String REFUSING = "n1";
+  private static final String REJECTING = "n1";
 
   private final LoopRig rig = new LoopRig(new TaskOrchestrator(new SimulatedEnvironment(1)));
 
-  private static Task refused(Task task) {
+  private static Task rejected(Task task) {
     return task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.PENDING).setErr("no networks"))
         .build();
   }
@@ -37,11 +37,11 @@ class UpdateWithRefusingNodesTest {
   /** Acts as scheduler and agents for each task. */
   private void act(boolean refuses) {
     for (Task task : rig.tasks("s").toList()) {
-      boolean atRefusing = refuses && task.getNodeId().equals(REFUSING);
+      boolean atRefusing = refuses && task.getNodeId().equals(REJECTING);
       if (!TaskStates.wanted(task) && !TaskStates.terminal(task)) {
         rig.report(task.getId(), TaskState.SHUTDOWN).settle();
       } else if (TaskStates.wanted(task) && atRefusing && task.getStatus().getErr().isEmpty()) {
-        rig.update(Table.TASK, task.getId(), UpdateWithRefusingNodesTest::refused).settle();
+        rig.update(Table.TASK, task.getId(), UpdateWithRefusingNodesTest::rejected).settle();
       } else if (task.getDesiredState() == TaskState.RUNNING && !atRefusing
           && TaskStates.observed(task) < TaskState.RUNNING_VALUE) {
         rig.report(task.getId(), TaskState.RUNNING).settle();
@@ -56,8 +56,8 @@ class UpdateWithRefusingNodesTest {
   private void given(UpdateOrder order, UnaryOperator<Task> atRefusing) {
     Service.Builder service = global("s").toBuilder();
     service.getSpecBuilder().setUpdate(UpdateConfig.newBuilder().setParallelism(1).setOrder(order));
-    rig.given(service.build(), node(REFUSING), node("n2"), node("n3"));
-    rig.given(atRefusing.apply(running(service.build(), "t1", 0, REFUSING)), running(service.build(), "t2", 0, "n2"),
+    rig.given(service.build(), node(REJECTING), node("n2"), node("n3"));
+    rig.given(atRefusing.apply(running(service.build(), "t1", 0, REJECTING)), running(service.build(), "t2", 0, "n2"),
         running(service.build(), "t3", 0, "n3"));
     rig.start().settle();
     rig.update(Table.SERVICE, "s", stored -> withImage(stored, "image:2")).settle();
@@ -69,8 +69,8 @@ class UpdateWithRefusingNodesTest {
 
   @ParameterizedTest
   @EnumSource(value = UpdateOrder.class, names = {"STOP_FIRST", "START_FIRST"})
-  void theUpdateSkipsRefusingNodesThatHadNoTask(UpdateOrder order) {
-    given(order, UpdateWithRefusingNodesTest::refused);
+  void skipsRejectingNodesThatHadNoTask(UpdateOrder order) {
+    given(order, UpdateWithRefusingNodesTest::rejected);
     assertThat(updated()).isEqualTo(3);
     assertThat(rig.wanted("s")).hasSize(3);
     assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.COMPLETED);
@@ -79,7 +79,7 @@ class UpdateWithRefusingNodesTest {
   /** The new version may require too much of every node, so the update stops at the first. */
   @ParameterizedTest
   @EnumSource(value = UpdateOrder.class, names = {"STOP_FIRST", "START_FIRST"})
-  void theUpdateWaitsForRefusingNodesThatHadATask(UpdateOrder order) {
+  void waitsForRejectingNodesThatHadATask(UpdateOrder order) {
     given(order, UnaryOperator.identity());
     assertThat(updated()).isEqualTo(1);
     assertThat(rig.task("t2").getDesiredState()).isEqualTo(TaskState.RUNNING);
@@ -113,7 +113,7 @@ class UpdateWithRefusingNodesTest {
       rig.report("t1", TaskState.SHUTDOWN).settle();
     }
     rig.wanted("s").stream().filter(TaskStates::unassigned)
-        .forEach(task -> rig.update(Table.TASK, task.getId(), UpdateWithRefusingNodesTest::refused).settle());
+        .forEach(task -> rig.update(Table.TASK, task.getId(), UpdateWithRefusingNodesTest::rejected).settle());
     rig.pass(Duration.ofSeconds(20));
   }
 
@@ -150,7 +150,7 @@ class UpdateWithRefusingNodesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "waiting for volume data: no driver"})
-  void aTaskThatIsPreparedForLongFailsTheUpdateOnlyIfItReportsAnObstacle(String obstacle) {
+  void slowPreparationFailsUpdateOnlyWithError(String obstacle) {
     given(UpdateOrder.STOP_FIRST, UnaryOperator.identity());
     Task waiting = rig.wanted("s").stream().filter(task -> !task.getStatus().getErr().isEmpty()).findFirst().orElseThrow();
     rig.update(Table.TASK, waiting.getId(), task -> task.toBuilder()

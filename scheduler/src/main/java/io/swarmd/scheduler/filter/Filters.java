@@ -204,7 +204,7 @@ public final class Filters {
 
     @Override
     public String asksFor() {
-      return rule.asksFor();
+      return rule.requirement();
     }
 
     @Override
@@ -233,13 +233,13 @@ public final class Filters {
 
     @Override
     public String asksFor() {
-      return settings.asksFor();
+      return settings.requirement();
     }
 
     @Override
     public String cause(Host host) {
       String missing = settings.cause().apply(host.node());
-      return missing.isEmpty() ? gpus.refusal(host).orElse("") : missing;
+      return missing.isEmpty() ? gpus.rejectionReason(host).orElse("") : missing;
     }
 
     @Override
@@ -324,12 +324,12 @@ public final class Filters {
 
     @Override
     public boolean passes(Host host) {
-      return volumes.on(host) instanceof VolumeChoice.Result.Chosen;
+      return volumes.selectOn(host) instanceof VolumeChoice.Result.Chosen;
     }
 
     @Override
     public String cause(Host host) {
-      return volumes.on(host) instanceof VolumeChoice.Result.Refused refused ? refused.why() : "";
+      return volumes.selectOn(host) instanceof VolumeChoice.Result.Rejected refused ? refused.why() : "";
     }
 
     @Override

@@ -23,8 +23,8 @@ public record GpuChoice(List<GpuRequest> counted, String serviceId, long slot) {
   }
 
   /** Why the host has too few; empty if it has enough. */
-  public Optional<String> refusal(Host host) {
-    if (counted.isEmpty() || on(host, List.of()).isPresent()) {
+  public Optional<String> rejectionReason(Host host) {
+    if (counted.isEmpty() || selectOn(host, List.of()).isPresent()) {
       return Optional.empty();
     }
     List<String> all = TaskGpus.ids(host.node().getDescription().getResources().getGenericList());
@@ -39,12 +39,12 @@ public record GpuChoice(List<GpuRequest> counted, String serviceId, long slot) {
       return reserved;
     }
     List<GenericResource> all = new ArrayList<>(reserved);
-    on(host, TaskGpus.ids(reserved)).orElseThrow().stream().map(id -> GenericResources.named(TaskGpus.KIND, id))
+    selectOn(host, TaskGpus.ids(reserved)).orElseThrow().stream().map(id -> GenericResources.named(TaskGpus.KIND, id))
         .filter(gpu -> !reserved.contains(gpu)).forEach(all::add);
     return all;
   }
 
-  private Optional<List<String>> on(Host host, List<String> reserved) {
+  private Optional<List<String>> selectOn(Host host, List<String> reserved) {
     List<String> ofOthers = held(host, false).toList();
     Stream<String> inherited = held(host, true).filter(id -> !ofOthers.contains(id)).sorted();
     return TaskGpus.choose(counted, host.node().getDescription(),

@@ -87,7 +87,7 @@ final class HostsByLoad {
     if (before != null) {
       before.leaf.remove(before);
     }
-    if (sameNode || takesTasks(host)) {
+    if (sameNode || acceptsTasks(host)) {
       Branch leaf = sameNode ? before.leaf : root.leaf(host.node());
       Entry entry = new Entry(host, host.node(), leaf, host.active());
       leaf.add(entry);
@@ -97,7 +97,7 @@ final class HostsByLoad {
     }
   }
 
-  private boolean takesTasks(Host host) {
+  private boolean acceptsTasks(Host host) {
     return host.present() && NodeFitness.takesTasks(host.node()) && constraints.test(host.node());
   }
 
@@ -133,7 +133,7 @@ final class HostsByLoad {
     }
 
     private Optional<Host> among(Branch branch, int depth, boolean last) {
-      for (Branch below : branch.stocked) {
+      for (Branch below : branch.nonEmptyChildren) {
         if (below.last == last && !tasks.containsKey(below)) {
           Optional<Host> found = mayCheckMore() ? in(below, depth + 1) : Optional.empty();
           if (found.isPresent() || checks > MAX_CHECKS) {
@@ -147,7 +147,7 @@ final class HostsByLoad {
     private Optional<Host> amongThoseWithTasks(Branch branch, int depth, boolean last) {
       List<Branch> counted = tasks.keySet().stream()
           .filter(below -> below.parent == branch && below.hasHosts() && below.last == last)
-          .sorted(Comparator.comparingInt((Branch below) -> tasks.get(below)).thenComparingInt(below -> below.least)
+          .sorted(Comparator.comparingInt((Branch below) -> tasks.get(below)).thenComparingInt(below -> below.minLoad)
               .thenComparingInt(below -> below.number)).toList();
       for (Branch below : counted) {
         Optional<Host> found = in(below, depth + 1);
@@ -196,11 +196,11 @@ final class HostsByLoad {
     private final boolean last;
     private final Map<String, Branch> byValue = new HashMap<>();
     /** The branches below that have hosts, the one with the least loaded host first. */
-    private final NavigableSet<Branch> stocked =
-        new TreeSet<>(Comparator.comparingInt((Branch branch) -> branch.least).thenComparingInt(branch -> branch.number));
+    private final NavigableSet<Branch> nonEmptyChildren =
+        new TreeSet<>(Comparator.comparingInt((Branch branch) -> branch.minLoad).thenComparingInt(branch -> branch.number));
     private final NavigableSet<Entry> entries = new TreeSet<>();
     /** The number of tasks of the least loaded host. */
-    private int least = NONE;
+    private int minLoad = NONE;
 
     Branch(Branch parent, int number, boolean last) {
       this.parent = parent;
@@ -211,44 +211,45 @@ final class HostsByLoad {
     Branch leaf(Node node) {
       Branch branch = this;
       for (Level level : levels) {
-        branch = branch.below(level, level.branchOf(node));
+        branch = branch.child(level, level.branchOf(node));
       }
       return branch;
     }
 
-    private Branch below(Level level, String value) {
+    private Branch child(Level level, String value) {
       return byValue.computeIfAbsent(value, key -> new Branch(this, byValue.size(), level.isLast(value)));
     }
 
     boolean hasHosts() {
-      return least != NONE;
+      return minLoad != NONE;
     }
 
     void add(Entry entry) {
       entries.add(entry);
-      updateLeast();
+      updateMinLoad();
     }
 
     void remove(Entry entry) {
       entries.remove(entry);
-      updateLeast();
+      updateMinLoad();
     }
 
     /** Updates the order of this branch and of those above. */
-    private void updateLeast() {
-      int now = entries.isEmpty() ? (stocked.isEmpty() ? NONE : stocked.first().least) : entries.first().active;
-      if (now == least) {
+    private void updateMinLoad() {
+      int now = entries.isEmpty() ? (nonEmptyChildren.isEmpty() ? NONE : nonEmptyChildren.first().minLoad)
+          : entries.first().active;
+      if (now == minLoad) {
         return;
       }
       if (parent != null && hasHosts()) {
-        parent.stocked.remove(this);
+        parent.nonEmptyChildren.remove(this);
       }
-      least = now;
+      minLoad = now;
       if (parent != null) {
         if (hasHosts()) {
-          parent.stocked.add(this);
+          parent.nonEmptyChildren.add(this);
         }
-        parent.updateLeast();
+        parent.updateMinLoad();
       }
     }
   }

@@ -45,12 +45,12 @@ public sealed interface Destination {
   /**
    * The node that has or will receive the data, if the task fits there.
    *
-   * @param because reason shown in the task's error, after "which"
+   * @param reason reason shown in the task's error, after "which"
    */
-  record Home(String nodeId, String because, Optional<Copy> copy) implements Destination {
+  record Home(String nodeId, String reason, Optional<Copy> copy) implements Destination {
 
     /** The task's error; empty if it fits. */
-    public Optional<String> refusal(Task task, Host host, Volumes volumes, Optional<Team> team) {
+    public Optional<String> rejectionReason(Task task, Host host, Volumes volumes, Optional<Team> team) {
       // Its own node need not be able to copy.
       Filters filters = Filters.of((copy.isPresent() ? Sticky.MOVE : Sticky.STAY).in(task), volumes, team);
       int failed = filters.firstFailed(host);
@@ -58,13 +58,13 @@ public sealed interface Destination {
         return Optional.empty();
       }
       String detail = filters.detail(failed, host);
-      String why = !ReadyFilter.ready(host.node()) ? unready(host.node())
+      String why = !ReadyFilter.ready(host.node()) ? notReadyReason(host.node())
           : filters.explain(filters.reason(failed, host), 1).replace(" on 1 node", "")
               + (detail.isEmpty() || !filters.reason(failed, host).cause().isEmpty() ? "" : " (" + detail + ")");
-      return Optional.of(waitsFor(NodeName.of(host.node()), because, why));
+      return Optional.of(waitsFor(NodeName.of(host.node()), reason, why));
     }
 
-    private static String unready(Node node) {
+    private static String notReadyReason(Node node) {
       return NodeFitness.paused(node) ? "it is paused" : "it is not connected";
     }
   }
@@ -98,7 +98,7 @@ public sealed interface Destination {
   }
 
   /** The node name comes early, as the docker CLI shows only 30 characters. */
-  static String waitsFor(String node, String because, String why) {
-    return ReasonCode.WAITING + " for " + node + ", which " + because + ": " + why;
+  static String waitsFor(String node, String reason, String why) {
+    return ReasonCode.WAITING + " for " + node + ", which " + reason + ": " + why;
   }
 }

@@ -51,7 +51,7 @@ public final class StickyTasks {
           head -> Destination.mode(task, head) == mode && Homes.of(task, head).equals(volumes)
               && Destination.of(task, mode, head).equals(destination)));
       writes.addAll(placement.writes());
-      writes.addAll(new TaskData(task, mode, view).storing(destination, chosen));
+      writes.addAll(new TaskData(task, mode, view).homeWrites(destination, chosen));
       return new Unit(placement.key(), writes);
     }
   }
@@ -87,7 +87,7 @@ public final class StickyTasks {
   }
 
   /** Call this with every change. */
-  public void take(Change<?> change) {
+  public void update(Change<?> change) {
     switch (change.object()) {
       case Service service -> {
         setMode(service.getId(), change instanceof Change.Deleted<?> ? Sticky.OFF : Sticky.of(service.getSpec()));
@@ -206,7 +206,7 @@ public final class StickyTasks {
       // Every update passes through this, and clients would show an error as a failure.
       case Destination.Occupied _ -> new Next.Wait(Optional.of(""));
       case Destination.Home home -> hosts.find(home.nodeId()).filter(Host::present).map(host -> {
-        Optional<String> error = home.refusal(decision.task(), host, volumes, team);
+        Optional<String> error = home.rejectionReason(decision.task(), host, volumes, team);
         return error.isEmpty() ? new Next.On(host) : new Next.Wait(error);
       }).map(Next.class::cast).orElse(new Next.Wait(Optional.empty()));
     };

@@ -54,11 +54,11 @@ final class TaskData {
     this.slot = mode == Sticky.OFF ? List.of()
         : view.find(Index.TASK_BY_SLOT, Index.slotKey(task.getServiceId(), task.getSlot(), ""));
     this.slotHome = mode == Sticky.OFF ? Optional.empty()
-        : SlotHome.present(view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot())), slot, this::node)
+        : SlotHome.current(view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot())), slot, this::node)
             .filter(home -> !home.isForgotten());
     volumes.stream().filter(home -> !home.isForgotten()).forEach(homes::add);
     // The slot stands for the data that has no home of its own. Without such data it follows its volumes.
-    slotHome.filter(_ -> homes.isEmpty() || mounts().stream().anyMatch(this::isOfSlotAlone)).ifPresent(homes::add);
+    slotHome.filter(_ -> homes.isEmpty() || mounts().stream().anyMatch(this::isSlotOnly)).ifPresent(homes::add);
   }
 
   private List<Mount> mounts() {
@@ -69,7 +69,7 @@ final class TaskData {
     return view.get(Table.NODE, id);
   }
 
-  private boolean isOfSlotAlone(Mount mount) {
+  private boolean isSlotOnly(Mount mount) {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
     return mount.getType() == Mount.Type.VOLUME && VolumeNames.isLocal(driver.getName(), driver.getOptionsMap())
         && !VolumeNames.hasOptedOut(mount) && Homes.of(task, mount, view).isEmpty();
@@ -100,7 +100,7 @@ final class TaskData {
 
   private Destination unlessHeld() {
     Destination free = homes.isEmpty() ? new Destination.Anywhere() : fromHomes();
-    return free instanceof Destination.Absent ? free : inTheWay(free)
+    return free instanceof Destination.Absent ? free : blockingTask(free)
         .<Destination>map(other -> new Destination.Occupied(other.getNodeId(), other.getId())).orElse(free);
   }
 
@@ -113,7 +113,7 @@ final class TaskData {
     }
     Function<DataHome, String> wanted = home -> leaving.contains(home) ? movesTo(home) : home.nodeId();
     List<DataHome> deciding = homes.stream().filter(home -> !wanted.apply(home).isEmpty()).toList();
-    Optional<Destination> apart = apart(deciding, wanted).or(() -> apart(leaving, DataHome::nodeId));
+    Optional<Destination> apart = splitAcrossNodes(deciding, wanted).or(() -> splitAcrossNodes(leaving, DataHome::nodeId));
     if (apart.isPresent()) {
       return apart.get();
     }
@@ -125,7 +125,8 @@ final class TaskData {
     String target = wanted.apply(first);
     String because = (leaving.contains(first) ? "is to get " : "has ") + first.contents();
     return NodeFitness.losesTasks(node(target))
-        ? new Destination.Absent(target, Destination.waitsFor(NodeName.of(node(target), target), because, loss(node(target))))
+        ? new Destination.Absent(target, Destination.waitsFor(NodeName.of(node(target), target), because,
+            unavailableReason(node(target))))
         : new Destination.Home(target, because, copy);
   }
 
@@ -141,21 +142,21 @@ final class TaskData {
     return home instanceof VolumeHome volume ? volume.movesTo() : "";
   }
 
-  private boolean isToMove(DataHome home) {
-    return !(home instanceof VolumeHome volume && VolumeNames.isFolder(volume.name()))
+  private boolean shouldMove(DataHome home) {
+    return !(home instanceof VolumeHome volume && VolumeNames.isDirectory(volume.name()))
         && (mode == Sticky.MOVE || !movesTo(home).isEmpty());
   }
 
   private boolean mayLeave(DataHome home) {
-    return isToMove(home) && node(home.nodeId()).filter(node -> !NodeFitness.down(node) && Sticky.copies(node)).isPresent();
+    return shouldMove(home) && node(home.nodeId()).filter(node -> !NodeFitness.down(node) && Sticky.copies(node)).isPresent();
   }
 
   private Destination absent(DataHome home) {
     Optional<Node> node = node(home.nodeId());
     String name = NodeName.of(node, home.nodeName());
-    String why = loss(node);
+    String why = unavailableReason(node);
     if (node.filter(found -> !NodeFitness.down(found)).isPresent()) {
-      why += isToMove(home) ? ", and has no swarmd that could send the data" : "";
+      why += shouldMove(home) ? ", and has no swarmd that could send the data" : "";
     } else if (view.byName(Table.NODE, name).stream().anyMatch(other -> !NodeFitness.down(other))) {
       why += "; another node has that name now: if it has the data, run \"swarmctl " + (home instanceof VolumeHome volume
           ? "volume home " + volume.name() : "service home " + task.getServiceAnnotations().getName() + "." + task.getSlot())
@@ -164,12 +165,12 @@ final class TaskData {
     return new Destination.Absent(home.nodeId(), Destination.waitsFor(name, "has " + home.contents(), why));
   }
 
-  private static String loss(Optional<Node> node) {
+  private static String unavailableReason(Optional<Node> node) {
     return node.isEmpty() ? "it was removed from the swarm" : NodeFitness.down(node.get()) ? "it is down" : "it is drained";
   }
 
   /** Empty if all homes are on one node. */
-  private Optional<Destination> apart(List<DataHome> all, Function<DataHome, String> nodeOf) {
+  private Optional<Destination> splitAcrossNodes(List<DataHome> all, Function<DataHome, String> nodeOf) {
     Function<DataHome, String> text = home -> home.contents() + " on " + NodeName.of(node(nodeOf.apply(home)), home.nodeName());
     return all.stream().filter(home -> !nodeOf.apply(home).equals(nodeOf.apply(all.getFirst()))).findFirst()
         .map(other -> new Destination.Absent(nodeOf.apply(other),
@@ -186,7 +187,7 @@ final class TaskData {
     return new Destination.Copy(source, copied.equals(movable) ? List.of() : copied);
   }
 
-  private Optional<Task> inTheWay(Destination free) {
+  private Optional<Task> blockingTask(Destination free) {
     return slot.stream().filter(this::mayRun).findFirst()
         .or(() -> free.copy().flatMap(_ -> volumes.stream().flatMap(home -> Homes.carrier(home, view).stream()).findFirst()))
         .or(() -> volumes.stream().filter(home -> !home.isForgotten())
@@ -212,11 +213,11 @@ final class TaskData {
   }
 
   /** The writes that store the homes when the task is assigned. A task that goes to a home ends any move from there. */
-  List<Unit.Write> storing(Destination destination, Node chosen) {
+  List<Unit.Write> homeWrites(Destination destination, Node chosen) {
     Optional<Node> source = destination.copy().flatMap(copy -> node(copy.sourceId()));
     List<Unit.Write> writes = new ArrayList<>();
     for (VolumeHome home : volumes) {
-      VolumeHome placed = source.isEmpty() || home.nodeId().equals(chosen.getId()) || VolumeNames.isFolder(home.name())
+      VolumeHome placed = source.isEmpty() || home.nodeId().equals(chosen.getId()) || VolumeNames.isDirectory(home.name())
           ? home.on(chosen)
           : (home.isForgotten() ? home.on(source.get()).movingTo(chosen.getId()) : home).carriedBy(task.getId());
       if (!placed.equals(home)) {

@@ -35,7 +35,7 @@ public record VolumeChoice(List<RequestedVolume> mounts, Volumes volumes) {
     /** A volume for each mount, in the order of the mounts. */
     record Chosen(List<VolumeAttachment> volumes) implements Result {}
 
-    record Refused(String why) implements Result {}
+    record Rejected(String why) implements Result {}
   }
 
   /** Empty for tasks without cluster volumes. */
@@ -44,15 +44,15 @@ public record VolumeChoice(List<RequestedVolume> mounts, Volumes volumes) {
     return mounts.isEmpty() ? Optional.empty() : Optional.of(new VolumeChoice(mounts, volumes));
   }
 
-  public Result on(Host host) {
+  public Result selectOn(Host host) {
     List<Volume> taken = new ArrayList<>();
     Map<RequestedVolume, VolumeAttachment> chosen = new HashMap<>();
     for (RequestedVolume mount : mounts.stream().distinct().sorted(HARDEST_FIRST).toList()) {
-      List<Used> known = volumes.named(mount.wanted());
-      List<Used> fitting = known.stream().filter(volume -> isLeft(volume, mount, taken))
-          .filter(volume -> refusal(volume, mount, host, taken).isEmpty()).toList();
+      List<Used> known = volumes.matching(mount.wanted());
+      List<Used> fitting = known.stream().filter(volume -> isAvailable(volume, mount, taken))
+          .filter(volume -> rejectionReason(volume, mount, host, taken).isEmpty()).toList();
       if (fitting.isEmpty()) {
-        return new Result.Refused(why(known, mount, host, taken));
+        return new Result.Rejected(why(known, mount, host, taken));
       }
       Volume best = fitting.stream().min(leastUsed(host)).orElseThrow().volume();
       taken.add(best);
@@ -62,31 +62,31 @@ public record VolumeChoice(List<RequestedVolume> mounts, Volumes volumes) {
   }
 
   /** Mounting a group twice requests two volumes. */
-  private static boolean isLeft(Used volume, RequestedVolume mount, List<Volume> taken) {
+  private static boolean isAvailable(Used volume, RequestedVolume mount, List<Volume> taken) {
     return !mount.wanted().isGroup() || !taken.contains(volume.volume());
   }
 
   private static Comparator<Used> leastUsed(Host host) {
     return Comparator.comparing((Used volume) -> volume.users().count())
-        .thenComparing(volume -> !volume.places().contains(host.id())).thenComparing(Used::name);
+        .thenComparing(volume -> !volume.nodeIds().contains(host.id())).thenComparing(Used::name);
   }
 
-  private Optional<String> refusal(Used volume, RequestedVolume mount, Host host, List<Volume> taken) {
-    return new VolumeRules(volume, mount, volumes.hosts()).refusal(host).or(() -> isFull(volume, host, taken));
+  private Optional<String> rejectionReason(Used volume, RequestedVolume mount, Host host, List<Volume> taken) {
+    return new VolumeRules(volume, mount, volumes.hosts()).rejectionReason(host).or(() -> isFull(volume, host, taken));
   }
 
   /** The driver reports its volume limit per node. */
   private Optional<String> isFull(Used volume, Host host, List<Volume> taken) {
     String driver = volume.volume().getSpec().getDriver().getName();
-    long most = VolumeRules.driverOn(host, driver).map(NodeCSIInfo::getMaxVolumesPerNode).orElse(0L);
-    if (most <= 0) {
+    long maxVolumes = VolumeRules.driverOn(host, driver).map(NodeCSIInfo::getMaxVolumesPerNode).orElse(0L);
+    if (maxVolumes <= 0) {
       return Optional.empty();
     }
     Set<String> there = Stream.concat(volumes.on(host.id()), taken.stream())
         .filter(other -> DriverName.isSame(other.getSpec().getDriver().getName(), driver)).map(Volume::getId)
         .collect(Collectors.toSet());
-    return there.contains(volume.volume().getId()) || there.size() < most ? Optional.empty()
-        : Optional.of("CSI plugin " + driver + " has no room there for more volumes than " + most);
+    return there.contains(volume.volume().getId()) || there.size() < maxVolumes ? Optional.empty()
+        : Optional.of("CSI plugin " + driver + " has no room there for more volumes than " + maxVolumes);
   }
 
   private String why(List<Used> known, RequestedVolume mount, Host host, List<Volume> taken) {
@@ -95,7 +95,7 @@ public record VolumeChoice(List<RequestedVolume> mounts, Volumes volumes) {
       return mount.wanted().isGroup() ? "no volume is in group " + name : "there is no volume " + name;
     }
     Set<String> reasons = known.stream()
-        .map(volume -> refusal(volume, mount, host, taken).orElse("")).collect(Collectors.toSet());
+        .map(volume -> rejectionReason(volume, mount, host, taken).orElse("")).collect(Collectors.toSet());
     String common = reasons.size() == 1 ? reasons.iterator().next() : "";
     return common.isEmpty() ? "no volume of group " + name + " is free" : common;
   }

@@ -30,12 +30,12 @@ public final class VolumePlacement {
     if (isElsewhere && volume.getSpec().getAccessMode().getScope() == Scope.SINGLE_NODE) {
       return Optional.empty();
     }
-    return known.isEmpty() ? Optional.of(VolumeStates.with(volume, asked(node, volume)))
-        : known.filter(status -> !VolumeStates.isLeaving(status)).map(status -> volume);
+    return known.isEmpty() ? Optional.of(VolumeStates.with(volume, pendingPublish(node, volume)))
+        : known.filter(status -> !VolumeStates.isUnpublishing(status)).map(status -> volume);
   }
 
   /** The driver's name for the node is kept here, as it is needed after the node was removed. */
-  private static VolumePublishStatus asked(Node node, Volume volume) {
+  private static VolumePublishStatus pendingPublish(Node node, Volume volume) {
     String driver = volume.getSpec().getDriver().getName();
     return VolumePublishStatus.newBuilder().setNodeId(node.getId()).setState(State.PENDING_PUBLISH)
         .setCsiNodeId(node.getDescription().getCsiInfoList().stream()

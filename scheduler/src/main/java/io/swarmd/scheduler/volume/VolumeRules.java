@@ -30,10 +30,10 @@ import java.util.regex.Pattern;
 record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
 
   /** Releases of Docker Engine that do not report their CSI plugins. */
-  private static final Pattern BLIND_ENGINE = Pattern.compile("(26\\.[1-9]|27\\.\\d|28\\.[01])\\b.*");
+  private static final Pattern ENGINE_WITHOUT_CSI_INFO = Pattern.compile("(26\\.[1-9]|27\\.\\d|28\\.[01])\\b.*");
 
   /** Why it does not suit; empty if it does. */
-  Optional<String> refusal(Host host) {
+  Optional<String> rejectionReason(Host host) {
     return state().or(this::users).or(() -> elsewhere(host)).or(() -> driver(host));
   }
 
@@ -43,20 +43,20 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
 
   private Optional<String> state() {
     if (used.volume().getPendingDelete()) {
-      return because("is being removed");
+      return reject("is being removed");
     }
     if (!VolumeStates.isCreated(used.volume())) {
       String reason = used.volume().getMessage();
-      return because("is not created yet" + (reason.isEmpty() ? "" : ": " + reason));
+      return reject("is not created yet" + (reason.isEmpty() ? "" : ": " + reason));
     }
     if (spec().getAvailability() != VolumeAvailability.ACTIVE) {
-      return because("takes no new tasks: its availability is " + spec().getAvailability().name().toLowerCase(Locale.ROOT));
+      return reject("takes no new tasks: its availability is " + spec().getAvailability().name().toLowerCase(Locale.ROOT));
     }
     return spec().getAccessMode().getSharing() == Sharing.READ_ONLY && !mount.readOnly()
-        ? because("can only be mounted read-only") : Optional.empty();
+        ? reject("can only be mounted read-only") : Optional.empty();
   }
 
-  private Optional<String> because(String reason) {
+  private Optional<String> reject(String reason) {
     return Optional.of("volume " + used.name() + " " + reason);
   }
 
@@ -68,13 +68,13 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
     boolean oneNode = spec().getAccessMode().getScope() == Scope.SINGLE_NODE;
     boolean oneWriter = spec().getAccessMode().getSharing() == Sharing.ONE_WRITER && !mount.readOnly();
     List<VolumePublishStatus> statuses = used.volume().getPublishStatusList();
-    Optional<VolumePublishStatus> leaving = statuses.stream().filter(VolumeStates::isLeaving)
+    Optional<VolumePublishStatus> leaving = statuses.stream().filter(VolumeStates::isUnpublishing)
         .filter(status -> oneNode || oneWriter || status.getNodeId().equals(host.id())).findFirst();
     if (leaving.isPresent()) {
       return Optional.of(leaving(leaving.get()));
     }
     return !oneNode ? Optional.empty()
-        : used.places().stream().filter(node -> !node.equals(host.id())).min(String::compareTo).flatMap(this::inUseOn);
+        : used.nodeIds().stream().filter(node -> !node.equals(host.id())).min(String::compareTo).flatMap(this::inUseOn);
   }
 
   private String leaving(VolumePublishStatus status) {
@@ -83,13 +83,13 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
   }
 
   private Optional<String> inUseOn(String nodeId) {
-    return lostOn(nodeId).or(() -> because("is in use on node " + nameOf(nodeId)));
+    return lostOn(nodeId).or(() -> reject("is in use on node " + nameOf(nodeId)));
   }
 
   /** Only the user can know whether an unresponsive node is really off. */
   private Optional<String> lostOn(String nodeId) {
     return node(nodeId).filter(node -> node.getStatus().getState() == NodeStatus.State.DOWN).flatMap(node ->
-        because("may still be in use on node " + NodeName.of(node) + ", which is down: start it, or remove it from the swarm"));
+        reject("may still be in use on node " + NodeName.of(node) + ", which is down: start it, or remove it from the swarm"));
   }
 
   private Optional<Node> node(String nodeId) {
@@ -106,7 +106,7 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
     Optional<Use> other = sharing == Sharing.ONE_WRITER && mount.readOnly() ? Optional.empty()
         : used.users().filter(use -> isAlone || sharing == Sharing.ONE_WRITER && use.writes()).findFirst();
     return other.flatMap(use -> lostOn(use.nodeId())
-        .or(() -> because((isAlone ? "is in use by task " : "is written to by task ") + use.taskName())));
+        .or(() -> reject((isAlone ? "is in use by task " : "is written to by task ") + use.taskName())));
   }
 
   static Optional<NodeCSIInfo> driverOn(Host host, String driver) {
@@ -120,7 +120,7 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
     boolean isEngine = host.carrier() == NetworkCarrier.DOCKER_ENGINE;
     if (there.isEmpty()) {
       String engine = host.node().getDescription().getEngine().getEngineVersion();
-      return Optional.of(isEngine && BLIND_ENGINE.matcher(engine).matches()
+      return Optional.of(isEngine && ENGINE_WITHOUT_CSI_INFO.matcher(engine).matches()
           ? "Docker Engine " + engine + " does not report CSI plugins, 28.2 does" : "no CSI plugin " + driver);
     }
     // Docker Engines do not report their drivers' topology.
@@ -128,7 +128,7 @@ record VolumeRules(Used used, RequestedVolume mount, Hosts hosts) {
         || isEngine && !there.get().hasAccessibleTopology();
     return isAnywhere || used.volume().getVolumeInfo().getAccessibleTopologyList().stream()
         .anyMatch(place -> covers(there.get().getAccessibleTopology(), place))
-        ? Optional.empty() : because("is not accessible there");
+        ? Optional.empty() : reject("is not accessible there");
   }
 
   private static boolean covers(Topology node, Topology volume) {

@@ -54,7 +54,7 @@ public final class Volumes {
     }
 
     /** The nodes that have the volume, or are about to get it. */
-    Set<String> places() {
+    Set<String> nodeIds() {
       return Stream.concat(nodes(), uses.values().stream().filter(use -> !use.lost()).map(Use::nodeId))
           .collect(Collectors.toSet());
     }
@@ -87,13 +87,13 @@ public final class Volumes {
   public static Volumes of(StoreView view, Hosts hosts) {
     Volumes volumes = new Volumes(hosts);
     view.all(Table.VOLUME).forEach(volume -> {
-      volumes.describe(volume);
+      volumes.update(volume);
       view.find(Index.TASK_BY_VOLUME, volume.getId()).forEach(volumes::observe);
     });
     return volumes;
   }
 
-  public void describe(Volume volume) {
+  public void update(Volume volume) {
     change(volume.getId(), () -> byId.put(volume.getId(), volume));
     VolumeSource.of(volume.getSpec()).forEach(source -> put(bySource, source, volume.getId()));
     position++;
@@ -139,18 +139,18 @@ public final class Volumes {
   }
 
   private void change(String volumeId, Runnable change) {
-    places(volumeId).forEach(node -> Multimaps.remove(byNode, node, volumeId));
+    nodeIds(volumeId).forEach(node -> Multimaps.remove(byNode, node, volumeId));
     change.run();
-    places(volumeId).forEach(node -> put(byNode, node, volumeId));
+    nodeIds(volumeId).forEach(node -> put(byNode, node, volumeId));
     Volume volume = byId.get(volumeId);
     if (volume != null && !used(volume).isFreelyShared()) {
       position++;
     }
   }
 
-  private Set<String> places(String volumeId) {
+  private Set<String> nodeIds(String volumeId) {
     Volume volume = byId.get(volumeId);
-    return volume == null ? Set.of() : used(volume).places();
+    return volume == null ? Set.of() : used(volume).nodeIds();
   }
 
   private Used used(Volume volume) {
@@ -167,7 +167,7 @@ public final class Volumes {
   }
 
   /** The volumes that match a mount's source, by id. */
-  List<Used> named(VolumeSource source) {
+  List<Used> matching(VolumeSource source) {
     return bySource.getOrDefault(source, Set.of()).stream().map(byId::get).map(this::used).toList();
   }
 

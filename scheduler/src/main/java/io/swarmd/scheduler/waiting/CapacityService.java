@@ -60,7 +60,7 @@ public final class CapacityService extends CapacityGrpc.CapacityImplBase {
   @Override
   public void listNodeCapacities(
       ListNodeCapacitiesRequest request, StreamObserver<ListNodeCapacitiesResponse> observer) {
-    reads.answer(observer, (view, rights) -> {
+    reads.respond(observer, (view, rights) -> {
       ListNodeCapacitiesResponse.Builder answer =
           ListNodeCapacitiesResponse.newBuilder().addAllNodes(capacities(view, nodes(view, request)));
       if (!rights.seesAll()) {

@@ -33,10 +33,10 @@ final class ConsistentReads {
   }
 
   /** @param read gets all objects, as all count for placement, and the caller's rights to them */
-  <R> void answer(StreamObserver<R> observer, BiFunction<StoreView, Rights, R> read) {
+  <R> void respond(StreamObserver<R> observer, BiFunction<StoreView, Rights, R> read) {
     Optional<User> user = CallingUser.current();
     if (!calls.tryAcquire()) {
-      refuse(observer, Status.RESOURCE_EXHAUSTED.withDescription(
+      reject(observer, Status.RESOURCE_EXHAUSTED.withDescription(
           "this manager is busy with other queries: try again in a moment"));
       return;
     }
@@ -47,7 +47,7 @@ final class ConsistentReads {
     answer.whenComplete((response, failure) -> {
       calls.release();
       if (failure != null) {
-        refuse(observer, statusOf(failure));
+        reject(observer, statusOf(failure));
       } else {
         observer.onNext(response);
         observer.onCompleted();
@@ -69,7 +69,7 @@ final class ConsistentReads {
         : Status.INTERNAL.withCause(failure).withDescription("cannot summarize the cluster: " + failure);
   }
 
-  static void refuse(StreamObserver<?> observer, Status status) {
+  static void reject(StreamObserver<?> observer, Status status) {
     observer.onError(status.asRuntimeException());
   }
 }

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /** Predicts where a node's tasks would go after a drain, by running the scheduler on a copy of the store. */
 final class DrainPreview {
 
-  private static final List<Table<?>> LOOKED_AT =
+  private static final List<Table<?>> RELEVANT_TABLES =
       List.of(Table.NODE, Table.SERVICE, Table.TASK, Table.NETWORK, Table.VOLUME, Table.EXTENSION, Table.RESOURCE);
 
   private DrainPreview() {}
@@ -100,7 +100,7 @@ final class DrainPreview {
 
   private static StoreState with(StoreView view, Stream<Message> changed) {
     List<Message> objects = new ArrayList<>();
-    LOOKED_AT.forEach(table -> objects.addAll(view.all(table)));
+    RELEVANT_TABLES.forEach(table -> objects.addAll(view.all(table)));
     return StoreState.load(view.version(), objects).with(changed.toArray(Message[]::new));
   }
 }

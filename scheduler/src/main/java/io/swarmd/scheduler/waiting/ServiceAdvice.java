@@ -44,7 +44,7 @@ import io.swarmd.scheduler.host.Charge;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.volume.Volumes;
-import io.swarmd.scheduler.waiting.WaitingReasons.Refusals;
+import io.swarmd.scheduler.waiting.WaitingReasons.Rejections;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -62,7 +62,7 @@ import java.util.stream.Stream;
 final class ServiceAdvice {
 
   /** Directories that every machine has. */
-  private static final List<String> EVERYWHERE =
+  private static final List<String> STANDARD_DIRECTORIES =
       List.of("/bin", "/boot", "/dev", "/etc", "/lib", "/proc", "/run", "/sbin", "/sys", "/tmp", "/usr", "/var");
 
   private static final Volumes NO_VOLUMES = new Volumes(new Hosts());
@@ -89,7 +89,7 @@ final class ServiceAdvice {
     }
     return view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
         .filter(task -> TaskStates.wanted(task) && Sticky.of(task.getServiceAnnotations()) == Sticky.OFF)
-        .flatMap(task -> task.getSpec().getContainer().getMountsList().stream()).filter(SlotVolumes::isNameless)
+        .flatMap(task -> task.getSpec().getContainer().getMountsList().stream()).filter(SlotVolumes::isAnonymous)
         .map(Mount::getTarget).distinct().sorted().map(target -> "save the data at " + target
             + ": tasks from before the label " + Sticky.LABEL + " have a volume without a name there,"
             + " which the next ones do not get");
@@ -97,7 +97,7 @@ final class ServiceAdvice {
 
   static Stream<String> onSchedule(Service service, StoreView view) {
     Annotations own = service.getSpec().getAnnotations();
-    Optional<Service> helper = !Schedule.isOfHelper(own) ? Optional.empty()
+    Optional<Service> helper = !Schedule.usesHelperLabels(own) ? Optional.empty()
         : view.all(Table.SERVICE).stream().filter(Schedule::runsHelper).findFirst();
     return helper.isEmpty() ? Schedule.warning(own).stream() : Stream.of(
         "remove the service swarm-cronjob, as managers run schedules themselves; it starts this one until then"
@@ -116,12 +116,12 @@ final class ServiceAdvice {
     if (!Scaling.isSet(service.getSpec().getAnnotations())) {
       return Stream.empty();
     }
-    if (Scaling.isOfHelper(service.getSpec().getAnnotations())
+    if (Scaling.usesHelperLabels(service.getSpec().getAnnotations())
         && view.all(Table.SERVICE).stream().anyMatch(Scaling::runsHelper)) {
       return Stream.of(
           "remove the service docker-swarm-autoscaler, as managers follow its labels themselves; it scales this one until then");
     }
-    return Scaling.unreadable(service.getSpec()).or(() -> mayRunOnEngines(service, view) ? Optional.of(
+    return Scaling.parseError(service.getSpec()).or(() -> mayRunOnEngines(service, view) ? Optional.of(
         "keep its tasks on nodes that run swarmd: stock Docker Engines send no usage data, so it does not shrink there")
         : Optional.empty()).stream();
   }
@@ -170,24 +170,24 @@ final class ServiceAdvice {
           : Optional.of(ofConstraints(constraints, up));
     }
     Task asking = NodeRules.taskOf(service);
-    List<Node> able = allowed;
+    List<Node> capable = allowed;
     // A node without an Engine fails other rules too, but this one is more informative. The team's rule has its own advice.
     for (NodeRules kind : Stream.concat(Stream.of(NodeRules.CONTAINER), Stream.of(NodeRules.values())).distinct().toList()) {
       Optional<NodeRule> rule = kind.of(asking, Optional.empty());
-      List<Node> passing = rule.isEmpty() ? able : able.stream().filter(rule.get().passes()).toList();
+      List<Node> passing = rule.isEmpty() ? capable : capable.stream().filter(rule.get().passes()).toList();
       if (passing.isEmpty()) {
-        return Optional.of(kind != NodeRules.CONTAINER ? ofRule(rule.get(), able) : "add a node with Docker Engine"
+        return Optional.of(kind != NodeRules.CONTAINER ? ofRule(rule.get(), capable) : "add a node with Docker Engine"
             + (allowed.size() < up.size() ? " that its constraints allow" : "") + ": no node has one for "
             + EngineNeed.of(task).orElseThrow());
       }
-      able = passing;
+      capable = passing;
     }
-    List<Node> left = able;
-    return ofResources(Available.reservedBy(task), left).or(() -> ofFolders(asking, left, view));
+    List<Node> left = capable;
+    return ofResources(Available.reservedBy(task), left).or(() -> ofDirectories(asking, left, view));
   }
 
   private static String ofRule(NodeRule rule, List<Node> failing) {
-    return "add a node for " + (rule.asksFor().isEmpty() ? "this service" : rule.asksFor()) + ": no node fits ("
+    return "add a node for " + (rule.requirement().isEmpty() ? "this service" : rule.requirement()) + ": no node fits ("
         + failing.stream().map(rule.cause()).map(cause -> cause.isEmpty() ? rule.failure() : cause).distinct().sorted()
             .collect(Collectors.joining(", ")) + ")";
   }
@@ -199,32 +199,32 @@ final class ServiceAdvice {
         + named.stream().map(Constraint::toString).collect(Collectors.joining(" and "));
   }
 
-  private static Optional<String> ofResources(Resources asked, List<Node> nodes) {
-    long memory = most(nodes, Resources::getMemoryBytes);
-    long cpus = most(nodes, Resources::getNanoCpus);
-    if (asked.getMemoryBytes() > memory) {
-      return Optional.of(tooMuch(Amounts.bytes(memory) + " of memory", Amounts.bytes(asked.getMemoryBytes())));
+  private static Optional<String> ofResources(Resources requested, List<Node> nodes) {
+    long memory = maxAmount(nodes, Resources::getMemoryBytes);
+    long cpus = maxAmount(nodes, Resources::getNanoCpus);
+    if (requested.getMemoryBytes() > memory) {
+      return Optional.of(excessiveReservation(Amounts.bytes(memory) + " of memory", Amounts.bytes(requested.getMemoryBytes())));
     }
-    if (asked.getNanoCpus() > cpus) {
-      return Optional.of(tooMuch(Amounts.cpus(cpus) + " CPUs", Amounts.cpus(asked.getNanoCpus())));
+    if (requested.getNanoCpus() > cpus) {
+      return Optional.of(excessiveReservation(Amounts.cpus(cpus) + " CPUs", Amounts.cpus(requested.getNanoCpus())));
     }
-    return asked.getGenericList().stream().filter(one -> nodes.stream().noneMatch(
+    return requested.getGenericList().stream().filter(one -> nodes.stream().noneMatch(
         node -> GenericResources.enough(node.getDescription().getResources().getGenericList(), List.of(one)))).findFirst()
         .map(one -> "reserve less " + GenericResources.kind(one) + ", or add a node with more: no node has enough of it");
   }
 
-  private static long most(List<Node> nodes, ToLongFunction<Resources> amount) {
+  private static long maxAmount(List<Node> nodes, ToLongFunction<Resources> amount) {
     return nodes.stream().map(node -> node.getDescription().getResources()).mapToLong(amount).max().orElse(0);
   }
 
-  private static String tooMuch(String most, String asked) {
-    return "reserve no more than " + most + ": no node has more, and the service asks for " + asked;
+  private static String excessiveReservation(String maximum, String requested) {
+    return "reserve no more than " + maximum + ": no node has more, and the service asks for " + requested;
   }
 
   /** Engines refuse to mount a directory that their machine does not have. */
-  private static Optional<String> ofFolders(Task task, List<Node> nodes, StoreView view) {
-    Predicate<Mount> isMade = mount -> EVERYWHERE.stream()
-        .noneMatch(folder -> mount.getSource().equals("/") || (mount.getSource() + "/").startsWith(folder + "/"));
+  private static Optional<String> ofDirectories(Task task, List<Node> nodes, StoreView view) {
+    Predicate<Mount> isMade = mount -> STANDARD_DIRECTORIES.stream()
+        .noneMatch(directory -> mount.getSource().equals("/") || (mount.getSource() + "/").startsWith(directory + "/"));
     return nodes.size() < 2 ? Optional.empty() : task.getSpec().getContainer().getMountsList().stream()
         .filter(mount -> mount.getType() == Mount.Type.BIND && !mount.getBindOptions().getCreatemountpoint())
         .filter(mount -> Homes.of(task, mount, view).isEmpty())
@@ -240,18 +240,18 @@ final class ServiceAdvice {
     if (task.equals(plain)) {
       return Optional.empty();
     }
-    Optional<String> contradiction = HostNetwork.contradiction(task);
+    Optional<String> contradiction = HostNetwork.conflict(task);
     if (contradiction.isPresent()) {
       return contradiction;
     }
     Collection<Host> hosts = hosts(task, view).all().stream().filter(Host::present).toList();
     Optional<Team> team = Teams.of(service, view);
-    Refusals refusals = Refusals.of(task, hosts, NO_VOLUMES, team);
-    if (refusals.fitting() > 0) {
+    Rejections rejections = Rejections.of(task, hosts, NO_VOLUMES, team);
+    if (rejections.fitting() > 0) {
       return betweenMachines(task, hosts);
     }
-    return Refusals.of(plain, hosts, NO_VOLUMES, team).fitting() == 0 ? Optional.empty()
-        : Optional.of(text(refusals) + "; its tasks wait for one" + wayOut(task));
+    return Rejections.of(plain, hosts, NO_VOLUMES, team).fitting() == 0 ? Optional.empty()
+        : Optional.of(text(rejections) + "; its tasks wait for one" + workaround(task));
   }
 
   /** Docker Engines announce only the IPv4 addresses of their tasks. */
@@ -275,14 +275,14 @@ final class ServiceAdvice {
     return task.build();
   }
 
-  private static String text(Refusals refusals) {
+  private static String text(Rejections rejections) {
     return Filters.noSuitableNode(
-        refusals.reasons().stream().map(WaitingReason::getReason).collect(Collectors.joining("; ")));
+        rejections.reasons().stream().map(WaitingReason::getReason).collect(Collectors.joining("; ")));
   }
 
-  private static String wayOut(Task task) {
+  private static String workaround(Task task) {
     List<RequestedNetwork> networks = RequestedNetwork.of(task);
-    return !networks.isEmpty() && networks.stream().allMatch(RequestedNetwork::ofPorts)
+    return !networks.isEmpty() && networks.stream().allMatch(RequestedNetwork::isIngress)
         ? ", while ports published with mode=host would not need it" : "";
   }
 
@@ -292,12 +292,12 @@ final class ServiceAdvice {
    */
   private static Task connected(Task plain, ServiceSpec spec, StoreView view) {
     List<PortConfig> ports = spec.getEndpoint().getPortsList();
-    List<NetworkAttachmentConfig> asked =
+    List<NetworkAttachmentConfig> requested =
         spec.getTask().getNetworksCount() > 0 ? spec.getTask().getNetworksList() : spec.getNetworksList();
     Stream<Network> ingress = ports.stream().noneMatch(port -> port.getPublishMode() == PublishMode.INGRESS)
         ? Stream.empty() : view.all(Table.NETWORK).stream().filter(NetworkTraits::ingress).limit(1);
     Task.Builder task = plain.toBuilder();
-    Stream.concat(ingress, asked.stream().flatMap(network -> view.get(Table.NETWORK, network.getTarget()).stream()))
+    Stream.concat(ingress, requested.stream().flatMap(network -> view.get(Table.NETWORK, network.getTarget()).stream()))
         .filter(network -> network.hasDriverState() || !NetworkTraits.encrypted(network))
         .forEach(network -> task.addNetworksBuilder().setNetwork(network));
     if (!ports.isEmpty()) {

@@ -51,7 +51,7 @@ final class TeamAdvice {
       return Optional.empty();
     }
     return Teams.use(team, other -> !other.getId().equals(service.getId()), view)
-        .refusal(team, QuotaUse.of(spec.getTask()).times(tasks))
+        .rejection(team, QuotaUse.of(spec.getTask()).times(tasks))
         .map(why -> why + (sets > 1 ? " for both sets of blue-green" : "") + "; tasks of this service wait until there is room");
   }
 }

@@ -39,14 +39,14 @@ import java.util.stream.Collectors;
 /** Explains why tasks are pending in one state of the store. Identical tasks share an explanation. Not thread-safe. */
 final class WaitingReasons {
 
-  private record Alike(GroupKey key, String nodeId) {}
+  private record CacheKey(GroupKey key, String nodeId) {}
 
   private static final WaitingTask ABOUT_TO_BE_PLACED =
       WaitingTask.newBuilder().setText("a node suits; the task is about to be placed").build();
 
   private final StoreView view;
   private Map<String, QuotaUse> uses = Map.of();
-  private final Map<Alike, WaitingTask> known = new HashMap<>();
+  private final Map<CacheKey, WaitingTask> known = new HashMap<>();
   private Optional<Hosts> hosts = Optional.empty();
   private Optional<Volumes> volumes = Optional.empty();
 
@@ -89,13 +89,13 @@ final class WaitingReasons {
       case Destination.Anywhere anywhere -> unplaced(mode.in(task));
       case Destination.Away away -> unplaced(mode.in(task));
       case Destination.Absent absent -> withoutItsNode(absent.error(), hasVolumes);
-      case Destination.Home home -> home.refusal(task, hosts().find(home.nodeId()).orElseThrow(), volumes(),
+      case Destination.Home home -> home.rejectionReason(task, hosts().find(home.nodeId()).orElseThrow(), volumes(),
           Teams.of(task, view)).map(error -> withoutItsNode(error, hasVolumes)).orElseGet(() -> withNode(task));
-      case Destination.Occupied old -> behind(old);
+      case Destination.Occupied old -> blockedBy(old);
     });
   }
 
-  private WaitingTask behind(Destination.Occupied old) {
+  private WaitingTask blockedBy(Destination.Occupied old) {
     String node = NodeName.of(view.get(Table.NODE, old.nodeId()), old.nodeId());
     boolean copies = view.get(Table.TASK, old.taskId())
         .filter(other -> TaskStates.wanted(other) && !other.getCopyFromNodeId().isEmpty()).isPresent();
@@ -110,7 +110,7 @@ final class WaitingReasons {
   }
 
   private WaitingTask unplaced(Task task) {
-    Alike alike = new Alike(GroupKey.of(task), task.getNodeId());
+    CacheKey alike = new CacheKey(GroupKey.of(task), task.getNodeId());
     WaitingTask explained = known.get(alike);
     if (explained == null) {
       explained = task.getNodeId().isEmpty() ? ofAnyNode(task) : ofItsNode(task);
@@ -120,12 +120,12 @@ final class WaitingReasons {
   }
 
   private WaitingTask ofAnyNode(Task task) {
-    Refusals refusals = Refusals.of(task, hosts().all().stream().filter(Host::present).toList(), volumes(),
+    Rejections rejections = Rejections.of(task, hosts().all().stream().filter(Host::present).toList(), volumes(),
         Teams.of(task, view));
-    if (refusals.fitting() > 0) {
+    if (rejections.fitting() > 0) {
       return ABOUT_TO_BE_PLACED;
     }
-    return explained(refusals.withAsked().apply(Filters.noSuitableNode(refusals.text())), task, refusals);
+    return explained(rejections.withRequirements().apply(Filters.noSuitableNode(rejections.text())), task, rejections);
   }
 
   /** The task of a global service, or an attachment to a network. */
@@ -134,26 +134,27 @@ final class WaitingReasons {
     if (host.isEmpty()) {
       return WaitingTask.newBuilder().setText("its node " + task.getNodeId() + " is not in the cluster").build();
     }
-    Refusals refusals = Refusals.of(task, List.of(host.get()), volumes(), Teams.of(task, view));
-    return refusals.fitting() > 0 ? ABOUT_TO_BE_PLACED : explained(refusals.withAsked().apply(refusals.text()), task, refusals);
+    Rejections rejections = Rejections.of(task, List.of(host.get()), volumes(), Teams.of(task, view));
+    return rejections.fitting() > 0 ? ABOUT_TO_BE_PLACED : explained(rejections.withRequirements().apply(rejections.text()), task,
+        rejections);
   }
 
   /** A node suits, so only the quota of the task's team may keep it waiting. */
   private WaitingTask withNode(Task task) {
     return Teams.of(task, view).filter(QuotaUse::isLimited).flatMap(team -> {
       if (uses.isEmpty()) {
-        uses = Teams.uses(view);
+        uses = Teams.usageByTeam(view);
       }
       Slot slot = Slot.of(task);
       List<QuotaUse> others = view.find(Index.TASK_BY_SLOT, Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId()))
           .stream().filter(other -> Teams.counts(other, view)).map(other -> QuotaUse.of(other.getSpec())).toList();
-      return uses.get(team.getName()).refusal(team, QuotaUse.of(task.getSpec()).addedTo(others));
+      return uses.get(team.getName()).rejection(team, QuotaUse.of(task.getSpec()).addedTo(others));
     }).map(why -> WaitingTask.newBuilder().setText(why)
         .setHint("it starts when other tasks of the team end, or an admin raises the quota").build()).orElse(ABOUT_TO_BE_PLACED);
   }
 
-  private WaitingTask explained(String text, Task task, Refusals refusals) {
-    return WaitingTask.newBuilder().setText(text).addAllReasons(refusals.reasons())
+  private WaitingTask explained(String text, Task task, Rejections rejections) {
+    return WaitingTask.newBuilder().setText(text).addAllReasons(rejections.reasons())
         .setHint(StartFirst.advice(task, view)).build();
   }
 
@@ -177,30 +178,30 @@ final class WaitingReasons {
    *
    * @param text each reason with the names of its nodes
    * @param fitting how many hosts would accept it
-   * @param withAsked prefixes a text with the task's requirements
+   * @param withRequirements prefixes a text with the task's requirements
    */
-  record Refusals(List<WaitingReason> reasons, String text, int fitting, UnaryOperator<String> withAsked) {
+  record Rejections(List<WaitingReason> reasons, String text, int fitting, UnaryOperator<String> withRequirements) {
 
     /** Nodes listed for a reason; all are counted. */
     private static final int MAX_LISTED = 100;
     /** Nodes named in the text of a reason. */
     private static final int MAX_NAMED = 10;
 
-    static Refusals of(Task task, Collection<Host> hosts, Volumes volumes, Optional<Team> team) {
+    static Rejections of(Task task, Collection<Host> hosts, Volumes volumes, Optional<Team> team) {
       Filters filters = Filters.of(task, volumes, team);
-      Map<Reason, List<Host>> refused = new HashMap<>();
+      Map<Reason, List<Host>> rejected = new HashMap<>();
       int fitting = 0;
       for (Host host : hosts) {
         int filter = filters.firstFailed(host);
         if (filter < 0) {
           fitting++;
         } else {
-          refused.computeIfAbsent(filters.reason(filter, host), key -> new ArrayList<>()).add(host);
+          rejected.computeIfAbsent(filters.reason(filter, host), key -> new ArrayList<>()).add(host);
         }
       }
       List<WaitingReason> reasons = new ArrayList<>();
       List<String> texts = new ArrayList<>();
-      List<Map.Entry<Reason, List<Host>>> sorted = refused.entrySet().stream()
+      List<Map.Entry<Reason, List<Host>>> sorted = rejected.entrySet().stream()
           .sorted(Comparator.comparingInt((Map.Entry<Reason, List<Host>> entry) -> entry.getValue().size()).reversed()
               .thenComparing(Map.Entry::getKey)).toList();
       sorted.forEach(entry -> {
@@ -209,13 +210,13 @@ final class WaitingReasons {
         String names = names(reason);
         texts.add(reason.getReason() + (entry.getKey().cause().isEmpty() ? ": " + names : " (" + names + ")"));
       });
-      return new Refusals(reasons, String.join("; ", texts), fitting,
+      return new Rejections(reasons, String.join("; ", texts), fitting,
           text -> filters.withAsked(sorted.stream().map(Map.Entry::getKey), text));
     }
 
-    private static WaitingReason reason(Filters filters, Reason reason, List<Host> refused) {
-      return WaitingReason.newBuilder().setReason(filters.explain(reason, refused.size())).setNodeCount(refused.size())
-          .addAllNodes(refused.stream().sorted(Comparator.comparing(host -> nameOf(host.node()))).limit(MAX_LISTED)
+    private static WaitingReason reason(Filters filters, Reason reason, List<Host> rejected) {
+      return WaitingReason.newBuilder().setReason(filters.explain(reason, rejected.size())).setNodeCount(rejected.size())
+          .addAllNodes(rejected.stream().sorted(Comparator.comparing(host -> nameOf(host.node()))).limit(MAX_LISTED)
               .map(host -> RefusingNode.newBuilder().setNodeId(host.id()).setName(nameOf(host.node()))
                   .setDetail(filters.detail(reason.filter(), host)).build()).toList())
           .build();

@@ -49,17 +49,17 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
   @Override
   public void explainTasks(ExplainTasksRequest request, StreamObserver<ExplainTasksResponse> observer) {
     if (request.getTaskIdsCount() > MAX_TASKS) {
-      ConsistentReads.refuse(observer, Status.INVALID_ARGUMENT.withDescription(
+      ConsistentReads.reject(observer, Status.INVALID_ARGUMENT.withDescription(
           "task_ids: " + request.getTaskIdsCount() + " are too many: ask about " + MAX_TASKS + " tasks at a time"));
     } else {
-      reads.answer(observer, (view, rights) -> explain(view, rights, request));
+      reads.respond(observer, (view, rights) -> explain(view, rights, request));
     }
   }
 
   @Override
   public void adviseOnService(
       AdviseOnServiceRequest request, StreamObserver<AdviseOnServiceResponse> observer) {
-    reads.answer(observer, (view, rights) -> AdviseOnServiceResponse.newBuilder().addAllWarnings(
+    reads.respond(observer, (view, rights) -> AdviseOnServiceResponse.newBuilder().addAllWarnings(
         view.get(Table.SERVICE, request.getServiceId()).filter(new VisibleObjects(view, rights)::sees)
             .map(service -> advice(service, view)).orElse(List.of()))
         .build());
@@ -72,7 +72,7 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
 
   @Override
   public void previewDrain(PreviewDrainRequest request, StreamObserver<PreviewDrainResponse> observer) {
-    reads.answer(observer, (view, rights) -> DrainPreview.of(view, request.getNodeId()));
+    reads.respond(observer, (view, rights) -> DrainPreview.of(view, request.getNodeId()));
   }
 
   private static ExplainTasksResponse explain(StoreView view, Rights rights, ExplainTasksRequest request) {

@@ -31,7 +31,7 @@ class ContainerFilterTest {
 
   @ParameterizedTest
   @CsvSource({"nginx, false, image nginx", "host, true, a terminal"})
-  void containersGoWhereThereIsAnEngine(String image, boolean terminal, String need) {
+  void containersRequireAnEngine(String image, boolean terminal, String need) {
     Filter filter = filter(NodeRules.CONTAINER, task(image, terminal)).orElseThrow();
     assertThat(filter.passes(host("docker"))).isTrue();
     assertThat(filter.passes(host("process"))).isFalse();
@@ -40,7 +40,7 @@ class ContainerFilterTest {
   }
 
   @Test
-  void processesGoAnywhere() {
+  void processesRunOnAnyNode() {
     assertThat(filter(NodeRules.CONTAINER, task("host", false))).isEmpty();
     assertThat(filter(NodeRules.CONTAINER, task("host:latest", false))).isEmpty();
   }

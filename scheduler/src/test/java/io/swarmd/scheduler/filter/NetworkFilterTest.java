@@ -74,7 +74,7 @@ class NetworkFilterTest {
     return task.build();
   }
 
-  private static String refusal(Task task, Host host) {
+  private static String rejectionReason(Task task, Host host) {
     Filters filters = Filters.of(task);
     int failed = filters.firstFailed(host);
     return failed < 0 ? "" : filters.explain(filters.reason(failed, host), 1);
@@ -95,7 +95,7 @@ class NetworkFilterTest {
       "mute, back, 'swarmd there does not support networks: overlay networks not available on 1 node'",
       "old, back, 'swarmd there is of a release without networks: overlay networks not available on 1 node'"})
   void aNodeTakesTasksWhoseNetworksItSupports(String kind, String network, String refusal) {
-    assertThat(refusal(task("web", network), host(kind))).isEqualTo(refusal);
+    assertThat(rejectionReason(task("web", network), host(kind))).isEqualTo(refusal);
   }
 
   @ParameterizedTest
@@ -115,7 +115,7 @@ class NetworkFilterTest {
   @Tag("encrypted-networks-18")
   @Tag("encrypted-networks-27")
   void aNodeTakesTasksWhoseNetworksItCanEncrypt(String kind, String network, String needs) {
-    assertThat(refusal(task("web", network), host(kind))).isEqualTo(needs.isEmpty() ? ""
+    assertThat(rejectionReason(task("web", network), host(kind))).isEqualTo(needs.isEmpty() ? ""
         : "network " + network + " needs " + needs + ": overlay networks not available on 1 node");
   }
 
@@ -133,14 +133,14 @@ class NetworkFilterTest {
   }
 
   @Test
-  void networksThatEachNodeMakesForItselfNeedNoCarrier() {
+  void nodeLocalNetworksNeedNoCarrier() {
     Node.Builder node = Node.newBuilder().setId("n");
     node.getStatusBuilder().setState(State.READY);
     node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker")
         .addPluginsBuilder().setType("Network").setName("bridge");
     hosts.describe(node.build());
-    assertThat(refusal(task("web", "bridge"), hosts.find("n").orElseThrow())).isEmpty();
-    assertThat(refusal(task("web"), host("old"))).isEmpty();
+    assertThat(rejectionReason(task("web", "bridge"), hosts.find("n").orElseThrow())).isEmpty();
+    assertThat(rejectionReason(task("web"), host("old"))).isEmpty();
   }
 
   @Test
@@ -148,7 +148,7 @@ class NetworkFilterTest {
     Task.Builder attachment = task("", "secret").toBuilder();
     attachment.getSpecBuilder().getAttachmentBuilder().setContainerId("c1");
     for (String kind : new String[] {"old", "rootless", "carries"}) {
-      assertThat(refusal(attachment.build(), host(kind))).isEmpty();
+      assertThat(rejectionReason(attachment.build(), host(kind))).isEmpty();
     }
   }
 
@@ -159,7 +159,7 @@ class NetworkFilterTest {
     node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker")
         .putLabels(NetworkLabels.CARRIES, "none").putLabels(NetworkLabels.MISSING, "x".repeat(1000) + "\ny");
     hosts.describe(node.build());
-    assertThat(refusal(task("web", "back"), hosts.find("n").orElseThrow()))
+    assertThat(rejectionReason(task("web", "back"), hosts.find("n").orElseThrow()))
         .startsWith("x".repeat(200) + ": ").doesNotContain("\n");
   }
 }

@@ -44,7 +44,7 @@ class SettingFilterTest {
 
   @Test
   @Tag("compose-files-23")
-  void withStockEnginesAloneTheTaskSaysWhatItWaitsFor() {
+  void reportsPendingReasonWithOnlyStockEngines() {
     Task.Builder task = Task.newBuilder();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.privileged", "true").putLabels("swarmd.shm-size", "64m");
     Filters filters = Filters.of(task.build());
@@ -56,7 +56,7 @@ class SettingFilterTest {
   }
 
   @Test
-  void otherLabelsAreNoReason() {
+  void ignoresOtherLabels() {
     Task.Builder task = Task.newBuilder();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.privileged", "false").putLabels("swarmd.avoid", "spot");
     assertThat(NodeRules.SETTINGS.of(task.build(), Optional.empty())).isEmpty();
@@ -78,7 +78,7 @@ class SettingFilterTest {
       "swarmd.ipc     | host     | executor | process             | ''",
       "swarmd.ipc     | private  | executor | process             | no Docker Engine for swarmd.ipc",
       "swarmd.devices | /dev/a:/dev/b | executor | process        | no Docker Engine for swarmd.devices"})
-  void aNodeMustHaveWhatIsAskedFor(String label, String value, String has, String valueOfNode, String cause) {
+  void nodeMustSupportRequestedSettings(String label, String value, String has, String valueOfNode, String cause) {
     assertThat(filter(label, value).cause(engine(has, valueOfNode))).isEqualTo(cause);
   }
 

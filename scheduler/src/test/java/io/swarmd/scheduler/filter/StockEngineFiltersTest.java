@@ -30,7 +30,7 @@ class StockEngineFiltersTest {
   }
 
   @Test
-  void portsOfOneAddressGoWhereTheyAreNotOpenedToAll() {
+  void addressBoundPortsRequireNodeSupport() {
     Task.Builder task = Task.newBuilder();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.host-ip", "127.0.0.1");
     assertThat(filter(NodeRules.HOST_ADDRESSES, task.build())).as("without ports").isEmpty();
@@ -44,7 +44,7 @@ class StockEngineFiltersTest {
   }
 
   @Test
-  void packedFoldersGoWhereTheyAreUnpacked() {
+  void packedDirectoriesRequireNodeSupport() {
     Task.Builder task = Task.newBuilder();
     assertThat(filter(NodeRules.FOLDERS, task.build())).isEmpty();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.unpack", "/conf");
@@ -67,7 +67,7 @@ class StockEngineFiltersTest {
   }
 
   @Test
-  void blueGreenTasksGoWhereTheyCanRunWithoutTraffic() {
+  void blueGreenTasksRequireNodeSupport() {
     Task.Builder task = Task.newBuilder();
     assertThat(filter(NodeRules.BLUE_GREEN, task.build())).isEmpty();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.update", "blue-green");
@@ -102,7 +102,7 @@ class StockEngineFiltersTest {
   }
 
   @Test
-  void anImageThatOnlyNodesHaveIsNotAskedOfARegistry() {
+  void nodeOnlyImageIsNotPulledFromRegistry() {
     Task.Builder task = Task.newBuilder();
     task.getSpecBuilder().getContainerBuilder().setImage("myapp:1@sha256:built");
     assertThat(filter(NodeRules.BUILT_IMAGE, task.build())).isEmpty();

@@ -67,7 +67,7 @@ class DrainPreviewTest {
   }
 
   @Test
-  void tasksOfEveryNodeAndThoseNeverRestartedEnd() {
+  void globalAndNonRestartingTasksStop() {
     node("w1", 100);
     node("w2", 100);
     service("everywhere", service -> service.getSpecBuilder().getGlobalBuilder());

@@ -120,7 +120,7 @@ class NetworkAdviceTest {
   }
 
   @Test
-  void theMachinesNetworkHasNoPortsOfAllNodes() {
+  void hostNetworkHasNoIngressPorts() {
     Network.Builder machines = Network.newBuilder().setId("host");
     machines.getSpecBuilder().getDriverConfigBuilder().setName("host");
     objects.add(machines.build());

@@ -85,7 +85,7 @@ class PlacementAdviceTest {
   }
 
   @Test
-  void labelsThatNoNodeCanFollowAreNamed() {
+  void warnsOfLabelsThatNoNodeSupports() {
     node("w1", "docker", State.READY);
     objects.add(Node.newBuilder().setId("w2").setStatus(NodeStatus.newBuilder().setState(State.READY)).build());
     Service.Builder service = Service.newBuilder().setId("web");
@@ -109,8 +109,8 @@ class PlacementAdviceTest {
         .hasValue("add a node for windows: no node fits (unsupported platform)");
   }
 
-  private static void bind(TaskSpec.Builder task, String folder) {
-    task.getContainerBuilder().addMounts(Mount.newBuilder().setType(Mount.Type.BIND).setSource(folder).setTarget("/x"));
+  private static void bind(TaskSpec.Builder task, String directory) {
+    task.getContainerBuilder().addMounts(Mount.newBuilder().setType(Mount.Type.BIND).setSource(directory).setTarget("/x"));
   }
 
   @Test
@@ -128,7 +128,7 @@ class PlacementAdviceTest {
   }
 
   @Test
-  void moreThanAnyNodeHasIsNeverFree() {
+  void warnsOfReservationLargerThanAnyNode() {
     node("w1", "docker", State.READY);
     assertThat(advice("nginx", task -> task.getResourcesBuilder().getReservationsBuilder().setMemoryBytes(24 * GIB)))
         .isEmpty();
@@ -150,7 +150,7 @@ class PlacementAdviceTest {
   }
 
   @Test
-  void aFolderOfOneMachineIsNotOnTheOthers() {
+  void warnsOfBindMountOnMultipleNodes() {
     node("w1", "docker", State.READY);
     assertThat(advice("nginx", task -> bind(task, "/srv/data"))).isEmpty();
     node("w2", "docker", State.READY);

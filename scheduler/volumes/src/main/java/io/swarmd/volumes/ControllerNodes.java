@@ -32,22 +32,22 @@ final class ControllerNodes {
 
   /** @param failures how often the step has failed; a retry may use another node */
   static Optional<String> of(VolumeStep step, Volume volume, int failures, StoreView view) {
-    List<Topology> places = volume.getVolumeInfo().getAccessibleTopologyCount() > 0
+    List<Topology> topologies = volume.getVolumeInfo().getAccessibleTopologyCount() > 0
         ? volume.getVolumeInfo().getAccessibleTopologyList()
         : volume.getSpec().getAccessibilityRequirements().getRequisiteList();
     List<Node> all = view.all(Table.NODE).stream().filter(node -> has(node, volume.getSpec().getDriver().getName())).toList();
     // Any other node would report a volume it does not have as deleted. So nodes in the topology count, even while down.
-    List<Node> inPlace = all.stream().filter(node -> isIn(places, node, volume)).toList();
-    List<Node> nodes = (inPlace.isEmpty() ? all : inPlace).stream()
+    List<Node> inTopology = all.stream().filter(node -> isIn(topologies, node, volume)).toList();
+    List<Node> nodes = (inTopology.isEmpty() ? all : inTopology).stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.READY)
         .sorted(Comparator.comparing((Node node) -> !step.node().equals(Optional.of(node.getId())))).toList();
     return nodes.isEmpty() ? Optional.empty() : Optional.of(nodes.get(failures % nodes.size()).getId());
   }
 
-  private static boolean isIn(List<Topology> places, Node node, Volume volume) {
+  private static boolean isIn(List<Topology> topologies, Node node, Volume volume) {
     return node.getDescription().getCsiInfoList().stream()
         .filter(info -> DriverName.isSame(info.getPluginName(), volume.getSpec().getDriver().getName()))
-        .anyMatch(info -> places.stream().anyMatch(place ->
+        .anyMatch(info -> topologies.stream().anyMatch(place ->
             info.getAccessibleTopology().getSegmentsMap().entrySet().containsAll(place.getSegmentsMap().entrySet())));
   }
 }

@@ -11,7 +11,7 @@ import java.util.Set;
 final class DriverLoad {
 
   /** The maximum number of concurrent calls to one plugin. */
-  static final int MOST_CALLS = 20;
+  static final int MAX_CALLS = 20;
 
   private static final class Driver {
     private Optional<Controller> capabilities = Optional.empty();
@@ -27,9 +27,9 @@ final class DriverLoad {
   }
 
   /** Takes a permit for a call. Returns false if there is none; the volume then waits for one. */
-  boolean take(String driver, String volumeId) {
+  boolean tryAcquire(String driver, String volumeId) {
     Driver known = of(driver);
-    if (known.calls >= MOST_CALLS) {
+    if (known.calls >= MAX_CALLS) {
       known.waiting.add(volumeId);
       return false;
     }
@@ -50,7 +50,7 @@ final class DriverLoad {
     return of(driver).capabilities;
   }
 
-  void learned(String driver, Controller capabilities) {
+  void setCapabilities(String driver, Controller capabilities) {
     of(driver).capabilities = Optional.of(capabilities);
   }
 

@@ -30,7 +30,7 @@ final class PublishStatusRules {
   /** The nodes that have the volume, or are about to get it, although no task there uses it. */
   static List<String> unusedOn(Volume volume, StoreView view) {
     return volume.getPublishStatusList().stream()
-        .filter(status -> !VolumeStates.isLeaving(status) && !VolumeStep.isToDetach(status, view))
+        .filter(status -> !VolumeStates.isUnpublishing(status) && !VolumeStep.shouldDetach(status, view))
         .map(VolumePublishStatus::getNodeId).filter(node -> !isUsed(volume.getId(), node, view)).toList();
   }
 
@@ -64,21 +64,21 @@ final class PublishStatusRules {
     return Unit.of(volumeId,
         new Unit.Require("no task on the node uses the volume", head -> !isUsed(volumeId, nodeId, head)),
         new Unit.Edit<>(Table.VOLUME, volumeId, now -> Optional.of(VolumeStates.on(nodeId, now)
-            .filter(status -> !VolumeStates.isLeaving(status))
+            .filter(status -> !VolumeStates.isUnpublishing(status))
             .map(status -> VolumeStates.with(now, status.toBuilder().clearMessage().setState(
                 status.getState() == State.PUBLISHED ? State.PENDING_NODE_UNPUBLISH : State.PENDING_UNPUBLISH).build()))
             .orElse(now))));
   }
 
   /** Adds what is known of the volume's nodes. Returns the same object if nothing changes. */
-  static Volume noted(Volume volume, StoreView view) {
+  static Volume withNodeInfo(Volume volume, StoreView view) {
     List<VolumePublishStatus> noted =
-        volume.getPublishStatusList().stream().map(status -> noted(status, volume, view)).toList();
+        volume.getPublishStatusList().stream().map(status -> withNodeInfo(status, volume, view)).toList();
     return noted.equals(volume.getPublishStatusList()) ? volume
         : volume.toBuilder().clearPublishStatus().addAllPublishStatus(noted).build();
   }
 
-  private static VolumePublishStatus noted(VolumePublishStatus status, Volume volume, StoreView view) {
+  private static VolumePublishStatus withNodeInfo(VolumePublishStatus status, Volume volume, StoreView view) {
     Optional<Node> node = view.get(Table.NODE, status.getNodeId());
     VolumePublishStatus.Builder noted = status.toBuilder();
     if (status.getCsiNodeId().isEmpty()) {

@@ -57,7 +57,7 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
     VolumeSpec spec = volume.getSpec();
     String id = volume.getVolumeInfo().getVolumeId();
     return switch (step) {
-      case VolumeStep.Create create -> call(volume, ControllerGrpc.getCreateVolumeMethod(), creation(spec, secrets),
+      case VolumeStep.Create create -> call(volume, ControllerGrpc.getCreateVolumeMethod(), createRequest(spec, secrets),
           answer -> new StepResult.Created(info(answer.getVolume(), spec)));
       case VolumeStep.Attach(String nodeId) -> call(volume, ControllerGrpc.getControllerPublishVolumeMethod(),
           ControllerPublishVolumeRequest.newBuilder().setVolumeId(id).setNodeId(nodeName(nodeId, volume))
@@ -76,7 +76,7 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
   private static <Q extends Message, A> StepCall call(
       Volume volume, MethodDescriptor<Q, A> method, Q request, Function<A, StepResult> result) {
     return new StepCall(ControllerCalls.call(volume.getSpec().getDriver().getName(), method, request),
-        answer -> result.apply(ControllerCalls.answer(method, answer)));
+        answer -> result.apply(ControllerCalls.decodeResponse(method, answer)));
   }
 
   private static Map<String, String> secrets(Volume volume, StoreView view) {
@@ -96,7 +96,7 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
             .withDescription("CSI node ID not found for given Swarm node ID " + nodeId).asRuntimeException());
   }
 
-  private static CreateVolumeRequest creation(VolumeSpec spec, Map<String, String> secrets) {
+  private static CreateVolumeRequest createRequest(VolumeSpec spec, Map<String, String> secrets) {
     CreateVolumeRequest.Builder request = CreateVolumeRequest.newBuilder().setName(spec.getAnnotations().getName())
         .addVolumeCapabilities(CsiConversions.capability(spec.getAccessMode()))
         .putAllParameters(spec.getDriver().getOptionsMap()).putAllSecrets(secrets);
@@ -110,20 +110,20 @@ record StepCall(DriverCall call, Function<DriverAnswer, StepResult> result) {
     return request.build();
   }
 
-  private static VolumeInfo info(io.swarmd.api.csi.Volume made, VolumeSpec spec) {
-    if (made.getVolumeId().isEmpty()) {
+  private static VolumeInfo info(io.swarmd.api.csi.Volume created, VolumeSpec spec) {
+    if (created.getVolumeId().isEmpty()) {
       throw Status.INTERNAL.withDescription("the driver created a volume without an id").asRuntimeException();
     }
     List<Topology> required = spec.getAccessibilityRequirements().getRequisiteList();
-    List<Topology> places = made.getAccessibleTopologyList().stream().map(CsiConversions::fromDriver).toList();
-    if (!required.isEmpty() && !places.isEmpty()
-        && places.stream().noneMatch(place -> required.stream().anyMatch(wanted -> overlap(place, wanted)))) {
-      throw Status.FAILED_PRECONDITION.withDescription("the driver created the volume " + made.getVolumeId() + " in "
-          + new TreeMap<>(places.getFirst().getSegmentsMap()) + ", outside the required topology: delete it there")
+    List<Topology> topologies = created.getAccessibleTopologyList().stream().map(CsiConversions::fromDriver).toList();
+    if (!required.isEmpty() && !topologies.isEmpty()
+        && topologies.stream().noneMatch(place -> required.stream().anyMatch(wanted -> overlap(place, wanted)))) {
+      throw Status.FAILED_PRECONDITION.withDescription("the driver created the volume " + created.getVolumeId() + " in "
+          + new TreeMap<>(topologies.getFirst().getSegmentsMap()) + ", outside the required topology: delete it there")
           .asRuntimeException();
     }
-    return VolumeInfo.newBuilder().setVolumeId(made.getVolumeId()).setCapacityBytes(made.getCapacityBytes())
-        .putAllVolumeContext(made.getVolumeContextMap()).addAllAccessibleTopology(places).build();
+    return VolumeInfo.newBuilder().setVolumeId(created.getVolumeId()).setCapacityBytes(created.getCapacityBytes())
+        .putAllVolumeContext(created.getVolumeContextMap()).addAllAccessibleTopology(topologies).build();
   }
 
   /** Whether no segment has different values. */

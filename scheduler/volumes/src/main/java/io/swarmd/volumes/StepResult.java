@@ -24,9 +24,9 @@ sealed interface StepResult {
 
   /**
    * @param message for users
-   * @param isLasting whether the plugin rejected the step, and so has done nothing
+   * @param isPermanent whether the plugin rejected the step, and so has done nothing
    */
-  record Failed(VolumeStep step, String message, boolean isLasting) implements StepResult {}
+  record Failed(VolumeStep step, String message, boolean isPermanent) implements StepResult {}
 
   /** @param volume as the loop knows it */
   default Unit unit(Volume volume) {
@@ -39,9 +39,9 @@ sealed interface StepResult {
       case Detached(String nodeId) -> edit(id, now -> VolumeStates.without(now, nodeId));
       case Deleted deleted -> delete(volume);
       // A volume that is pending deletion and that its plugin refuses to create must leave nothing behind.
-      case Failed(VolumeStep.Create step, String message, boolean isLasting) when isLasting -> volume.getPendingDelete()
+      case Failed(VolumeStep.Create step, String message, boolean isPermanent) when isPermanent -> volume.getPendingDelete()
           ? delete(volume) : edit(id, now -> now.toBuilder().clearVolumeInfo().setMessage(message).build());
-      case Failed(VolumeStep step, String message, boolean isLasting) -> edit(id, now -> explained(now, step, message));
+      case Failed(VolumeStep step, String message, boolean isPermanent) -> edit(id, now -> withError(now, step, message));
     };
   }
 
@@ -56,7 +56,7 @@ sealed interface StepResult {
     return Unit.of(volume.getId(), new Unit.Delete<>(Table.VOLUME, volume.getId(), Table.VOLUME.version(volume)));
   }
 
-  private static Volume explained(Volume volume, VolumeStep step, String message) {
+  private static Volume withError(Volume volume, VolumeStep step, String message) {
     if (step.node().isEmpty()) {
       return volume.toBuilder().setMessage(message).build();
     }

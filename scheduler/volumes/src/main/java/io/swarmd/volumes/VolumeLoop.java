@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 public final class VolumeLoop extends Reconciler<String> {
 
   /** How long an unused volume stays for the task that replaces its last user. */
-  static final Duration KEPT = Duration.ofSeconds(1);
+  static final Duration UNUSED_GRACE = Duration.ofSeconds(1);
   /** Longer than the timeout of CSI calls on nodes. */
   private static final CallPolicy CSI_CALL = CallPolicy.withTimeout(Duration.ofMinutes(3));
 
@@ -149,7 +149,7 @@ public final class VolumeLoop extends Reconciler<String> {
       VolumeProgress progress) {
     try {
       call.ifPresentOrElse(sent -> progress.succeeded(step, sent.result().apply(response)),
-          () -> drivers.learned(driver, capabilities(response)));
+          () -> drivers.setCapabilities(driver, capabilities(response)));
       return Optional.empty();
     } catch (RuntimeException error) {
       return Optional.of(error);
@@ -157,9 +157,9 @@ public final class VolumeLoop extends Reconciler<String> {
   }
 
   /** A plugin without a controller neither creates nor attaches volumes. */
-  private static Controller capabilities(DriverAnswer answer) {
-    return answer.getCode() == Status.Code.UNIMPLEMENTED.value() ? Controller.NONE
-        : Controller.of(ControllerCalls.answer(ControllerGrpc.getControllerGetCapabilitiesMethod(), answer));
+  private static Controller capabilities(DriverAnswer response) {
+    return response.getCode() == Status.Code.UNIMPLEMENTED.value() ? Controller.NONE
+        : Controller.of(ControllerCalls.decodeResponse(ControllerGrpc.getControllerGetCapabilitiesMethod(), response));
   }
 
   @Override
@@ -182,35 +182,35 @@ public final class VolumeLoop extends Reconciler<String> {
       // The states stay as they are, so that a new leader would know of the call.
       return;
     }
-    Optional<Unit> upkeep = upkeep(volume, progress, view, now);
-    if (upkeep.isPresent()) {
-      writeAndGoOn(volume, upkeep.get());
+    Optional<Unit> housekeeping = housekeeping(volume, progress, view, now);
+    if (housekeeping.isPresent()) {
+      writeAndRequeue(volume, housekeeping.get());
     } else if (progress.result().isPresent()) {
-      writeAndGoOn(volume, progress.write().unit(volume));
+      writeAndRequeue(volume, progress.write().unit(volume));
     } else {
       beginNext(volume, progress, view, now);
     }
   }
 
-  private void writeAndGoOn(Volume volume, Unit unit) {
+  private void writeAndRequeue(Volume volume, Unit unit) {
     write(volume.getId(), unit);
     enqueue(volume.getId());
   }
 
   /** The changes that need no CSI call. */
-  private Optional<Unit> upkeep(Volume volume, VolumeProgress progress, StoreView view, Instant now) {
+  private Optional<Unit> housekeeping(Volume volume, VolumeProgress progress, StoreView view, Instant now) {
     if (volume.getPendingDelete() && !volume.hasVolumeInfo()) {
       // The plugin was never asked to create it.
       return Optional.of(StepResult.delete(volume));
     }
-    Volume noted = PublishStatusRules.noted(volume, view);
+    Volume noted = PublishStatusRules.withNodeInfo(volume, view);
     if (noted != volume) {
       return Optional.of(Unit.of(volume.getId(), new Unit.Update<>(Table.VOLUME, noted)));
     }
     List<String> unused = PublishStatusRules.unusedOn(volume, view);
     progress.unusedOnlyOn(unused);
     for (String node : unused) {
-      Instant until = progress.unusedSince(node, now).plus(KEPT);
+      Instant until = progress.unusedSince(node, now).plus(UNUSED_GRACE);
       if (!until.isAfter(now) || !PublishStatusRules.isExpectedBack(volume, node, view)) {
         return Optional.of(PublishStatusRules.free(volume.getId(), node));
       }
@@ -248,9 +248,9 @@ public final class VolumeLoop extends Reconciler<String> {
             .asRuntimeException(), now);
       }
     } else if (capabilities.isPresent() && step instanceof VolumeStep.Create && !volume.hasVolumeInfo()) {
-      writeAndGoOn(volume, Unit.of(volume.getId(), new Unit.Update<>(
+      writeAndRequeue(volume, Unit.of(volume.getId(), new Unit.Update<>(
           Table.VOLUME, volume.toBuilder().setVolumeInfo(VolumeInfo.getDefaultInstance()).build())));
-    } else if (drivers.take(driver, volume.getId())) {
+    } else if (drivers.tryAcquire(driver, volume.getId())) {
       call(step, volume, progress, node.get(), view, now);
     }
   }

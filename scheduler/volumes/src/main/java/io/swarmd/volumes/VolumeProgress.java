@@ -15,16 +15,16 @@ import java.util.Set;
 final class VolumeProgress {
 
   /** After this time, no call of a former leader can still reach a plugin. */
-  static final Duration OLD_CALLS = Duration.ofSeconds(30);
+  static final Duration STALE_CALL_WINDOW = Duration.ofSeconds(30);
 
   /**
    * A step that failed.
    *
-   * @param again empty if the step would fail again until something changes
+   * @param retryAt empty if the step would fail again until something changes
    */
-  private record Trouble(int failures, Optional<Instant> again) {}
+  private record RetryState(int failures, Optional<Instant> retryAt) {}
 
-  private final Map<VolumeStep, Trouble> troubles = new HashMap<>();
+  private final Map<VolumeStep, RetryState> retries = new HashMap<>();
   /** By node: since when no task uses the volume there. */
   private final Map<String, Instant> unusedSince = new HashMap<>();
   /** The steps that a former leader may have started. Their opposites must wait until those calls have expired. */
@@ -48,7 +48,7 @@ final class VolumeProgress {
   }
 
   void succeeded(VolumeStep step, StepResult now) {
-    troubles.remove(step);
+    retries.remove(step);
     result = Optional.of(now);
   }
 
@@ -70,8 +70,8 @@ final class VolumeProgress {
   void failed(VolumeStep step, String driver, Throwable failure, Instant now) {
     boolean isTransient = DriverFailure.isTransient(failure) || step instanceof VolumeStep.Detach;
     int failures = failures(step) + 1;
-    troubles.put(step, new Trouble(failures,
-        isTransient ? Optional.of(now.plus(DriverFailure.pause(failures))) : Optional.empty()));
+    retries.put(step, new RetryState(failures,
+        isTransient ? Optional.of(now.plus(DriverFailure.backoff(failures))) : Optional.empty()));
     result = Optional.of(new StepResult.Failed(step, text(step, driver, DriverFailure.reason(failure)), !isTransient));
   }
 
@@ -86,15 +86,15 @@ final class VolumeProgress {
   }
 
   int failures(VolumeStep step) {
-    return Optional.ofNullable(troubles.get(step)).map(Trouble::failures).orElse(0);
+    return Optional.ofNullable(retries.get(step)).map(RetryState::failures).orElse(0);
   }
 
   /** When the step may be tried; empty if something has to change first. */
   Optional<Instant> mayTryAt(VolumeStep step) {
     Instant earliest = inherited.contains(step.opposite()) ? inheritedUntil : Instant.MIN;
-    Trouble trouble = troubles.get(step);
+    RetryState trouble = retries.get(step);
     return trouble == null ? Optional.of(earliest)
-        : trouble.again().map(again -> again.isAfter(earliest) ? again : earliest);
+        : trouble.retryAt().map(retryAt -> retryAt.isAfter(earliest) ? retryAt : earliest);
   }
 
   /**
@@ -103,17 +103,17 @@ final class VolumeProgress {
    */
   void inherit(Collection<VolumeStep> begun, Instant now) {
     inherited = Set.copyOf(begun);
-    inheritedUntil = now.plus(OLD_CALLS);
+    inheritedUntil = now.plus(STALE_CALL_WINDOW);
   }
 
   /** Forgets failures of steps that are no longer needed. */
   void keepOnly(Collection<VolumeStep> steps) {
-    troubles.keySet().retainAll(steps);
+    retries.keySet().retainAll(steps);
   }
 
   /** Allows all steps to be retried, because something has changed. */
   void tryAgain() {
-    troubles.clear();
+    retries.clear();
   }
 
   /** Since when the volume is unused on the node. */
@@ -127,8 +127,8 @@ final class VolumeProgress {
 
   /** Calls in flight and their results are kept: the plugin does not know that the loop restarts. */
   void restart(Instant now) {
-    troubles.clear();
+    retries.clear();
     unusedSince.clear();
-    inheritedUntil = now.plus(OLD_CALLS);
+    inheritedUntil = now.plus(STALE_CALL_WINDOW);
   }
 }

@@ -53,18 +53,18 @@ sealed interface VolumeStep {
     }
     boolean isElsewhere = statuses.size() > 1 && volume.getSpec().getAccessMode().getScope() == Scope.SINGLE_NODE;
     Stream<VolumeStep> attachments = isElsewhere ? Stream.empty() : statuses.stream()
-        .filter(status -> status.getState() == State.PENDING_PUBLISH && isThere(status, view))
+        .filter(status -> status.getState() == State.PENDING_PUBLISH && nodeExists(status, view))
         .map(status -> new Attach(status.getNodeId()));
-    return Stream.concat(statuses.stream().filter(status -> isToDetach(status, view))
+    return Stream.concat(statuses.stream().filter(status -> shouldDetach(status, view))
         .map(status -> new Detach(status.getNodeId())), attachments).toList();
   }
 
   /** A node that was removed from the swarm does not unmount its volumes. */
-  static boolean isToDetach(VolumePublishStatus status, StoreView view) {
-    return status.getState() == State.PENDING_UNPUBLISH || !isThere(status, view);
+  static boolean shouldDetach(VolumePublishStatus status, StoreView view) {
+    return status.getState() == State.PENDING_UNPUBLISH || !nodeExists(status, view);
   }
 
-  private static boolean isThere(VolumePublishStatus status, StoreView view) {
+  private static boolean nodeExists(VolumePublishStatus status, StoreView view) {
     return view.get(Table.NODE, status.getNodeId()).isPresent();
   }
 }

@@ -41,9 +41,10 @@ final class ScriptedDriver implements DriverControllers {
   private final Map<String, Deque<DriverAnswer>> failures = new HashMap<>();
   private String hanging = "";
   private ControllerGetCapabilitiesResponse capabilities = ControllerGetCapabilitiesResponse.newBuilder()
-      .addCapabilities(can(RPC.Type.CREATE_DELETE_VOLUME)).addCapabilities(can(RPC.Type.PUBLISH_UNPUBLISH_VOLUME)).build();
+      .addCapabilities(capability(RPC.Type.CREATE_DELETE_VOLUME)).addCapabilities(capability(RPC.Type.PUBLISH_UNPUBLISH_VOLUME))
+      .build();
 
-  private static ControllerServiceCapability can(RPC.Type type) {
+  private static ControllerServiceCapability capability(RPC.Type type) {
     return ControllerServiceCapability.newBuilder().setRpc(RPC.newBuilder().setType(type)).build();
   }
 
@@ -60,12 +61,13 @@ final class ScriptedDriver implements DriverControllers {
     hanging = beginning;
   }
 
-  void answerNext() {
+  void respondToNext() {
     held.remove().run();
   }
 
   void onlyCreates() {
-    capabilities = ControllerGetCapabilitiesResponse.newBuilder().addCapabilities(can(RPC.Type.CREATE_DELETE_VOLUME)).build();
+    capabilities = ControllerGetCapabilitiesResponse.newBuilder().addCapabilities(capability(RPC.Type.CREATE_DELETE_VOLUME))
+        .build();
   }
 
   List<String> takeCalls() {
@@ -78,7 +80,7 @@ final class ScriptedDriver implements DriverControllers {
   public CompletableFuture<DriverAnswer> call(String nodeId, DriverCall call) {
     nodes.add(nodeId);
     Deque<DriverAnswer> failing = failures.getOrDefault(call.getMethod(), new ArrayDeque<>());
-    Message answer = answer(call);
+    Message answer = respond(call);
     DriverAnswer result =
         failing.isEmpty() ? DriverAnswer.newBuilder().setResponse(answer.toByteString()).build() : failing.remove();
     CompletableFuture<DriverAnswer> future = new CompletableFuture<>();
@@ -90,7 +92,7 @@ final class ScriptedDriver implements DriverControllers {
     return future;
   }
 
-  private Message answer(DriverCall call) {
+  private Message respond(DriverCall call) {
     try {
       return switch (call.getMethod()) {
         case "ControllerGetCapabilities" -> {
@@ -98,24 +100,24 @@ final class ScriptedDriver implements DriverControllers {
           yield capabilities;
         }
         case "CreateVolume" -> {
-          CreateVolumeRequest request = note(CreateVolumeRequest.parseFrom(call.getRequest()));
+          CreateVolumeRequest request = recordCall(CreateVolumeRequest.parseFrom(call.getRequest()));
           calls.add("create " + request.getName());
           yield CreateVolumeResponse.newBuilder().setVolume(Volume.newBuilder().setVolumeId("storage-of-" + request.getName())
               .addAllAccessibleTopology(place.stream().map(each -> Topology.newBuilder().putAllSegments(each).build()).toList())
               .setCapacityBytes(request.getCapacityRange().getRequiredBytes())).build();
         }
         case "ControllerPublishVolume" -> {
-          ControllerPublishVolumeRequest request = note(ControllerPublishVolumeRequest.parseFrom(call.getRequest()));
+          ControllerPublishVolumeRequest request = recordCall(ControllerPublishVolumeRequest.parseFrom(call.getRequest()));
           calls.add("attach " + request.getVolumeId() + " to " + request.getNodeId());
           yield ControllerPublishVolumeResponse.newBuilder().putPublishContext("device", "1").build();
         }
         case "ControllerUnpublishVolume" -> {
-          ControllerUnpublishVolumeRequest request = note(ControllerUnpublishVolumeRequest.parseFrom(call.getRequest()));
+          ControllerUnpublishVolumeRequest request = recordCall(ControllerUnpublishVolumeRequest.parseFrom(call.getRequest()));
           calls.add("detach " + request.getVolumeId() + " from " + request.getNodeId());
           yield ControllerUnpublishVolumeResponse.getDefaultInstance();
         }
         case "DeleteVolume" -> {
-          calls.add("delete " + note(DeleteVolumeRequest.parseFrom(call.getRequest())).getVolumeId());
+          calls.add("delete " + recordCall(DeleteVolumeRequest.parseFrom(call.getRequest())).getVolumeId());
           yield DeleteVolumeResponse.getDefaultInstance();
         }
         default -> throw new AssertionError(call);
@@ -125,7 +127,7 @@ final class ScriptedDriver implements DriverControllers {
     }
   }
 
-  private <T extends Message> T note(T request) {
+  private <T extends Message> T recordCall(T request) {
     requests.add(request);
     return request;
   }

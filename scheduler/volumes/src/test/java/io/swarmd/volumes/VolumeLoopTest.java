@@ -63,7 +63,7 @@ class VolumeLoopTest {
   }
 
   /** A created volume that is on these nodes. */
-  private static Volume made(String name, VolumePublishStatus... statuses) {
+  private static Volume created(String name, VolumePublishStatus... statuses) {
     return volume(name, "d", volume -> {
       volume.getVolumeInfoBuilder().setVolumeId("storage-of-" + name);
       volume.addAllPublishStatus(List.of(statuses));
@@ -95,7 +95,7 @@ class VolumeLoopTest {
 
   @Test
   @Tag("cluster-volumes-1")
-  void theDriverHearsWhatTheVolumeShallBe() {
+  void driverReceivesVolumeSpec() {
     cluster.put(Table.SECRET, Secret.newBuilder().setId("s1")
         .setSpec(io.swarmd.api.SecretSpec.newBuilder().setData(ByteString.copyFromUtf8("hush"))).build());
     cluster.put(Table.VOLUME, volume("data", "d", volume -> {
@@ -117,7 +117,7 @@ class VolumeLoopTest {
 
   @Test
   @Tag("cluster-volumes-2")
-  void aMissingDriverIsNamedAndOthersGoOn() {
+  void missingDriverIsReportedAndOthersContinue() {
     cluster.put(Table.VOLUME, volume("lost", "nobody", volume -> { }), volume("data")).settle();
     assertThat(stored("lost").getMessage()).isEqualTo("CSI plugin nobody: no node that is up has its controller");
     assertThat(VolumeStates.isCreated(stored("data"))).isTrue();
@@ -130,7 +130,7 @@ class VolumeLoopTest {
 
   @Test
   @Tag("cluster-volumes-3")
-  void whatTheDriverRefusesIsNotRepeated() {
+  void permanentFailureIsNotRetried() {
     drivers.fail("CreateVolume", Status.OUT_OF_RANGE.withDescription("too large"));
     cluster.put(Table.VOLUME, volume("data")).settle();
     assertThat(stored("data").getMessage()).isEqualTo("CSI plugin d: too large");
@@ -143,7 +143,7 @@ class VolumeLoopTest {
 
   @Test
   @Tag("cluster-volumes-4")
-  void whatMayPassIsRepeatedLater() {
+  void transientFailureIsRetried() {
     drivers.fail("CreateVolume", Status.UNAVAILABLE.withDescription("one"), Status.UNAVAILABLE.withDescription("two"));
     cluster.put(Table.VOLUME, volume("data")).settle();
     assertThat(stored("data").getMessage()).isEqualTo("CSI plugin d: one");
@@ -162,14 +162,14 @@ class VolumeLoopTest {
   @Tag("scheduling-61")
   void aVolumeIsAttachedWhereATaskWantsItAndDetachedAfterwards() {
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.ASSIGNED));
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_PUBLISH))).settle();
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PENDING_PUBLISH))).settle();
     assertThat(drivers.takeCalls()).containsExactly("capabilities", "attach storage-of-data to csi-n1");
     assertThat(stored("data").getPublishStatus(0).getPublishContextMap()).containsEntry("device", "1");
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.SHUTDOWN).toBuilder()
         .setDesiredState(TaskState.SHUTDOWN).build()).settle();
     assertThat(stateOn("n1", "data")).isEqualTo(State.PENDING_NODE_UNPUBLISH);
     assertThat(drivers.takeCalls()).as("the node unmounts it first").isEmpty();
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_UNPUBLISH))).settle();
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PENDING_UNPUBLISH))).settle();
     assertThat(drivers.takeCalls()).containsExactly("detach storage-of-data from csi-n1");
     assertThat(stored("data").getPublishStatusList()).isEmpty();
   }
@@ -178,7 +178,7 @@ class VolumeLoopTest {
   @Tag("scheduling-62")
   void anAttachmentThatFailsIsTriedAgainAndUndoesNoOther() {
     drivers.fail("ControllerPublishVolume", Status.UNAVAILABLE.withDescription("busy"));
-    Volume.Builder shared = made("data", on("n1", State.PENDING_PUBLISH), on("n2", State.PENDING_PUBLISH)).toBuilder();
+    Volume.Builder shared = created("data", on("n1", State.PENDING_PUBLISH), on("n2", State.PENDING_PUBLISH)).toBuilder();
     shared.getSpecBuilder().getAccessModeBuilder().setScope(VolumeAccessMode.Scope.MULTI_NODE)
         .setSharing(VolumeAccessMode.Sharing.ALL);
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.ASSIGNED), task("u", "n2", "data", TaskState.ASSIGNED));
@@ -193,10 +193,10 @@ class VolumeLoopTest {
 
   @Test
   @Tag("cluster-volumes-9")
-  void aDriverThatDoesNotAttachIsNotAsked() {
+  void skipsAttachIfUnsupported() {
     drivers.onlyCreates();
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.ASSIGNED));
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_PUBLISH), on("n2", State.PENDING_UNPUBLISH))).settle();
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PENDING_PUBLISH), on("n2", State.PENDING_UNPUBLISH))).settle();
     assertThat(drivers.takeCalls()).containsExactly("capabilities");
     assertThat(stateOn("n1", "data")).isEqualTo(State.PUBLISHED);
     assertThat(stored("data").getPublishStatusCount()).isEqualTo(1);
@@ -217,7 +217,7 @@ class VolumeLoopTest {
   void aVolumeForOneNodeIsDetachedBeforeItIsAttachedElsewhere() {
     drivers.fail("ControllerUnpublishVolume", Status.INVALID_ARGUMENT.withDescription("busy"));
     cluster.put(Table.TASK, task("t", "n2", "data", TaskState.ASSIGNED));
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_UNPUBLISH), on("n2", State.PENDING_PUBLISH))).settle();
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PENDING_UNPUBLISH), on("n2", State.PENDING_PUBLISH))).settle();
     assertThat(stored("data").getPublishStatus(0).getMessage())
         .isEqualTo("error unpublishing volume: CSI plugin d: busy");
     assertThat(stateOn("n2", "data")).isEqualTo(State.PENDING_PUBLISH);
@@ -228,12 +228,12 @@ class VolumeLoopTest {
 
   @Test
   void anUnusedVolumeWaitsALittleForTheNextTaskOfItsService() {
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PUBLISHED)), made("logs", on("n1", State.PUBLISHED)));
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PUBLISHED)), created("logs", on("n1", State.PUBLISHED)));
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.RUNNING), task("u", "n1", "logs", TaskState.RUNNING)).settle();
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.FAILED), task("u", "n1", "logs", TaskState.FAILED)).settle();
     assertThat(stateOn("n1", "data")).isEqualTo(State.PUBLISHED);
     cluster.put(Table.TASK, task("next", "n1", "data", TaskState.ASSIGNED)).settle();
-    cluster.pass(VolumeLoop.KEPT).settle();
+    cluster.pass(VolumeLoop.UNUSED_GRACE).settle();
     assertThat(stateOn("n1", "data")).isEqualTo(State.PUBLISHED);
     assertThat(stateOn("n1", "logs")).as("nobody came").isEqualTo(State.PENDING_NODE_UNPUBLISH);
   }
@@ -242,7 +242,7 @@ class VolumeLoopTest {
   @Test
   void aRejectedTaskKeepsItsVolumeUntilItHasEnded() {
     Task rejected = task("t", "n1", "data", TaskState.REJECTED);
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PUBLISHED))).put(Table.TASK,
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PUBLISHED))).put(Table.TASK,
         rejected.toBuilder().setStatus(rejected.getStatus().toBuilder().clearAppliedBy())
             .setDesiredState(TaskState.SHUTDOWN).build()).settle();
     assertThat(stateOn("n1", "data")).isEqualTo(State.PUBLISHED);
@@ -252,7 +252,7 @@ class VolumeLoopTest {
 
   @Test
   void aVolumeIsNotFreedUnderATaskThatIsJustPlaced() {
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PUBLISHED)));
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PUBLISHED)));
     assertThat(cluster.proposed()).hasSize(1);
     LoopOnState late = new LoopOnState(new VolumeLoop(drivers), cluster.state()).start();
     late.write(tx -> tx.create(Table.TASK, task("t", "n1", "data", TaskState.ASSIGNED)));
@@ -262,14 +262,14 @@ class VolumeLoopTest {
 
   /** The attach may succeed although the response is no longer awaited. */
   @Test
-  void aTaskThatGoesDuringTheAttachmentHasItUndone() {
+  void taskRemovedDuringAttachCausesDetach() {
     drivers.hang("d attach");
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.ASSIGNED));
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_PUBLISH))).settle();
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PENDING_PUBLISH))).settle();
     cluster.delete(Table.TASK, "t").settle();
     assertThat(stateOn("n1", "data")).as("a new leader would know of the call").isEqualTo(State.PENDING_PUBLISH);
     assertThat(drivers.takeCalls()).as("one call at a time").containsExactly("capabilities", "attach storage-of-data to csi-n1");
-    drivers.answerNext();
+    drivers.respondToNext();
     cluster.settle();
     assertThat(drivers.takeCalls()).containsExactly("detach storage-of-data from csi-n1");
     assertThat(stored("data").getPublishStatusList()).isEmpty();
@@ -280,7 +280,7 @@ class VolumeLoopTest {
   @Tag("scheduling-63")
   void aVolumeThatCannotBeDeletedStaysWithTheReason() {
     drivers.fail("DeleteVolume", Status.FAILED_PRECONDITION.withDescription("it has snapshots"));
-    cluster.put(Table.VOLUME, made("data").toBuilder().setPendingDelete(true).build()).settle();
+    cluster.put(Table.VOLUME, created("data").toBuilder().setPendingDelete(true).build()).settle();
     assertThat(stored("data").getMessage()).isEqualTo("CSI plugin d: it has snapshots");
     cluster.pass(Duration.ofMillis(100)).settle();
     assertThat(isGone("data")).isTrue();
@@ -289,7 +289,7 @@ class VolumeLoopTest {
 
   @Test
   @Tag("cluster-volumes-30")
-  void aNewLeaderAsksAgainForAVolumeThatMayHaveBeenMade() {
+  void newLeaderRetriesUnconfirmedCreate() {
     drivers.hang("d create");
     cluster.put(Table.VOLUME, volume("data")).settle();
     ScriptedDriver same = new ScriptedDriver();
@@ -299,14 +299,14 @@ class VolumeLoopTest {
   }
 
   @Test
-  void aVolumeThatMayHaveBeenMadeIsDeletedAtTheDriver() {
+  void possiblyCreatedVolumeIsDeletedAtDriver() {
     drivers.hang("d create");
     cluster.put(Table.VOLUME, volume("data"), volume("never", "nobody", volume -> { })).settle();
     cluster.put(Table.VOLUME, stored("data").toBuilder().setPendingDelete(true).build(),
         stored("never").toBuilder().setPendingDelete(true).build()).settle();
     assertThat(isGone("data")).isFalse();
     assertThat(isGone("never")).as("no driver was asked").isTrue();
-    drivers.answerNext();
+    drivers.respondToNext();
     cluster.settle();
     assertThat(drivers.takeCalls()).containsExactly("capabilities", "create data", "delete storage-of-data");
     assertThat(isGone("data")).isTrue();
@@ -316,35 +316,35 @@ class VolumeLoopTest {
   @Tag("cluster-volumes-29")
   void aNewLeaderAttachesWhatItsPredecessorDidNot() {
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.ASSIGNED));
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_PUBLISH)));
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PENDING_PUBLISH)));
     new LoopOnState(new VolumeLoop(drivers), cluster.state()).start().settle();
     assertThat(drivers.takeCalls()).contains("attach storage-of-data to csi-n1");
   }
 
   /** A call of the former leader may still be on its way, and reach the driver after one of this leader. */
   @Test
-  void aNewLeaderDoesTheOppositeOfAnOldCallOnlyAfterAWhile() {
+  void newLeaderDelaysOppositeOfInheritedCall() {
     LoopOnState next = new LoopOnState(new VolumeLoop(drivers), node("n1"), node("n2"),
-        made("data", on("n1", State.PENDING_PUBLISH)), made("logs", on("n1", State.PENDING_UNPUBLISH))).start().settle();
+        created("data", on("n1", State.PENDING_PUBLISH)), created("logs", on("n1", State.PENDING_UNPUBLISH))).start().settle();
     assertThat(drivers.takeCalls()).contains("detach storage-of-logs from csi-n1").noneMatch(call -> call.contains("data"));
-    next.pass(VolumeProgress.OLD_CALLS).settle();
+    next.pass(VolumeProgress.STALE_CALL_WINDOW).settle();
     assertThat(drivers.takeCalls()).containsExactly("detach storage-of-data from csi-n1");
   }
 
   @Test
   @Tag("cluster-volumes-32")
-  void aRemovedNodeIsNamedAsItsDriverKnewIt() {
+  void removedNodeKeepsItsCsiNodeId() {
     cluster.put(Table.TASK, task("t", "n1", "data", TaskState.RUNNING));
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PUBLISHED))).settle();
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PUBLISHED))).settle();
     cluster.delete(Table.NODE, "n1").settle();
     assertThat(drivers.takeCalls()).containsExactly("capabilities", "detach storage-of-data from csi-n1");
     assertThat(stored("data").getPublishStatusList()).isEmpty();
   }
 
   @Test
-  void aNodeIsNeverLeftUnnamed() {
+  void csiNodeIdIsNeverEmpty() {
     VolumePublishStatus unnamed = VolumePublishStatus.newBuilder().setNodeId("gone").setState(State.PUBLISHED).build();
-    cluster.put(Table.VOLUME, made("data", unnamed), made("logs", unnamed.toBuilder().setNodeId("n1").build())).settle();
+    cluster.put(Table.VOLUME, created("data", unnamed), created("logs", unnamed.toBuilder().setNodeId("n1").build())).settle();
     assertThat(drivers.takeCalls()).containsExactly("capabilities");
     assertThat(stored("data").getPublishStatus(0).getMessage()).contains("CSI node ID not found for given Swarm node ID gone");
     assertThat(stored("logs").getPublishStatus(0).getCsiNodeId()).as("noted while the node is there").isEqualTo("csi-n1");
@@ -352,7 +352,7 @@ class VolumeLoopTest {
 
   @Test
   void aNodeThatIsDownIsNamedAsTheReason() {
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_NODE_UNPUBLISH))).settle();
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PENDING_NODE_UNPUBLISH))).settle();
     Node.Builder down = node("n1").toBuilder();
     down.getStatusBuilder().setState(NodeStatus.State.DOWN);
     cluster.put(Table.NODE, down.build()).settle();
@@ -360,7 +360,7 @@ class VolumeLoopTest {
         .isEqualTo("node n1 is down and cannot unmount it: start the node, or remove it from the swarm");
     cluster.put(Table.NODE, node("n1")).settle();
     assertThat(stored("data").getPublishStatus(0).getMessage()).isEmpty();
-    cluster.put(Table.VOLUME, made("data", on("n1", State.PENDING_NODE_UNPUBLISH).toBuilder().setMessage("away").build()))
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PENDING_NODE_UNPUBLISH).toBuilder().setMessage("away").build()))
         .settle();
     assertThat(stored("data").getPublishStatus(0).getMessage()).as("the node's own reason").isEqualTo("away");
   }
@@ -369,17 +369,17 @@ class VolumeLoopTest {
   @Tag("cluster-volumes-36")
   void aDriverThatHangsHoldsUpNoOther() {
     drivers.hang("slow");
-    Volume[] slow = java.util.stream.IntStream.range(0, 2 * DriverLoad.MOST_CALLS)
+    Volume[] slow = java.util.stream.IntStream.range(0, 2 * DriverLoad.MAX_CALLS)
         .mapToObj(i -> volume("slow-" + i, "slow", volume -> { })).toArray(Volume[]::new);
     cluster.put(Table.VOLUME, slow).settle();
-    assertThat(drivers.held).hasSize(DriverLoad.MOST_CALLS);
+    assertThat(drivers.held).hasSize(DriverLoad.MAX_CALLS);
     cluster.put(Table.VOLUME, volume("data")).settle();
     assertThat(VolumeStates.isCreated(stored("data"))).isTrue();
     cluster.pass(Duration.ofMinutes(3)).settle();
     assertThat(stored("slow-0").getMessage()).isEqualTo("CSI plugin slow: no response within 180 s");
     drivers.hang("");
     while (!drivers.held.isEmpty()) {
-      drivers.answerNext();
+      drivers.respondToNext();
     }
     cluster.settle().pass(Duration.ofMinutes(3)).settle();
     assertThat(slow).allMatch(volume -> VolumeStates.isCreated(stored(volume.getId())));
@@ -388,12 +388,12 @@ class VolumeLoopTest {
   @Test
   void aControllerOnTheNodeItselfIsPreferred() {
     cluster.put(Table.TASK, task("t", "n2", "data", TaskState.ASSIGNED));
-    cluster.put(Table.VOLUME, made("data", on("n2", State.PENDING_PUBLISH))).settle();
+    cluster.put(Table.VOLUME, created("data", on("n2", State.PENDING_PUBLISH))).settle();
     assertThat(drivers.nodes).endsWith("n2");
   }
 
   @Test
-  void onlyANodeInTheVolumesPlaceDeletesIt() {
+  void onlyNodeInTopologyDeletesVolume() {
     Topology place = Topology.newBuilder().putSegments("node", "n2").build();
     Node.Builder home = cluster.get(Table.NODE, "n2").toBuilder();
     home.getDescriptionBuilder().getCsiInfoBuilder(0).setAccessibleTopology(place);
@@ -409,7 +409,7 @@ class VolumeLoopTest {
   }
 
   @Test
-  void aVolumeThatIsMadeOutsideItsTopologyIsNotAccepted() {
+  void rejectsVolumeCreatedOutsideTopology() {
     drivers.place = Optional.of(Map.of("node", "n1"));
     cluster.put(Table.VOLUME, volume("data", "d", volume ->
         volume.getSpecBuilder().getAccessibilityRequirementsBuilder().addRequisiteBuilder().putSegments("node", "n2"))).settle();

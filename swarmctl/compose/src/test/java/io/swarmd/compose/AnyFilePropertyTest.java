@@ -28,7 +28,7 @@ class AnyFilePropertyTest {
 
   AnyFilePropertyTest() throws IOException {
     for (Sample sample : Sample.all()) {
-      samples.add(Files.readString(sample.folder().resolve("expected")));
+      samples.add(Files.readString(sample.directory().resolve("expected")));
     }
   }
 

@@ -52,7 +52,7 @@ class ContentTest {
   }
 
   @Test
-  void secretsStayOutOfWhatIsPrinted() {
+  void secretsAreNotPrinted() {
     Project project = UserFiles.with("services: {}\nsecrets: {s: {environment: X}}").variable("X", "hidden").read();
     assertThat(project.toYaml()).doesNotContain("hidden");
     assertThat(project.toString()).doesNotContain("hidden");
@@ -60,7 +60,7 @@ class ContentTest {
 
   @Test
   @Tag("compose-files-15")
-  void aFileOfVariablesNeedNotBeThere() {
+  void envFileMayBeOptional() {
     assertThat(UserFiles.withService("env_file: [{path: no.env, required: false}]").environment())
         .isEmpty();
     assertThat(UserFiles.withService("env_file: no.env").error()).isEqualTo("compose.yaml:4: services.a.env_file names no.env, "
@@ -68,7 +68,7 @@ class ContentTest {
   }
 
   @Test
-  void whoseVariablesWin() {
+  void variablePrecedence() {
     UserFiles files = UserFiles.withService("""
         env_file: [one.env, two.env]
         environment: {A: own, S: , T: }
@@ -82,7 +82,7 @@ class ContentTest {
   }
 
   @Test
-  void labelsOfFiles() {
+  void labelFiles() {
     assertThat(UserFiles.withService("label_file: [one, two]\nlabels: {a: own}").file("one", "a=1\nb=1\nc=1").file("two", "b=2$c")
         .service().container().labels()).containsEntry("a", "own").containsEntry("b", "21").containsEntry("c", "1").hasSize(3);
   }

@@ -28,7 +28,7 @@ class DockerComposeTest {
   }
 
   private static String config(Sample sample) throws IOException, InterruptedException {
-    ProcessBuilder command = new ProcessBuilder("docker-compose", "config").directory(sample.folder().toFile())
+    ProcessBuilder command = new ProcessBuilder("docker-compose", "config").directory(sample.directory().toFile())
         .redirectError(ProcessBuilder.Redirect.DISCARD);
     command.environment().clear();
     command.environment().putAll(Sample.VARIABLES);
@@ -42,14 +42,14 @@ class DockerComposeTest {
 
   @ParameterizedTest
   @MethodSource("samples")
-  void bothWriteTheSame(Sample sample) throws Exception {
+  void outputMatchesCompose(Sample sample) throws Exception {
     assertThat(comparable(sample.read().toYaml())).isEqualTo(comparable(config(sample)));
   }
 
   @ParameterizedTest
   @MethodSource("samples")
   @Tag("compose-files-7")
-  void whatItWritesIsReadAsTheFiles(Sample sample) throws Exception {
+  void composeOutputParsesToSameProject(Sample sample) throws Exception {
     Project project = sample.read();
     Project written = UserFiles.with(config(sample)).variable("TOKEN", "abc").read(request -> request.withProfiles("*"));
     assertThat(comparable(written.toYaml())).isEqualTo(comparable(project.toYaml()));
@@ -57,7 +57,7 @@ class DockerComposeTest {
 
   /** Removes known differences. */
   private static Object comparable(String yaml) {
-    Map<String, Object> project = map(changeable(Sample.plain(yaml)));
+    Map<String, Object> project = map(mutableCopy(Sample.plain(yaml)));
     Map<String, Object> services = map(project.get("services"));
     services.values().forEach(service -> comparableService(map(service)));
     // Compose omits objects that no service uses.
@@ -94,16 +94,16 @@ class DockerComposeTest {
     return value instanceof Map ? (Map<String, Object>) value : new LinkedHashMap<>();
   }
 
-  private static Object changeable(Object value) {
+  private static Object mutableCopy(Object value) {
     return switch (value) {
       case Map<?, ?> map -> {
         Map<Object, Object> copy = new LinkedHashMap<>();
-        map.forEach((name, inner) -> copy.put(name, changeable(inner)));
+        map.forEach((name, inner) -> copy.put(name, mutableCopy(inner)));
         yield copy;
       }
       case List<?> list -> {
         List<Object> copy = new ArrayList<>();
-        list.forEach(item -> copy.add(changeable(item)));
+        list.forEach(item -> copy.add(mutableCopy(item)));
         yield copy;
       }
       case null, default -> value;

@@ -44,7 +44,7 @@ class ErrorsTest {
   }
 
   @Test
-  void allErrorsOfAFileComeAtOnce() {
+  void reportsAllErrorsAtOnce() {
     assertThat(UserFiles.with("""
         services:
           a:
@@ -127,7 +127,7 @@ class ErrorsTest {
           + "2048: write one of them",
       "scale: -1              | scale must not be negative",
       "tmpfs: /a, volumes: ['/a/'] | volumes mounts /a, where something is mounted already"})
-  void whatDoesNotFitTogether(String attributes, String message) {
+  void conflictingAttributes(String attributes, String message) {
     assertThat(UserFiles.with("services:\n  a: {image: x, " + attributes + "}\n  p: {image: x, profiles: [p]}").error())
         .isEqualTo("compose.yaml:2: services.a" + (message.startsWith("has ") ? " " : ".") + message);
   }
@@ -149,7 +149,7 @@ class ErrorsTest {
   }
 
   @Test
-  void whatIsNotRequiredNeedNotBeThere() {
+  void optionalDependenciesMayBeMissing() {
     UserFiles files = UserFiles.withService("depends_on: {b: {condition: service_healthy, required: false}}");
     assertThat(files.service().dependsOn()).isEmpty();
     assertThat(files.warnings())

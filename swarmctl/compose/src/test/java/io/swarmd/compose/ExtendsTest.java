@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ExtendsTest {
 
   @Test
-  void aServiceHasWhatItsBaseHas() {
+  void serviceInheritsFromBase() {
     UserFiles files = UserFiles.with("""
         services:
           a: {extends: b, ports: ['81:81'], environment: {A: a}}
@@ -29,7 +29,7 @@ class ExtendsTest {
 
   @Test
   @Tag("compose-files-10")
-  void filesOfABaseAreFoundInItsFolder() {
+  void filesOfABaseAreFoundInItsDirectory() {
     Service service = UserFiles.withService("extends: {file: common/base.yaml, service: web}")
         .file("common/base.yaml", """
             services:
@@ -71,7 +71,7 @@ class ExtendsTest {
 
   @Test
   @Tag("compose-files-11")
-  void aCircleNamesServicesAndFiles() {
+  void cycleErrorNamesServicesAndFiles() {
     assertThat(UserFiles.with("services: {a: {extends: {file: b.yaml, service: b}}}")
         .file("b.yaml", "services: {b: {extends: {file: compose.yaml, service: a}}}").error())
         .isEqualTo(

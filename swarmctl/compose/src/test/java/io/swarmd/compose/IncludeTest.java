@@ -33,7 +33,7 @@ class IncludeTest {
   }
 
   @Test
-  void itsPathsBeginInItsFolder() {
+  void pathsAreRelativeToIncludedFile() {
     Project project = UserFiles.with("include: [db/compose.yaml]")
         .file("db/compose.yaml", "services: {db: {image: x, build: ., volumes: ['./data:/data'], env_file: e.env}}")
         .file("db/e.env", "A=b").read();
@@ -43,7 +43,7 @@ class IncludeTest {
   }
 
   @Test
-  void theLongFormNamesFoldersVariablesAndOverrides() {
+  void theLongFormNamesDirectoriesVariablesAndOverrides() {
     Project project = UserFiles.with("""
         include:
           - path: [db/compose.yaml, changes.yaml]
@@ -60,7 +60,7 @@ class IncludeTest {
   }
 
   @Test
-  void allKindsOfObjectsCome() {
+  void includesAllKindsOfObjects() {
     Project project = UserFiles.with("include: [more.yaml]\nservices: {a: {image: x, volumes: ['vol:/v'], networks: [net]}}")
         .file("more.yaml", """
             name: other
@@ -99,7 +99,7 @@ class IncludeTest {
 
   @Test
   @Tag("compose-files-11")
-  void aCircleNamesItsFiles() {
+  void cycleErrorNamesItsFiles() {
     assertThat(UserFiles.with("include: [one.yaml]")
         .file("one.yaml", "include: [two.yaml]").file("two.yaml", "services: {}\ninclude: [one.yaml]").error())
         .isEqualTo("two.yaml:2: include forms a cycle: one.yaml includes two.yaml includes one.yaml");
@@ -122,10 +122,10 @@ class IncludeTest {
   }
 
   @Test
-  void namesOfFilesAreThoseThatTheCallerWouldWrite() {
+  void fileNamesAreRelativeToCaller() {
     assertThat(UserFiles.with("include: [../other/compose.yaml]").file("../other/compose.yaml", "services:\n  a: {imge: x}")
         .error())
         .startsWith("/other/compose.yaml:2: services.a.imge is unknown: did you mean image?");
-    assertThat(UserFiles.FOLDER).isEqualTo(Path.of("/shop"));
+    assertThat(UserFiles.DIRECTORY).isEqualTo(Path.of("/shop"));
   }
 }

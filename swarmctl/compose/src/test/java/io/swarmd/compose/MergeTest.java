@@ -106,7 +106,7 @@ class MergeTest {
   }
 
   @Test
-  void wholeServicesAndNetworksCanGo() {
+  void servicesAndNetworksCanBeRemoved() {
     UserFiles files = UserFiles.with("services: {a: {image: x}, b: {image: x}}\nvolumes: {v: , w: }")
         .file("compose.override.yaml", "services: {b: !reset }\nvolumes: !override {u: }");
     assertThat(files.read().services()).containsOnlyKeys("a");
@@ -114,7 +114,7 @@ class MergeTest {
   }
 
   @Test
-  void ownAttributesMergeInDepth() {
+  void extensionsAreDeepMerged() {
     assertThat(UserFiles.with("services: {}\nx-own: {a: {b: 1, c: [1]}, d: 1}")
         .file("compose.override.yaml", "x-own: {a: {b: 2, c: [2]}, d: }").read().extensions())
         .isEqualTo(Map.of("x-own", Sample.plain("{a: {b: 2, c: [1, 2]}, d: 1}")));

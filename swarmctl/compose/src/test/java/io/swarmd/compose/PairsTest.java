@@ -37,7 +37,7 @@ class PairsTest {
   }
 
   @Test
-  void variablesThatCannotBe() {
+  void invalidVariables() {
     assertThat(withVariables("environment: {A: '${}'}").error())
         .startsWith("compose.yaml:4: services.a.environment.A cannot be interpolated: ${} in \"${}\" is not a valid variable");
     assertThat(withVariables("environment: {A: '${U:?why}'}").error())
@@ -59,7 +59,7 @@ class PairsTest {
   }
 
   @Test
-  void datesAreRefused() {
+  void datesAreRejected() {
     assertThat(UserFiles.withService("environment:\n  A: 2024-01-02").error())
         .isEqualTo("compose.yaml:5: services.a.environment.A is a date in YAML: write \"2024-01-02\" in quotes");
   }
@@ -72,7 +72,7 @@ class PairsTest {
   }
 
   @Test
-  void namesThatAreNoText() {
+  void nonStringKeys() {
     assertThat(UserFiles.withService("environment:\n  TRUE: 1").error())
         .isEqualTo("compose.yaml:5: services.a.environment has the name true, which is not a string: write it in quotes");
   }
@@ -85,13 +85,13 @@ class PairsTest {
   }
 
   @Test
-  void namesThatStandTwice() {
+  void duplicateKeys() {
     assertThat(UserFiles.withService("tty: true\ntty: false").error())
         .isEqualTo("compose.yaml:5: services.a.tty is also defined in line 4: remove one of them");
   }
 
   @Test
-  void numbersAreNoTexts() {
+  void numbersAreNotStrings() {
     assertThat(UserFiles.withService("hostname: 1").error())
         .isEqualTo("compose.yaml:4: services.a.hostname must be a string: write \"1\" in quotes");
   }
@@ -167,7 +167,7 @@ class PairsTest {
   }
 
   @Test
-  void filesOfVariables() {
+  void envFileSyntax() {
     assertThat(withEnvFile("A=\"d $S\"\nB='$S'\n").environment()).isEqualTo(Map.of("A", "d s", "B", "$S"));
     assertThat(withEnvFile("A=a#b\nB=a #b\n").environment()).isEqualTo(Map.of("A", "a#b", "B", "a"));
     assertThat(withEnvFile("A B=1\n").error())

@@ -25,23 +25,23 @@ class ProjectFilesTest {
   }
 
   @Test
-  void theUsualNamesInTheirOrder() {
+  void defaultFileNamesInOrder() {
     String[] names = {"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"};
     for (int i = 0; i < names.length; i++) {
       assertThat(files(List.of(names).subList(i, names.length).toArray(String[]::new)).read().files())
-          .containsExactly(UserFiles.FOLDER.resolve(names[i]));
+          .containsExactly(UserFiles.DIRECTORY.resolve(names[i]));
     }
   }
 
   @ParameterizedTest
   @CsvSource({"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"})
-  void theOverrideBesideIt(String name) {
+  void findsOverrideFile(String name) {
     assertThat(files("compose.yaml", name).read().services()).hasSize(2);
     assertThat(files("compose.yaml", name).readFiles("compose.yaml").services()).hasSize(1);
   }
 
   @Test
-  void foldersAboveAreSearched() {
+  void searchesParentDirectories() {
     UserFiles files = files("../compose.yaml", "../compose.override.yaml").file("../.env", "V=above")
         .variable("COMPOSE_PROJECT_NAME", "p");
     assertThat(files.read().directory()).isEqualTo(Path.of("/"));
@@ -57,7 +57,7 @@ class ProjectFilesTest {
   }
 
   @Test
-  void standardInputIsAFileOfThisFolder() {
+  void standardInputIsAFileOfThisDirectory() {
     UserFiles files = new UserFiles().file("-", "services: {a: {image: x, build: .}}");
     assertThat(files.readFiles("-").services().get("a").build().orElseThrow().context()).isEqualTo("/shop");
   }
@@ -81,7 +81,7 @@ class ProjectFilesTest {
   }
 
   @Test
-  void filesOfVariables() {
+  void readsEnvFiles() {
     UserFiles files = files("compose.yaml").file(".env", "V=env").file("one", "V=1").file("two", "V=${V}2");
     assertThat(image(files, request -> request)).isEqualTo("xenv");
     assertThat(image(files, request -> request.withEnvFiles(Path.of("one"), Path.of("two")))).isEqualTo("x12");
@@ -114,7 +114,7 @@ class ProjectFilesTest {
   }
 
   @Test
-  void namesInOtherLetters() {
+  void nonLatinNames() {
     assertThat(UserFiles.with("name: Bücher\nservices: {}").warnings()).containsExactly(
         "compose.yaml:1: name is \"Bücher\", and becomes bcher: only Latin letters, digits, \"_\" and \"-\" stay");
     assertThat(UserFiles.with("name: 書店").error())
@@ -141,7 +141,7 @@ class ProjectFilesTest {
 
   @Test
   @Tag("compose-files-12")
-  void onlyActiveServicesAreThere() {
+  void includesOnlyActiveServices() {
     UserFiles files = UserFiles.with("""
         services:
           always: {image: x}
@@ -171,7 +171,7 @@ class ProjectFilesTest {
   }
 
   @Test
-  void anotherFolderForPaths() {
+  void anotherDirectoryForPaths() {
     UserFiles files = UserFiles.with("services: {a: {image: $V, build: .}}").file("other/.env", "V=other");
     var project = files.read(request ->
         new ComposeRequest(request.caller(), List.of(Path.of("compose.yaml")), List.of(), List.of(),

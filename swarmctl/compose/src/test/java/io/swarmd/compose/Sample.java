@@ -14,20 +14,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A directory with Compose files, in src/test/resources/samples. */
-public record Sample(Path folder) {
+public record Sample(Path directory) {
 
   /** Surefire and the search for seeds name the module in {@code basedir}. The search runs in another directory. */
   private static final Path SAMPLES = Path.of(System.getProperty("basedir", ""), "src/test/resources/samples").toAbsolutePath();
   public static final Map<String, String> VARIABLES = Map.of("HOME", "/home/ann", "TOKEN", "abc");
 
   public static List<Sample> all() throws IOException {
-    try (Stream<Path> folders = Files.list(SAMPLES)) {
-      return folders.filter(Files::isDirectory).sorted().map(Sample::new).toList();
+    try (Stream<Path> directories = Files.list(SAMPLES)) {
+      return directories.filter(Files::isDirectory).sorted().map(Sample::new).toList();
     }
   }
 
   public Project read() {
-    return Project.read(new ComposeRequest(folder), FileAccess.local(), VARIABLES);
+    return Project.read(new ComposeRequest(directory), FileAccess.local(), VARIABLES);
   }
 
   /** A project that was written out. */
@@ -37,6 +37,6 @@ public record Sample(Path folder) {
 
   @Override
   public String toString() {
-    return folder.getFileName().toString();
+    return directory.getFileName().toString();
   }
 }

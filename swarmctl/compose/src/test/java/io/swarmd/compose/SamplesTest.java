@@ -21,8 +21,8 @@ class SamplesTest {
   @ParameterizedTest
   @MethodSource("samples")
   void samplesAreWrittenInFull(Sample sample) throws IOException {
-    String written = sample.read().toYaml().replace(sample.folder().getParent().toString(), "FOLDER");
-    Path expected = sample.folder().resolve("expected");
+    String written = sample.read().toYaml().replace(sample.directory().getParent().toString(), "FOLDER");
+    Path expected = sample.directory().resolve("expected");
     if (Boolean.getBoolean("samples.write")) {
       Files.writeString(expected, written);
     }
@@ -32,7 +32,7 @@ class SamplesTest {
   @ParameterizedTest
   @MethodSource("samples")
   @Tag("compose-files-14")
-  void whatIsWrittenIsReadAsTheSame(Sample sample) {
+  void outputRoundTrips(Sample sample) {
     Project project = sample.read();
     Project again = UserFiles.with(project.toYaml()).variable("TOKEN", "abc").variable("PASSWORD", "").read();
     assertThat(again.toYaml()).isEqualTo(project.toYaml());

@@ -45,7 +45,7 @@ class SavedFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"B=Größe", "B='a # ü'", "Größe=1"})
-  void valuesAndNamesMayNot(String line) {
+  void valuesAndNamesMustBeUtf8(String line) {
     assertThat(withEnvFile("# ü\n" + line).error()).contains("a.env:2", "this line is not in UTF-8");
   }
 

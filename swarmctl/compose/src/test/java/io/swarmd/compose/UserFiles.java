@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 /** Files and variables of a user who is in the directory {@code /shop}. Nothing is on disk. */
 public final class UserFiles implements FileAccess {
 
-  public static final Path FOLDER = Path.of("/shop");
+  public static final Path DIRECTORY = Path.of("/shop");
 
   private final Map<Path, byte[]> files = new HashMap<>();
   private final Map<String, String> variables = new HashMap<>(Map.of("HOME", "/home/ann"));
@@ -37,7 +37,7 @@ public final class UserFiles implements FileAccess {
   }
 
   public UserFiles file(String path, byte[] bytes) {
-    files.put(FOLDER.resolve(path).normalize(), bytes);
+    files.put(DIRECTORY.resolve(path).normalize(), bytes);
     return this;
   }
 
@@ -51,12 +51,12 @@ public final class UserFiles implements FileAccess {
   }
 
   public Project read(UnaryOperator<ComposeRequest> change) {
-    return Project.read(change.apply(new ComposeRequest(FOLDER)), this, variables);
+    return Project.read(change.apply(new ComposeRequest(DIRECTORY)), this, variables);
   }
 
   /** With {@code -f} for each. */
   public Project readFiles(String... names) {
-    return read(_ -> new ComposeRequest(FOLDER, List.of(names).stream().map(Path::of).toArray(Path[]::new)));
+    return read(_ -> new ComposeRequest(DIRECTORY, List.of(names).stream().map(Path::of).toArray(Path[]::new)));
   }
 
   /** The service a. */
@@ -96,7 +96,7 @@ public final class UserFiles implements FileAccess {
 
   @Override
   public byte[] read(Path file) throws NoSuchFileException {
-    byte[] bytes = files.get(FOLDER.resolve(file));
+    byte[] bytes = files.get(DIRECTORY.resolve(file));
     if (bytes == null) {
       throw new NoSuchFileException(file.toString());
     }

@@ -36,7 +36,7 @@ public final class AccessCommands {
   private static final int TOKEN_BYTES = 32;
 
   /** Leaves room for comments, and for files in UTF-32. */
-  private static final int LARGEST_FILE = 8 * PolicyRules.MOST_BYTES;
+  private static final int MAX_FILE_BYTES = 8 * PolicyRules.MAX_BYTES;
 
   private AccessCommands() {}
 
@@ -65,9 +65,9 @@ public final class AccessCommands {
 
   private static byte[] content(Invocation in, String file) {
     try (InputStream stream = in.argument().equals("-") ? in.input() : Files.newInputStream(Path.of(file))) {
-      byte[] content = stream.readNBytes(LARGEST_FILE + 1);
-      if (content.length > LARGEST_FILE) {
-        throw new CommandException(file + " has more than " + LARGEST_FILE + " bytes, which is too much for a policy");
+      byte[] content = stream.readNBytes(MAX_FILE_BYTES + 1);
+      if (content.length > MAX_FILE_BYTES) {
+        throw new CommandException(file + " has more than " + MAX_FILE_BYTES + " bytes, which is too much for a policy");
       }
       return content;
     } catch (IOException unreadable) {

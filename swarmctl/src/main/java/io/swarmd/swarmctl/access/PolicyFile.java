@@ -38,12 +38,12 @@ final class PolicyFile {
 
   static final String DIGEST_PREFIX = "sha256:";
 
-  private static final List<String> OF_FILE = List.of("admins", "operators", "viewers", "teams", "oidc", "tokens");
-  private static final List<String> OF_TEAM = List.of("members", "stacks", "quota", "ports", "hosts", "nodes", "allow");
-  private static final List<String> OF_QUOTA = List.of("cpus", "memory", "tasks", "store", "addresses");
-  private static final List<String> OF_ALLOW =
+  private static final List<String> TOP_LEVEL_KEYS = List.of("admins", "operators", "viewers", "teams", "oidc", "tokens");
+  private static final List<String> TEAM_KEYS = List.of("members", "stacks", "quota", "ports", "hosts", "nodes", "allow");
+  private static final List<String> QUOTA_KEYS = List.of("cpus", "memory", "tasks", "store", "addresses");
+  private static final List<String> ALLOW_KEYS =
       List.of("mounts", "networks", "secrets", "configs", "volumes", "capabilities", "sysctls", "devices");
-  private static final List<String> OF_OIDC =
+  private static final List<String> OIDC_KEYS =
       List.of("issuer", "client_id", "name_claim", "groups_claim", "scopes", "ca_certificates", "client_secret",
           "device_authorization_endpoint", "trust_email");
 
@@ -52,7 +52,7 @@ final class PolicyFile {
   private static final Pattern CURLY_QUOTE = Pattern.compile("^[\u2018\u201c\u201e]");
 
   /** A smaller value means a forgotten unit. */
-  private static final long LEAST_MEMORY = 1 << 20;
+  private static final long MIN_MEMORY = 1 << 20;
 
   private final Report report = new Report();
 
@@ -76,14 +76,14 @@ final class PolicyFile {
 
   private AccessPolicy parse(String text, String file) {
     Attribute root = Attribute.root(report);
-    List<Value> documents = documents(text, file, root).stream().filter(document -> !isNothing(document)).toList();
+    List<Value> documents = documents(text, file, root).stream().filter(document -> !isNull(document)).toList();
     if (documents.size() != 1) {
       throw new ComposeException(documents.isEmpty()
           ? new Problem(new Place(file, 0), "", "this file is empty: to have no policy, run 'swarmctl access off'")
           : new Problem(documents.get(1).place(), "", "a second document begins here: a policy is one, so remove the ---"));
     }
     AccessPolicy policy = policy(new Field(documents.getFirst(), root));
-    PolicyRules.faults(policy).stream().filter(fault -> !wrong.contains(fault.field())).forEach(fault ->
+    PolicyRules.errors(policy).stream().filter(fault -> !wrong.contains(fault.field())).forEach(fault ->
         report.error(new Problem(places.getOrDefault(fault.field(), new Place(file, 0)), fault.field(), fault.text())));
     report.check();
     return policy;
@@ -92,23 +92,23 @@ final class PolicyFile {
   private static List<Value> documents(String text, String file, Attribute root) {
     try {
       return YamlReader.read(text, file, root);
-    } catch (ComposeException noYaml) {
-      Place place = noYaml.problems().getFirst().place();
+    } catch (ComposeException invalidYaml) {
+      Place place = invalidYaml.problems().getFirst().place();
       boolean star = text.lines().skip(Math.max(0, place.line() - 1)).limit(1).anyMatch(line -> BARE_STAR.matcher(line).find());
-      throw star ? new ComposeException(new Problem(place, "", "YAML takes * for an alias: write \"*\" in quotes")) : noYaml;
+      throw star ? new ComposeException(new Problem(place, "", "YAML takes * for an alias: write \"*\" in quotes")) : invalidYaml;
     }
   }
 
   private AccessPolicy policy(Field file) {
-    file.allowOnly(OF_FILE);
+    file.allowOnly(TOP_LEVEL_KEYS);
     AccessPolicy.Builder policy = AccessPolicy.newBuilder().addAllAdmins(file.get("admins").texts())
         .addAllOperators(file.get("operators").texts()).addAllViewers(file.get("viewers").texts());
     file.get("teams").forEach(team -> policy.addTeams(team(team)));
     file.get("tokens").forEach(token -> policy.addTokensBuilder().setName(token.at.name())
         .setSha256(token.text().startsWith(DIGEST_PREFIX)
             ? token.text().substring(DIGEST_PREFIX.length()).toLowerCase(Locale.ROOT) : ""));
-    Field oidc = file.get("oidc").allowOnly(OF_OIDC);
-    if (!isNothing(oidc.value)) {
+    Field oidc = file.get("oidc").allowOnly(OIDC_KEYS);
+    if (!isNull(oidc.value)) {
       policy.setOidc(OidcProvider.newBuilder().setIssuer(oidc.get("issuer").text()).setClientId(oidc.get("client_id").text())
           .setNameClaim(oidc.get("name_claim").text()).setGroupsClaim(oidc.get("groups_claim").text())
           .addAllScopes(oidc.get("scopes").texts()).setCaCertificates(oidc.get("ca_certificates").text())
@@ -119,7 +119,7 @@ final class PolicyFile {
   }
 
   private static long size(Field field) {
-    return field.amount(text -> Sizes.parseBytes(text).filter(bytes -> bytes >= LEAST_MEMORY),
+    return field.amount(text -> Sizes.parseBytes(text).filter(bytes -> bytes >= MIN_MEMORY),
         "a size of 1m or more, as 512m or 16G");
   }
 
@@ -129,7 +129,7 @@ final class PolicyFile {
   }
 
   private Team team(Field field) {
-    field.allowOnly(OF_TEAM);
+    field.allowOnly(TEAM_KEYS);
     Team.Builder team = Team.newBuilder().setName(field.at.name()).addAllMembers(field.get("members").texts())
         .addAllStacks(field.get("stacks").texts()).addAllNodes(field.get("nodes").texts())
         .addAllHosts(field.get("hosts").texts());
@@ -143,7 +143,7 @@ final class PolicyFile {
         team.addPortsBuilder();
       }
     }
-    Field quota = field.get("quota").allowOnly(OF_QUOTA);
+    Field quota = field.get("quota").allowOnly(QUOTA_KEYS);
     TeamQuota limits = TeamQuota.newBuilder()
         .setNanoCpus(quota.get("cpus").amount(PolicyFile::cpus, "a number above 0, as 8 or 0.5"))
         .setMemoryBytes(size(quota.get("memory"))).setTasks(count(quota.get("tasks")))
@@ -151,8 +151,8 @@ final class PolicyFile {
     if (!limits.equals(TeamQuota.getDefaultInstance())) {
       team.setQuota(limits);
     }
-    Field allow = field.get("allow").allowOnly(OF_ALLOW);
-    for (String kind : OF_ALLOW) {
+    Field allow = field.get("allow").allowOnly(ALLOW_KEYS);
+    for (String kind : ALLOW_KEYS) {
       allow.get(kind).texts().forEach(name ->
           team.getAllowBuilder().addRepeatedField(TeamAllowances.getDescriptor().findFieldByName(kind), name));
     }
@@ -167,7 +167,7 @@ final class PolicyFile {
     }
   }
 
-  private static boolean isNothing(Value value) {
+  private static boolean isNull(Value value) {
     return value instanceof Scalar scalar && scalar.content() == null;
   }
 
@@ -197,7 +197,7 @@ final class PolicyFile {
     void forEach(Consumer<Field> action) {
       if (value instanceof Fields fields) {
         fields.fields().keySet().forEach(name -> action.accept(get(name)));
-      } else if (!isNothing(value)) {
+      } else if (!isNull(value)) {
         error((at.name().isEmpty() ? "this file " : "") + "must be a map, with lines such as NAME: VALUE");
       }
     }
@@ -214,17 +214,17 @@ final class PolicyFile {
     }
 
     private static String hint(String name, List<String> known) {
-      return OF_FILE.contains(name) ? "it belongs to the top level, so do not indent it"
-          : OF_TEAM.contains(name) ? "it belongs right below a team, so check how far it is indented"
-          : OF_QUOTA.contains(name) ? "it belongs below a team's quota"
-          : OF_ALLOW.contains(name) ? "it belongs below a team's allow"
+      return TOP_LEVEL_KEYS.contains(name) ? "it belongs to the top level, so do not indent it"
+          : TEAM_KEYS.contains(name) ? "it belongs right below a team, so check how far it is indented"
+          : QUOTA_KEYS.contains(name) ? "it belongs below a team's quota"
+          : ALLOW_KEYS.contains(name) ? "it belongs below a team's allow"
           : ClosestWord.to(name, known).map(word -> "did you mean " + word + "?")
               .orElse("write one of " + String.join(", ", known));
     }
 
     /** A single value counts as a list of one. */
     List<Field> items() {
-      List<Value> values = value instanceof Items list ? list.items() : isNothing(value) ? List.of() : List.of(value);
+      List<Value> values = value instanceof Items list ? list.items() : isNull(value) ? List.of() : List.of(value);
       List<Field> items = new ArrayList<>();
       values.forEach(item -> items.add(new Field(item, at.item(items.size()))));
       return items;
@@ -245,7 +245,7 @@ final class PolicyFile {
         }
         return text;
       }
-      if (!isNothing(value)) {
+      if (!isNull(value)) {
         error(value instanceof Scalar ? "must be a string: write it in quotes"
             : "must be a string: write it in quotes, and without a space after a colon, as \"ou:shop\"");
       }
@@ -253,7 +253,7 @@ final class PolicyFile {
     }
 
     boolean flag() {
-      if (!isNothing(value) && !written().matches("true|false")) {
+      if (!isNull(value) && !written().matches("true|false")) {
         error("must be true or false");
       }
       return written().equals("true");
@@ -267,7 +267,7 @@ final class PolicyFile {
     /** 0 if missing. An explicit 0 is rejected, as it could mean none or unlimited. */
     long amount(Function<String, Optional<Long>> parse, String form) {
       Optional<Long> amount = parse.apply(written()).filter(number -> number > 0);
-      if (amount.isEmpty() && !isNothing(value)) {
+      if (amount.isEmpty() && !isNull(value)) {
         error("must be " + form + "; leave it out for the default");
       }
       return amount.orElse(0L);

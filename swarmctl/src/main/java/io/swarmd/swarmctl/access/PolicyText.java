@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class PolicyText {
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@=-]*");
-  private static final Set<String> NO_TEXTS = Set.of("null", "true", "false", "yes", "no", "on", "off", "y", "n");
+  private static final Set<String> YAML_KEYWORDS = Set.of("null", "true", "false", "yes", "no", "on", "off", "y", "n");
 
   private final List<String> lines = new ArrayList<>();
 
@@ -78,13 +78,13 @@ final class PolicyText {
       limits.add("cpus: " + Amounts.cpus(quota.getNanoCpus()));
     }
     if (quota.getMemoryBytes() > 0) {
-      limits.add("memory: " + Amounts.typed(quota.getMemoryBytes()).toUpperCase(Locale.ROOT));
+      limits.add("memory: " + Amounts.compactBytes(quota.getMemoryBytes()).toUpperCase(Locale.ROOT));
     }
     if (quota.getTasks() > 0) {
       limits.add("tasks: " + quota.getTasks());
     }
     if (quota.getStoreBytes() > 0) {
-      limits.add("store: " + Amounts.typed(quota.getStoreBytes()).toUpperCase(Locale.ROOT));
+      limits.add("store: " + Amounts.compactBytes(quota.getStoreBytes()).toUpperCase(Locale.ROOT));
     }
     if (quota.getAddresses() > 0) {
       limits.add("addresses: " + quota.getAddresses());
@@ -130,7 +130,7 @@ final class PolicyText {
 
   /** Managers store no control characters. */
   private static String quoted(String text) {
-    return PLAIN.matcher(text).matches() && !NO_TEXTS.contains(text.toLowerCase(Locale.ROOT)) ? text
+    return PLAIN.matcher(text).matches() && !YAML_KEYWORDS.contains(text.toLowerCase(Locale.ROOT)) ? text
         : '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 }

@@ -55,7 +55,7 @@ public final class BackupCommands {
   private static final List<String> IGNORED = List.of("RESTIC_REPOSITORY", "RESTORE_KEY", "UNLOCK_KEY");
   private static final Pattern HEADING = Pattern.compile("# target ([^\\s,]+)(, on node .*)?");
   private static final int PASSWORD_BYTES = 20;
-  private static final int MOST_BYTES = 64 << 10;
+  private static final int MAX_KEYS_FILE_BYTES = 64 << 10;
   /** After these, the leader may have created the repository. */
   private static final Set<Status.Code> UNKNOWN_OUTCOME = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED,
       Status.Code.UNKNOWN, Status.Code.ABORTED, Status.Code.INTERNAL, Status.Code.CANCELLED);
@@ -151,7 +151,7 @@ public final class BackupCommands {
   private static Map<String, String> read(Invocation in, String file) {
     List<String> lines;
     try (InputStream input = file.equals("-") ? in.input() : Files.newInputStream(Path.of(file))) {
-      lines = new String(input.readNBytes(MOST_BYTES), StandardCharsets.UTF_8).lines().toList();
+      lines = new String(input.readNBytes(MAX_KEYS_FILE_BYTES), StandardCharsets.UTF_8).lines().toList();
     } catch (IOException unreadable) {
       throw new CommandException(KEYS.name() + ": cannot read " + file);
     }

@@ -49,7 +49,7 @@ final class AtomicFile implements AutoCloseable {
     FileChannel channel = FileChannel.open(unfinished,
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    return new AtomicFile(target, unfinished, channel, Sha256.begin());
+    return new AtomicFile(target, unfinished, channel, Sha256.newDigest());
   }
 
   /** Explains in a few words why a file cannot be used. */

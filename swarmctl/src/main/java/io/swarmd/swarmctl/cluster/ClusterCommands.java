@@ -266,7 +266,7 @@ public final class ClusterCommands {
     }
 
     private static byte[] certificates(ByteString text) {
-      return CertificateText.among(text.toByteArray());
+      return CertificateText.extract(text.toByteArray());
     }
 
     private static void logDriver(Columns details, Driver driver) {

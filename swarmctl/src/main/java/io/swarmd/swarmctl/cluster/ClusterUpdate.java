@@ -243,7 +243,7 @@ final class ClusterUpdate {
           lastLine = status.line();
           printProgress(in, lastLine);
         }
-        if (deadline.over()) {
+        if (deadline.isExpired()) {
           throw new CommandException("the root CA was not rotated within " + Durations.format(in.span(TIMEOUT.name())) + ": "
               + lastLine + advice(status));
         }

@@ -15,10 +15,10 @@ record FileArgument(String flag, Path file) {
     return new FileArgument(flag.name(), Path.of(in.text(flag.name())));
   }
 
-  /** @param meaning parses the content; the message of its {@link IllegalArgumentException} follows the name of the file */
-  <T> T read(Function<byte[], T> meaning) {
+  /** @param parser parses the content; the message of its {@link IllegalArgumentException} follows the name of the file */
+  <T> T read(Function<byte[], T> parser) {
     try {
-      return meaning.apply(Files.readAllBytes(file));
+      return parser.apply(Files.readAllBytes(file));
     } catch (IOException unreadable) {
       throw new CommandException(flag + ": cannot read " + file + ": " + AtomicFile.reason(unreadable));
     } catch (IllegalArgumentException refused) {

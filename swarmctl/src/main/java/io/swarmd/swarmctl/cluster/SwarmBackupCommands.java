@@ -32,9 +32,9 @@ final class SwarmBackupCommands {
 
   private static final Flag NOW = Flag.toggle("--now",
       "first create a backup on every manager and in every target, and wait for it");
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final Set<Status.Code> WITHOUT_LEADER = Set.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
-  private static final int LOOKS_WITHOUT_LEADER = 20;
+  private static final int MAX_POLLS_WITHOUT_LEADER = 20;
 
   private record Row(BackupPlace place, KeptBackup backup) {}
 
@@ -62,7 +62,7 @@ final class SwarmBackupCommands {
   }
 
   private static void show(Invocation in) {
-    boolean failed = in.on(NOW.name()) && make(in).getPlacesList().stream().anyMatch(place -> !place.getError().isEmpty());
+    boolean failed = in.on(NOW.name()) && backUpNow(in).getPlacesList().stream().anyMatch(place -> !place.getError().isEmpty());
     BACKUPS.show(in, () -> {
       SwarmBackupState state = state(in);
       in.warn(SwarmBackupRecord.problems(state, in.now()));
@@ -80,17 +80,17 @@ final class SwarmBackupCommands {
   }
 
   /** The request is stored, so a new leader resumes it. */
-  private static SwarmBackupState make(Invocation in) {
+  private static SwarmBackupState backUpNow(Invocation in) {
     SwarmBackupState state = LeaderRelease.call(in, Need.SWARM_BACKUPS,
         () -> in.swarmBackups().requestSwarmBackup(RequestSwarmBackupRequest.getDefaultInstance()));
     long wanted = state.getRequests();
     int failures = 0;
     while (state.getPlacesCount() == 0 || state.getPlacesList().stream().anyMatch(place -> place.getRequests() < wanted)) {
-      in.sleep(LOOK_AGAIN);
+      in.sleep(POLL_INTERVAL);
       try {
         state = state(in);
       } catch (StatusRuntimeException failed) {
-        if (!WITHOUT_LEADER.contains(failed.getStatus().getCode()) || ++failures > LOOKS_WITHOUT_LEADER) {
+        if (!WITHOUT_LEADER.contains(failed.getStatus().getCode()) || ++failures > MAX_POLLS_WITHOUT_LEADER) {
           throw failed;
         }
       }
@@ -110,9 +110,9 @@ final class SwarmBackupCommands {
     line(in, "RESTORE_KEY", keys.getRestoreKey());
     line(in, "UNLOCK_KEY", UnlockKey.key(in));
     for (BackupTarget target : targets) {
-      Optional<TargetSecrets.Folder> folder = TargetSecrets.folder(target);
-      in.out().println("# target " + target.getName() + folder.map(its -> ", on node " + its.node()).orElse(""));
-      line(in, "RESTIC_REPOSITORY", folder.map(TargetSecrets.Folder::path).orElse(target.getRepository()));
+      Optional<TargetSecrets.Directory> directory = TargetSecrets.directory(target);
+      in.out().println("# target " + target.getName() + directory.map(its -> ", on node " + its.node()).orElse(""));
+      line(in, "RESTIC_REPOSITORY", directory.map(TargetSecrets.Directory::path).orElse(target.getRepository()));
       line(in, "RESTIC_PASSWORD", target.getPassword());
       line(in, "AWS_ACCESS_KEY_ID", target.getAccessKeyId());
       line(in, "AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey());

@@ -34,7 +34,7 @@ public final class WebhookCommands {
   private static final Flag NAME = Flag.text("--name", "name of this swarm in alerts");
   private static final Flag CA = Flag.text("--ca", "file with the CA of the receiver, if the managers' machines do not trust it");
   /** More than managers accept. */
-  private static final int MOST_BYTES = 16 << 10;
+  private static final int MAX_URL_BYTES = 16 << 10;
 
   private WebhookCommands() {}
 
@@ -56,16 +56,16 @@ public final class WebhookCommands {
     if (in.given(CA.name())) {
       settings.setCaBytes(RouteSettings.certificates(in, CA));
     }
-    settings.setUrl(in.given(URL.name()) ? FileArgument.of(in, URL).read(WebhookCommands::url) : typed(in));
+    settings.setUrl(in.given(URL.name()) ? FileArgument.of(in, URL).read(WebhookCommands::url) : readFromStdin(in));
     store(in, settings.build());
     in.out().println("Problems go to " + get(in).getReceiver() + ". Try it with 'swarmctl webhook test'.");
   }
 
-  private static String typed(Invocation in) {
+  private static String readFromStdin(Invocation in) {
     Optional<Console> terminal =
         Optional.ofNullable(System.console()).filter(console -> in.typesOnTerminal() && console.isTerminal());
     try {
-      return url(terminal.isEmpty() ? in.input().readNBytes(MOST_BYTES)
+      return url(terminal.isEmpty() ? in.input().readNBytes(MAX_URL_BYTES)
           : Optional.ofNullable(terminal.get().readPassword("URL: ")).map(String::new).orElse("")
           .getBytes(StandardCharsets.UTF_8));
     } catch (IOException | IllegalArgumentException unreadable) {

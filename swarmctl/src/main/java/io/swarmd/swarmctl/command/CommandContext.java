@@ -44,7 +44,7 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
     void sleep(Duration span) throws InterruptedException;
   }
 
-  CommandContext printing(PrintStream toOut, PrintStream toErr) {
+  CommandContext withOutput(PrintStream toOut, PrintStream toErr) {
     return new CommandContext(in, toOut, toErr, environment, connect, now, nanos, pause);
   }
 
@@ -124,7 +124,7 @@ public record CommandContext(InputStream in, PrintStream out, PrintStream err, F
     return HealthGrpc.newBlockingStub(connect.apply(socket));
   }
 
-  CAGrpc.CABlockingStub authority(String socket) {
+  CAGrpc.CABlockingStub ca(String socket) {
     return CAGrpc.newBlockingStub(connect.apply(socket));
   }
 }

@@ -42,16 +42,16 @@ public record CommandPath(Catalogue catalogue, List<Entry> path) {
 
   /** Returns the paths of all commands below this one, also those in groups within a group. */
   public List<CommandPath> commands() {
-    return entries().stream().map(this::below)
+    return entries().stream().map(this::child)
         .flatMap(place -> place.command().isPresent() ? Stream.of(place) : place.commands().stream()).toList();
   }
 
   Optional<CommandPath> next(String typed) {
     Stream<? extends Entry> hidden = path.isEmpty() ? catalogue.hidden().stream() : Stream.empty();
-    return Stream.concat(entries().stream(), hidden).filter(entry -> entry.isCalled(typed)).findFirst().map(this::below);
+    return Stream.concat(entries().stream(), hidden).filter(entry -> entry.isCalled(typed)).findFirst().map(this::child);
   }
 
-  public CommandPath below(Entry entry) {
+  public CommandPath child(Entry entry) {
     List<Entry> longer = new ArrayList<>(path);
     longer.add(entry);
     return new CommandPath(catalogue, List.copyOf(longer));
@@ -82,14 +82,14 @@ public record CommandPath(Catalogue catalogue, List<Entry> path) {
   private static final class Examples {
 
     private static final String FILE = "examples.txt";
-    private static final String PARTED_BY = " :: ";
+    private static final String SEPARATOR = " :: ";
 
     private Examples() {}
 
     /** @param command its name without the program's */
     static List<Example> of(String command) {
       return read().lines().dropWhile(line -> !line.equals(command)).skip(1).takeWhile(line -> line.startsWith("  "))
-          .map(line -> line.strip().split(PARTED_BY, 2)).map(parts -> new Example(parts[0], parts[1])).toList();
+          .map(line -> line.strip().split(SEPARATOR, 2)).map(parts -> new Example(parts[0], parts[1])).toList();
     }
 
     private static String read() {

@@ -3,5 +3,5 @@ package io.swarmd.swarmctl.command;
 /** A timeout on a monotonic clock, so that changing the system time has no effect. */
 public interface Deadline {
 
-  boolean over();
+  boolean isExpired();
 }

@@ -24,13 +24,14 @@ public final class FailureReason {
   public static String of(Status status) {
     String description = status.getDescription() == null ? "" : status.getDescription();
     Status.Code code = status.getCode();
-    if (code == Status.Code.DEADLINE_EXCEEDED && begins(description, "CallOptions", "ClientCall", "Deadline")) {
+    if (code == Status.Code.DEADLINE_EXCEEDED && startsWithAny(description, "CallOptions", "ClientCall", "Deadline")) {
       return "the manager did not answer in time: it may be busy or without a leader, see 'health'";
     }
-    if (code == Status.Code.UNAVAILABLE && begins(description, "io exception", "Network closed", "Channel shutdown")) {
+    if (code == Status.Code.UNAVAILABLE && startsWithAny(description, "io exception", "Network closed", "Channel shutdown")) {
       return "the manager closed the connection: it may be stopping, see its log";
     }
-    if (code == Status.Code.UNIMPLEMENTED && begins(description, "Method not found", "unknown service", "unknown method")) {
+    if (code == Status.Code.UNIMPLEMENTED && startsWithAny(description, "Method not found", "unknown service",
+        "unknown method")) {
       return "this manager cannot do that: it is of an earlier release, or a Docker Engine";
     }
     String advice = ADVICE.get(description);
@@ -38,7 +39,7 @@ public final class FailureReason {
         + code.name().toLowerCase(Locale.ROOT).replace('_', ' ') + "): see its log";
   }
 
-  private static boolean begins(String description, String... words) {
+  private static boolean startsWithAny(String description, String... words) {
     return description.isEmpty() || List.of(words).stream().anyMatch(description::startsWith);
   }
 }

@@ -175,7 +175,7 @@ public final class Invocation {
   }
 
   public CAGrpc.CABlockingStub authority() {
-    return session.authority(socket);
+    return session.ca(socket);
   }
 
   /** Returns standard input. */

@@ -32,7 +32,7 @@ public final class Program {
 
   public Program(Catalogue catalogue, CommandContext session) {
     this.catalogue = catalogue;
-    this.session = session.printing(new PrintedText(session.out()), new PrintedText(session.err()));
+    this.session = session.withOutput(new PrintedText(session.out()), new PrintedText(session.err()));
   }
 
   /** Returns the flags of every command; the help shows the socket that the environment sets. */
@@ -45,7 +45,7 @@ public final class Program {
 
   private static String defaultSocket(Function<String, String> environment) {
     return Optional.ofNullable(environment.apply(SOCKET_VARIABLE)).filter(path -> !path.isEmpty())
-        .orElse(Destination.USUAL_SOCKET);
+        .orElse(Destination.DEFAULT_SOCKET);
   }
 
   /** Runs a command line and returns the exit code. */

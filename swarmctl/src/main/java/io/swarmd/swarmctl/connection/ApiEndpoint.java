@@ -41,13 +41,13 @@ import javax.net.ssl.SSLSocket;
 public final class ApiEndpoint {
 
   public static final String TCP = "tcp://";
-  public static final String AUTHORITIES = "ca.pem";
+  public static final String CA_FILE = "ca.pem";
   public static final String CERTIFICATE = "cert.pem";
   public static final String KEY = "key.pem";
 
   private static final String UNIX = "unix://";
-  private static final int USUAL_PORT = 2376;
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int DEFAULT_PORT = 2376;
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
   private static final int CONNECT_MILLIS = 10_000;
 
   /** @param socket closing it interrupts all reads and writes */
@@ -68,7 +68,7 @@ public final class ApiEndpoint {
   private SSLContext tls;
 
   /**
-   * @param host as {@link #normal} returns it
+   * @param host as {@link #normalize} returns it
    * @param certificates a directory with the files that docker has for TLS
    */
   ApiEndpoint(String host, Path certificates) {
@@ -83,12 +83,12 @@ public final class ApiEndpoint {
 
   /** The Engine that {@code docker} reaches at this address. Any sign of TLS counts, as requests may carry a password. */
   public static ApiEndpoint ofDocker(String typed, Function<String, String> environment) throws IOException {
-    String host = normal(typed);
+    String host = normalize(typed);
     Optional<Path> certificates = DockerContext.variable(environment, "DOCKER_CERT_PATH").map(Path::of);
     if (certificates.isEmpty() && host.startsWith(TCP)) {
       certificates = DockerContext.at(host, environment).map(DockerContext::certificates).filter(Files::isDirectory);
     }
-    boolean hasTls = certificates.isPresent() || typed.startsWith("https://") || host.endsWith(":" + USUAL_PORT)
+    boolean hasTls = certificates.isPresent() || typed.startsWith("https://") || host.endsWith(":" + DEFAULT_PORT)
         || Stream.of("DOCKER_TLS", "DOCKER_TLS_VERIFY").anyMatch(name -> DockerContext.variable(environment, name).isPresent());
     return new ApiEndpoint(host, certificates.orElse(DockerContext.home(environment)), !hasTls);
   }
@@ -105,7 +105,7 @@ public final class ApiEndpoint {
     try {
       String server = host.startsWith(TCP) ? host.substring(TCP.length()) : "docker";
       connection.out().write(request.with("Host", server).encode());
-      String answer = new String(connection.in().readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+      String answer = new String(connection.in().readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
       return answer.contains("\r\n\r\n") ? answer.substring(answer.indexOf("\r\n\r\n")) : "";
     } catch (IOException failed) {
       throw done.isDone() ? new SocketTimeoutException() : failed;
@@ -115,29 +115,29 @@ public final class ApiEndpoint {
   }
 
   /** Returns {@code unix:///PATH} or {@code tcp://HOST:PORT}. The scheme tcp and its port may be left out. */
-  public static String normal(String typed) throws IOException {
+  public static String normalize(String typed) throws IOException {
     if (typed.startsWith(UNIX)) {
       return typed;
     }
     if (typed.startsWith("ssh://")) {
       throw new IOException("swarmctl does not connect to " + typed + ": log in there by ssh, and run it on the manager");
     }
-    String refusal = "\"" + typed + "\" is neither HOST:PORT nor unix:///PATH";
+    String invalidMessage = "\"" + typed + "\" is neither HOST:PORT nor unix:///PATH";
     try {
       URI address = new URI(TCP + typed.replaceFirst("^(tcp|https)://", "").replaceFirst("/$", ""));
       if (address.getHost() == null || address.getPort() > 65_535 || !address.getPath().isEmpty()) {
-        throw new IOException(refusal);
+        throw new IOException(invalidMessage);
       }
-      return TCP + address.getHost() + ":" + (address.getPort() < 0 ? USUAL_PORT : address.getPort());
+      return TCP + address.getHost() + ":" + (address.getPort() < 0 ? DEFAULT_PORT : address.getPort());
     } catch (URISyntaxException malformed) {
-      throw new IOException(refusal, malformed);
+      throw new IOException(invalidMessage, malformed);
     }
   }
 
   /** Reads the certificates of a file as plain PEM. */
   public static String readCertificates(Path file) throws IOException {
     try {
-      byte[] pem = CertificateText.among(Files.readAllBytes(file));
+      byte[] pem = CertificateText.extract(Files.readAllBytes(file));
       if (pem.length > 0) {
         return new String(pem, StandardCharsets.US_ASCII);
       }
@@ -167,7 +167,7 @@ public final class ApiEndpoint {
       return host.startsWith(UNIX) ? openUnix() : openTcp(context);
     } catch (IOException failed) {
       throw new IOException("cannot connect to " + host + ": " + OutboundClient.reason(failed)
-          + (OutboundClient.isDistrust(failed) ? ": see --tlscacert of 'swarmctl login'" : ""), failed);
+          + (OutboundClient.isUntrusted(failed) ? ": see --tlscacert of 'swarmctl login'" : ""), failed);
     }
   }
 
@@ -203,7 +203,7 @@ public final class ApiEndpoint {
 
   private synchronized SSLContext tls() throws IOException {
     if (tls == null) {
-      Path authorities = certificates.resolve(AUTHORITIES);
+      Path authorities = certificates.resolve(CA_FILE);
       try {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(identity(), TrustedAuthorities.of(Files.exists(authorities) ? readCertificates(authorities) : ""), null);

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 final class BlockingCall<Q, A> extends ClientCall<Q, A> {
 
   /** Opens a connection and sends the HTTP/2 preface. */
-  interface Opening {
+  interface Connector {
     Connection open() throws IOException;
   }
 
@@ -44,7 +44,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
 
   private final MethodDescriptor<Q, A> method;
   private final Optional<Deadline> deadline;
-  private final Opening opening;
+  private final Connector connector;
   private final Supplier<ClientCall<Q, A>> grpcCall;
   private Listener<A> listener;
   private Metadata headers;
@@ -54,17 +54,17 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
   private ClientCall<Q, A> other;
 
   /** @param grpcCall creates the same call with gRPC's own transport */
-  BlockingCall(MethodDescriptor<Q, A> method, Optional<Deadline> deadline, Opening opening,
+  BlockingCall(MethodDescriptor<Q, A> method, Optional<Deadline> deadline, Connector connector,
       Supplier<ClientCall<Q, A>> grpcCall) {
     this.method = method;
     this.deadline = deadline;
-    this.opening = opening;
+    this.connector = connector;
     this.grpcCall = grpcCall;
   }
 
   @Override
-  public void start(Listener<A> answers, Metadata sent) {
-    listener = answers;
+  public void start(Listener<A> responseListener, Metadata sent) {
+    listener = responseListener;
     headers = sent;
   }
 
@@ -103,8 +103,8 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
       other.halfClose();
       return;
     }
-    try (Connection connection = opening.open()) {
-      answer(deadline.isPresent() ? exchange(connection, deadline.get()) : exchange(connection));
+    try (Connection connection = connector.open()) {
+      deliver(deadline.isPresent() ? exchange(connection, deadline.get()) : exchange(connection));
     } catch (SocketTimeoutException late) {
       listener.onClose(Status.DEADLINE_EXCEEDED.withDescription("the manager did not answer in time"), new Metadata());
     } catch (EOFException closed) {
@@ -114,12 +114,12 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  private Exchange.Answer exchange(Connection connection) throws IOException {
-    return Exchange.on(connection, method.getFullMethodName(), message);
+  private Exchange.Response exchange(Connection connection) throws IOException {
+    return Exchange.execute(connection, method.getFullMethodName(), message);
   }
 
   /** The socket has no timeout, so another thread closes it at the deadline. */
-  private Exchange.Answer exchange(Connection connection, Deadline end) throws IOException {
+  private Exchange.Response exchange(Connection connection, Deadline end) throws IOException {
     Thread clock = Thread.ofPlatform().daemon().name("deadline").start(() -> closeAt(end, connection.socket()));
     try {
       return exchange(connection);
@@ -138,9 +138,9 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  private void answer(Exchange.Answer answer) {
+  private void deliver(Exchange.Response answer) {
     Status status = answer.reset() < 0 ? Headers.status(answer.trailers())
-        : Headers.brokenOff(answer.reset());
+        : Headers.resetStatus(answer.reset());
     byte[] body = answer.body();
     if (status.isOk() && body.length >= PREFIX_BYTES) {
       listener.onMessage(method.parseResponse(new ByteArrayInputStream(body, PREFIX_BYTES, body.length - PREFIX_BYTES)));
@@ -181,7 +181,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
     private static final int STREAM = 1;
     private static final int HEAD_BYTES = 9;
     private static final int PRIORITY_BYTES = 5;
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     /**
      * The server's response.
@@ -190,7 +190,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
      * @param trailers the last headers, still encoded
      * @param reset the error code of an aborted stream; negative when it was not aborted
      */
-    record Answer(byte[] body, byte[] trailers, int reset) {}
+    record Response(byte[] body, byte[] trailers, int reset) {}
 
     private final SocketChannel socket;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -206,7 +206,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
      *
      * @throws EOFException when the server closes the connection early
      */
-    static Answer on(Connection connection, String path, byte[] message) throws IOException {
+    static Response execute(Connection connection, String path, byte[] message) throws IOException {
       SocketChannel socket = connection.socket();
       Exchange exchange = new Exchange(socket);
       ByteArrayOutputStream request = new ByteArrayOutputStream();
@@ -217,7 +217,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
           new SequenceInputStream(connection.received(), new BufferedInputStream(Channels.newInputStream(socket)))));
     }
 
-    private Answer read(DataInputStream in) throws IOException {
+    private Response read(DataInputStream in) throws IOException {
       while (true) {
         int lengthAndType = in.readInt();
         int type = lengthAndType & 0xff;
@@ -233,21 +233,21 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
           }
           case CONTINUATION -> headers.writeBytes(payload);
           case RESET -> {
-            return new Answer(NOTHING, NOTHING, ByteBuffer.wrap(payload).getInt());
+            return new Response(EMPTY, EMPTY, ByteBuffer.wrap(payload).getInt());
           }
           case SETTINGS, PING -> acknowledge(type, flags, payload);
           default -> { } // the windows are large enough, and unknown frames can be ignored
         }
         ended |= (type == DATA || type == HEADERS) && (flags & END_STREAM) != 0;
         if (ended && (type == DATA || (flags & END_HEADERS) != 0)) {
-          return new Answer(body.toByteArray(), headers.toByteArray(), -1);
+          return new Response(body.toByteArray(), headers.toByteArray(), -1);
         }
       }
     }
 
     private void acknowledge(int type, int flags, byte[] payload) throws IOException {
       if ((flags & ACKNOWLEDGED) == 0) {
-        send(frame(type, ACKNOWLEDGED, 0, type == PING ? payload : NOTHING));
+        send(frame(type, ACKNOWLEDGED, 0, type == PING ? payload : EMPTY));
       }
     }
 
@@ -280,7 +280,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
     private static final int PATH = 4;
     private static final byte[] CONTENT_TYPE = {0x0f, 0x10};
     /** The trailers of most successful calls, without the first byte, which says how to index them. */
-    private static final byte[] DONE = "\13grpc-status\0010".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] OK_TRAILERS = "\13grpc-status\0010".getBytes(StandardCharsets.US_ASCII);
 
     private Headers() {}
 
@@ -309,7 +309,8 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
 
     /** Returns the status of a call from its trailers. */
     static Status status(byte[] trailers) {
-      if (trailers.length == DONE.length + 1 && Arrays.equals(trailers, 1, trailers.length, DONE, 0, DONE.length)) {
+      if (trailers.length == OK_TRAILERS.length + 1 && Arrays.equals(trailers, 1, trailers.length, OK_TRAILERS, 0,
+          OK_TRAILERS.length)) {
         return Status.OK;
       }
       try {
@@ -328,7 +329,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
     }
 
     /** Converts an HTTP/2 error code like gRPC's own transport. */
-    static Status brokenOff(int code) {
+    static Status resetStatus(int code) {
       Http2Error error = Http2Error.valueOf(code);
       Status status = switch (error) {
         case null -> Status.UNKNOWN;

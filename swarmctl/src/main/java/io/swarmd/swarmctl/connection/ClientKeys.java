@@ -56,7 +56,7 @@ public final class ClientKeys {
 
   /** Reads the PKCS#8, PKCS#1 or SEC1 key of a certificate. The last two become PKCS#8 with the algorithm of the public key. */
   static PrivateKey parse(byte[] pem, PublicKey certified) throws GeneralSecurityException {
-    PemPiece.Block key = KeyText.among(pem).orElseThrow(() -> new InvalidKeySpecException("key.pem has no private key"));
+    PemPiece.Block key = KeyText.find(pem).orElseThrow(() -> new InvalidKeySpecException("key.pem has no private key"));
     if (key.label().startsWith("ENCRYPTED") || key.headers().containsKey("Proc-Type")) {
       throw new InvalidKeySpecException("key.pem is encrypted: " + KeyText.REMEDY);
     }

@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 public final class Destination {
 
-  public static final String USUAL_SOCKET = "/var/run/swarmd.sock";
+  public static final String DEFAULT_SOCKET = "/var/run/swarmd.sock";
   /** Prefix for the value of {@code --host}. */
   public static final String HOST = "docker-host:";
   /** Prefix for the value of {@code --context}. */
@@ -26,7 +26,7 @@ public final class Destination {
 
   private static final String UNIX = "unix://";
   /** Where the packages put the Docker API. */
-  private static final List<String> USUAL_APIS = List.of("/run/swarmd-docker.sock", "/run/docker.sock");
+  private static final List<String> DEFAULT_API_SOCKETS = List.of("/run/swarmd-docker.sock", "/run/docker.sock");
 
   private final Function<String, String> environment;
   private final Map<String, Channel> gateways = new HashMap<>();
@@ -55,7 +55,7 @@ public final class Destination {
       try {
         return SocketConnection.connect(address);
       } catch (StatusRuntimeException closed) {
-        return gateway(address, inPlaceOf(address).orElseThrow(() -> closed));
+        return gateway(address, fallbackFor(address).orElseThrow(() -> closed));
       }
     } catch (IOException unusable) {
       throw Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
@@ -77,7 +77,7 @@ public final class Destination {
       if (address.startsWith(CONTEXT)) {
         return Optional.of(DockerContext.named(address.substring(CONTEXT.length()), environment).endpoint());
       }
-      return Files.notExists(Path.of(address.replaceFirst("^" + UNIX, ""))) ? destination.inPlaceOf(address) : Optional.empty();
+      return Files.notExists(Path.of(address.replaceFirst("^" + UNIX, ""))) ? destination.fallbackFor(address) : Optional.empty();
     } catch (IOException unusable) {
       throw Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
     }
@@ -102,16 +102,16 @@ public final class Destination {
 
   /** Takes the certificates where docker would, or else those of a context with that address. */
   private ApiEndpoint ofHost(String typed) throws IOException {
-    String host = ApiEndpoint.normal(typed);
+    String host = ApiEndpoint.normalize(typed);
     Optional<Path> given = DockerContext.variable(environment, "DOCKER_CERT_PATH").map(Path::of);
     return new ApiEndpoint(host, given.isPresent() ? given.get()
         : DockerContext.at(host, environment).map(DockerContext::certificates).orElse(DockerContext.home(environment)));
   }
 
   /** Never falls back to another swarm if this machine has a control socket. */
-  private Optional<ApiEndpoint> inPlaceOf(String address) throws IOException {
+  private Optional<ApiEndpoint> fallbackFor(String address) throws IOException {
     Path socket = Path.of(address.replaceFirst("^" + UNIX, ""));
-    boolean isUsual = address.equals(USUAL_SOCKET);
+    boolean isUsual = address.equals(DEFAULT_SOCKET);
     if (Files.notExists(socket)) {
       Optional<DockerContext> login = isUsual ? DockerContext.currentLogin(environment) : Optional.empty();
       return login.isPresent() ? Optional.of(login.get().endpoint()) : Optional.empty();
@@ -120,7 +120,8 @@ public final class Destination {
       return Optional.empty();
     }
     return DockerContext.variable(environment, "DOCKER_HOST").filter(host -> host.startsWith(UNIX))
-        .or(() -> USUAL_APIS.stream().filter(path -> isUsual && Files.exists(Path.of(path))).findFirst().map(UNIX::concat))
+        .or(() -> DEFAULT_API_SOCKETS.stream().filter(path -> isUsual && Files.exists(Path.of(path))).findFirst()
+            .map(UNIX::concat))
         .map(host -> new ApiEndpoint(host, DockerContext.home(environment)));
   }
 }

@@ -118,7 +118,7 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
     if (host.isEmpty()) {
       throw new IOException("there is no docker context " + name + ": see 'docker context ls', or run 'swarmctl login'");
     }
-    return new ApiEndpoint(ApiEndpoint.normal(host), certificates());
+    return new ApiEndpoint(ApiEndpoint.normalize(host), certificates());
   }
 
   /**

@@ -40,8 +40,8 @@ import javax.net.ssl.SSLException;
 final class GatewayChannel extends Channel {
 
   /** A busy server closes a connection that was idle for 2 s, and an interrupted call must not be retried. */
-  private static final long REUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final int LONGEST_HEAD = 32 << 10;
+  private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int MAX_HEAD_BYTES = 32 << 10;
   private static final Pattern STATUS = Pattern.compile("http/1\\.[01] (\\d{3})");
   private static final Pattern LENGTH = Pattern.compile("\ncontent-length: *(\\d{1,9})\r");
 
@@ -66,7 +66,7 @@ final class GatewayChannel extends Channel {
 
   private Connection connection() throws IOException {
     Idle last = idle.getAndSet(null);
-    if (last != null && System.nanoTime() - last.sinceNanos() < REUSED_NANOS) {
+    if (last != null && System.nanoTime() - last.sinceNanos() < MAX_IDLE_NANOS) {
       return last.connection();
     }
     if (last != null) {
@@ -88,7 +88,7 @@ final class GatewayChannel extends Channel {
    */
   private String head(InputStream in, String expected) throws IOException {
     StringBuilder read = new StringBuilder();
-    while (read.length() < LONGEST_HEAD && read.indexOf("\r\n\r\n", read.length() - 4) < 0) {
+    while (read.length() < MAX_HEAD_BYTES && read.indexOf("\r\n\r\n", read.length() - 4) < 0) {
       int next = in.read();
       if (next < 0) {
         throw new EOFException();
@@ -102,7 +102,7 @@ final class GatewayChannel extends Channel {
       return head;
     }
     Matcher length = LENGTH.matcher(head);
-    String message = length.find() ? message(in.readNBytes(Math.min(LONGEST_HEAD, Integer.parseInt(length.group(1))))) : "";
+    String message = length.find() ? message(in.readNBytes(Math.min(MAX_HEAD_BYTES, Integer.parseInt(length.group(1))))) : "";
     throw (message.isEmpty() || status.equals("404")
         ? Status.UNAVAILABLE.withDescription(endpoint.host() + " does not serve swarmctl: it is a Docker Engine, a swarmd of an "
             + "earlier release, or another program")
@@ -145,8 +145,8 @@ final class GatewayChannel extends Channel {
     }
 
     @Override
-    public void start(Listener<A> answers, Metadata headers) {
-      listener = answers;
+    public void start(Listener<A> responseListener, Metadata headers) {
+      listener = responseListener;
       reader = Thread.ofPlatform().daemon().name("call").unstarted(this::run);
       Context context = Context.current();
       Context.CancellationListener cancelled = _ -> cancel("cancelled", null);
@@ -174,7 +174,7 @@ final class GatewayChannel extends Channel {
 
     private void run() {
       try {
-        end.complete(converse());
+        end.complete(exchange());
       } catch (IOException | RuntimeException failed) {
         end.complete(failed instanceof IOException ? Status.UNAVAILABLE.withDescription(failed.getMessage())
             : Status.fromThrowable(failed));
@@ -183,7 +183,7 @@ final class GatewayChannel extends Channel {
       callbacks.execute(() -> listener.onClose(end.join(), new Metadata()));
     }
 
-    private Status converse() throws IOException {
+    private Status exchange() throws IOException {
       Connection connection = connection();
       used.set(connection);
       try {
@@ -201,7 +201,7 @@ final class GatewayChannel extends Channel {
           endpoint.host().startsWith(ApiEndpoint.TCP) ? endpoint.host().substring(ApiEndpoint.TCP.length()) : authority());
     }
 
-    private void ask(Connection connection, HttpHead request, byte[] body) {
+    private void sendRequest(Connection connection, HttpHead request, byte[] body) {
       try {
         connection.out().write(request.encode(body));
       } catch (IOException refused) {
@@ -210,7 +210,7 @@ final class GatewayChannel extends Channel {
     }
 
     private Status unary(Connection connection) throws IOException {
-      ask(connection, post().with("Content-Type", CallFrame.MEDIA_TYPE), unsent.toByteArray());
+      sendRequest(connection, post().with("Content-Type", CallFrame.MEDIA_TYPE), unsent.toByteArray());
       boolean stays = !head(connection.in(), "200").contains("\nconnection: close");
       CallFrame answer = CallFrame.read(connection.in(), Integer.MAX_VALUE);
       if (stays && used.compareAndSet(connection, null)) {
@@ -224,7 +224,7 @@ final class GatewayChannel extends Channel {
     }
 
     private Status streams(Connection connection) throws IOException {
-      ask(connection, post().with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL), new byte[0]);
+      sendRequest(connection, post().with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL), new byte[0]);
       head(connection.in(), "101");
       synchronized (writing) {
         upgraded = true;

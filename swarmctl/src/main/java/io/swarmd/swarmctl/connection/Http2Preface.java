@@ -14,7 +14,7 @@ import java.util.Optional;
 /** The start of an HTTP/2 connection: both sides send their settings. A server that expects TLS closes the connection instead. */
 final class Http2Preface {
 
-  private static final long ANSWER_MILLIS = 1000;
+  private static final long RESPONSE_TIMEOUT_MILLIS = 1000;
   /**
    * The preface and settings: no header table, no server push, the largest window per stream, and the largest for the connection.
    */
@@ -58,7 +58,7 @@ final class Http2Preface {
    */
   static Optional<Connection> exchange(UnixDomainSocketAddress address) throws IOException {
     SocketChannel socket = SocketChannel.open(address);
-    if (isAnswered(socket)) {
+    if (hasResponse(socket)) {
       socket.configureBlocking(true);
       return Optional.of(new Connection(socket, new ByteArrayInputStream(new byte[] {SETTINGS})));
     }
@@ -66,13 +66,13 @@ final class Http2Preface {
     return Optional.empty();
   }
 
-  private static boolean isAnswered(SocketChannel socket) throws IOException {
+  private static boolean hasResponse(SocketChannel socket) throws IOException {
     ByteBuffer first = ByteBuffer.allocate(1);
     try (Selector answer = Selector.open()) {
       socket.configureBlocking(false);
       socket.register(answer, SelectionKey.OP_READ);
       socket.write(ByteBuffer.wrap(TEXT));
-      return answer.select(ANSWER_MILLIS) > 0 && socket.read(first) > 0 && first.get(0) == SETTINGS;
+      return answer.select(RESPONSE_TIMEOUT_MILLIS) > 0 && socket.read(first) > 0 && first.get(0) == SETTINGS;
     } catch (IOException closed) {
       return false;
     }

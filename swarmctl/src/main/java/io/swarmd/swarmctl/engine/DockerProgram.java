@@ -37,13 +37,13 @@ public final class DockerProgram {
 
   /** Empty where it is not installed. */
   public static Optional<DockerProgram> find(Invocation in) {
-    return Arrays.stream(in.variable("PATH").orElse("").split(File.pathSeparator)).filter(folder -> !folder.isEmpty())
-        .map(folder -> Path.of(folder, "docker")).filter(Files::isExecutable).findFirst()
+    return Arrays.stream(in.variable("PATH").orElse("").split(File.pathSeparator)).filter(directory -> !directory.isEmpty())
+        .map(directory -> Path.of(directory, "docker")).filter(Files::isExecutable).findFirst()
         .map(program -> new DockerProgram(in, program));
   }
 
   /** Returns what a command prints; empty when it fails. */
-  public Optional<String> ask(String... arguments) {
+  public Optional<String> query(String... arguments) {
     try {
       Process process = start(List.of(arguments), Map.of()).redirectError(Redirect.DISCARD).start();
       process.getOutputStream().close();
@@ -59,11 +59,11 @@ public final class DockerProgram {
   /**
    * Runs a command and shows all its output on standard error.
    *
-   * @param typed its standard input
+   * @param stdin its standard input
    * @param variables added to the user's environment
    * @return whether it succeeded
    */
-  public boolean show(List<String> arguments, String typed, Map<String, String> variables) {
+  public boolean runVisibly(List<String> arguments, String stdin, Map<String, String> variables) {
     try {
       ProcessBuilder command = start(arguments, variables);
       // With a terminal, docker draws the progress there.
@@ -73,7 +73,7 @@ public final class DockerProgram {
       }
       Process process = command.redirectErrorStream(!draws).start();
       try (OutputStream input = process.getOutputStream()) {
-        input.write(typed.getBytes(StandardCharsets.UTF_8));
+        input.write(stdin.getBytes(StandardCharsets.UTF_8));
       } catch (IOException unread) {
         // It exited early, and prints the reason.
       }

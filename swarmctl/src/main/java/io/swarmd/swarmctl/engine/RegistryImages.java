@@ -22,9 +22,9 @@ import java.util.function.Function;
 /** Resolves image names to their current digests in registries, through the chosen Docker API, or else docker's Engine. */
 public final class RegistryImages {
 
-  private static final String USUAL_ENGINE = "unix:///var/run/docker.sock";
+  private static final String DEFAULT_ENGINE = "unix:///var/run/docker.sock";
   /** Engines time out on an unresponsive registry after half a minute. */
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(40);
 
   /** @param platforms those the image was built for */
   public record RegistryImage(String digest, List<Platform> platforms) {}
@@ -48,8 +48,8 @@ public final class RegistryImages {
     chosen = Destination.api(in.address(), environment);
     engine = chosen.map(ApiEndpoint::host).or(() -> in.variable("DOCKER_HOST").filter(host -> !host.isEmpty()))
         .or(() -> DockerProgram.find(in).flatMap(docker ->
-            docker.ask("context", "inspect", "--format", "{{.Endpoints.docker.Host}}")).filter(host -> !host.isEmpty()))
-        .orElse(USUAL_ENGINE);
+            docker.query("context", "inspect", "--format", "{{.Endpoints.docker.Host}}")).filter(host -> !host.isEmpty()))
+        .orElse(DEFAULT_ENGINE);
   }
 
   /** The address of the Docker API that is queried. */
@@ -74,7 +74,7 @@ public final class RegistryImages {
       // No API version, as Engines reject versions that are too old.
       HttpHead request = HttpHead.simpleGet("/distribution/" + image + "/json");
       login.ifPresent(text -> request.with("X-Registry-Auth", text));
-      return Optional.of(read(api.get(request, PATIENCE)));
+      return Optional.of(read(api.get(request, LOOKUP_TIMEOUT)));
     } catch (SocketTimeoutException silent) {
       throw new UnknownImageException("the Engine does not answer");
     } catch (IOException failed) {

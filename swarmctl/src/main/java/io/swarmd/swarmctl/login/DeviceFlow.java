@@ -19,11 +19,11 @@ import java.util.Map;
 /** Gets an ID token for a user who confirms a code in a browser, on any machine (RFC 8628). */
 final class DeviceFlow {
 
-  private static final Duration USUAL_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration USUAL_VALIDITY = Duration.ofMinutes(10);
-  private static final int MOST_SECONDS = 3600;
+  private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration DEFAULT_VALIDITY = Duration.ofMinutes(10);
+  private static final int MAX_SECONDS = 3600;
   /** Consecutive failed polls that abort the login; a laptop may change networks meanwhile. */
-  private static final int MOST_FAILURES = 3;
+  private static final int MAX_FAILURES = 3;
   private static final String EXPIRED = "the code expired before it was confirmed: run 'swarmctl login' again";
 
   private final Invocation in;
@@ -57,7 +57,7 @@ final class DeviceFlow {
     Struct code = post(provider.getDeviceAuthorizationEndpoint(), Map.of("scope", String.join(" ", provider.getScopesList()),
         "code_challenge", Sha256.base64Url(verifier), "code_challenge_method", "S256"));
     if (DockerContext.text(code, "device_code").isEmpty()) {
-      throw refusal(code);
+      throw rejection(code);
     }
     String whole = DockerContext.text(code, "verification_uri_complete");
     // Google has its own name for it.
@@ -70,31 +70,31 @@ final class DeviceFlow {
   }
 
   private IssueUserCertificateRequest.Builder await(Struct code) throws IOException {
-    Duration interval = seconds(code, "interval", USUAL_INTERVAL);
-    long end = in.nanos() + seconds(code, "expires_in", USUAL_VALIDITY).toNanos();
+    Duration interval = seconds(code, "interval", DEFAULT_INTERVAL);
+    long end = in.nanos() + seconds(code, "expires_in", DEFAULT_VALIDITY).toNanos();
     int failures = 0;
     while (in.nanos() - end < 0) {
       in.sleep(interval);
       try {
-        Struct answer = post(provider.getTokenEndpoint(), Map.of("grant_type", "urn:ietf:params:oauth:grant-type:device_code",
+        Struct response = post(provider.getTokenEndpoint(), Map.of("grant_type", "urn:ietf:params:oauth:grant-type:device_code",
             "device_code", DockerContext.text(code, "device_code"), "code_verifier", verifier));
         failures = 0;
-        switch (DockerContext.text(answer, "error")) {
+        switch (DockerContext.text(response, "error")) {
           case "" -> {
-            if (DockerContext.text(answer, "id_token").isEmpty()) {
+            if (DockerContext.text(response, "id_token").isEmpty()) {
               throw new CommandException("the provider gave no ID token: the client " + provider.getClientId()
                   + " needs the scope openid there");
             }
-            return IssueUserCertificateRequest.newBuilder().setIdToken(DockerContext.text(answer, "id_token"))
-                .setAccessToken(DockerContext.text(answer, "access_token"));
+            return IssueUserCertificateRequest.newBuilder().setIdToken(DockerContext.text(response, "id_token"))
+                .setAccessToken(DockerContext.text(response, "access_token"));
           }
           case "authorization_pending" -> { }
-          case "slow_down" -> interval = interval.plus(USUAL_INTERVAL);
+          case "slow_down" -> interval = interval.plus(DEFAULT_INTERVAL);
           case "expired_token" -> throw new CommandException(EXPIRED);
-          default -> throw refusal(answer);
+          default -> throw rejection(response);
         }
       } catch (IOException unanswered) {
-        if (++failures == MOST_FAILURES) {
+        if (++failures == MAX_FAILURES) {
           throw unanswered;
         }
         interval = interval.multipliedBy(2);
@@ -103,9 +103,9 @@ final class DeviceFlow {
     throw new CommandException(EXPIRED);
   }
 
-  private CommandException refusal(Struct answer) {
-    String error = DockerContext.text(answer, "error");
-    String detail = DockerContext.text(answer, "error_description");
+  private CommandException rejection(Struct response) {
+    String error = DockerContext.text(response, "error");
+    String detail = DockerContext.text(response, "error_description");
     return new CommandException((switch (error) {
       case "access_denied", "authorization_declined" -> "the login was denied at the provider";
       case "invalid_client", "unauthorized_client" -> "the provider does not accept the client " + provider.getClientId()
@@ -115,20 +115,20 @@ final class DeviceFlow {
   }
 
   private Struct post(String url, Map<String, String> form) throws IOException {
-    OutboundClient.Answer answer = client.post(url, OutboundClient.asClient(provider, form));
+    OutboundClient.Response response = client.post(url, OutboundClient.asClient(provider, form));
     try {
-      Struct json = DockerContext.parse(answer.body());
-      if (answer.status() == 200 || (answer.status() < 500 && json.containsFields("error"))) {
+      Struct json = DockerContext.parse(response.body());
+      if (response.status() == 200 || (response.status() < 500 && json.containsFields("error"))) {
         return json;
       }
     } catch (InvalidProtocolBufferException other) {
-      throw new IOException(url + " answers with the status " + answer.status() + " and no JSON", other);
+      throw new IOException(url + " answers with the status " + response.status() + " and no JSON", other);
     }
-    throw new IOException(url + " answers with the status " + answer.status());
+    throw new IOException(url + " answers with the status " + response.status());
   }
 
-  private static Duration seconds(Struct json, String name, Duration usual) {
+  private static Duration seconds(Struct json, String name, Duration fallback) {
     double given = json.getFieldsOrDefault(name, Value.getDefaultInstance()).getNumberValue();
-    return given >= 1 ? Duration.ofSeconds((long) Math.min(given, MOST_SECONDS)) : usual;
+    return given >= 1 ? Duration.ofSeconds((long) Math.min(given, MAX_SECONDS)) : fallback;
   }
 }

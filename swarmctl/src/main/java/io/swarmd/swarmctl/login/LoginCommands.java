@@ -33,7 +33,7 @@ import java.util.function.Function;
 /** {@code swarmctl login} and {@code logout} (docs/reference/teams/logins.md, 5.3). */
 public final class LoginCommands {
 
-  private static final Flag AUTHORITY = Flag.text("--tlscacert",
+  private static final Flag CA_CERT = Flag.text("--tlscacert",
       "file of the CA that signed the manager's certificate; it is kept for later logins");
   private static final String PATH = "/swarmd/login";
 
@@ -41,7 +41,7 @@ public final class LoginCommands {
 
   public static Command login() {
     return Command.of("login", "Log in at the swarm's provider, and write a docker context that is valid for 12 hours",
-        "[host[:port]]", ArgumentRule.most(1, "login command takes at most 1 argument"), List.of(AUTHORITY), in -> run(in, true));
+        "[host[:port]]", ArgumentRule.most(1, "login command takes at most 1 argument"), List.of(CA_CERT), in -> run(in, true));
   }
 
   public static Command logout() {
@@ -52,7 +52,7 @@ public final class LoginCommands {
   private static void run(Invocation in, boolean isLogin) {
     try {
       String typed = in.arguments().isEmpty() ? PastedText.trimmed(in.text("-H")) : in.argument();
-      Optional<String> host = typed.isEmpty() ? Optional.empty() : Optional.of(ApiEndpoint.normal(typed));
+      Optional<String> host = typed.isEmpty() ? Optional.empty() : Optional.of(ApiEndpoint.normalize(typed));
       if (host.isPresent() && !host.get().startsWith(ApiEndpoint.TCP)) {
         throw new UsageException("a unix socket knows its users without a login: name the TLS port of a manager, as HOST:PORT");
       }
@@ -99,16 +99,16 @@ public final class LoginCommands {
   }
 
   private static void login(Invocation in, DockerContext context, String host) throws IOException {
-    Path kept = context.certificates().resolve(ApiEndpoint.AUTHORITIES);
-    String authorities = in.given(AUTHORITY.name()) ? ApiEndpoint.readCertificates(Path.of(in.text(AUTHORITY.name())))
+    Path kept = context.certificates().resolve(ApiEndpoint.CA_FILE);
+    String caCertificates = in.given(CA_CERT.name()) ? ApiEndpoint.readCertificates(Path.of(in.text(CA_CERT.name())))
         : Files.exists(kept) ? ApiEndpoint.readCertificates(kept) : "";
-    LoginProvider provider = ask(host, authorities, "", LoginProvider.newBuilder()).build();
+    LoginProvider provider = callLoginApi(host, caCertificates, "", LoginProvider.newBuilder()).build();
     IssueUserCertificateRequest.Builder request = DeviceFlow.tokens(in, provider);
     ClientKeys.NewKey key = ClientKeys.create();
-    IssueUserCertificateResponse issued = ask(host, authorities,
+    IssueUserCertificateResponse issued = callLoginApi(host, caCertificates,
         JsonFormat.printer().print(request.setCsr(key.request())),
         IssueUserCertificateResponse.newBuilder()).build();
-    context.save(host, issued.getUser().getName(), Map.of(ApiEndpoint.AUTHORITIES, authorities, ApiEndpoint.KEY, key.key(),
+    context.save(host, issued.getUser().getName(), Map.of(ApiEndpoint.CA_FILE, caCertificates, ApiEndpoint.KEY, key.key(),
         ApiEndpoint.CERTIFICATE, issued.getCertificate()));
     in.out().println("Logged in as " + issued.getUser().getName() + " until " + WireTime.instant(issued.getExpiresAt()) + ".");
     in.out().println("Run 'docker context use " + context.name() + "', or give docker and swarmctl '--context " + context.name()
@@ -116,17 +116,18 @@ public final class LoginCommands {
   }
 
   /** @param body empty for a GET */
-  private static <B extends Message.Builder> B ask(String host, String authorities, String body, B answer) throws IOException {
+  private static <B extends Message.Builder> B callLoginApi(String host, String caCertificates, String body, B responseBuilder)
+      throws IOException {
     String server = host.substring(ApiEndpoint.TCP.length());
     String url = "https://" + server + PATH;
-    try (OutboundClient client = OutboundClient.forManager(authorities)) {
-      OutboundClient.Answer got = body.isEmpty() ? client.get(url) : client.post(url, "application/json", body);
+    try (OutboundClient client = OutboundClient.forManager(caCertificates)) {
+      OutboundClient.Response got = body.isEmpty() ? client.get(url) : client.post(url, "application/json", body);
       if (got.status() != 200) {
         String message = DockerContext.text(DockerContext.parse(got.body()), "message");
         throw new CommandException(message.isEmpty() || message.equals("page not found") ? noLogin(server) : message);
       }
-      JsonFormat.parser().ignoringUnknownFields().merge(got.body(), answer);
-      return answer;
+      JsonFormat.parser().ignoringUnknownFields().merge(got.body(), responseBuilder);
+      return responseBuilder;
     } catch (InvalidProtocolBufferException other) {
       throw new CommandException(noLogin(server));
     } catch (IOException failed) {
@@ -134,7 +135,7 @@ public final class LoginCommands {
         throw failed;
       }
       String reason = OutboundClient.reason(failed);
-      if (OutboundClient.isDistrust(failed)) {
+      if (OutboundClient.isUntrusted(failed)) {
         throw new CommandException(server + ": " + reason + ": give the certificate of its CA with --tlscacert, and use a host "
             + "name that its certificate has");
       }

@@ -135,7 +135,7 @@ public final class ManualCommand {
       List<String> lines = new ArrayList<>(head(top));
       lines.addAll(examples("FIRST STEPS", top.examples()));
       lines.add(".SH COMMANDS");
-      top.entries().forEach(entry -> lines.addAll(item(bold(page(top.below(entry))) + "(1)", entry.summary())));
+      top.entries().forEach(entry -> lines.addAll(item(bold(page(top.child(entry))) + "(1)", entry.summary())));
       lines.addAll(flags(".SH OPTIONS", Stream.concat(top.ownFlags().stream(), catalogue.flags().stream()).toList()));
       lines.add(".SH EXIT STATUS");
       Catalogue.EXIT_CODES.forEach(code -> lines.addAll(item(bold(code.line()), code.does())));
@@ -212,7 +212,7 @@ public final class ManualCommand {
 
     default List<Page> all(Catalogue catalogue) {
       CommandPath top = catalogue.top();
-      return Stream.concat(Stream.of(whole(top)), top.entries().stream().map(entry -> of(top.below(entry)))).toList();
+      return Stream.concat(Stream.of(whole(top)), top.entries().stream().map(entry -> of(top.child(entry)))).toList();
     }
   }
 }

@@ -49,33 +49,33 @@ public final class ExecCommand {
   private static void run(Invocation in) {
     TaskCommand.Builder command = settings(in).addAllWords(in.arguments().subList(1, in.arguments().size()));
     FindTaskResponse task = TaskConnection.find(in, in.argument());
-    try (TaskConnection line = TaskConnection.open(in, task,
+    try (TaskConnection connection = TaskConnection.open(in, task,
         OpenConnection.newBuilder().setPurpose("exec " + command.getWords(0)).setCommand(command))) {
-      follow(in, line);
+      follow(in, connection);
     }
   }
 
-  private static boolean isTyped(Invocation in) {
+  private static boolean isInteractiveTerminal(Invocation in) {
     return in.on(INTERACTIVE.name()) && in.on(TTY.name());
   }
 
   /** The settings from the flags, without the command line. */
   static TaskCommand.Builder settings(Invocation in) {
-    if (isTyped(in) && !in.typesOnTerminal()) {
+    if (isInteractiveTerminal(in) && !in.typesOnTerminal()) {
       throw new CommandException("the input is not a terminal: omit --tty");
     }
     TaskCommand.Builder command = TaskCommand.newBuilder().setInput(in.on(INTERACTIVE.name())).setTerminal(in.on(TTY.name()))
         .setUser(in.text(USER.name())).setDirectory(in.text(WORKDIR.name()));
     in.each(ENV.name()).forEach(entry -> variable(in, entry).ifPresent(command::addEnvironment));
-    if (isTyped(in)) {
-      OwnTerminal.size().ifPresent(command::setSize);
+    if (isInteractiveTerminal(in)) {
+      LocalTerminal.size().ifPresent(command::setSize);
     }
     return command;
   }
 
   /** Copies input and output until the command ends, and passes its exit code on. */
-  static void follow(Invocation in, TaskConnection line) {
-    int exitCode = isTyped(in) ? onTerminal(in, line) : copyStreams(in, line);
+  static void follow(Invocation in, TaskConnection connection) {
+    int exitCode = isInteractiveTerminal(in) ? onTerminal(in, connection) : copyStreams(in, connection);
     if (exitCode != 0) {
       throw new CommandExit(exitCode);
     }
@@ -86,25 +86,25 @@ public final class ExecCommand {
     return entry.contains("=") ? Optional.of(entry) : in.variable(entry).map(value -> entry + "=" + value);
   }
 
-  private static int onTerminal(Invocation in, TaskConnection line) {
-    try (OwnTerminal terminal = OwnTerminal.handOver()) {
-      in.onResize(() -> OwnTerminal.size().ifPresent(size -> line.send(ToTask.newBuilder().setSize(size).build())));
-      return copyStreams(in, line);
+  private static int onTerminal(Invocation in, TaskConnection connection) {
+    try (LocalTerminal terminal = LocalTerminal.enterRawMode()) {
+      in.onResize(() -> LocalTerminal.size().ifPresent(size -> connection.send(ToTask.newBuilder().setSize(size).build())));
+      return copyStreams(in, connection);
     }
   }
 
-  private static int copyStreams(Invocation in, TaskConnection line) {
+  private static int copyStreams(Invocation in, TaskConnection connection) {
     if (in.on(INTERACTIVE.name())) {
       Thread.ofPlatform().name("input").daemon().start(() -> {
         try {
-          line.sendAll(in.input());
+          connection.sendAll(in.input());
         } catch (IOException unreadable) {
           in.err().println("swarmctl: the input cannot be read: " + unreadable.getMessage());
         }
       });
     }
     Optional<Integer> exitCode = Optional.empty();
-    for (Optional<FromTask> message = line.next(); message.isPresent(); message = line.next()) {
+    for (Optional<FromTask> message = connection.next(); message.isPresent(); message = connection.next()) {
       switch (message.get().getPartCase()) {
         case OUTPUT -> show(in.out(), message.get().getOutput().toByteArray());
         case ERROR_OUTPUT -> show(in.err(), message.get().getErrorOutput().toByteArray());
@@ -126,18 +126,18 @@ public final class ExecCommand {
    * Switches the local terminal to raw mode, so that all keys go to the task. The old mode is restored at the end, also when the
    * program is killed. Uses the program {@code stty}, as Java cannot do this.
    */
-  private static final class OwnTerminal implements AutoCloseable {
+  private static final class LocalTerminal implements AutoCloseable {
 
     private final String before;
     private final Thread atExit = new Thread(this::restore);
 
-    private OwnTerminal(String before) {
+    private LocalTerminal(String before) {
       this.before = before;
       Runtime.getRuntime().addShutdownHook(atExit);
     }
 
-    static OwnTerminal handOver() {
-      OwnTerminal terminal = new OwnTerminal(
+    static LocalTerminal enterRawMode() {
+      LocalTerminal terminal = new LocalTerminal(
           stty("-g").orElseThrow(() -> new CommandException("cannot configure the terminal: stty is required")));
       stty("raw", "-echo");
       return terminal;

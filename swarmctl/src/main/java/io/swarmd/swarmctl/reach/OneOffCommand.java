@@ -41,10 +41,10 @@ public final class OneOffCommand {
 
   private static final Flag ENTRYPOINT = Flag.text("--entrypoint", "override the service's entrypoint; \"\" for none");
   public static final List<Flag> FLAGS = Flag.together(ExecCommand.FLAGS, List.of(ENTRYPOINT));
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   /** Some pending reasons are transient, such as the previous command still using quota. */
-  private static final Duration WITH_REASON = Duration.ofSeconds(15);
-  private static final Duration REMOVAL = Duration.ofSeconds(10);
+  private static final Duration PENDING_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
   private static final int SUFFIX_LENGTH = 6;
 
   private OneOffCommand() {}
@@ -70,12 +70,12 @@ public final class OneOffCommand {
     Service job = in.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService();
     Thread atExit = new Thread(() -> remove(in, job));
     Runtime.getRuntime().addShutdownHook(atExit);
-    try (TaskConnection line = connect(in, job, OpenConnection.newBuilder().setPurpose("one-off command")
+    try (TaskConnection connection = connect(in, job, OpenConnection.newBuilder().setPurpose("one-off command")
         .setCommand(settings.toBuilder().clearEnvironment().clearUser().clearDirectory()))) {
-      ExecCommand.follow(in, line);
+      ExecCommand.follow(in, connection);
     } finally {
       remove(in, job);
-      forget(atExit);
+      removeHook(atExit);
     }
   }
 
@@ -119,22 +119,22 @@ public final class OneOffCommand {
         progress = in.nanos();
       } catch (StatusRuntimeException refused) {
         // The leader changes, or this manager does not have the task yet. A node starts a task once at most.
-        boolean passes = refused.getStatus().getCode() == Status.Code.UNAVAILABLE
+        boolean isTransient = refused.getStatus().getCode() == Status.Code.UNAVAILABLE
             || (refused.getStatus().getCode() == Status.Code.NOT_FOUND && !task.getId().isEmpty());
-        if (!passes || in.nanos() - progress > OneOff.PATIENCE.toNanos()) {
+        if (!isTransient || in.nanos() - progress > OneOff.CONNECT_TIMEOUT.toNanos()) {
           throw refused;
         }
-        in.sleep(PAUSE);
+        in.sleep(POLL_INTERVAL);
         continue;
       }
       Duration waited = Duration.ofNanos(in.nanos() - began);
-      refuseToWait(task, waited);
+      failIfStuck(task, waited);
       String state = task.getStatus().getErr().isEmpty() ? task.getStatus().getMessage() : task.getStatus().getErr();
       if (waited.toSeconds() >= 3 && !state.equals(shown) && in.drawsErrors()) {
         shown = state;
         in.err().println("Waiting: " + VisibleText.message(state));
       }
-      in.sleep(PAUSE);
+      in.sleep(POLL_INTERVAL);
     }
   }
 
@@ -146,26 +146,26 @@ public final class OneOffCommand {
         .min(Comparator.comparing(task -> WireTime.instant(task.getMeta().getCreatedAt()))).orElse(Task.getDefaultInstance());
   }
 
-  private static void refuseToWait(Task task, Duration waited) {
+  private static void failIfStuck(Task task, Duration waited) {
     String reason = task.getStatus().getErr();
     if (TaskStates.observed(task) >= TaskState.RUNNING_VALUE || !TaskStates.wanted(task)) {
       throw new CommandException("the command did not start: " + (reason.isEmpty() ? "its task was stopped" : reason));
     }
-    if (TaskStates.unassigned(task) && waited.compareTo(reason.isEmpty() ? OneOff.PATIENCE : WITH_REASON) > 0) {
+    if (TaskStates.unassigned(task) && waited.compareTo(reason.isEmpty() ? OneOff.CONNECT_TIMEOUT : PENDING_TIMEOUT) > 0) {
       throw new CommandException("the command did not start: " + (reason.isEmpty() ? "it got no node" : reason));
     }
   }
 
   private static void remove(Invocation in, Service job) {
     try {
-      in.control().withDeadlineAfter(REMOVAL)
+      in.control().withDeadlineAfter(REMOVAL_TIMEOUT)
           .removeService(RemoveServiceRequest.newBuilder().setServiceId(job.getId()).build());
     } catch (StatusRuntimeException left) {
       // It is gone already, or the leader removes it. The exit code stays that of the command.
     }
   }
 
-  private static void forget(Thread atExit) {
+  private static void removeHook(Thread atExit) {
     try {
       Runtime.getRuntime().removeShutdownHook(atExit);
     } catch (IllegalStateException exiting) {

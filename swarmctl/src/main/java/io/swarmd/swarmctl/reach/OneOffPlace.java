@@ -92,7 +92,7 @@ record OneOffPlace(Invocation in, Service service, String place) {
   }
 
   private Optional<String> node(ServiceSpec job, long slot, Optional<Task> last) {
-    List<Mount> local = job.getTask().getContainer().getMountsList().stream().filter(OneOff::isOnOneNode).toList();
+    List<Mount> local = job.getTask().getContainer().getMountsList().stream().filter(OneOff::isNodeLocal).toList();
     if (local.isEmpty()) {
       return Optional.empty();
     }

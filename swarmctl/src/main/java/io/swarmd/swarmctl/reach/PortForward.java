@@ -43,8 +43,8 @@ public final class PortForward {
       return new Ports(number(text, numbers[0], 0), number(text, numbers[numbers.length - 1], 1));
     }
 
-    private static int number(String text, String number, int least) {
-      if (number.matches("\\d{1,5}") && Integer.parseInt(number) >= least && Integer.parseInt(number) <= MAX) {
+    private static int number(String text, String number, int min) {
+      if (number.matches("\\d{1,5}") && Integer.parseInt(number) >= min && Integer.parseInt(number) <= MAX) {
         return Integer.parseInt(number);
       }
       throw new UsageException("\"" + text + "\" is not a valid port: must be from 1 to " + MAX);

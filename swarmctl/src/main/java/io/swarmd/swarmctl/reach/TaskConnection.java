@@ -22,8 +22,8 @@ import java.util.Optional;
 /** A connection to a task through a manager. One thread reads, any thread may write. */
 public final class TaskConnection implements AutoCloseable {
 
-  private static final int PART_BYTES = 32 << 10;
-  private static final String EARLIER =
+  private static final int CHUNK_BYTES = 32 << 10;
+  private static final String UNSUPPORTED =
       "this manager has no connections to tasks: it is a Docker Engine, or of an earlier release of swarmd";
 
   private final BlockingClientCall<ToTask, FromTask> call;
@@ -67,7 +67,7 @@ public final class TaskConnection implements AutoCloseable {
 
   private static RuntimeException explained(StatusException refused) {
     Status status = refused.getStatus();
-    return status.getCode() == Status.Code.UNIMPLEMENTED ? new CommandException(EARLIER)
+    return status.getCode() == Status.Code.UNIMPLEMENTED ? new CommandException(UNSUPPORTED)
         : new StatusRuntimeException(status);
   }
 
@@ -97,7 +97,7 @@ public final class TaskConnection implements AutoCloseable {
 
   /** Sends the whole input, and then its end. */
   void sendAll(InputStream input) throws IOException {
-    byte[] part = new byte[PART_BYTES];
+    byte[] part = new byte[CHUNK_BYTES];
     boolean isHeard = true;
     for (int length = input.read(part); length >= 0 && isHeard; length = input.read(part)) {
       isHeard = send(ToTask.newBuilder().setData(ByteString.copyFrom(Arrays.copyOf(part, length))).build());

@@ -89,7 +89,7 @@ public final class DockerLogins {
     }
     CredentialHelper program = new CredentialHelper(helper(registry), HELPER_SECONDS);
     try {
-      Optional<String> answer = program.ask(registry.key(), environment.apply("PATH").orElse(""), Map.of());
+      Optional<String> answer = program.query(registry.key(), environment.apply("PATH").orElse(""), Map.of());
       return answer.isEmpty() ? Optional.empty() : Optional.of(ofHelper(registry, DockerContext.parse(answer.get())));
     } catch (InvalidProtocolBufferException _) {
       throw new CommandException(program.unreadable().getMessage());

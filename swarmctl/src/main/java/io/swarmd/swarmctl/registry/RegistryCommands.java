@@ -40,7 +40,7 @@ public final class RegistryCommands {
       .shorthand("-u");
   private static final Flag PASSWORD = Flag.toggle("--password-stdin", "read the password or token from standard input");
   private static final String PREFIX = "registry-";
-  private static final int NAME_MOST = 64;
+  private static final int MAX_NAME_LENGTH = 64;
 
   private static final Listing<Secret> LOGINS = Listing.<Secret>of(2, RegistryCommands::registry, Output::json)
       .column("Registry", RegistryCommands::registry)
@@ -76,12 +76,12 @@ public final class RegistryCommands {
 
   private static void login(Invocation in) {
     String registry = named(in);
-    ByteString data = ByteString.copyFromUtf8(in.given(USER.name()) ? typed(in) : ofDocker(in, registry));
+    ByteString data = ByteString.copyFromUtf8(in.given(USER.name()) ? enteredLogin(in) : dockerLogin(in, registry));
     List<Secret> present = logins(in).stream().filter(login -> registry(login).equals(registry)).toList();
     if (present.isEmpty()) {
       SecretSpec.Builder spec = SecretSpec.newBuilder().setData(data);
       String name = PREFIX + registry.replaceAll("[^a-zA-Z0-9.-]", "-");
-      spec.getAnnotationsBuilder().setName(name.substring(0, Math.min(name.length(), NAME_MOST)))
+      spec.getAnnotationsBuilder().setName(name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)))
           .putLabels(RegistryLogin.LABEL, registry);
       in.control().createSecret(CreateSecretRequest.newBuilder().setSpec(spec).build());
     } else {
@@ -93,7 +93,7 @@ public final class RegistryCommands {
     in.out().println(registry);
   }
 
-  private static String typed(Invocation in) {
+  private static String enteredLogin(Invocation in) {
     Struct.Builder login = Struct.newBuilder().putFields("username", Values.of(in.text(USER.name())))
         .putFields("password", Values.of(password(in)));
     try {
@@ -120,7 +120,7 @@ public final class RegistryCommands {
     }
   }
 
-  private static String ofDocker(Invocation in, String registry) {
+  private static String dockerLogin(Invocation in, String registry) {
     if (in.on(PASSWORD.name())) {
       throw new UsageException("Must provide --username with --password-stdin");
     }

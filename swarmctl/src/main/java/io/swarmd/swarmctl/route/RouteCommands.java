@@ -9,9 +9,9 @@ import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.release.Release;
-import io.swarmd.model.route.Door;
-import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.ProxySecrets;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -38,13 +38,13 @@ public final class RouteCommands {
       .column("Target", RouteStatus::getTarget)
       .column("Tasks", route -> Integer.toString(route.getTasks()))
       .column("Certificate", route -> route.getIssuer().isEmpty() ? "none" : route.getIssuer())
-      .column("Until", route -> route.hasExpiresAt() ? moment(route.getExpiresAt()).substring(0, DATE_LENGTH) : "")
+      .column("Until", route -> route.hasExpiresAt() ? formatTime(route.getExpiresAt()).substring(0, DATE_LENGTH) : "")
       .column("Status", route -> route.getProblem().isEmpty() ? "ok" : "problem")
       .wide()
       .column("Requests", route -> route.hasRates() ? perSecond(route.getRates().getRequests()) : "")
       .column("Errors", route -> route.hasRates() ? perSecond(route.getRates().getErrors()) : "")
       .column("Time", route -> route.getRates().getRequests() > 0 ? route.getRates().getResponseMillis() + " ms" : "")
-      .column("Next Order", route -> route.hasNextTry() ? moment(route.getNextTry()) : "")
+      .column("Next Order", route -> route.hasNextTry() ? formatTime(route.getNextTry()) : "")
       .column("Problem", RouteStatus::getProblem);
 
   private RouteCommands() {}
@@ -56,7 +56,7 @@ public final class RouteCommands {
         Command.of("retry", "Retry the certificate orders of hosts now", "<host>...",
             ArgumentRule.some("host missing"), List.of(), in -> in.forEachArgument(host -> retry(in, host))),
         Command.of("ca", "Print the certificate of the CA that signs local names", "",
-            ArgumentRule.none("ca command takes no arguments"), List.of(), RouteCommands::printAuthority),
+            ArgumentRule.none("ca command takes no arguments"), List.of(), RouteCommands::printCa),
         Command.of("settings", "Show the settings of routes, which 'cluster update' changes", "",
             ArgumentRule.none("settings command takes no arguments"), List.of(), RouteCommands::printSettings)));
   }
@@ -65,7 +65,7 @@ public final class RouteCommands {
     return LeaderRelease.call(in, NEED, () -> in.routes().listRoutes(ListRoutesRequest.getDefaultInstance()));
   }
 
-  private static String moment(Timestamp time) {
+  private static String formatTime(Timestamp time) {
     return WireTime.instant(time).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
@@ -81,7 +81,7 @@ public final class RouteCommands {
     for (RouteStatus route : failing) {
       boolean isOfOrder = route.hasNextTry() && ReasonCode.CERTIFICATE.isIn(route.getProblem());
       in.out().println(VisibleText.value((route.getTarget().isEmpty() ? route.getServiceName() : route.getName()) + ": "
-          + route.getProblem() + (isOfOrder ? "; next try at " + moment(route.getNextTry()) : "")));
+          + route.getProblem() + (isOfOrder ? "; next try at " + formatTime(route.getNextTry()) : "")));
     }
   }
 
@@ -97,7 +97,7 @@ public final class RouteCommands {
     in.out().println(host);
   }
 
-  private static void printAuthority(Invocation in) {
+  private static void printCa(Invocation in) {
     String pem = list(in).getLocalCa();
     if (pem.isEmpty()) {
       throw new CommandException("the swarm creates this CA with its first route that has TLS");
@@ -111,8 +111,8 @@ public final class RouteCommands {
       throw new CommandException("you may not see the settings of routes: that is for admins");
     }
     DoorSettings settings = answer.getSettings();
-    Columns.properties().property("Ports", Door.ports(settings).getFirst() + "," + Door.ports(settings).getLast())
-        .property("ACME URL", DoorSecrets.acmeUrl(settings)).optional("ACME CA", settings.getAcmeCa().isEmpty() ? "" : "set")
+    Columns.properties().property("Ports", RouteProxy.ports(settings).getFirst() + "," + RouteProxy.ports(settings).getLast())
+        .property("ACME URL", ProxySecrets.acmeUrl(settings)).optional("ACME CA", settings.getAcmeCa().isEmpty() ? "" : "set")
         .optional("ACME Email", settings.getAcmeEmail()).optional("ACME EAB", settings.getAcmeEab())
         .optional("ACME DNS Hook", settings.getAcmeDnsHook())
         .optional("Trusted Proxies", String.join(",", settings.getTrustedProxiesList()))

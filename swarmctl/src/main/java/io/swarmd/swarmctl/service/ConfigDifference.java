@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** How the data of a config differs between two versions of a service. Pure. */
 final class ConfigDifference {
 
-  private static final int MOST_ROWS = 50;
+  private static final int MAX_ROWS = 50;
   /** How far to search for a common line. */
   private static final int LOOK_AHEAD = 50;
 
@@ -35,8 +35,8 @@ final class ConfigDifference {
         rows.add(new SpecDifference(name, summary(old.get(name)), summary(now.get(name)), false));
       }
     });
-    return rows.size() <= MOST_ROWS ? rows : Stream.concat(rows.stream().limit(MOST_ROWS),
-        Stream.of(new SpecDifference(field, "", "and " + (rows.size() - MOST_ROWS) + " more differences", false))).toList();
+    return rows.size() <= MAX_ROWS ? rows : Stream.concat(rows.stream().limit(MAX_ROWS),
+        Stream.of(new SpecDifference(field, "", "and " + (rows.size() - MAX_ROWS) + " more differences", false))).toList();
   }
 
   private static SortedMap<String, PackedFile> files(String field, ByteString data, boolean isPacked) {

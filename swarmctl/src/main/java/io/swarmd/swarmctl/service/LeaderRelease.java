@@ -45,7 +45,7 @@ public final class LeaderRelease {
   }
 
   public static void check(Invocation in, Need need) {
-    refusal(need, managers(in)).ifPresent(why -> {
+    rejectionReason(need, managers(in)).ifPresent(why -> {
       throw new CommandException(why);
     });
   }
@@ -56,12 +56,12 @@ public final class LeaderRelease {
       return call.get();
     } catch (StatusRuntimeException failed) {
       throw failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED ? failed
-          : new CommandException(need.refusal(managers(in)).orElse(need.what() + " needs a newer swarmd on all managers"));
+          : new CommandException(need.rejection(managers(in)).orElse(need.feature() + " needs a newer swarmd on all managers"));
     }
   }
 
-  private static Optional<String> refusal(Need need, List<Node> managers) {
-    return need.refusal(managers).filter(_ -> managers.stream()
+  private static Optional<String> rejectionReason(Need need, List<Node> managers) {
+    return need.rejection(managers).filter(_ -> managers.stream()
         .anyMatch(node -> node.getManagerStatus().getLeader() && need.release().isUnknownTo(node.getDescription())));
   }
 

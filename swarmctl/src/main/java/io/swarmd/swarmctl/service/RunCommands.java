@@ -41,8 +41,8 @@ final class RunCommands {
 
   static Command restart() {
     return command("restart", "Replace all tasks of services according to their update settings", (service, spec) -> {
-      refuseStopped(service);
-      if (runs(service)) {
+      rejectStopped(service);
+      if (runsToCompletion(service)) {
         throw new CommandException("service " + name(service) + " runs to completion: 'service run' runs it again");
       }
       force(spec);
@@ -54,16 +54,16 @@ final class RunCommands {
         "<service ID>... | <service ID>[.<slot>] -- <command> [<argument>...]", ArgumentRule.some("service ID missing"),
         Flag.together(WAITING, OneOffCommand.FLAGS), in -> {
           if (in.argumentsBeforeDashes().isEmpty()) {
-            refuseFlags(in, OneOffCommand.FLAGS, "needs a command: write SERVICE -- COMMAND");
+            rejectFlags(in, OneOffCommand.FLAGS, "needs a command: write SERVICE -- COMMAND");
             runAgain(in);
           } else {
-            refuseFlags(in, WAITING, "is for jobs, not for a command after --");
+            rejectFlags(in, WAITING, "is for jobs, not for a command after --");
             OneOffCommand.run(in);
           }
         });
   }
 
-  private static void refuseFlags(Invocation in, List<Flag> flags, String why) {
+  private static void rejectFlags(Invocation in, List<Flag> flags, String why) {
     flags.stream().filter(flag -> in.given(flag.name())).findFirst().ifPresent(flag -> {
       throw new UsageException(flag.name() + " " + why);
     });
@@ -71,8 +71,8 @@ final class RunCommands {
 
   private static void runAgain(Invocation in) {
     change(in, (service, spec) -> {
-      refuseStopped(service);
-      if (!runs(service)) {
+      rejectStopped(service);
+      if (!runsToCompletion(service)) {
         throw new CommandException("service " + name(service) + " is not a job and has no schedule: 'service restart' replaces "
             + "its tasks, and 'service run " + name(service) + " -- COMMAND' runs a command");
       }
@@ -116,11 +116,11 @@ final class RunCommands {
   }
 
   /** Whether the service runs to completion and can be run again. */
-  private static boolean runs(Service service) {
+  private static boolean runsToCompletion(Service service) {
     return ServiceMode.of(service).job() || EffectiveService.isScheduled(service);
   }
 
-  private static void refuseStopped(Service service) {
+  private static void rejectStopped(Service service) {
     if (EffectiveService.isStopped(service.getSpec())) {
       throw new CommandException("service " + name(service) + " is stopped: 'service start' starts it");
     }

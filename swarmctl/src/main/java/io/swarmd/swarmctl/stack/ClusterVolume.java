@@ -36,7 +36,7 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
     VolumeSpec.Builder spec = VolumeSpec.newBuilder();
     spec.getAnnotationsBuilder().setName(volume.name()).putAllLabels(volume.labels()).putLabels(Stack.LABEL, project.name());
     volume.driver().ifPresentOrElse(driver -> spec.getDriverBuilder().setName(driver).putAllOptions(volume.driverOpts()),
-        () -> refuse(List.of(), "needs a CSI plugin: add driver: NAME below " + key));
+        () -> reject(List.of(), "needs a CSI plugin: add driver: NAME below " + key));
     Part whole = new Part(List.of(), volume.extensions().get(ATTRIBUTE));
     whole.knows("group", "access_mode", "accessibility_requirements", "capacity_range", "secrets", "availability");
     spec.setGroup(whole.text("group").orElse("")).setAccessMode(access(whole.part("access_mode")));
@@ -73,7 +73,7 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
     return access.build();
   }
 
-  private void refuse(List<String> path, String text) {
+  private void reject(List<String> path, String text) {
     problems.add(project.problem(text,
         Stream.concat(Stream.of("volumes", key, ATTRIBUTE), path.stream()).toArray(String[]::new)));
   }
@@ -89,17 +89,18 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
       this.path = path;
       this.fields = value instanceof Map<?, ?> map ? map : Map.of();
       if (value != null && !(value instanceof Map<?, ?>)) {
-        refuse(path, "must have attributes below it, not " + value);
+        reject(path, "must have attributes below it, not " + value);
       }
     }
 
-    private List<String> below(String name) {
+    private List<String> childPath(String name) {
       return Stream.concat(path.stream(), Stream.of(name)).toList();
     }
 
     Part knows(String... names) {
       fields.keySet().stream().map(String::valueOf).filter(name -> !List.of(names).contains(name)).forEach(name ->
-          refuse(below(name), "is unknown: " + ClosestWord.to(name, List.of(names)).map(close -> "did you mean " + close + "?")
+          reject(childPath(name), "is unknown: " + ClosestWord.to(name, List.of(names))
+              .map(close -> "did you mean " + close + "?")
               .orElse("there are " + String.join(", ", names))));
       return this;
     }
@@ -118,25 +119,25 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
 
     <T> Optional<T> word(String name, Map<String, T> meanings) {
       Optional<String> word = text(name);
-      word.filter(given -> !meanings.containsKey(given)).ifPresent(given -> refuse(below(name),
+      word.filter(given -> !meanings.containsKey(given)).ifPresent(given -> reject(childPath(name),
           "is " + given + ": write " + String.join(", ", meanings.keySet().stream().sorted().toList())));
       return word.map(meanings::get);
     }
 
     long bytes(String name) {
       return text(name).map(size -> Sizes.parseBytes(size).orElseGet(() -> {
-        refuse(below(name), "is " + size + ": write a size as 1G or 500M");
+        reject(childPath(name), "is " + size + ": write a size as 1G or 500M");
         return 0L;
       })).orElse(0L);
     }
 
     Part part(String name) {
-      return new Part(below(name), fields.get(name));
+      return new Part(childPath(name), fields.get(name));
     }
 
     Stream<?> items(String name) {
       if (fields.get(name) != null && !(fields.get(name) instanceof List<?>)) {
-        refuse(below(name), "must be a list");
+        reject(childPath(name), "must be a list");
       }
       return fields.get(name) instanceof List<?> list ? list.stream() : Stream.empty();
     }
@@ -144,7 +145,7 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
     List<Part> parts(String name) {
       List<Part> parts = new ArrayList<>();
       items(name).forEach(item -> parts.add(new Part(
-          Stream.concat(below(name).stream(), Stream.of(Integer.toString(parts.size()))).toList(), item)));
+          Stream.concat(childPath(name).stream(), Stream.of(Integer.toString(parts.size()))).toList(), item)));
       return parts;
     }
 

@@ -11,7 +11,7 @@ import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.backup.BackupLabels;
-import io.swarmd.model.files.SentName;
+import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<Problem> problems) {
 
   /** Managers accept 4 MiB per request. */
-  private static final int MOST_BYTES = 3 << 20;
+  private static final int MAX_REQUEST_BYTES = 3 << 20;
   /** Maps phrases in a service's rejection to the attribute concerned. The first match wins. */
   private static final List<Map.Entry<String, String>> ATTRIBUTES = List.of(
       Map.entry("expanding env", "environment"), Map.entry("expanding hostname", "hostname"),
@@ -58,7 +58,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
     wanted.services.forEach((name, spec) -> {
       Service service = stored.services.get(name);
       if (service != null && service.getSpec().getModeCase() != spec.getModeCase()) {
-        refuse("cannot change its mode: remove service " + name + " first", wanted.origin(StackSpecs.SERVICE, name));
+        reject("cannot change its mode: remove service " + name + " first", wanted.origin(StackSpecs.SERVICE, name));
       }
     });
   }
@@ -66,12 +66,12 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   private void checkExternal(String kind, Map<String, FileObject> objects, Map<String, ?> present) {
     objects.forEach((key, object) -> {
       if (object.external() && !present.containsKey(object.name())) {
-        refuse("is external, but there is no such object " + object.name() + ": create it first", List.of(kind, key));
+        reject("is external, but there is no such object " + object.name() + ": create it first", List.of(kind, key));
       }
     });
   }
 
-  private void refuse(String text, List<String> path) {
+  private void reject(String text, List<String> path) {
     Problem problem = project.problem(text, path.toArray(String[]::new));
     if (!problems.contains(problem)) {
       problems.add(problem);
@@ -85,9 +85,9 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
         .addAllServices(wanted.services.values());
     request.getServicesBuilderList().stream().map(spec -> spec.getTaskBuilder().getContainerBuilder())
         .filter(container -> container.getImage().isEmpty()).forEach(container -> container.setImage(project.name() + "-built"));
-    if (request.build().getSerializedSize() > MOST_BYTES) {
+    if (request.build().getSerializedSize() > MAX_REQUEST_BYTES) {
       request.getConfigsBuilderList().stream().filter(config -> config.getData().size() < SentFile.CONFIG_BOUND)
-          .filter(config -> stored.has(config.build()) || SentName.isOf(config.getAnnotations()))
+          .filter(config -> stored.has(config.build()) || UploadedFileName.isUploadedFile(config.getAnnotations()))
           .forEach(config -> config.setData(stored.has(config.build()) ? ByteString.EMPTY : config.getData().substring(0, 1)));
     }
     return request.build();
@@ -98,49 +98,49 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
    *
    * @param removed the services that the deploy removes first
    */
-  Set<String> askManagers(Invocation in, List<Service> removed) {
+  Set<String> testOnManagers(Invocation in, List<Service> removed) {
     wanted.services.forEach((name, spec) -> {
       try {
         LeaderRelease.check(in, stored.services.getOrDefault(name, Service.getDefaultInstance()), spec);
       } catch (CommandException tooOld) {
-        refuse("is rejected: " + tooOld.getMessage(), wanted.origin(StackSpecs.SERVICE, name));
+        reject("is rejected: " + tooOld.getMessage(), wanted.origin(StackSpecs.SERVICE, name));
       }
     });
     if (!problems.isEmpty()) {
       return Set.of();
     }
-    TestDeploymentResponse answer;
+    TestDeploymentResponse response;
     try {
-      answer = in.access().testDeployment(
+      response = in.access().testDeployment(
           request().toBuilder().addAllRemovedServices(removed.stream().map(StoredStack::name).toList()).build());
     } catch (StatusRuntimeException unanswered) {
       // Early-release managers, or a stack too large to test. Each call of the deploy is still validated.
       return Set.of();
     }
     // Managers of earlier releases neither remove services in a test nor free their ports.
-    boolean knowsPorts = answer.getFreesPorts() || stored.services.isEmpty();
-    List<TestedObject> refused = answer.getObjectsList().stream().filter(object -> !object.getRefusal().isEmpty())
+    boolean knowsPorts = response.getFreesPorts() || stored.services.isEmpty();
+    List<TestedObject> refused = response.getObjectsList().stream().filter(object -> !object.getRefusal().isEmpty())
         .filter(object -> knowsPorts || !ReasonCode.PORT_IN_USE.isIn(object.getRefusal()))
-        .filter(object -> answer.getFreesPorts() || removed.isEmpty() || !ReasonCode.OVER_QUOTA.isIn(object.getRefusal()))
+        .filter(object -> response.getFreesPorts() || removed.isEmpty() || !ReasonCode.OVER_QUOTA.isIn(object.getRefusal()))
         .toList();
-    refused.stream().filter(object -> refused.stream().noneMatch(cause -> follows(object, cause))).forEach(this::refuse);
-    return answer.getObjectsList().stream().filter(TestedObject::getSameData).map(TestedObject::getName)
+    refused.stream().filter(object -> refused.stream().noneMatch(cause -> isCausedBy(object, cause))).forEach(this::reject);
+    return response.getObjectsList().stream().filter(TestedObject::getSameData).map(TestedObject::getName)
         .collect(Collectors.toSet());
   }
 
   /** Whether a service failed only because an object it needs was rejected. */
-  private static boolean follows(TestedObject service, TestedObject cause) {
+  private static boolean isCausedBy(TestedObject service, TestedObject cause) {
     return ReasonCode.DEPENDENCY_MISSING.isIn(service.getRefusal())
         && service.getRefusal().contains(cause.getKind() + " " + cause.getName());
   }
 
   /** Managers see the labels of a local volume on each service that mounts it. */
-  private Optional<String> volumeWithWrongLabel(String refusal) {
+  private Optional<String> volumeWithWrongLabel(String rejection) {
     return project.volumes().entrySet().stream().filter(volume -> !volume.getValue().labels().isEmpty()
-        && refusal.contains("volume " + volume.getValue().name() + ": label ")).map(Map.Entry::getKey).findFirst();
+        && rejection.contains("volume " + volume.getValue().name() + ": label ")).map(Map.Entry::getKey).findFirst();
   }
 
-  private void refuse(TestedObject object) {
+  private void reject(TestedObject object) {
     List<String> path = new ArrayList<>(wanted.origin(object.getKind(), object.getName()));
     Optional<String> volume = volumeWithWrongLabel(object.getRefusal());
     if (volume.isPresent()) {
@@ -151,7 +151,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
           .map(words -> List.of(words.getValue().split("\\.", -1))).filter(attribute -> written.contains(attribute.getFirst()))
           .findFirst().ifPresent(path::addAll);
     }
-    refuse((path.isEmpty() ? object.getKind() + " " + object.getName() + " " : "") + "is rejected: "
+    reject((path.isEmpty() ? object.getKind() + " " + object.getName() + " " : "") + "is rejected: "
         + FailureReason.of(Status.UNKNOWN.withDescription(object.getRefusal())), path);
   }
 }

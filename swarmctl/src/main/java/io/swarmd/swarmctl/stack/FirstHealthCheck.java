@@ -31,19 +31,19 @@ final class FirstHealthCheck {
   }
 
   static boolean isWaitedFor(ServiceSpec spec) {
-    return !spec.getAnnotations().containsLabels(LABEL) && mayBeChecked(spec.getTask().getContainer())
-        && !spec.getTask().getContainer().getHealthcheck().hasStartPeriod() && !takesBackFailures(spec);
+    return !spec.getAnnotations().containsLabels(LABEL) && mayHaveHealthCheck(spec.getTask().getContainer())
+        && !spec.getTask().getContainer().getHealthcheck().hasStartPeriod() && !handlesUpdateFailures(spec);
   }
 
   /** An image may have a check that the file does not show. A process has no image. */
-  private static boolean mayBeChecked(ContainerSpec container) {
+  private static boolean mayHaveHealthCheck(ContainerSpec container) {
     HealthConfig check = container.getHealthcheck();
     return check.getTestCount() > 0 ? !check.getTest(0).equals("NONE")
         : !Set.of("host", "host:latest").contains(container.getImage());
   }
 
   /** Such a file is written for a cluster, and counts on unhealthy tasks to fail. */
-  private static boolean takesBackFailures(ServiceSpec spec) {
+  private static boolean handlesUpdateFailures(ServiceSpec spec) {
     return spec.getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK
         || spec.getAnnotations().containsLabels(RolloutPolicy.CANARY)
         || spec.getAnnotations().containsLabels(RolloutPolicy.UPDATE);

@@ -48,34 +48,34 @@ final class HomePlan {
 
   private final Map<String, ServiceSpec> wanted;
   private final Map<String, Service> stored;
-  private final ListLocalVolumesResponse answer;
+  private final ListLocalVolumesResponse response;
   private final Map<String, Node> nodes;
-  private final boolean typedOnManager;
+  private final boolean runsOnManager;
   private final boolean keepData;
   private final Function<String, Optional<LocalVolume>> measured;
   private final Map<String, LocalVolume> volumes;
   private final List<Group> groups = new ArrayList<>();
-  private final Set<String> refusals = new LinkedHashSet<>();
+  private final Set<String> errors = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
 
   /**
    * Computes the plan.
    *
-   * @param answer covers all volumes and directories of the stack
+   * @param response covers all volumes and directories of the stack
    * @param keepData whether volumes already in use get homes too
    * @param measured measures a volume's copies, which is slow
    */
-  HomePlan(Map<String, ServiceSpec> wanted, Map<String, Service> stored, ListLocalVolumesResponse answer, List<Node> nodes,
-      boolean typedOnManager, boolean keepData, Function<String, Optional<LocalVolume>> measured) {
+  HomePlan(Map<String, ServiceSpec> wanted, Map<String, Service> stored, ListLocalVolumesResponse response, List<Node> nodes,
+      boolean runsOnManager, boolean keepData, Function<String, Optional<LocalVolume>> measured) {
     this.wanted = wanted;
     this.stored = stored;
-    this.answer = answer;
+    this.response = response;
     this.nodes = nodes.stream().collect(Collectors.toMap(Node::getId, node -> node));
-    this.typedOnManager = typedOnManager;
+    this.runsOnManager = runsOnManager;
     this.keepData = keepData;
     this.measured = measured;
-    this.volumes = answer.getVolumesList().stream().collect(Collectors.toMap(LocalVolume::getName, volume -> volume));
-    answer.getVolumesList().forEach(this::checkCopies);
+    this.volumes = response.getVolumesList().stream().collect(Collectors.toMap(LocalVolume::getName, volume -> volume));
+    response.getVolumesList().forEach(this::checkCopies);
     VolumeNames.groups(wanted.values(), this::mayHaveHome).forEach(names -> decide(names.stream().map(volumes::get).toList()));
   }
 
@@ -83,8 +83,8 @@ final class HomePlan {
     return groups;
   }
 
-  List<String> refusals() {
-    return List.copyOf(refusals);
+  List<String> errors() {
+    return List.copyOf(errors);
   }
 
   List<String> warnings() {
@@ -95,12 +95,12 @@ final class HomePlan {
     return spec.getAnnotations().getName();
   }
 
-  private static String what(LocalVolume volume) {
+  private static String label(LocalVolume volume) {
     return VolumeNames.describe(volume.getName());
   }
 
   private String nodeName(String id) {
-    return NodeName.of(Optional.ofNullable(nodes.get(id)), answer.getVolumesList().stream()
+    return NodeName.of(Optional.ofNullable(nodes.get(id)), response.getVolumesList().stream()
         .filter(volume -> volume.getNodeId().equals(id)).map(LocalVolume::getNodeName).findFirst().orElse(id));
   }
 
@@ -109,14 +109,14 @@ final class HomePlan {
         .filter(mount -> VolumeNames.mounted(mount, spec).contains(volume.getName()));
   }
 
-  private Optional<ServiceSpec> before(ServiceSpec spec) {
+  private Optional<ServiceSpec> storedSpec(ServiceSpec spec) {
     return Optional.ofNullable(stored.get(name(spec))).map(Service::getSpec);
   }
 
   private void checkCopies(LocalVolume volume) {
     List<ServiceSpec> writers = wanted.values().stream()
         .filter(spec -> mountsOf(spec, volume).anyMatch(mount -> !mount.getReadonly())).toList();
-    boolean begins = writers.stream().anyMatch(spec -> before(spec).filter(old -> mountsOf(old, volume).findAny().isPresent())
+    boolean begins = writers.stream().anyMatch(spec -> storedSpec(spec).filter(old -> mountsOf(old, volume).findAny().isPresent())
         .isEmpty());
     Optional<Driver> driver = wanted.values().stream().flatMap(spec -> mountsOf(spec, volume)).map(Mount::getVolumeOptions)
         .filter(options -> options.containsLabels(Stack.LABEL)).map(Mount.VolumeOptions::getDriverConfig).findFirst();
@@ -126,23 +126,23 @@ final class HomePlan {
         continue;
       }
       if (copy.getContainersCount() > 0 && !writers.isEmpty()) {
-        (begins ? refusals : warnings).add(what(volume) + " is in use on " + copy.getNodeName() + " by the container "
+        (begins ? errors : warnings).add(label(volume) + " is in use on " + copy.getNodeName() + " by the container "
             + String.join(", ", copy.getContainersList()) + ", and a task would write to it too: "
             + (copy.getComposeProject().isEmpty() ? "stop that first"
                 : "first run \"docker compose down\" there, for the project " + copy.getComposeProject()));
       }
-      if (driver.filter(asked -> differs(asked, copy)).isPresent()) {
-        warnings.add(copy.getNodeName() + " has " + what(volume) + " with another driver or other options, which tasks get in "
+      if (driver.filter(requested -> differs(requested, copy)).isPresent()) {
+        warnings.add(copy.getNodeName() + " has " + label(volume) + " with another driver or other options, which tasks get in "
             + "place of those in the file: give the volume a new name, or remove it there");
       }
     }
   }
 
   /** Options count only where a device is named: a node that gets a copy may add some of its own. */
-  private static boolean differs(Driver asked, VolumeCopy copy) {
-    boolean local = asked.getName().isEmpty() || asked.getName().equals("local");
-    return local != copy.getDriver().equals("local") || !asked.getOptionsMap().equals(copy.getOptionsMap())
-        && (!local || asked.containsOptions("device") || copy.containsOptions("device"));
+  private static boolean differs(Driver requested, VolumeCopy copy) {
+    boolean local = requested.getName().isEmpty() || requested.getName().equals("local");
+    return local != copy.getDriver().equals("local") || !requested.getOptionsMap().equals(copy.getOptionsMap())
+        && (!local || requested.containsOptions("device") || copy.containsOptions("device"));
   }
 
   private boolean mayHaveHome(String name) {
@@ -151,9 +151,9 @@ final class HomePlan {
       return volume != null;
     }
     Optional<ServiceSpec> spread = wanted.values().stream().filter(spec -> isSpread(spec)
-        && mountsOf(spec, volume).anyMatch(mount -> VolumeNames.followsHome(mount, spec) && !VolumeNames.isOfSlot(mount)))
+        && mountsOf(spec, volume).anyMatch(mount -> VolumeNames.followsHome(mount, spec) && !VolumeNames.isPerSlot(mount)))
         .findFirst();
-    spread.ifPresent(spec -> warnings.add(what(volume) + " gets no home, as the replicas of " + name(spec)
+    spread.ifPresent(spec -> warnings.add(label(volume) + " gets no home, as the replicas of " + name(spec)
         + " need several nodes: each node has its own data"));
     return spread.isEmpty() && volume.getOwned()
         && volume.getCopiesList().stream().allMatch(copy -> VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap()));
@@ -165,7 +165,7 @@ final class HomePlan {
   }
 
   private boolean mountsNothingNew(ServiceSpec spec) {
-    return before(spec).filter(old -> VolumeNames.of(old).containsAll(VolumeNames.of(spec))).isPresent();
+    return storedSpec(spec).filter(old -> VolumeNames.of(old).containsAll(VolumeNames.of(spec))).isPresent();
   }
 
   private static List<String> constraints(ServiceSpec spec) {
@@ -181,7 +181,7 @@ final class HomePlan {
   }
 
   /** Whether a service that stays already uses it without a home. It may rely on having one on each node. */
-  private boolean isFromBefore(LocalVolume volume) {
+  private boolean isUsedWithoutHome(LocalVolume volume) {
     return !volume.getHasHome() && volume.getUsersList().stream().map(VolumeUser::getServiceName)
         .anyMatch(user -> wanted.containsKey(user) || !stored.containsKey(user));
   }
@@ -203,7 +203,7 @@ final class HomePlan {
     List<String> names = group.stream().map(LocalVolume::getName).toList();
     List<ServiceSpec> users = wanted.values().stream().filter(spec -> !Collections.disjoint(VolumeNames.of(spec), names))
         .toList();
-    List<LocalVolume> old = group.stream().filter(this::isFromBefore).toList();
+    List<LocalVolume> old = group.stream().filter(this::isUsedWithoutHome).toList();
     if (!old.isEmpty() && !keepData && !areSticky(old, group)) {
       leaveAlone(group, users);
       return;
@@ -220,9 +220,9 @@ final class HomePlan {
     if (places.size() > 1) {
       // A move may be in progress. It must not block a deploy that mounts nothing new.
       boolean isNew = !group.stream().allMatch(LocalVolume::getHasHome) || !users.stream().allMatch(this::mountsNothingNew);
-      (isNew ? refusals : warnings).add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " would need "
+      (isNew ? errors : warnings).add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " would need "
           + places.entrySet().stream()
-              .map(place -> what(place.getValue()) + " on " + nodeName(place.getKey())).collect(Collectors.joining(" and "))
+              .map(place -> label(place.getValue()) + " on " + nodeName(place.getKey())).collect(Collectors.joining(" and "))
           + ": bring the data to one node, by \"swarmctl node drain --move-data --to NODE\", or yourself and then"
           + " \"swarmctl volume home NAME NODE\"");
       return;
@@ -232,7 +232,7 @@ final class HomePlan {
       checkCommonNode(group.getFirst(), users);
     } else {
       users.stream().filter(spec -> homes.isEmpty() || !mountsNothingNew(spec)
-              || !constraints(before(spec).orElseThrow()).equals(constraints(spec)))
+              || !constraints(storedSpec(spec).orElseThrow()).equals(constraints(spec)))
           .forEach(spec -> checkConstraints(spec, places.get(nodeId), nodeId));
     }
     users.forEach(spec -> group.forEach(volume -> warnOfWriters(spec, volume)));
@@ -250,9 +250,9 @@ final class HomePlan {
           .filter(user -> user.getServiceName().equals(name(spec))).flatMap(user -> user.getNodeIdsList().stream())
           .forEach(nodeId -> checkConstraints(spec, volume, nodeId)));
       if (nodes.values().stream().filter(node -> users.stream().anyMatch(spec -> allows(spec, node))).count() > 1) {
-        warnings.add(what(volume) + " has no home, so a task may start on a node that lacks its data: deploy once with "
+        warnings.add(label(volume) + " has no home, so a task may start on a node that lacks its data: deploy once with "
             + StackCommands.KEEP_DATA.name() + " to keep it where it is used"
-            + (VolumeNames.isFolder(volume.getName()) ? "" : ", or give it the label " + VolumeNames.LABEL + "=false"));
+            + (VolumeNames.isDirectory(volume.getName()) ? "" : ", or give it the label " + VolumeNames.LABEL + "=false"));
       }
     }
   }
@@ -260,19 +260,19 @@ final class HomePlan {
   private void checkHome(LocalVolume volume) {
     Optional<Node> node = Optional.ofNullable(nodes.get(volume.getNodeId()));
     if (NodeFitness.losesTasks(node)) {
-      warnings.add("tasks with " + what(volume) + " wait for " + volume.getNodeName() + ", which "
+      warnings.add("tasks with " + label(volume) + " wait for " + volume.getNodeName() + ", which "
           + (node.isEmpty() ? "was removed" : NodeFitness.down(node.get()) ? "is down" : "is drained")
           + ": \"swarmctl volume home\" chooses another node, and \"swarmctl volume forget\" lets them start without the data");
-    } else if (volume.getUsersCount() == 0 && volume.getCopiesCount() > 0 && !VolumeNames.isFolder(volume.getName())
+    } else if (volume.getUsersCount() == 0 && volume.getCopiesCount() > 0 && !VolumeNames.isDirectory(volume.getName())
         && volume.getCopiesList().stream().noneMatch(copy -> copy.getNodeId().equals(volume.getNodeId()))
-        && answer.getUnaskedList().stream().noneMatch(unasked -> unasked.getNodeId().equals(volume.getNodeId()))) {
-      refusals.add(what(volume) + " is not on its home " + volume.getNodeName() + ", but on " + copies(volume) + ": "
-          + choose(volume) + ", or delete it by \"swarmctl volume rm " + volume.getName() + "\"");
+        && response.getUnaskedList().stream().noneMatch(unasked -> unasked.getNodeId().equals(volume.getNodeId()))) {
+      errors.add(label(volume) + " is not on its home " + volume.getNodeName() + ", but on " + copies(volume) + ": "
+          + chooseHomeHint(volume) + ", or delete it by \"swarmctl volume rm " + volume.getName() + "\"");
     } else if (volume.getUsersCount() == 0 && volume.getCopiesCount() > 1) {
       // Compose may have run the project on another machine since the stack was removed.
-      measured.apply(volume.getName()).filter(HomePlan::hasNewerCopy).ifPresent(sized -> warnings.add(what(volume)
+      measured.apply(volume.getName()).filter(HomePlan::hasNewerCopy).ifPresent(sized -> warnings.add(label(volume)
           + " has its home on " + volume.getNodeName() + ", but another copy is newer. It is on " + LocalVolumes.copies(sized)
-          + ": to use that, stop its services and " + choose(volume)));
+          + ": to use that, stop its services and " + chooseHomeHint(volume)));
     }
   }
 
@@ -286,7 +286,7 @@ final class HomePlan {
     return LocalVolumes.copies(measured.apply(volume.getName()).orElse(volume));
   }
 
-  private static String choose(LocalVolume volume) {
+  private static String chooseHomeHint(LocalVolume volume) {
     return "choose by \"swarmctl volume home " + volume.getName() + " NODE\"";
   }
 
@@ -298,42 +298,43 @@ final class HomePlan {
   private Optional<String> find(LocalVolume volume, List<ServiceSpec> users, Set<String> homes) {
     List<String> used = usedOn(volume);
     if (used.size() > 1) {
-      refusals.add(what(volume) + " is in use on "
+      errors.add(label(volume) + " is in use on "
           + used.stream().map(this::nodeName).sorted().collect(Collectors.joining(" and "))
-          + ", each with its own data: stop its services, and " + choose(volume));
+          + ", each with its own data: stop its services, and " + chooseHomeHint(volume));
     }
     if (!used.isEmpty()) {
       return Optional.of(used.getFirst());
     }
-    if (VolumeNames.isFolder(volume.getName())) {
-      return here(volume, users);
+    if (VolumeNames.isDirectory(volume.getName())) {
+      return localNode(volume, users);
     }
     List<String> found = volume.getCopiesList().stream().map(VolumeCopy::getNodeId).toList();
     if (found.stream().anyMatch(homes::contains)) {
       return Optional.empty();
     }
     if (found.size() > 1) {
-      refusals.add(what(volume) + " is on " + copies(volume) + ": " + choose(volume));
+      errors.add(label(volume) + " is on " + copies(volume) + ": " + chooseHomeHint(volume));
       return Optional.empty();
     }
-    answer.getUnaskedList().stream().filter(node -> homes.isEmpty() && nodes.containsKey(node.getNodeId())
+    response.getUnaskedList().stream().filter(node -> homes.isEmpty() && nodes.containsKey(node.getNodeId())
         && allAllow(users, nodes.get(node.getNodeId()))).forEach(node -> {
-          String unknown = node.getNodeName() + " may have " + what(volume) + ", and cannot be asked (" + node.getReason() + ")";
+          String unknown = node.getNodeName() + " may have " + label(volume) + ", and cannot be asked (" + node.getReason() + ")";
           if (node.getAway()) {
-            refusals.add(unknown + ": start or remove that node, or " + choose(volume));
+            errors.add(unknown + ": start or remove that node, or " + chooseHomeHint(volume));
           } else {
-            warnings.add(unknown + ": if the data is there, stop the services and " + choose(volume));
+            warnings.add(unknown + ": if the data is there, stop the services and " + chooseHomeHint(volume));
           }
         });
     return found.stream().findFirst();
   }
 
   /** A directory next to the Compose file is on this machine. If no task can run here, the user has put it on their nodes. */
-  private Optional<String> here(LocalVolume folder, List<ServiceSpec> users) {
-    Optional<Node> own = Optional.ofNullable(nodes.get(answer.getNodeId())).filter(node -> typedOnManager
+  private Optional<String> localNode(LocalVolume directory, List<ServiceSpec> users) {
+    Optional<Node> own = Optional.ofNullable(nodes.get(response.getNodeId())).filter(node -> runsOnManager
         && allAllow(users, node) && !NodeFitness.drained(node) && !NetworkCarrier.runsProcesses(node.getDescription()));
     if (own.isEmpty()) {
-      warnings.add(what(folder) + " is that of the node that runs the tasks, which cannot be this machine: have its files there");
+      warnings.add(label(directory)
+          + " is that of the node that runs the tasks, which cannot be this machine: have its files there");
     }
     return own.map(Node::getId);
   }
@@ -341,15 +342,15 @@ final class HomePlan {
   private void checkConstraints(ServiceSpec spec, LocalVolume volume, String nodeId) {
     if (nodes.containsKey(nodeId) && !allows(spec, nodes.get(nodeId))) {
       boolean others = volume.getCopiesList().stream().anyMatch(copy -> !copy.getNodeId().equals(nodeId));
-      refusals.add("the constraints of " + name(spec) + " rule out " + nodeName(nodeId) + ", which has its " + what(volume)
-          + ": change them, or stop its services and " + choose(volume) + (others ? ". It is on " + copies(volume) : ""));
+      errors.add("the constraints of " + name(spec) + " rule out " + nodeName(nodeId) + ", which has its " + label(volume)
+          + ": change them, or stop its services and " + chooseHomeHint(volume) + (others ? ". It is on " + copies(volume) : ""));
     }
   }
 
   private void checkCommonNode(LocalVolume volume, List<ServiceSpec> users) {
     if (users.stream().allMatch(spec -> nodes.values().stream().anyMatch(node -> allows(spec, node)))
         && nodes.values().stream().noneMatch(node -> allAllow(users, node))) {
-      refusals.add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " share " + what(volume)
+      errors.add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " share " + label(volume)
           + ", and no node meets the constraints of all: change them, or give the volume the label " + VolumeNames.LABEL
           + "=false, so that each node has its own");
     }
@@ -358,8 +359,8 @@ final class HomePlan {
   /** Warns only when the condition first arises. */
   private void warnOfWriters(ServiceSpec spec, LocalVolume volume) {
     if (writers(spec, volume).isPresent()
-        && (!volume.getHasHome() || before(spec).flatMap(old -> writers(old, volume)).isEmpty())) {
-      warnings.add(writers(spec, volume).orElseThrow() + " of " + name(spec) + " run on one node and write to " + what(volume)
+        && (!volume.getHasHome() || storedSpec(spec).flatMap(old -> writers(old, volume)).isEmpty())) {
+      warnings.add(writers(spec, volume).orElseThrow() + " of " + name(spec) + " run on one node and write to " + label(volume)
           + " at the same time, which a database does not survive");
     }
   }
@@ -368,7 +369,7 @@ final class HomePlan {
     boolean overlaps = spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
         || spec.getAnnotations().containsLabels(RolloutPolicy.UPDATE);
     return mountsOf(spec, volume).filter(mount -> !mount.getReadonly() && VolumeNames.followsHome(mount, spec)).findFirst()
-        .map(mount -> Sticky.hasSeveralSlots(spec) && !VolumeNames.isOfSlot(mount) ? "the replicas"
+        .map(mount -> Sticky.hasSeveralSlots(spec) && !VolumeNames.isPerSlot(mount) ? "the replicas"
             : overlaps ? "old and new tasks" : null);
   }
 }

@@ -30,9 +30,9 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
 
   /** Whether the build context exists. People who only run a program often have just its Compose file. */
   static boolean isSourceHere(Build build) {
-    Path folder = Path.of(build.context());
-    return !folder.isAbsolute() || Files.isDirectory(folder)
-        && (build.dockerfileInline().isPresent() || Files.exists(folder.resolve(build.dockerfile().orElse("Dockerfile"))));
+    Path directory = Path.of(build.context());
+    return !directory.isAbsolute() || Files.isDirectory(directory)
+        && (build.dockerfileInline().isPresent() || Files.exists(directory.resolve(build.dockerfile().orElse("Dockerfile"))));
   }
 
   /** @param name the image's tag, in addition to those in the file */
@@ -48,7 +48,7 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
       FileObject object = project.secrets().get(secret.source());
       object.environment().ifPresent(variable -> object.content().ifPresent(value -> variables.put(variable, value)));
     });
-    if (!docker.show(command, build.dockerfileInline().orElse(""), variables)) {
+    if (!docker.runVisibly(command, build.dockerfileInline().orElse(""), variables)) {
       throw new CommandException(problem("cannot be built: see docker's output above" + service.image().map(image ->
           "; write pull_policy: missing to take " + image + " from its registry").orElse("")).toString());
     }

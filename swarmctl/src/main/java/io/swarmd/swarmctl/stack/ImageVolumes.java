@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 final class ImageVolumes {
 
   /** An unresponsive node must not block a deploy. */
-  private static final int LONGEST_SECONDS = 3;
+  private static final int TIMEOUT_SECONDS = 3;
   /** Programs expect to lose data in these paths, and pinning them would prevent failover. */
   private static final List<String> TEMPORARY = List.of("/tmp", "/run", "/var/tmp", "/var/run", "/var/cache", "/var/log");
 
@@ -59,27 +59,27 @@ final class ImageVolumes {
   /**
    * Queries the nodes about the selected images.
    *
-   * @param makesHomes whether all managers support homes
+   * @param supportsHomes whether all managers support homes
    * @return whether a service gained or lost a volume
    */
-  boolean follow(Invocation in, BooleanSupplier makesHomes) {
-    ImagesBlockingStub nodes = in.images().withDeadlineAfter(LONGEST_SECONDS, TimeUnit.SECONDS);
+  boolean syncMounts(Invocation in, BooleanSupplier supportsHomes) {
+    ImagesBlockingStub nodes = in.images().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     Map<String, CompletableFuture<Optional<List<String>>>> declared = new HashMap<>();
     wanted.services.values().forEach(spec -> declared.computeIfAbsent(image(spec),
         image -> CompletableFuture.supplyAsync(() -> declared(nodes, image), Thread::startVirtualThread)));
     Map<String, ServiceSpec> before = Map.copyOf(wanted.services);
     // Jobs often share the image of a database, and have no data in it.
     wanted.services.replaceAll((name, spec) -> ServiceMode.of(spec).job() || Schedule.isSet(spec.getAnnotations()) ? spec
-        : declared.get(image(spec)).join().map(paths -> follow(name, spec, paths, makesHomes)).orElse(spec));
+        : declared.get(image(spec)).join().map(paths -> syncMounts(name, spec, paths, supportsHomes)).orElse(spec));
     return !before.equals(wanted.services);
   }
 
-  private ServiceSpec follow(String name, ServiceSpec spec, List<String> paths, BooleanSupplier makesHomes) {
+  private ServiceSpec syncMounts(String name, ServiceSpec spec, List<String> paths, BooleanSupplier supportsHomes) {
     List<Mount> mounts = new ArrayList<>(mounts(spec));
     mounts.removeIf(mount -> isFromImage(name, mount) && !paths.contains(mount.getTarget()));
     for (String path : paths.stream().filter(path -> !covers(spec, path)).toList()) {
       // A new mount would restart a running service, which would lose its data.
-      if (spec.hasReplicated() && !stored.containsKey(name) && makesHomes.getAsBoolean()) {
+      if (spec.hasReplicated() && !stored.containsKey(name) && supportsHomes.getAsBoolean()) {
         Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(SlotVolumes.template(name, path));
         mount.setTarget(path).getVolumeOptionsBuilder().putLabels(VolumeNames.LABEL, "true")
             .putLabels(Stack.LABEL, project.name());

@@ -30,30 +30,30 @@ record MountTranslation(Project project, Service service, List<Problem> problems
     for (int at = 0; at < volumes.size(); at++) {
       mounts.add(mount(volumes.get(at), Integer.toString(at)));
     }
-    service.storage().tmpfs().forEach(text -> mounts.add(inMemory(text)));
+    service.storage().tmpfs().forEach(text -> mounts.add(tmpfsMount(text)));
     for (String other : service.storage().volumesFrom()) {
       Set<String> taken = mounts.stream().map(Mount::getTarget).collect(Collectors.toSet());
-      from(other).stream().filter(mount -> !taken.contains(mount.getTarget())).forEach(mounts::add);
+      mountsFrom(other).stream().filter(mount -> !taken.contains(mount.getTarget())).forEach(mounts::add);
     }
     return mounts;
   }
 
   /** @param other a service, with {@code :ro} or {@code :rw} behind it */
-  private List<Mount> from(String other) {
+  private List<Mount> mountsFrom(String other) {
     String[] parts = other.split(":");
     if (parts[0].equals("container")) {
-      refuse("names a container, which may run on another node: name a service", "volumes_from");
+      reject("names a container, which may run on another node: name a service", "volumes_from");
       return List.of();
     }
     List<Mount> shared = new MountTranslation(project, project.services().get(parts[0]), problems).mounts().stream()
         .filter(mount -> mount.getType() != Mount.Type.TMPFS).toList();
-    shared.stream().filter(mount -> mount.getSource().isEmpty()).forEach(mount -> refuse("takes " + mount.getTarget() + " of "
+    shared.stream().filter(mount -> mount.getSource().isEmpty()).forEach(mount -> reject("takes " + mount.getTarget() + " of "
         + parts[0] + ", a volume without a name, which each container has for itself: name it there", "volumes_from"));
     return parts.length > 1 && parts[1].equals("ro")
         ? shared.stream().map(mount -> mount.toBuilder().setReadonly(true).build()).toList() : shared;
   }
 
-  private void refuse(String text, String... path) {
+  private void reject(String text, String... path) {
     List<String> whole = new ArrayList<>(List.of("services", service.name()));
     whole.addAll(List.of(path));
     problems.add(project.problem(text, whole.toArray(String[]::new)));
@@ -61,7 +61,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
 
   private Mount mount(Storage.Mount volume, String at) {
     if (!ABSOLUTE.matcher(volume.target()).lookingAt()) {
-      refuse("mounts at " + volume.target() + ", which is not an absolute path: begin it with /", "volumes", at);
+      reject("mounts at " + volume.target() + ", which is not an absolute path: begin it with /", "volumes", at);
     }
     Mount.Builder mount = Mount.newBuilder().setTarget(volume.target()).setReadonly(volume.readOnly());
     volume.consistency().ifPresent(word -> mount.setConsistency(Mount.Consistency.valueOf(word.toUpperCase(Locale.ROOT))));
@@ -77,7 +77,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
         });
       }
       case "cluster" -> mount.setType(Mount.Type.CLUSTER).setSource(clusterVolume(volume.source().orElse(""), at));
-      default -> refuse("cannot be of type " + volume.type() + " on a cluster", "volumes", at);
+      default -> reject("cannot be of type " + volume.type() + " on a cluster", "volumes", at);
     }
     return mount.build();
   }
@@ -87,7 +87,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
       return source;
     }
     if (!project.volumes().containsKey(source)) {
-      refuse(source.isEmpty() ? "has no source: write source: VOLUME, or source: group:NAME"
+      reject(source.isEmpty() ? "has no source: write source: VOLUME, or source: group:NAME"
           : "refers to " + source + ", which is not declared: add \"" + source + ":\" below volumes: at the top level",
           "volumes", at);
       return "";
@@ -100,7 +100,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
       bind.propagation().filter(word -> !word.isEmpty()).ifPresent(word -> mount.getBindOptionsBuilder()
           .setPropagation(Mount.BindOptions.Propagation.valueOf(word.toUpperCase(Locale.ROOT))));
       if (bind.recursive().filter(word -> !word.equals("enabled")).isPresent()) {
-        refuse("does not work on a cluster yet: remove it", "volumes", at, "bind", "recursive");
+        reject("does not work on a cluster yet: remove it", "volumes", at, "bind", "recursive");
       }
     });
   }
@@ -134,7 +134,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
   }
 
   /** @param text such as {@code /run:size=64m,mode=755} */
-  private Mount inMemory(String text) {
+  private Mount tmpfsMount(String text) {
     String[] parts = text.split(":", 2);
     Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.TMPFS).setTarget(parts[0]);
     List<String> forEngine = new ArrayList<>();
@@ -151,11 +151,11 @@ record MountTranslation(Project project, Service service, List<Problem> problems
           case "mode" -> mount.getTmpfsOptionsBuilder().setMode(Integer.parseInt(pair[1], OCTAL));
           case "ro" -> mount.setReadonly(true);
           case "rw" -> mount.setReadonly(false);
-          default -> refuse("has the option " + option + ", which does not work on a cluster yet: use size, mode, uid, gid "
+          default -> reject("has the option " + option + ", which does not work on a cluster yet: use size, mode, uid, gid "
               + "and exec", "tmpfs");
         }
       } catch (RuntimeException unreadable) {
-        refuse("has a wrong option " + option + ": write size=64m or mode=755", "tmpfs");
+        reject("has a wrong option " + option + ": write size=64m or mode=755", "tmpfs");
       }
     }
     if (!forEngine.isEmpty()) {

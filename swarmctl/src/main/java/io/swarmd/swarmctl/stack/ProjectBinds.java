@@ -14,7 +14,7 @@ import io.swarmd.compose.project.Storage;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.files.PackedFiles;
-import io.swarmd.model.files.SentName;
+import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.text.CommaSeparated;
 import java.nio.file.Files;
@@ -40,19 +40,19 @@ import java.util.stream.Stream;
  */
 final class ProjectBinds {
 
-  private static final int MOST_BYTES = 8 << 20;
+  private static final int MAX_UPLOAD_BYTES = 8 << 20;
 
   /** To show to the user. */
   final List<Problem> warnings = new ArrayList<>();
   /** The configs and secrets that have seeded a volume and are no longer updated, with the warning for a changed directory. */
-  final Map<String, Problem> usedUp = new LinkedHashMap<>();
+  final Map<String, Problem> usedSeeds = new LinkedHashMap<>();
 
   private final Project project;
   private final StackSpecs wanted;
   private final StoredStack stored;
   private final Predicate<Path> mayUseInPlace;
   private final boolean sendsAll;
-  private final Supplier<Optional<String>> noFolders;
+  private final Supplier<Optional<String>> noDirectories;
   private final List<Problem> problems;
   private final Set<Path> secretFiles;
   private final List<Bind> binds = new ArrayList<>();
@@ -69,11 +69,11 @@ final class ProjectBinds {
   /**
    * @param mayUseInPlace whether tasks can mount a local path: this machine is a node, and the user is permitted
    * @param sendsAll also upload paths that services so far mounted from their nodes
-   * @param noFolders why the cluster does not support packed directories, if so
+   * @param noDirectories why the cluster does not support packed directories, if so
    */
   ProjectBinds(Project project, StackSpecs wanted, StoredStack stored, Predicate<Path> mayUseInPlace, boolean sendsAll,
-      Supplier<Optional<String>> noFolders, List<Problem> problems) {
-    this.noFolders = noFolders;
+      Supplier<Optional<String>> noDirectories, List<Problem> problems) {
+    this.noDirectories = noDirectories;
     this.project = project;
     this.wanted = wanted;
     this.stored = stored;
@@ -118,11 +118,12 @@ final class ProjectBinds {
     boolean inPlace = mayUseInPlace.test(bind.source());
     boolean hasData = binds.stream().anyMatch(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()));
     if (inPlace && (hasData || Files.notExists(bind.source()))) {
-      warnIf(!hasData, bind, "mounts " + shown(bind.source()) + ", which does not exist: the task gets an empty directory");
+      warnIf(!hasData, bind, "mounts " + displayPath(bind.source()) + ", which does not exist: the task gets an empty directory");
       return;
     }
     if (Files.notExists(bind.source())) {
-      problems.add(problem(bind, "mounts " + shown(bind.source()) + ", which does not exist: create it, or remove the mount"));
+      problems.add(problem(bind, "mounts " + displayPath(bind.source())
+          + ", which does not exist: create it, or remove the mount"));
       return;
     }
     send(bind, inPlace);
@@ -147,7 +148,8 @@ final class ProjectBinds {
           mountVolume(bind, written, false);
         }
       } else {
-        warnIf(!bind.mount().getReadonly(), bind, "sends the file " + shown(written) + " with the stack, so tasks cannot write "
+        warnIf(!bind.mount().getReadonly(), bind, "sends the file " + displayPath(written)
+            + " with the stack, so tasks cannot write "
             + "it: add :ro, or mount a volume");
         send(bind, false);
       }
@@ -181,7 +183,7 @@ final class ProjectBinds {
 
   /** If so, the directory is mounted from the node, as in the releases that the cluster runs. */
   private boolean staysForOlderNodes(Bind bind) {
-    Optional<String> reason = noFolders.get();
+    Optional<String> reason = noDirectories.get();
     reason.ifPresent(why -> warnings.add(problem(bind, "mounts " + bind.source() + " of the node that runs the task, and does "
         + "not send it: " + why)));
     return reason.isPresent();
@@ -191,26 +193,26 @@ final class ProjectBinds {
     if (!SentFile.isPlain(bind.source()) && staysForOlderNodes(bind)) {
       return;
     }
-    String name = SentName.of(project.name(), relative(bind.source()), false);
+    String name = UploadedFileName.of(project.name(), relative(bind.source()), false);
     try {
       SentFile file = read(name, bind, bind.source(), false);
       change(bind, spec -> {
         spec.getTaskBuilder().getContainerBuilder().removeMounts(index(bind, spec));
         dropBindLabels(spec, bind.mount().getTarget());
-        refer(spec, name, file.isPrivate(), file.isPacked() ? Optional.empty() : Optional.of(file.file()), bind);
+        addReference(spec, name, file.isPrivate(), file.isPacked() ? Optional.empty() : Optional.of(file.file()), bind);
       });
     } catch (SentFile.UnsendableException unsent) {
       if (mayStay && unsent.isData) {
-        warnings.add(problem(bind, "mounts " + shown(bind.source()) + " of this node, and does not send it: it "
+        warnings.add(problem(bind, "mounts " + displayPath(bind.source()) + " of this node, and does not send it: it "
             + unsent.getMessage()));
       } else {
-        refuse(bind, bind.source(), unsent);
+        reject(bind, bind.source(), unsent);
       }
     }
   }
 
-  private void refuse(Bind bind, Path source, SentFile.UnsendableException unsent) {
-    problems.add(problem(bind, "cannot send " + shown(source) + " with the stack: it " + unsent.getMessage()
+  private void reject(Bind bind, Path source, SentFile.UnsendableException unsent) {
+    problems.add(problem(bind, "cannot send " + displayPath(source) + " with the stack: it " + unsent.getMessage()
         + (unsent.isData ? "; put it into the image, or mount a volume" : "; put a copy in its place")));
   }
 
@@ -218,8 +220,9 @@ final class ProjectBinds {
   private SentFile read(String name, Bind bind, Path source, boolean fillsVolume) throws SentFile.UnsendableException {
     if (!sent.containsKey(name)) {
       SentFile file = SentFile.read(source, fillsVolume, secretFiles);
-      if (file.data().size() + sent.values().stream().mapToLong(other -> other.data().size()).sum() > MOST_BYTES) {
-        throw new SentFile.UnsendableException("would bring the files of the stack over " + (MOST_BYTES >> 20) + " MiB", true);
+      if (file.data().size() + sent.values().stream().mapToLong(other -> other.data().size()).sum() > MAX_UPLOAD_BYTES) {
+        throw new SentFile.UnsendableException("would bring the files of the stack over " + (MAX_UPLOAD_BYTES >> 20) + " MiB",
+            true);
       }
       sent.put(name, file);
       Annotations annotations = wanted.annotations(name, Map.of());
@@ -233,7 +236,8 @@ final class ProjectBinds {
   }
 
   /** @param plain the file, unless it is packed */
-  private static void refer(ServiceSpec.Builder spec, String name, boolean isSecret, Optional<PackedFile> plain, Bind bind) {
+  private static void addReference(ServiceSpec.Builder spec, String name, boolean isSecret, Optional<PackedFile> plain,
+      Bind bind) {
     PackedFile file = plain.orElse(PackedFile.newBuilder().setMode(0400).build());
     FileTarget target = FileTarget.newBuilder().setName(bind.mount().getTarget()).setMode(file.getMode() & 0777)
         .setUid(Integer.toUnsignedString(file.getUid())).setGid(Integer.toUnsignedString(file.getGid())).build();
@@ -248,8 +252,8 @@ final class ProjectBinds {
     }
   }
 
-  private String volume(Path folder) {
-    String path = relative(folder);
+  private String volume(Path directory) {
+    String path = relative(directory);
     String plain = path.replaceAll("[^a-zA-Z0-9_.-]", "-");
     String name = project.name() + "_" + plain;
     // Two directories, or a directory and a declared volume, must never share a name. The name may depend only on stable facts.
@@ -257,52 +261,53 @@ final class ProjectBinds {
   }
 
   /** @param exists whether services have the volume already */
-  private void mountVolume(Bind bind, Path folder, boolean exists) {
-    Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(volume(folder))
+  private void mountVolume(Bind bind, Path directory, boolean exists) {
+    Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(volume(directory))
         .setTarget(bind.mount().getTarget()).setReadonly(bind.mount().getReadonly());
     // A bind hides what the image has there.
     mount.getVolumeOptionsBuilder().setNocopy(true).putLabels(Stack.LABEL, project.name())
-        .setSubpath(folder.relativize(bind.source()).toString());
+        .setSubpath(directory.relativize(bind.source()).toString());
     change(bind, spec -> {
       spec.getTaskBuilder().getContainerBuilder().setMounts(index(bind, spec), mount);
       dropBindLabels(spec, mount.getTarget());
     });
-    String name = SentName.of(project.name(), relative(folder), true);
+    String name = UploadedFileName.of(project.name(), relative(directory), true);
     if (exists) {
-      keepFirstContent(bind, folder, name);
+      keepFirstContent(bind, directory, name);
       return;
     }
-    boolean isThere = Files.exists(folder);
-    warnIf(!bind.mount().getReadonly(), bind, "can be written, so it becomes the volume " + volume(folder)
-        + (isThere ? ", which is filled from " + shown(folder) + " once: add :ro to send each change" : ""));
+    boolean isThere = Files.exists(directory);
+    warnIf(!bind.mount().getReadonly(), bind, "can be written, so it becomes the volume " + volume(directory)
+        + (isThere ? ", which is filled from " + displayPath(directory) + " once: add :ro to send each change" : ""));
     try {
       if (isThere) {
-        boolean isSecret = read(name, bind, folder, true).isPrivate();
-        change(bind, spec -> refer(spec, name, isSecret, Optional.empty(), bind));
+        boolean isSecret = read(name, bind, directory, true).isPrivate();
+        change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
       }
     } catch (SentFile.UnsendableException unsent) {
-      refuse(bind, folder, unsent);
+      reject(bind, directory, unsent);
     }
   }
 
   /** A change of the directory must not restart the services, as it would not reach them. */
-  private void keepFirstContent(Bind bind, Path folder, String name) {
+  private void keepFirstContent(Bind bind, Path directory, String name) {
     List<ContainerSpec> users = stored.services.values().stream().map(user -> user.getSpec().getTask().getContainer()).toList();
     boolean isSecret = users.stream().flatMap(user -> user.getSecretsList().stream())
         .anyMatch(secret -> secret.getSecretName().equals(name));
     boolean isConfig = users.stream().flatMap(user -> user.getConfigsList().stream())
         .anyMatch(config -> config.getConfigName().equals(name));
     if (isSecret || isConfig) {
-      change(bind, spec -> refer(spec, name, isSecret, Optional.empty(), bind));
+      change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
     }
-    if (Files.notExists(folder) || usedUp.containsKey(name)) {
+    if (Files.notExists(directory) || usedSeeds.containsKey(name)) {
       return;
     }
-    Problem changed = problem(bind, "is the volume " + volume(folder) + ", which does not get the changes of " + shown(folder)
+    Problem changed = problem(bind, "is the volume " + volume(directory) + ", which does not get the changes of "
+        + displayPath(directory)
         + ": add :ro to send them, if no task writes there");
     try {
-      read(name, bind, folder, true);
-      usedUp.put(name, changed);
+      read(name, bind, directory, true);
+      usedSeeds.put(name, changed);
     } catch (SentFile.UnsendableException grown) {
       warnings.add(changed);
     }
@@ -335,7 +340,7 @@ final class ProjectBinds {
     return project.directory().relativize(source).toString();
   }
 
-  private String shown(Path source) {
+  private String displayPath(Path source) {
     return "./" + relative(source);
   }
 

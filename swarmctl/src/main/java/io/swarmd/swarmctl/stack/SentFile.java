@@ -98,9 +98,9 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
     }
 
     PackedFile.Builder read(Path path, int depth) throws IOException, UnsendableException {
-      if (++files > PackedFiles.MOST_FILES || depth > PackedFiles.DEEPEST) {
+      if (++files > PackedFiles.MAX_FILES || depth > PackedFiles.MAX_DEPTH) {
         throw new UnsendableException(
-            "has more than " + PackedFiles.MOST_FILES + " files, or " + PackedFiles.DEEPEST + " levels of directories", true);
+            "has more than " + PackedFiles.MAX_FILES + " files, or " + PackedFiles.MAX_DEPTH + " levels of directories", true);
       }
       PackedFile.Builder file = PackedFile.newBuilder();
       PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
@@ -112,38 +112,38 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
         return file.setLink(PackedFiles.escaped(link));
       }
       if (found.isDirectory()) {
-        file.setFolder(folder(path, depth));
+        file.setFolder(directory(path, depth));
       } else if (!found.isRegularFile()) {
         throw new UnsendableException((depth == 0 ? "is" : "has " + root.relativize(path) + ", which is")
             + " a socket, pipe or device", true);
       } else {
         bytes += found.size();
-        if (bytes > PackedFiles.MOST_BYTES) {
-          throw new UnsendableException("has more than " + (PackedFiles.MOST_BYTES >> 20) + " MiB", true);
+        if (bytes > PackedFiles.MAX_BYTES) {
+          throw new UnsendableException("has more than " + (PackedFiles.MAX_BYTES >> 20) + " MiB", true);
         }
         file.setContent(ByteString.copyFrom(Files.readAllBytes(path)));
       }
       return withOwner(file, path);
     }
 
-    private PackedFolder folder(Path path, int depth) throws IOException, UnsendableException {
-      PackedFolder.Builder folder = PackedFolder.newBuilder();
+    private PackedFolder directory(Path path, int depth) throws IOException, UnsendableException {
+      PackedFolder.Builder directory = PackedFolder.newBuilder();
       try (Stream<Path> listed = Files.list(path)) {
-        for (Path inner : listed.limit(PackedFiles.MOST_FILES).sorted().toList()) {
-          folder.addFiles(read(inner, depth + 1).setName(PackedFiles.escaped(inner.getFileName())));
+        for (Path inner : listed.limit(PackedFiles.MAX_FILES).sorted().toList()) {
+          directory.addFiles(read(inner, depth + 1).setName(PackedFiles.escaped(inner.getFileName())));
         }
       }
-      return folder.build();
+      return directory.build();
     }
 
     private PackedFile.Builder withOwner(PackedFile.Builder file, Path path) throws IOException {
       Map<String, Object> unix = Files.readAttributes(path, "unix:mode,uid,gid", LinkOption.NOFOLLOW_LINKS);
       int mode = (Integer) unix.get("mode") & PackedFiles.MODE_BITS;
       int forAll = file.hasFolder() ? OTHERS_LIST : OTHERS_READ;
-      boolean isForAll = (mode & forAll) == forAll;
-      isPrivate |= !isForAll;
+      boolean isWorldReadable = (mode & forAll) == forAll;
+      isPrivate |= !isWorldReadable;
       // Only its owner or group may run a script of mode 744 or 754.
-      boolean needsOwner = keepsOwners || !isForAll || (mode & 0110) != 0 && (mode & 01) == 0;
+      boolean needsOwner = keepsOwners || !isWorldReadable || (mode & 0110) != 0 && (mode & 01) == 0;
       return needsOwner ? file.setMode(mode).setUid((Integer) unix.get("uid")).setGid((Integer) unix.get("gid"))
           : file.setMode(mode);
     }

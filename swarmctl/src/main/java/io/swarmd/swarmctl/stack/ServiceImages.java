@@ -30,18 +30,18 @@ final class ServiceImages {
   private static final int SHORT_ID = 12;
   private static final String HASH = "sha256:";
   /** For tasks without an image: they run a program of their node. */
-  private static final String THIS_MACHINE = "host:latest";
+  private static final String HOST_IMAGE = "host:latest";
 
   private final Invocation in;
   private final Project project;
   private final boolean builds;
   private final Set<String> unbuilt = new HashSet<>();
-  private final Map<String, Optional<RegistryImage>> asked = new HashMap<>();
+  private final Map<String, Optional<RegistryImage>> lookups = new HashMap<>();
   /** Names of images of this machine's Engine, by service. */
   private final Map<String, String> local = new HashMap<>();
   private final Set<String> building = new HashSet<>();
   /** Images for which no Engine could be queried. */
-  private final Set<String> unanswered = new HashSet<>();
+  private final Set<String> unresolved = new HashSet<>();
   private RegistryImages registries;
   private DockerProgram docker;
 
@@ -89,7 +89,7 @@ final class ServiceImages {
       if (found.isPresent()) {
         return with(wanted, image.contains("@") ? image : image + "@" + found.get().digest(), found.get().platforms());
       }
-      if (same.isPresent() && !image.contains("@") && unanswered.remove(image)) {
+      if (same.isPresent() && !image.contains("@") && unresolved.remove(image)) {
         in.err().println("Warning: cannot check for a newer " + image + ", as no Docker API answers at " + registries.address()
             + ": set DOCKER_HOST, or use --resolve-image never");
       }
@@ -114,10 +114,10 @@ final class ServiceImages {
 
   private Optional<RegistryImage> registryImage(ServiceSpec wanted) {
     String image = wanted.getTask().getContainer().getImage();
-    return image.equals(THIS_MACHINE) ? Optional.empty() : asked.computeIfAbsent(image, this::ask);
+    return image.equals(HOST_IMAGE) ? Optional.empty() : lookups.computeIfAbsent(image, this::lookUp);
   }
 
-  private Optional<RegistryImage> ask(String image) {
+  private Optional<RegistryImage> lookUp(String image) {
     if (registries == null) {
       registries = new RegistryImages(in);
     }
@@ -125,7 +125,7 @@ final class ServiceImages {
       Optional<RegistryImage> found = registries.find(image, in.on(StackCommands.LOGIN.name())
           ? DockerLogins.of(in::variable).find(Registry.of(image)) : Optional.empty());
       if (found.isEmpty()) {
-        unanswered.add(image);
+        unresolved.add(image);
       }
       return found;
     } catch (UnknownImageException unknown) {
@@ -137,19 +137,19 @@ final class ServiceImages {
 
   private ServiceSpec withLocal(Service service, ServiceSpec wanted, Optional<ServiceSpec> stored) {
     DockerProgram program = docker(service);
-    if (!builds && !isThere(service)) {
+    if (!builds && !isNeverPulled(service)) {
       unbuilt.add(wanted.getAnnotations().getName());
       return stored.map(ServiceSpec::getTask).map(task ->
           withLocal(wanted, task.getContainer().getImage(), task.getPlacement().getPlatformsList())).orElse(wanted);
     }
     String image = local(service);
-    List<String> platform = List.of(program.ask("image", "inspect", "--format", "{{.Os}} {{.Architecture}}",
+    List<String> platform = List.of(program.query("image", "inspect", "--format", "{{.Os}} {{.Architecture}}",
         builds ? image : service.image().orElse(repository(service))).orElse("").split(" ", -1));
     return withLocal(wanted, image, platform.size() < 2 ? List.of()
         : List.of(Platform.newBuilder().setOs(platform.get(0)).setArchitecture(platform.get(1)).build()));
   }
 
-  private static boolean isThere(Service service) {
+  private static boolean isNeverPulled(Service service) {
     return service.pullPolicy().filter("never"::equals).isPresent();
   }
 
@@ -172,28 +172,28 @@ final class ServiceImages {
       return known;
     }
     if (!building.add(service.name())) {
-      throw refusal(service, "is built from itself: remove one of the additional_contexts in the cycle");
+      throw buildError(service, "is built from itself: remove one of the additional_contexts in the cycle");
     }
     String repository = repository(service);
-    boolean isThere = isThere(service);
-    String found = isThere ? service.image().orElse(repository) : repository;
-    if (!isThere) {
+    boolean isNeverPulled = isNeverPulled(service);
+    String found = isNeverPulled ? service.image().orElse(repository) : repository;
+    if (!isNeverPulled) {
       new ImageBuild(project, service, service.build().orElseThrow(), other -> local(project.services().get(other)))
           .run(docker(service), repository, in.on(StackCommands.QUIET.name()));
     }
     // With some Engines, docker's build output is not the image id.
-    String id = docker(service).ask("image", "inspect", "--format", "{{.Id}}", found).orElseThrow(() -> new CommandException(
+    String id = docker(service).query("image", "inspect", "--format", "{{.Id}}", found).orElseThrow(() -> new CommandException(
         project.problem("is never, and the Engine here has no image " + found + ": pull or build it first", "services",
             service.name(), "pull_policy").toString()));
     String name = repository + ":" + id.substring(id.startsWith(HASH) ? HASH.length() : 0).substring(0, SHORT_ID);
-    if (builds && docker(service).ask("tag", id, name).isEmpty()) {
-      throw refusal(service, "cannot be named " + name + ": docker rejects it");
+    if (builds && docker(service).query("tag", id, name).isEmpty()) {
+      throw buildError(service, "cannot be named " + name + ": docker rejects it");
     }
     local.put(service.name(), name);
     return name;
   }
 
-  private CommandException refusal(Service service, String text) {
+  private CommandException buildError(Service service, String text) {
     return new CommandException(project.problem(text, "services", service.name(), "build").toString());
   }
 
@@ -203,7 +203,7 @@ final class ServiceImages {
       docker = DockerProgram.find(in).orElseThrow(() -> new CommandException(project.problem(
           "needs the program docker, which is not installed here: install it, or name an image of a registry", "services",
           service.name(), attribute).toString()));
-      if (docker.ask("version", "--format", "{{.Server.Version}}").isEmpty()) {
+      if (docker.query("version", "--format", "{{.Server.Version}}").isEmpty()) {
         throw new CommandException(project.problem("needs a Docker Engine, and docker reaches none: start one, set DOCKER_HOST, "
             + "or name an image of a registry", "services", service.name(), attribute).toString());
       }

@@ -70,7 +70,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
   /** The image's name in the file; the spec may add a digest. */
   static final String IMAGE_LABEL = "com.docker.stack.image";
   /** Networks that exist on every node. Services have no aliases in them. */
-  private static final Set<String> OF_NODES = Set.of("host", "bridge", "none", "default");
+  private static final Set<String> PREDEFINED_NETWORKS = Set.of("host", "bridge", "none", "default");
   private static final double NANO = 1e9;
 
   ServiceSpec spec() {
@@ -96,10 +96,10 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     project.services().keySet().stream()
         .filter(other -> service.name().contains(".") && !other.equals(service.name()))
         .filter(other -> name(project, other).equals(name(project, service.name()))).findFirst()
-        .ifPresent(other -> refuse("gets the same name on a cluster as " + other + ": rename one of them"));
+        .ifPresent(other -> reject("gets the same name on a cluster as " + other + ": rename one of them"));
     HostAddresses.validate(spec.build()).or(() -> StartOrder.validate(spec.getAnnotations()))
         .or(() -> ContainerSetting.validate(spec.getAnnotations()))
-        .ifPresent(fault -> refuse("has a wrong " + fault, "deploy", "labels"));
+        .ifPresent(fault -> reject("has a wrong " + fault, "deploy", "labels"));
     return spec.build();
   }
 
@@ -115,7 +115,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
             String.join(",", named.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()).toList()));
       }
     } catch (IllegalArgumentException wrong) {
-      refuse("has a wrong " + wrong.getMessage(), "deploy", "labels");
+      reject("has a wrong " + wrong.getMessage(), "deploy", "labels");
     }
   }
 
@@ -146,7 +146,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     return warnings;
   }
 
-  private void refuse(String text, String... path) {
+  private void reject(String text, String... path) {
     problems.add(problem(text, path));
   }
 
@@ -309,7 +309,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
             .setMode(Privileges.SeccompOpts.SeccompMode.CUSTOM).setProfile(seccompProfile(profile.split("=", 2)[1]));
         case String label when label.matches("label=(user|role|type|level):.+") ->
             selinux(label.split("[=:]", 3), privileges.getSelinuxContextBuilder());
-        default -> refuse("has " + option + ", which does not work on a cluster yet: remove it", "security_opt");
+        default -> reject("has " + option + ", which does not work on a cluster yet: remove it", "security_opt");
       }
     }
     return privileges.build();
@@ -320,7 +320,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     try {
       return ByteString.copyFromUtf8(SavedText.of(FileAccess.local().read(file)).replaceAll("\\s*\\R\\s*", ""));
     } catch (IOException | IllegalArgumentException unreadable) {
-      refuse("names a seccomp profile, but there is no readable text file " + file, "security_opt");
+      reject("names a seccomp profile, but there is no readable text file " + file, "security_opt");
       return ByteString.EMPTY;
     }
   }
@@ -372,7 +372,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     if (service.networking().networkMode().filter("none"::equals).isPresent()) {
       return List.of();
     }
-    if (service.networking().networkMode().filter(OF_NODES::contains).isPresent()) {
+    if (service.networking().networkMode().filter(PREDEFINED_NETWORKS::contains).isPresent()) {
       return List.of(NetworkAttachmentConfig.newBuilder().setTarget(service.networking().networkMode().get()).build());
     }
     return service.networking().networks().entrySet().stream()
@@ -391,7 +391,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     aliases.removeAll(place.aliases());
     aliases.remove(service.name());
     attachment.addAllAliases(place.aliases());
-    if (!OF_NODES.contains(network)) {
+    if (!PREDEFINED_NETWORKS.contains(network)) {
       attachment.addAliases(service.name()).addAllAliases(aliases);
     }
     return attachment.build();
@@ -411,7 +411,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     }
     from.memswapLimit().ifPresent(both -> {
       if (from.memory().isEmpty()) {
-        refuse("needs mem_limit, too", "memswap_limit");
+        reject("needs mem_limit, too", "memswap_limit");
       }
       to.setSwapBytes(Int64Value.of(both < 0 ? both : both - from.memory().orElse(0L)));
     });
@@ -503,7 +503,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     for (Port port : ports()) {
       int at = service.networking().ports().indexOf(port);
       if (port.published().orElse("").contains("-")) {
-        refuse("publishes one port at a range, which does not work on a cluster: name one port", "ports", Integer.toString(at));
+        reject("publishes one port at a range, which does not work on a cluster: name one port", "ports", Integer.toString(at));
         continue;
       }
       ports.add(PortConfig.newBuilder().setTargetPort(port.target())

@@ -33,7 +33,7 @@ final class SettingLabels {
 
   private static final String GPU = "gpu";
   /** No machine has more. */
-  private static final int MOST_SHARED = 64;
+  private static final int MAX_SHARED_GPUS = 64;
 
   /**
    * One row.
@@ -52,7 +52,8 @@ final class SettingLabels {
       new Row("gpus", ContainerSetting.GPUS,
           service -> GpuRequest.text(service.resources().gpus().stream().map(SettingLabels::gpus).toList())),
       new Row("runtime", ContainerSetting.RUNTIME, service -> service.isolation().runtime().orElse("")),
-      new Row("shm_size", ContainerSetting.SHM_SIZE, service -> service.resources().shmSize().map(Amounts::typed).orElse("")),
+      new Row("shm_size", ContainerSetting.SHM_SIZE, service -> service.resources().shmSize().map(Amounts::compactBytes)
+          .orElse("")),
       new Row("ipc", ContainerSetting.IPC, service -> service.isolation().ipc().orElse("")),
       new Row("pid", ContainerSetting.PID, service -> service.isolation().pid().orElse("")),
       new Row("userns_mode", ContainerSetting.USERNS_MODE, service -> service.isolation().usernsMode().orElse("")),
@@ -109,7 +110,7 @@ final class SettingLabels {
         .ifPresent(other -> problems.add(project.problem("asks for " + String.join(", ", other)
             + ", and a cluster has only devices with the capability gpu: use devices of the service",
             "services", service.name(), "deploy", "resources", "reservations", "devices")));
-    labels.put(ContainerSetting.CREATE_HOST_PATH.label(), missingFolders(project, service));
+    labels.put(ContainerSetting.CREATE_HOST_PATH.label(), missingDirectories(project, service));
     labels.values().removeIf(String::isEmpty);
     return labels;
   }
@@ -118,7 +119,7 @@ final class SettingLabels {
    * Nodes create the directories that {@code docker compose up} would create next to the file. Paths that exist here should have
    * content there too, and other paths belong to the nodes: an empty directory would hide that one is missing.
    */
-  private static String missingFolders(Project project, Service service) {
+  private static String missingDirectories(Project project, Service service) {
     return service.storage().volumes().stream()
         .filter(mount -> mount.type().equals("bind") && mount.bind().filter(Storage.Bind::createHostPath).isPresent())
         .filter(mount -> mount.source().map(Path::of)
@@ -149,7 +150,7 @@ final class SettingLabels {
    * GPU would wait for more.
    */
   private static GpuRequest shared(GpuRequest request) {
-    if (!request.isCounted() || request.count() > MOST_SHARED) {
+    if (!request.isCounted() || request.count() > MAX_SHARED_GPUS) {
       return request;
     }
     List<String> ids = request.count() == GpuRequest.ALL ? List.of("all")

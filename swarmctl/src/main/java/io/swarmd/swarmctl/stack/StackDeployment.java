@@ -52,7 +52,7 @@ final class StackDeployment {
     this.project = project;
     wanted = new StackSpecs(project, problems);
     wanted.warnings.forEach(this::warn);
-    refuseProblems();
+    failOnProblems();
     stored = new StoredStack(in, project, wanted);
     check = new DeployCheck(project, wanted, stored, problems);
     wanted.services.replaceAll(this::withStoredMode);
@@ -70,7 +70,7 @@ final class StackDeployment {
   static TestDeploymentRequest specs(Invocation in, Project project) {
     StackDeployment deployment = new StackDeployment(in, project);
     deployment.translateBinds(deployment.allowedPaths().orElse(Set.of())::contains);
-    deployment.refuseProblems();
+    deployment.failOnProblems();
     return deployment.check.request();
   }
 
@@ -80,21 +80,21 @@ final class StackDeployment {
     ProjectBinds binds = translateBinds(path -> allowed.map(paths -> paths.contains(path)).orElse(isOnNode));
     FirstHealthCheck.waitFor(in, wanted.services);
     check.checkStored();
-    refuseProblems();
+    failOnProblems();
     List<Service> removed = in.on(StackCommands.PRUNE.name()) ? orphans() : List.of();
-    Set<String> sameSecrets = check.askManagers(in, removed);
-    refuseProblems();
+    Set<String> sameSecrets = check.testOnManagers(in, removed);
+    failOnProblems();
     warnOfBridges();
     binds.warnings.stream().distinct().forEach(this::warn);
-    binds.usedUp.forEach((name, changed) -> {
+    binds.usedSeeds.forEach((name, changed) -> {
       wanted.secrets.remove(name);
       ConfigSpec config = wanted.configs.remove(name);
       if (config == null ? !sameSecrets.contains(name) : !stored.has(config)) {
         warn(changed);
       }
     });
-    ImageVolumes ofImages = new ImageVolumes(project, wanted, stored.services);
-    ofImages.keepStored();
+    ImageVolumes imageVolumes = new ImageVolumes(project, wanted, stored.services);
+    imageVolumes.keepStored();
     StackVolumes volumes = new StackVolumes(in, project, wanted.services, stored.services);
     volumes.check();
 
@@ -103,10 +103,10 @@ final class StackDeployment {
     wanted.services.replaceAll((name, spec) ->
         images.choose(wanted.source(name), spec, Optional.ofNullable(stored.services.get(name)).map(Service::getSpec)));
     // Members may not query nodes for images.
-    if (allowed.isEmpty() && ofImages.follow(in, () -> olderManager().isEmpty())) {
+    if (allowed.isEmpty() && imageVolumes.syncMounts(in, () -> olderManager().isEmpty())) {
       volumes.check();
     }
-    ofImages.warnings().forEach(this::warn);
+    imageVolumes.warnings().forEach(this::warn);
     if (isDryRun) {
       DeployPreview preview = new DeployPreview(wanted, stored, sameSecrets, images.unbuilt());
       List<String> lines = new ArrayList<>();
@@ -122,13 +122,13 @@ final class StackDeployment {
     StackWriter writer = new StackWriter(in, wanted, stored);
     removed.forEach(writer::remove);
     writer.putObjects();
-    volumes.make();
+    volumes.storeHomes();
     List<Service> deployed = writer.putServices();
     writer.removeUnusedFiles();
     StackProgress.follow(in, project.name(), deployed);
   }
 
-  private void refuseProblems() {
+  private void failOnProblems() {
     if (!problems.isEmpty()) {
       throw new CommandException(problems.stream().map(Problem::toString).distinct().collect(Collectors.joining("\n")));
     }
@@ -136,15 +136,15 @@ final class StackDeployment {
 
   private ProjectBinds translateBinds(Predicate<Path> mayUseInPlace) {
     ProjectBinds binds = new ProjectBinds(project, wanted, stored, mayUseInPlace, in.on(StackCommands.SEND_FILES.name()),
-        this::noFolders, problems);
+        this::noDirectories, problems);
     binds.translate();
     return binds;
   }
 
   /** Why the cluster does not support packed directories. Users who cannot see nodes get the managers' error instead. */
-  private Optional<String> noFolders() {
+  private Optional<String> noDirectories() {
     return olderManager().or(() -> Optional.of("no node has both swarmd and a Docker Engine")
-        .filter(_ -> !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksFolders)));
+        .filter(_ -> !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksDirectories)));
   }
 
   private Optional<String> olderManager() {
@@ -155,7 +155,7 @@ final class StackDeployment {
         nodes = List.of();
       }
     }
-    return new Need(Release.FOURTH, "that").refusal(nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList());
+    return new Need(Release.FOURTH, "that").rejection(nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList());
   }
 
   /** The paths that a member of a team may mount; empty for users who may mount all. */

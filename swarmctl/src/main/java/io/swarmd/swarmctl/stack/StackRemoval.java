@@ -25,8 +25,8 @@ import java.util.Optional;
 final class StackRemoval {
 
   /** Networks are free once the managers have told the nodes to stop the tasks of removed services. */
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+  private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
   private record Removal(String kind, Annotations annotations, Runnable removal) {
 
@@ -53,7 +53,7 @@ final class StackRemoval {
     for (Removal object : found) {
       in.out().println("Removing " + object);
       in.out().flush();
-      fault(in, object).ifPresent(reason -> faults.add(object + ": " + reason));
+      tryRemove(in, object).ifPresent(reason -> faults.add(object + ": " + reason));
     }
     if (!faults.isEmpty()) {
       throw new CommandException("not all of stack " + stack + " was removed: " + String.join("; ", faults));
@@ -81,8 +81,8 @@ final class StackRemoval {
   }
 
   /** Removes an object, and returns why it is still there; empty when it is gone. */
-  private static Optional<String> fault(Invocation in, Removal object) {
-    for (long began = in.nanos();; in.sleep(LOOK_AGAIN)) {
+  private static Optional<String> tryRemove(Invocation in, Removal object) {
+    for (long began = in.nanos();; in.sleep(RETRY_INTERVAL)) {
       try {
         object.removal.run();
         return Optional.empty();
@@ -91,7 +91,7 @@ final class StackRemoval {
         if (code == Status.Code.NOT_FOUND) {
           return Optional.empty();
         }
-        if (code != Status.Code.FAILED_PRECONDITION || in.nanos() - began > LONGEST_WAIT.toNanos()) {
+        if (code != Status.Code.FAILED_PRECONDITION || in.nanos() - began > REMOVAL_TIMEOUT.toNanos()) {
           return Optional.of(FailureReason.of(refused.getStatus()));
         }
       }

@@ -56,34 +56,34 @@ final class StackVolumes {
   void check() {
     groups = List.of();
     List<String> names = wanted.values().stream().map(spec -> withNames(spec, true)).flatMap(spec -> mounts(spec).stream()
-            .filter(mount -> mount.getType() == Mount.Type.VOLUME || isInProject(mount) && !isSettingsFromBefore(mount))
+            .filter(mount -> mount.getType() == Mount.Type.VOLUME || isInProject(mount) && !isExistingReadOnlyBind(mount))
             .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()))
         .filter(VolumeNames::isValid).distinct().toList();
-    Optional<ListLocalVolumesResponse> answer = names.isEmpty() ? Optional.of(ListLocalVolumesResponse.getDefaultInstance())
+    Optional<ListLocalVolumesResponse> response = names.isEmpty() ? Optional.of(ListLocalVolumesResponse.getDefaultInstance())
         : LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().addAllNames(names));
-    String noHomes = answer.map(ListLocalVolumesResponse::getNoHomes).orElse("the manager's swarmd is too old");
+    String noHomes = response.map(ListLocalVolumesResponse::getNoHomes).orElse("the manager's swarmd is too old");
     wanted.replaceAll((_, spec) -> withNames(spec, noHomes.isEmpty()));
-    wanted.values().forEach(this::warnOfNameless);
+    wanted.values().forEach(this::warnOfAnonymousVolumes);
     if (names.isEmpty()) {
       return;
     }
     List<Node> nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
     if (nodes.size() > 1) {
-      wanted.values().forEach(spec -> warnOfFolders(spec, noHomes.isEmpty()));
+      wanted.values().forEach(spec -> warnOfDirectories(spec, noHomes.isEmpty()));
     }
     if (!noHomes.isEmpty()) {
       List<String> local = wanted.values().stream().flatMap(spec -> VolumeNames.of(spec).stream())
-          .filter(name -> !VolumeNames.isFolder(name)).distinct().toList();
+          .filter(name -> !VolumeNames.isDirectory(name)).distinct().toList();
       if (nodes.size() > 1 && !local.isEmpty()) {
         warn(List.of("tasks may start on a node that lacks the data of " + String.join(", ", local) + ": " + noHomes));
       }
       return;
     }
     boolean isOnNode = Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null));
-    HomePlan plan = new HomePlan(wanted, stored, answer.orElseThrow(), nodes, isOnNode,
+    HomePlan plan = new HomePlan(wanted, stored, response.orElseThrow(), nodes, isOnNode,
         in.on(StackCommands.KEEP_DATA.name()), name -> LocalVolumes.measured(in, name));
-    if (!plan.refusals().isEmpty()) {
-      throw new CommandException(String.join("\n", plan.refusals()) + "\nNothing was changed.");
+    if (!plan.errors().isEmpty()) {
+      throw new CommandException(String.join("\n", plan.errors()) + "\nNothing was changed.");
     }
     warn(plan.warnings());
     groups = plan.groups();
@@ -101,7 +101,7 @@ final class StackVolumes {
         continue;
       }
       String what = VolumeNames.describe(name) + " on " + old.getNodeName();
-      successors(name).filter(VolumeNames::isFolder).filter(next -> VolumeNames.isFolder(name) && groups.stream()
+      successors(name).filter(VolumeNames::isDirectory).filter(next -> VolumeNames.isDirectory(name) && groups.stream()
           .anyMatch(group -> group.fresh().contains(next) && !group.nodeId().equals(old.getNodeId()))).findFirst()
           .ifPresent(next -> {
             throw new CommandException("the stack has its data in " + what + ", and would get " + VolumeNames.describe(next)
@@ -126,8 +126,8 @@ final class StackVolumes {
   /**
    * Whether running services read the directory from their nodes, and none writes to it. The fix is to upload it, not to pin it.
    */
-  private boolean isSettingsFromBefore(Mount folder) {
-    Predicate<Mount> same = mount -> mount.getSource().equals(folder.getSource());
+  private boolean isExistingReadOnlyBind(Mount directory) {
+    Predicate<Mount> same = mount -> mount.getSource().equals(directory.getSource());
     return wanted.values().stream().flatMap(spec -> mounts(spec).stream()).filter(same).allMatch(Mount::getReadonly)
         && stored.values().stream().flatMap(service -> mounts(service.getSpec()).stream()).anyMatch(same);
   }
@@ -148,14 +148,15 @@ final class StackVolumes {
    */
   private ServiceSpec withNames(ServiceSpec spec, boolean alsoNew) {
     if (!spec.hasReplicated() || Schedule.isSet(spec.getAnnotations())
-        || mounts(spec).stream().noneMatch(SlotVolumes::isNameless)) {
+        || mounts(spec).stream().noneMatch(SlotVolumes::isAnonymous)) {
       return spec;
     }
     ServiceSpec.Builder named = spec.toBuilder();
     for (Mount.Builder mount : named.getTaskBuilder().getContainerBuilder().getMountsBuilderList()) {
       String name = SlotVolumes.template(spec.getAnnotations().getName(), mount.getTarget());
-      if (SlotVolumes.isNameless(mount.build()) && !VolumeNames.hasOptedOut(mount.build()) && storedMount(spec, mount.getTarget())
-          .map(old -> old.getSource().equals(name) || alsoNew && !SlotVolumes.isNameless(old)).orElse(alsoNew)) {
+      if (SlotVolumes.isAnonymous(mount.build()) && !VolumeNames.hasOptedOut(mount.build())
+          && storedMount(spec, mount.getTarget())
+          .map(old -> old.getSource().equals(name) || alsoNew && !SlotVolumes.isAnonymous(old)).orElse(alsoNew)) {
         mount.setSource(name);
       }
     }
@@ -167,9 +168,9 @@ final class StackVolumes {
         .flatMap(service -> mounts(service.getSpec()).stream()).filter(mount -> mount.getTarget().equals(target)).findFirst();
   }
 
-  private void warnOfNameless(ServiceSpec spec) {
+  private void warnOfAnonymousVolumes(ServiceSpec spec) {
     if (spec.hasReplicated() && !Schedule.isSet(spec.getAnnotations()) && !Sticky.isOn(spec)) {
-      warn(mounts(spec).stream().filter(mount -> SlotVolumes.isNameless(mount) && !VolumeNames.hasOptedOut(mount)
+      warn(mounts(spec).stream().filter(mount -> SlotVolumes.isAnonymous(mount) && !VolumeNames.hasOptedOut(mount)
               && storedMount(spec, mount.getTarget()).isPresent())
           .map(mount -> "each new task of " + spec.getAnnotations().getName() + " has an empty volume at " + mount.getTarget()
               + ": save what is there, and give the volume a name").toList());
@@ -177,7 +178,7 @@ final class StackVolumes {
   }
 
   /** Paths next to the Compose file exist on this machine only. Where they get no home, the tasks may run on others. */
-  private void warnOfFolders(ServiceSpec spec, boolean homes) {
+  private void warnOfDirectories(ServiceSpec spec, boolean homes) {
     for (Mount mount : mounts(spec)) {
       if (isInProject(mount) && !mount.getReadonly() && !(homes && VolumeNames.followsHome(mount, spec))) {
         warn(List.of(spec.getAnnotations().getName() + " mounts " + mount.getSource()
@@ -186,14 +187,14 @@ final class StackVolumes {
     }
   }
 
-  /** What {@link #make} would do, a line for each new home. */
+  /** What {@link #storeHomes} would do, a line for each new home. */
   List<String> plan() {
     return groups.stream().flatMap(group -> group.names().stream().filter(group.fresh()::contains)
         .map(name -> "Would keep " + place(name, group.nodeName(), group))).toList();
   }
 
   /** Stores the homes. Call this before services are stored, or their first tasks go to any node. */
-  void make() {
+  void storeHomes() {
     CreateHomesRequest.Builder request = CreateHomesRequest.newBuilder();
     // Platforms were added to the specs after the check.
     groups.stream().filter(group -> !group.fresh().isEmpty()).forEach(group -> request.addGroupsBuilder()

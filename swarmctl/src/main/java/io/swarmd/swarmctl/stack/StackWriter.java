@@ -43,16 +43,16 @@ import java.util.function.Supplier;
 record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
 
   /** Managers write to services all the time, but never so often that this many updates in a row fail. */
-  private static final int TRIES = 20;
-  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final int MAX_ATTEMPTS = 20;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
-  private void say(String what) {
+  private void print(String what) {
     in.out().println(what);
     in.out().flush();
   }
 
   void remove(Service service) {
-    say("Removing service " + StoredStack.name(service));
+    print("Removing service " + StoredStack.name(service));
     in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build());
     stored.services.remove(StoredStack.name(service));
   }
@@ -61,7 +61,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
   void putObjects() {
     wanted.networks.forEach((name, spec) -> {
       if (!stored.networks.containsKey(name)) {
-        say("Creating network " + name);
+        print("Creating network " + name);
         in.warn(LabelWarnings.of(Target.NETWORK, spec.getAnnotations().getLabelsMap()));
         stored.networks.put(name,
             in.control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build()).getNetwork().getId());
@@ -71,7 +71,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
     wanted.configs.forEach((name, spec) -> stored.configs.put(name, put(name, spec)));
     wanted.volumes.forEach((name, spec) -> {
       if (!stored.volumes.contains(name)) {
-        say("Creating volume " + name);
+        print("Creating volume " + name);
         in.warn(LabelWarnings.of(Target.VOLUME, spec.getAnnotations().getLabelsMap()));
         in.control().createVolume(CreateVolumeRequest.newBuilder().setSpec(spec).build());
       }
@@ -82,7 +82,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
     in.warn(LabelWarnings.of(Target.SECRET, spec.getAnnotations().getLabelsMap()));
     Secret secret = stored.secrets.get(name);
     if (secret == null) {
-      say("Creating secret " + name);
+      print("Creating secret " + name);
       return in.control().createSecret(CreateSecretRequest.newBuilder().setSpec(spec).build()).getSecret();
     }
     return in.control().updateSecret(UpdateSecretRequest.newBuilder().setSecretId(secret.getId())
@@ -93,7 +93,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
     in.warn(LabelWarnings.of(Target.CONFIG, spec.getAnnotations().getLabelsMap()));
     Config config = stored.configs.get(name);
     if (config == null) {
-      say("Creating config " + name);
+      print("Creating config " + name);
       return in.control().createConfig(CreateConfigRequest.newBuilder().setSpec(spec).build()).getConfig();
     }
     return in.control().updateConfig(UpdateConfigRequest.newBuilder().setConfigId(config.getId())
@@ -111,21 +111,21 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
 
   /** The advice on labels of other programs depends on whether such a program runs, and it may be a later service. */
   private static boolean isAdvisedLast(ServiceSpec spec) {
-    return ExecJob.isEnabled(spec) || Schedule.isOfHelper(spec.getAnnotations()) || Scaling.isSet(spec.getAnnotations());
+    return ExecJob.isEnabled(spec) || Schedule.usesHelperLabels(spec.getAnnotations()) || Scaling.isSet(spec.getAnnotations());
   }
 
   private Service put(ServiceSpec spec) {
     String name = spec.getAnnotations().getName();
     Service service = stored.services.get(name);
     if (service == null) {
-      say("Creating service " + name);
+      print("Creating service " + name);
       CreateServiceResponse created = withFreePorts(() -> in.control().createService(CreateServiceRequest.newBuilder()
           .setSpec(withLogin(spec)).setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build()));
       ManagerWarnings.print(in, created.getCountWarning());
       in.warn(created.hasAdvice() ? created.getAdvice().getWarningsList() : ofOlderLeader(created.getService()));
       return created.getService();
     }
-    say("Updating service " + name + " (id: " + service.getId() + ")");
+    print("Updating service " + name + " (id: " + service.getId() + ")");
     UpdateServiceResponse updated = withFreePorts(() -> update(service, spec));
     ManagerWarnings.print(in, updated.getCountWarning());
     in.warn(updated.hasAdvice() ? updated.getAdvice().getWarningsList() : ofOlderLeader(updated.getService()));
@@ -141,9 +141,9 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
           .setResolveImage(BoolValue.of(false))
             .setServiceVersion(service.getMeta().getVersion()).setSpec(withLogin(StoredStack.kept(spec, service.getSpec())))
             .setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build());
-      } catch (StatusRuntimeException refused) {
-        if (tries == TRIES || !ReasonCode.OUT_OF_SEQUENCE.isIn(refused.getMessage())) {
-          throw refused;
+      } catch (StatusRuntimeException rejected) {
+        if (tries == MAX_ATTEMPTS || !ReasonCode.OUT_OF_SEQUENCE.isIn(rejected.getMessage())) {
+          throw rejected;
         }
         service = in.control().getService(GetServiceRequest.newBuilder().setServiceId(seen.getId()).build()).getService();
       }
@@ -155,11 +155,11 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
     for (int tries = 1;; tries++) {
       try {
         return call.get();
-      } catch (StatusRuntimeException refused) {
-        if (tries == TRIES || !ReasonCode.PORT_IN_USE.isIn(refused.getMessage())) {
-          throw refused;
+      } catch (StatusRuntimeException rejected) {
+        if (tries == MAX_ATTEMPTS || !ReasonCode.PORT_IN_USE.isIn(rejected.getMessage())) {
+          throw rejected;
         }
-        in.sleep(PAUSE);
+        in.sleep(RETRY_DELAY);
       }
     }
   }
@@ -191,16 +191,16 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
     try {
       UnusedFiles unused = UnusedFiles.find(in, stored, List.of());
       unused.secrets().forEach((name, secret) -> {
-        say("Removing secret " + name);
+        print("Removing secret " + name);
         in.control().removeSecret(RemoveSecretRequest.newBuilder().setSecretId(secret.getId()).build());
       });
       unused.configs().forEach((name, config) -> {
-        say("Removing config " + name);
+        print("Removing config " + name);
         in.control().removeConfig(RemoveConfigRequest.newBuilder().setConfigId(config.getId()).build());
       });
-    } catch (StatusRuntimeException refused) {
+    } catch (StatusRuntimeException rejected) {
       // The stack is deployed, and the next deploy tries again.
-      in.warn(List.of("files that the stack no longer mounts stay: " + FailureReason.of(refused.getStatus())));
+      in.warn(List.of("files that the stack no longer mounts stay: " + FailureReason.of(rejected.getStatus())));
     }
   }
 }

@@ -13,7 +13,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
-import io.swarmd.model.files.SentName;
+import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.swarmctl.command.Invocation;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +40,7 @@ final class StoredStack {
     StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
     in.control().listNetworks(ListNetworksRequest.getDefaultInstance()).getNetworksList()
         .forEach(network -> networks.put(network.getSpec().getAnnotations().getName(), network.getId()));
-    String sent = SentName.prefix(project.name());
+    String sent = UploadedFileName.prefix(project.name());
     in.control().listSecrets(ListSecretsRequest.newBuilder().setFilters(ListSecretsRequest.Filters.newBuilder()
             .addAllNames(names(project.secrets())).addNamePrefixes(sent)).build()).getSecretsList()
         .forEach(secret -> secrets.put(secret.getSpec().getAnnotations().getName(), secret));

@@ -50,7 +50,7 @@ final class UnsupportedAttributes {
     Fields written = (Fields) ((Fields) project.source().get("services")).get(name);
     service.attributes().stream().filter(attribute -> !SUPPORTED.contains(attribute) && !attribute.startsWith("x-"))
         .filter(attribute -> !SettingLabels.ATTRIBUTES.contains(attribute))
-        .filter(attribute -> says(Value.plain(written.get(attribute))))
+        .filter(attribute -> isSet(Value.plain(written.get(attribute))))
         .forEach(attribute -> problems.add(
             project.problem(ADVICE.getOrDefault(attribute, NOT_YET), "services", name, attribute)));
     if (service.image().isEmpty() && service.build().isEmpty()) {
@@ -72,7 +72,7 @@ final class UnsupportedAttributes {
     });
   }
 
-  private static boolean says(Object value) {
+  private static boolean isSet(Object value) {
     return switch (value) {
       case null -> false;
       case Boolean flag -> flag;

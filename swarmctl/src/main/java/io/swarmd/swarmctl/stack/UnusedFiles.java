@@ -4,7 +4,7 @@ import io.swarmd.api.Config;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.files.SentName;
+import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.service.VersionCommands;
 import java.util.Collection;
@@ -16,22 +16,23 @@ import java.util.stream.Stream;
 /** The secrets and configs of mounts, by name, that no service of a stack uses in any version a rollback can reach. */
 record UnusedFiles(Map<String, Secret> secrets, Map<String, Config> configs) {
 
-  /** @param coming specs that are not stored yet */
-  static UnusedFiles find(Invocation in, StoredStack stored, Collection<ServiceSpec> coming) {
+  /** @param pending specs that are not stored yet */
+  static UnusedFiles find(Invocation in, StoredStack stored, Collection<ServiceSpec> pending) {
     UnusedFiles unused = new UnusedFiles(new TreeMap<>(stored.secrets), new TreeMap<>(stored.configs));
-    unused.secrets.values().removeIf(secret -> !SentName.isOf(secret.getSpec().getAnnotations()));
-    unused.configs.values().removeIf(config -> !SentName.isOf(config.getSpec().getAnnotations()));
-    coming.forEach(unused::spare);
-    stored.services.values().forEach(service -> List.of(service.getSpec(), service.getPreviousSpec()).forEach(unused::spare));
+    unused.secrets.values().removeIf(secret -> !UploadedFileName.isUploadedFile(secret.getSpec().getAnnotations()));
+    unused.configs.values().removeIf(config -> !UploadedFileName.isUploadedFile(config.getSpec().getAnnotations()));
+    pending.forEach(unused::excludeUsedBy);
+    stored.services.values().forEach(service -> List.of(service.getSpec(), service.getPreviousSpec())
+        .forEach(unused::excludeUsedBy));
     for (Service service : stored.services.values()) {
       if (!unused.names().isEmpty()) {
-        VersionCommands.versions(in, service).forEach(version -> unused.spare(version.getSpec()));
+        VersionCommands.versions(in, service).forEach(version -> unused.excludeUsedBy(version.getSpec()));
       }
     }
     return unused;
   }
 
-  private void spare(ServiceSpec spec) {
+  private void excludeUsedBy(ServiceSpec spec) {
     spec.getTask().getContainer().getSecretsList().forEach(secret -> secrets.remove(secret.getSecretName()));
     spec.getTask().getContainer().getConfigsList().forEach(config -> configs.remove(config.getConfigName()));
   }

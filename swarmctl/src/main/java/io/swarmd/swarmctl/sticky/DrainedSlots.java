@@ -23,15 +23,15 @@ public final class DrainedSlots {
 
   public static final Flag DETACH = Flag.toggle("--detach", "-d", "do not wait until data has moved");
 
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   /** A slot is without a task, or has an outdated error, for a moment while its task is replaced. */
   private static final int POLLS_UNTIL_STUCK = 4;
 
   private final Invocation in;
   private final String nodeId;
   /** The last line printed for each slot that had its data on the node. */
-  private final Map<String, String> said = new HashMap<>();
-  private final Map<String, Integer> stuckLooks = new HashMap<>();
+  private final Map<String, String> lastPrinted = new HashMap<>();
+  private final Map<String, Integer> stuckPolls = new HashMap<>();
   private final Set<String> left = new LinkedHashSet<>();
 
   private DrainedSlots(Invocation in, String nodeId) {
@@ -47,17 +47,18 @@ public final class DrainedSlots {
   public static Runnable of(Invocation in, String nodeId) {
     DrainedSlots slots = new DrainedSlots(in, nodeId);
     for (Service service : slots.services()) {
-      slots.homes(service).stream().filter(slots::isHere).forEach(shown -> slots.said.put(StickySlots.name(service, shown), ""));
+      slots.homes(service).stream().filter(slots::isHere).forEach(shown -> slots.lastPrinted.put(StickySlots.name(service, shown),
+          ""));
     }
     return slots::follow;
   }
 
   private void follow() {
-    if (said.isEmpty()) {
+    if (lastPrinted.isEmpty()) {
       return;
     }
     while (poll() && !in.on(DETACH.name())) {
-      in.sleep(LOOK);
+      in.sleep(POLL_INTERVAL);
       if (!NodeFitness.drained(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(nodeId).build()).getNode())) {
         throw new CommandException("the node is not drained any more");
       }
@@ -75,7 +76,7 @@ public final class DrainedSlots {
     for (Service service : services()) {
       for (ShownHome shown : homes(service)) {
         String name = StickySlots.name(service, shown);
-        if (said.containsKey(name)) {
+        if (lastPrinted.containsKey(name)) {
           underWay |= poll(name, shown, Sticky.of(service.getSpec()));
         }
       }
@@ -85,29 +86,29 @@ public final class DrainedSlots {
 
   private boolean poll(String name, ShownHome shown, Sticky mode) {
     if (!isHere(shown)) {
-      say(name, "has its data on " + shown.node() + " now");
+      report(name, "has its data on " + shown.node() + " now");
       return false;
     }
     String idle = "has no task; its data stays on " + shown.node();
     if (mode != Sticky.MOVE) {
-      say(name, shown.use() == Use.IDLE ? idle : "waits for " + shown.node() + ", which has its data");
+      report(name, shown.use() == Use.IDLE ? idle : "waits for " + shown.node() + ", which has its data");
       return false;
     }
     left.add(name);
     if (shown.use() == Use.IDLE || shown.use() == Use.WAITING) {
-      boolean stuck = stuckLooks.merge(name, 1, Integer::sum) >= POLLS_UNTIL_STUCK || in.on(DETACH.name());
+      boolean stuck = stuckPolls.merge(name, 1, Integer::sum) >= POLLS_UNTIL_STUCK || in.on(DETACH.name());
       if (stuck) {
-        say(name, shown.use() == Use.IDLE ? idle : shown.text());
+        report(name, shown.use() == Use.IDLE ? idle : shown.text());
       }
       return !stuck;
     }
-    stuckLooks.remove(name);
-    say(name, shown.use() == Use.MOVING ? shown.text() : "stops, so that its data can move");
+    stuckPolls.remove(name);
+    report(name, shown.use() == Use.MOVING ? shown.text() : "stops, so that its data can move");
     return true;
   }
 
-  private void say(String name, String text) {
-    if (!text.equals(said.put(name, text))) {
+  private void report(String name, String text) {
+    if (!text.equals(lastPrinted.put(name, text))) {
       in.out().println(VisibleText.message(name + " " + text));
     }
   }

@@ -90,7 +90,7 @@ public final class StickySlots {
         .filter(resource -> resource.getId().equals(SlotHome.id(service.getId(), slot))).toList();
     ShownHome shown = of(in, service, stored).stream().findFirst()
         .orElseThrow(() -> new CommandException(typed + " has no node to forget"));
-    shown.refusalToForget(typed).ifPresent(why -> {
+    shown.forgetRejection(typed).ifPresent(why -> {
       throw new CommandException(why);
     });
     List<String> mounted = spec.getTask().getContainer().getMountsList().stream()
@@ -119,7 +119,7 @@ public final class StickySlots {
       throw new CommandException("nothing was changed");
     }
     SlotHome old = slot.shown().home();
-    change(in, slot, SlotHome.on(node, old.serviceId(), old.slot()).given(slot.stored()), node.getId());
+    change(in, slot, SlotHome.on(node, old.serviceId(), old.slot()).pinnedByUser(slot.stored()), node.getId());
     in.out().println(typed + " has its home on " + NodeName.of(node));
   }
 

@@ -99,7 +99,7 @@ public final class TaskHistory {
     ListTasksRequest.Filters.Builder filters = FILTERS.ask(in, ListTasksRequest.Filters.newBuilder());
     Set<String> numberedFromZero = selection.addTo(filters, in);
     List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder().setFilters(filters).build()).getTasksList();
-    RowData data = new RowData(new Names(in).learn(tasks), TaskRoles.ask(in, tasks),
+    RowData data = new RowData(new Names(in).learn(tasks), TaskRoles.fetch(in, tasks),
         in.on(Output.QUIET.name()) ? WaitingReasons.NONE : WaitingReasons.ask(in, tasks), in.on(NO_TRUNC.name()), in.now());
     return history(FILTERS.apply(in, tasks.stream().map(task -> {
       boolean numbered = task.getSlot() != 0 || numberedFromZero.contains(task.getServiceId());

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 record TaskRoles(Map<String, Service> services) {
 
   /** Queries only services that have such updates. */
-  static TaskRoles ask(Invocation in, List<Task> tasks) {
+  static TaskRoles fetch(Invocation in, List<Task> tasks) {
     List<String> ids = tasks.stream().filter(task -> task.getTaskSet() != 0
         || task.getServiceAnnotations().containsLabels(RolloutPolicy.CANARY)
         || task.getServiceAnnotations().containsLabels(RolloutPolicy.UPDATE)).map(Task::getServiceId).distinct().toList();

@@ -22,7 +22,7 @@ public final class TaskTable {
     Columns table = Columns.table(4,
         cells(hasGpus, "Task ID", "Service", "Slot", "Image", "Desired State", "Last State", "Node", "GPUs"));
     Names names = new Names(in).learn(tasks);
-    TaskRoles roles = TaskRoles.ask(in, tasks);
+    TaskRoles roles = TaskRoles.fetch(in, tasks);
     tasks.stream()
         .filter(task -> all || TaskStates.wanted(task))
         .sorted(Comparator.comparing(Task::getSlot, Long::compareUnsigned).thenComparing(TaskTable::newestFirst))

@@ -45,8 +45,8 @@ import java.util.stream.Collectors;
 /** {@code service top} and {@code node top}: the resource usage of services, nodes and their tasks, busiest first. */
 public final class TopCommands {
 
-  private static final long SECONDS = 10;
-  private static final String WHY_NONE =
+  private static final long TIMEOUT_SECONDS = 10;
+  private static final String NO_USAGE_HINT =
       "usage data comes within 20 s after a task starts or the leader changes; stock Docker Engines send none";
 
   /**
@@ -128,7 +128,7 @@ public final class TopCommands {
     return Scaling.of(spec).map(scaling -> scaling.targets().stream().map(target -> {
       boolean cpu = target.kind() == ScalingTarget.Kind.CPU;
       double used = cpu ? row.use().getCpus() : (double) row.use().getMemoryBytes();
-      double whole = target.kind().whole(spec.getTask().getResources()) * row.usage.getTasks();
+      double whole = target.kind().baseline(spec.getTask().getResources()) * row.usage.getTasks();
       boolean known = cpu ? row.use().hasCpus() : target.kind() == ScalingTarget.Kind.MEMORY && row.use().hasMemoryBytes();
       return target.text() + (known ? " (now " + Math.round(100 * used / whole) + "%)" : "");
     }).collect(Collectors.joining(", "))).orElse(UsageFormat.NONE);
@@ -181,14 +181,14 @@ public final class TopCommands {
   private static <T> void explainGaps(Invocation in, List<Row<T>> rows) {
     long missing = rows.stream().mapToLong(row -> Math.max(0, row.tasks - row.usage.getTasks())).sum();
     if (rows.stream().noneMatch(row -> row.usage.getTasks() > 0)) {
-      in.err().println("no usage data: " + (missing == 0 ? "no task runs" : WHY_NONE));
+      in.err().println("no usage data: " + (missing == 0 ? "no task runs" : NO_USAGE_HINT));
     } else if (missing > 0) {
-      in.err().println((missing == 1 ? "1 task has" : missing + " tasks have") + " no usage data: " + WHY_NONE);
+      in.err().println((missing == 1 ? "1 task has" : missing + " tasks have") + " no usage data: " + NO_USAGE_HINT);
     }
   }
 
   private static List<Row<Service>> serviceRows(Invocation in, List<Service> services) {
-    Function<String, UsageOf> usage = byId(ask(in, ListUsageRequest.newBuilder()).getServicesList());
+    Function<String, UsageOf> usage = byId(queryUsage(in, ListUsageRequest.newBuilder()).getServicesList());
     Map<String, ServiceStatus> statuses = Statuses.of(in, services);
     return services.stream().map(service -> new Row<>(service, service.getSpec().getAnnotations().getName(),
         statuses.getOrDefault(service.getId(), ServiceStatus.getDefaultInstance()).getRunningTasks(),
@@ -196,9 +196,9 @@ public final class TopCommands {
   }
 
   private static List<Row<Node>> nodeRows(Invocation in, List<Node> nodes) {
-    Function<String, UsageOf> usage = byId(ask(in, ListUsageRequest.newBuilder()).getNodesList());
+    Function<String, UsageOf> usage = byId(queryUsage(in, ListUsageRequest.newBuilder()).getNodesList());
     // The leader has counted the tasks, so that they need not all be listed.
-    Map<String, Integer> tasks = in.capacity().withDeadlineAfter(SECONDS, TimeUnit.SECONDS).listNodeCapacities(
+    Map<String, Integer> tasks = in.capacity().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listNodeCapacities(
         ListNodeCapacitiesRequest.newBuilder().addAllNodeIds(nodes.stream().map(Node::getId).toList()).build())
         .getNodesList().stream().collect(Collectors.toMap(NodeCapacity::getNodeId, NodeCapacity::getTasks));
     return nodes.stream().map(node -> new Row<>(node, Names.of(node).isEmpty() ? node.getId() : Names.of(node),
@@ -209,7 +209,7 @@ public final class TopCommands {
     Filters<ListTasksRequest.Filters.Builder, Placed> filters = taskFilters();
     List<Task> tasks =
         in.control().listTasks(ListTasksRequest.newBuilder().setFilters(filters.ask(in, which)).build()).getTasksList();
-    Function<String, UsageOf> usage = byId(ask(in, of.setTasks(true)).getTasksList());
+    Function<String, UsageOf> usage = byId(queryUsage(in, of.setTasks(true)).getTasksList());
     Names names = new Names(in).learn(tasks);
     // A task that should stop uses its node until it has. One on a lost node also seems to run, but has no metrics.
     List<Placed> running = tasks.stream()
@@ -220,9 +220,9 @@ public final class TopCommands {
         .map(placed -> new Row<>(placed, names.task(placed.task), 1, usage.apply(placed.task.getId()))).toList();
   }
 
-  private static ListUsageResponse ask(Invocation in, ListUsageRequest.Builder request) {
+  private static ListUsageResponse queryUsage(Invocation in, ListUsageRequest.Builder request) {
     try {
-      return in.usage().withDeadlineAfter(SECONDS, TimeUnit.SECONDS).listUsage(request.build());
+      return in.usage().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listUsage(request.build());
     } catch (StatusRuntimeException unanswered) {
       if (unanswered.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
         throw new CommandException("no usage data: this manager or the leader is of an earlier release, or a Docker Engine");

@@ -24,18 +24,18 @@ final class UsageFormat {
   /**
    * In percent of one CPU, as in {@code docker stats}.
    *
-   * @param mostNanoCpus the limit; 0 for none
+   * @param limitNanoCpus the limit; 0 for none
    */
-  static String cpu(UsageRates use, long mostNanoCpus) {
+  static String cpu(UsageRates use, long limitNanoCpus) {
     String used = use.hasCpus() ? String.format(Locale.ROOT, "%.1f%%", use.getCpus() * 100) : NONE;
-    return mostNanoCpus == 0 ? used
-        : used + " of " + BigDecimal.valueOf(mostNanoCpus, PERCENT_DIGITS).stripTrailingZeros().toPlainString() + "%";
+    return limitNanoCpus == 0 ? used
+        : used + " of " + BigDecimal.valueOf(limitNanoCpus, PERCENT_DIGITS).stripTrailingZeros().toPlainString() + "%";
   }
 
-  /** @param mostBytes the limit; 0 for none */
-  static String memory(UsageRates use, long mostBytes) {
+  /** @param limitBytes the limit; 0 for none */
+  static String memory(UsageRates use, long limitBytes) {
     String used = use.hasMemoryBytes() ? Amounts.bytes(use.getMemoryBytes()) : NONE;
-    return mostBytes == 0 ? used : used + " of " + Amounts.bytes(mostBytes);
+    return limitBytes == 0 ? used : used + " of " + Amounts.bytes(limitBytes);
   }
 
   static String received(UsageRates use) {

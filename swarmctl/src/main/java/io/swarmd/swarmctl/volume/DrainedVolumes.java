@@ -31,7 +31,7 @@ public final class DrainedVolumes {
       Flag.toggle("--move-data", "stop the tasks that use the node's volumes, and copy these elsewhere");
   public static final Flag TO = Flag.text("--to", "with --move-data, the node that gets the volumes");
 
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   /** A volume is without a task, or its task has an outdated error, for a moment while that is replaced. */
   private static final int POLLS_UNTIL_STUCK = 10;
 
@@ -43,7 +43,7 @@ public final class DrainedVolumes {
   /** Directories and the like, and the volumes that their services mount too. */
   private final List<String> staying = new ArrayList<>();
   /** The last line printed for each volume that moves. */
-  private final Map<String, String> said = new TreeMap<>();
+  private final Map<String, String> lastPrinted = new TreeMap<>();
 
   private DrainedVolumes(Invocation in, Node node) {
     this.in = in;
@@ -92,8 +92,9 @@ public final class DrainedVolumes {
     }
     if (!needed.isEmpty()) {
       request.setTargetNodeId(in.given(TO.name()) ? HomeCommands.node(in, in.text(TO.name())).getId() : "");
-      in.volumeHomes().moveHomes(request.setDryRun(true).build()).getNodesMap().keySet().forEach(each -> said.put(each, ""));
-      needed.keySet().removeAll(said.keySet());
+      in.volumeHomes().moveHomes(request.setDryRun(true).build()).getNodesMap().keySet()
+          .forEach(each -> lastPrinted.put(each, ""));
+      needed.keySet().removeAll(lastPrinted.keySet());
       staying.addAll(needed.values());
     }
   }
@@ -103,10 +104,10 @@ public final class DrainedVolumes {
     in.warn(warnings);
     notes.forEach(in.out()::println);
     staying.forEach(what -> in.out().println(VisibleText.message(what + " stays on " + NodeName.of(node))));
-    if (!said.isEmpty()) {
-      said.clear();
+    if (!lastPrinted.isEmpty()) {
+      lastPrinted.clear();
       new TreeMap<>(in.volumeHomes().moveHomes(request.setDryRun(false).build()).getNodesMap())
-          .forEach((volume, target) -> say(volume, "goes to " + target));
+          .forEach((volume, target) -> report(volume, "goes to " + target));
     }
   }
 
@@ -120,17 +121,17 @@ public final class DrainedVolumes {
   }
 
   private void awaitMoves() {
-    for (int stuck = 0; !said.isEmpty();) {
-      in.sleep(LOOK);
+    for (int stuck = 0; !lastPrinted.isEmpty();) {
+      in.sleep(POLL_INTERVAL);
       List<LocalVolume> left = new ArrayList<>();
-      LocalVolumes.stored(in).stream().filter(volume -> said.containsKey(volume.getName())).forEach(volume -> {
+      LocalVolumes.stored(in).stream().filter(volume -> lastPrinted.containsKey(volume.getName())).forEach(volume -> {
         if (!volume.getNodeId().equals(node.getId())) {
-          say(volume.getName(), volume.getNodeId().isEmpty() ? "was forgotten" : "is on " + volume.getNodeName() + " now");
+          report(volume.getName(), volume.getNodeId().isEmpty() ? "was forgotten" : "is on " + volume.getNodeName() + " now");
           return;
         }
         left.add(volume);
         if (volume.getMoving()) {
-          say(volume.getName(), volume.getState());
+          report(volume.getName(), volume.getState());
         }
       });
       if (left.isEmpty()) {
@@ -148,8 +149,8 @@ public final class DrainedVolumes {
     }
   }
 
-  private void say(String name, String text) {
-    if (!text.equals(said.put(name, text))) {
+  private void report(String name, String text) {
+    if (!text.equals(lastPrinted.put(name, text))) {
       in.out().println(VisibleText.message(VolumeNames.describe(name) + " " + text));
       in.out().flush();
     }

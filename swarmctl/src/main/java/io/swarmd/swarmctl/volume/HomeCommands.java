@@ -79,20 +79,20 @@ public final class HomeCommands {
   }
 
   private static List<LocalVolumeRow> rows(Invocation in, Predicate<String> names) {
-    ListLocalVolumesResponse answer = LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().setMeasure(true))
+    ListLocalVolumesResponse response = LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().setMeasure(true))
         .orElse(ListLocalVolumesResponse.getDefaultInstance());
-    List<LocalVolumeRow> rows = answer.getVolumesList().stream().filter(volume -> names.test(volume.getName()))
+    List<LocalVolumeRow> rows = response.getVolumesList().stream().filter(volume -> names.test(volume.getName()))
         .flatMap(volume -> LocalVolumeRow.of(volume).stream()).toList();
     if (!rows.isEmpty() || in.on(LOCAL.name())) {
-      answer.getUnaskedList().forEach(node -> in.err().println("Volumes of " + node.getNodeName() + " are missing: "
+      response.getUnaskedList().forEach(node -> in.err().println("Volumes of " + node.getNodeName() + " are missing: "
           + node.getReason()));
     }
     return rows;
   }
 
-  private static void confirm(Invocation in, Flag unasked, String warning, String otherwise) {
-    if (!in.on(unasked.name()) && !in.confirms(warning)) {
-      throw new CommandException(otherwise);
+  private static void confirm(Invocation in, Flag skipPrompt, String warning, String abortMessage) {
+    if (!in.on(skipPrompt.name()) && !in.confirms(warning)) {
+      throw new CommandException(abortMessage);
     }
   }
 
@@ -137,7 +137,7 @@ public final class HomeCommands {
     if (volume.getUsersCount() > 0 && (nodeId.isEmpty() || volume.getNodeId().isEmpty() || nodeId.equals(volume.getNodeId()))) {
       throw new CommandException(VolumeNames.describe(volume.getName()) + " is in use by " + LocalVolumes.users(volume));
     }
-    if (!VolumeNames.isFolder(volume.getName())) {
+    if (!VolumeNames.isDirectory(volume.getName())) {
       confirm(in, YES, "This deletes volume " + volume.getName() + " with all its data"
           + (going.getCopiesCount() == 0 ? "" : " on " + LocalVolumes.copies(going)) + "."
           + (nodeId.isEmpty() || volume.getNodeId().isEmpty() ? "" : nodeId.equals(volume.getNodeId()) ? " That node is its home."

@@ -39,9 +39,9 @@ final class VolumeBackupCommands {
   private static final Flag NODE = Flag.text("--node", "restore on this node, and make it the home");
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   private static final ArgumentRule ONE = ArgumentRule.one("volume name missing", "the command takes exactly 1 argument");
-  private static final Duration LOOK = Duration.ofMillis(300);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
   /** Roughly the number of polls that an election and the leader's start may take. */
-  private static final int MOST_MISSES = 20;
+  private static final int MAX_FAILED_POLLS = 20;
 
   private static final Listing<BackupSnapshot> BACKUPS = Listing.<BackupSnapshot>of(2, VolumeBackupCommands::id, Output::json)
       .column("ID", VolumeBackupCommands::id)
@@ -120,7 +120,7 @@ final class VolumeBackupCommands {
     boolean replaces = present.isPresent();
     if (replaces && !in.on(FORCE.name()) && !in.confirms("This stops the tasks of volume " + in.argument()
         + ", and replaces its files by those of " + time(snapshot) + ". The present ones stay for a day."
-        + node.map(chosen -> moveOfHome(present.get(), chosen)).orElse(""))) {
+        + node.map(chosen -> homeMoveNotice(present.get(), chosen)).orElse(""))) {
       throw new CommandException("nothing was restored");
     }
     VolumeRun run = await(in, in.volumeBackups().restoreVolume(request.build()));
@@ -132,7 +132,7 @@ final class VolumeBackupCommands {
   }
 
   /** The end of the prompt; empty if the home does not change. */
-  static String moveOfHome(LocalVolume volume, Node chosen) {
+  static String homeMoveNotice(LocalVolume volume, Node chosen) {
     return volume.getNodeId().equals(chosen.getId()) ? ""
         : " Its home moves" + (volume.getNodeName().isEmpty() ? "" : " from " + volume.getNodeName()) + " to "
             + NodeName.of(chosen) + ", and its tasks with it.";
@@ -155,13 +155,13 @@ final class VolumeBackupCommands {
   /** Follows a run to completion, across leader changes. The run continues if this program exits. */
   private static VolumeRun await(Invocation in, VolumeRun begun) {
     String shown = "";
-    for (int misses = 0; ; in.sleep(LOOK)) {
+    for (int misses = 0; ; in.sleep(POLL_INTERVAL)) {
       VolumeBackupState state;
       try {
         state = in.volumeBackups().getVolumeBackup(request(in).build());
         misses = 0;
       } catch (StatusRuntimeException failed) {
-        if (++misses > MOST_MISSES) {
+        if (++misses > MAX_FAILED_POLLS) {
           in.err().println("It may still be running: see \"swarmctl volume ls\".");
           throw failed;
         }
@@ -175,7 +175,7 @@ final class VolumeBackupCommands {
         }
         return ended;
       }
-      String doing = VolumeBackup.doing(state.getRun());
+      String doing = VolumeBackup.describeStep(state.getRun());
       if (!doing.equals(shown) && in.drawsErrors()) {
         in.err().println(in.argument() + ": " + doing);
       }

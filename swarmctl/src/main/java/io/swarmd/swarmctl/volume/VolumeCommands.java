@@ -169,15 +169,15 @@ public final class VolumeCommands {
         .property("Access", access(spec.getAccessMode()));
     details.optional("Least Size", size(spec.getCapacityRange().getRequiredBytes()))
         .optional("Most Size", size(spec.getCapacityRange().getLimitBytes()))
-        .optional("Wanted In", places(spec.getAccessibilityRequirements().getRequisiteList()))
-        .optional("Rather In", places(spec.getAccessibilityRequirements().getPreferredList()));
+        .optional("Wanted In", topologies(spec.getAccessibilityRequirements().getRequisiteList()))
+        .optional("Rather In", topologies(spec.getAccessibilityRequirements().getPreferredList()));
     details.section("Driver:").property("  Name", spec.getDriver().getName())
         .optional("  Options", Pairs.line(spec.getDriver().getOptionsMap()))
         .optional("  Secrets", spec.getSecretsList().stream().map(VolumeSecret::getKey).collect(Collectors.joining(", ")));
     if (volume.hasVolumeInfo()) {
       VolumeInfo storage = volume.getVolumeInfo();
       details.section("Storage:").property("  ID", storage.getVolumeId()).optional("  Size", size(storage.getCapacityBytes()))
-          .optional("  Reachable In", places(storage.getAccessibleTopologyList()));
+          .optional("  Reachable In", topologies(storage.getAccessibleTopologyList()));
     }
     if (volume.getPublishStatusCount() > 0) {
       details.section("Nodes:");
@@ -187,8 +187,8 @@ public final class VolumeCommands {
     details.print(in.out());
   }
 
-  private static String places(List<Topology> places) {
-    return places.stream().map(place -> Pairs.line(place.getSegmentsMap())).filter(place -> !place.isEmpty())
+  private static String topologies(List<Topology> topologies) {
+    return topologies.stream().map(place -> Pairs.line(place.getSegmentsMap())).filter(place -> !place.isEmpty())
         .collect(Collectors.joining(" or "));
   }
 

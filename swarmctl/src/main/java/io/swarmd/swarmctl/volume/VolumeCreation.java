@@ -32,8 +32,8 @@ final class VolumeCreation {
       "tasks that may use it at a time: none (one), readonly (many, to read), onewriter (many, one of which writes) or all")
       .oneOf("none", "readonly", "onewriter", "all");
   private static final Flag GROUP = Flag.text("--group", "volume group; its volumes are interchangeable in mounts");
-  private static final Flag LEAST = Flag.text("--required-bytes", "minimum size, such as 1G");
-  private static final Flag MOST = Flag.text("--limit-bytes", "maximum size, such as 2G");
+  private static final Flag MIN_SIZE = Flag.text("--required-bytes", "minimum size, such as 1G");
+  private static final Flag MAX_SIZE = Flag.text("--limit-bytes", "maximum size, such as 2G");
   private static final Flag REQUIRED = Flag.text("--topology-required",
       "topology from which the volume must be accessible (zone=a,rack=1); repeat for alternatives");
   private static final Flag PREFERRED =
@@ -45,7 +45,7 @@ final class VolumeCreation {
   static Command command() {
     String rule = "create command takes a unique volume name as an argument";
     return Command.of("create", "Create a volume", "<volume name>", ArgumentRule.one(rule, rule),
-        List.of(DRIVER, OPTIONS, TYPE, SCOPE, SHARING, VolumeCommands.availability("active"), GROUP, LEAST, MOST, REQUIRED,
+        List.of(DRIVER, OPTIONS, TYPE, SCOPE, SHARING, VolumeCommands.availability("active"), GROUP, MIN_SIZE, MAX_SIZE, REQUIRED,
             PREFERRED, SECRET, NewLabels.FLAG), VolumeCreation::create);
   }
 
@@ -57,10 +57,11 @@ final class VolumeCreation {
         .setAvailability(VolumeCommands.availability(in));
     spec.getAnnotationsBuilder().setName(in.argument()).putAllLabels(NewLabels.of(in, Target.VOLUME));
     spec.getDriverBuilder().setName(in.text(DRIVER.name())).putAllOptions(pairs(OPTIONS, in.list(OPTIONS.name())));
-    spec.getCapacityRangeBuilder().setRequiredBytes(bytes(in, LEAST)).setLimitBytes(bytes(in, MOST));
+    spec.getCapacityRangeBuilder().setRequiredBytes(bytes(in, MIN_SIZE)).setLimitBytes(bytes(in, MAX_SIZE));
     pairs(SECRET, in.list(SECRET.name())).forEach((key, secret) -> spec.addSecretsBuilder().setKey(key).setSecret(secret));
     if (in.given(REQUIRED.name()) || in.given(PREFERRED.name())) {
-      spec.getAccessibilityRequirementsBuilder().addAllRequisite(places(in, REQUIRED)).addAllPreferred(places(in, PREFERRED));
+      spec.getAccessibilityRequirementsBuilder().addAllRequisite(topologies(in, REQUIRED))
+          .addAllPreferred(topologies(in, PREFERRED));
     }
     in.out().println(
         in.control().createVolume(CreateVolumeRequest.newBuilder().setSpec(spec).build()).getVolume().getId());
@@ -94,7 +95,7 @@ final class VolumeCreation {
     return size.isEmpty() ? 0 : Sizes.parseBytes(size).orElseThrow(() -> flag.refusal(size, "must be a size as 1G or 500M"));
   }
 
-  private static List<Topology> places(Invocation in, Flag flag) {
+  private static List<Topology> topologies(Invocation in, Flag flag) {
     return in.each(flag.name()).stream()
         .map(place -> Topology.newBuilder().putAllSegments(pairs(flag, CommaSeparated.parse(place))).build()).toList();
   }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class QuotaUsageTableTest {
 
   @Test
-  void useStandsBesideTheQuotaOnceATeamHasTasks() {
+  void showsUsageAndQuotaOnceTeamHasTasks() {
     GetPolicyResponse.Builder stored = GetPolicyResponse.newBuilder();
     stored.getPolicyBuilder().addTeamsBuilder().setName("shop").getQuotaBuilder().setNanoCpus(8_000_000_000L).setTasks(50);
     stored.getPolicyBuilder().addTeamsBuilder().setName("pay");

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 class VolumeBackupCommandsTest {
 
   @Test
-  void questionSaysWhenTheHomeMoves() {
+  void promptMentionsHomeMove() {
     LocalVolume volume = LocalVolume.newBuilder().setNodeId("n1").setNodeName("m1").build();
     Node.Builder node = Node.newBuilder().setId("n2").setDescription(NodeDescription.newBuilder().setHostname("m2"));
 
-    assertThat(VolumeBackupCommands.moveOfHome(volume, node.build()))
+    assertThat(VolumeBackupCommands.homeMoveNotice(volume, node.build()))
         .isEqualTo(" Its home moves from m1 to m2, and its tasks with it.");
-    assertThat(VolumeBackupCommands.moveOfHome(volume, node.setId("n1").build())).isEmpty();
+    assertThat(VolumeBackupCommands.homeMoveNotice(volume, node.setId("n1").build())).isEmpty();
   }
 }

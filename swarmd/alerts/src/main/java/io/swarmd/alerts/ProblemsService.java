@@ -33,10 +33,10 @@ import java.util.Optional;
 /** The calls for problems and the webhook. No call returns the webhook's URL, and no error repeats it. */
 public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
 
-  private static final int LONGEST_URL = 4096;
-  private static final int LONGEST_NAME = 40;
-  private static final int MOST_CA_BYTES = 256 << 10;
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_URL_LENGTH = 4096;
+  private static final int MAX_NAME_LENGTH = 40;
+  private static final int MAX_CA_BYTES = 256 << 10;
+  private static final int MAX_PORT = 65_535;
 
   private final Environment environment;
   private final Calls calls;
@@ -84,15 +84,16 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
         .orElseThrow(() -> Refusal.failedPrecondition("no webhook is set: use 'swarmctl webhook set'"))));
   }
 
-  private static WebhookSettings checked(WebhookSettings asked) {
-    require(asked.getUrl().length() <= LONGEST_URL, "url may have " + LONGEST_URL + " characters");
-    require(receiver(asked.getUrl()).isPresent(), "url must be one address that begins with https:// or http://, without spaces");
-    require(asked.getName().length() <= LONGEST_NAME && asked.getName().equals(VisibleText.value(asked.getName())),
-        "name must be one line of at most " + LONGEST_NAME + " characters");
-    require(asked.getCaBytes().size() <= MOST_CA_BYTES, "ca may have 256 KiB");
+  private static WebhookSettings checked(WebhookSettings requested) {
+    require(requested.getUrl().length() <= MAX_URL_LENGTH, "url may have " + MAX_URL_LENGTH + " characters");
+    require(receiver(requested.getUrl()).isPresent(),
+        "url must be one address that begins with https:// or http://, without spaces");
+    require(requested.getName().length() <= MAX_NAME_LENGTH && requested.getName().equals(VisibleText.value(requested.getName())),
+        "name must be one line of at most " + MAX_NAME_LENGTH + " characters");
+    require(requested.getCaBytes().size() <= MAX_CA_BYTES, "ca may have 256 KiB");
     try {
-      WebhookSettings checked = asked.toBuilder().setCaBytes(CertificateText.require(asked.getCaBytes())).build();
-      require(asked.getCa().isEmpty() || !checked.getCa().isEmpty(), "ca holds no certificate in PEM form");
+      WebhookSettings checked = requested.toBuilder().setCaBytes(CertificateText.require(requested.getCaBytes())).build();
+      require(requested.getCa().isEmpty() || !checked.getCa().isEmpty(), "ca holds no certificate in PEM form");
       return checked;
     } catch (IllegalArgumentException wrong) {
       throw Refusal.invalidArgument("ca " + wrong.getMessage());
@@ -103,16 +104,16 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
   private static Optional<String> receiver(String text) {
     try {
       URI url = new URI(text);
-      return url.getHost() == null || url.getPort() > LAST_PORT || !text.matches("https?://.*") ? Optional.empty()
+      return url.getHost() == null || url.getPort() > MAX_PORT || !text.matches("https?://.*") ? Optional.empty()
           : Optional.of(url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort()));
     } catch (URISyntaxException wrong) {
       return Optional.empty();
     }
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw Refusal.invalidArgument(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw Refusal.invalidArgument(message);
     }
   }
 

@@ -54,18 +54,18 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   private static final Logger log = LoggerFactory.getLogger(WebhookLoop.class);
 
   /** A single crash and restart sends no alert. */
-  private static final Duration BEGINS_AFTER = Duration.ofSeconds(20);
+  private static final Duration OPEN_DELAY = Duration.ofSeconds(20);
   /** A service that keeps crashing has one problem, not many. */
-  private static final Duration ENDS_AFTER = Duration.ofMinutes(1);
+  private static final Duration RESOLVE_DELAY = Duration.ofMinutes(1);
   /** Changes are batched for this long, so that one cause yields one message. Receivers also have rate limits. */
-  private static final Duration GATHER = Duration.ofSeconds(2);
+  private static final Duration BATCH_DELAY = Duration.ofSeconds(2);
   /** Unresponsive managers and overdue certificates cause no store change. */
   private static final Duration SWARM_PERIOD = Duration.ofSeconds(20);
   private static final CallPolicy DELIVERY =
       CallPolicy.withTimeout(Duration.ofMinutes(1)).retryAfter(Duration.ofSeconds(5), Duration.ofMinutes(5));
   /** Limits of the stored state. Further notices wait for capacity. */
-  private static final int MOST_OPEN = 300;
-  private static final int MOST_PENDING = 100;
+  private static final int MAX_OPEN = 300;
+  private static final int MAX_PENDING = 100;
 
   /** The kind of object to check. */
   enum Subject { NODE, SERVICE, VOLUME, SWARM, MESSAGES }
@@ -78,7 +78,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   /** @param gone when the problem disappeared; empty while it persists */
   private record Seen(Problem problem, Instant first, Optional<Instant> gone) {}
 
-  private record Answer(WebhookSettings to, long lastNumber, Optional<String> error) {}
+  private record Response(WebhookSettings to, long lastNumber, Optional<String> error) {}
 
   private final WebhookSender sender;
   private final ManagerGroup managers;
@@ -88,7 +88,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   private final Map<Key, Set<String>> found = new HashMap<>();
   private final AsyncCall<Void> delivery = newCall(MESSAGES, DELIVERY);
   /** The last response, until it is stored. */
-  private Optional<Answer> answer = Optional.empty();
+  private Optional<Response> response = Optional.empty();
   private Instant nextSend = Instant.MIN;
 
   public WebhookLoop(WebhookSender sender, ManagerGroup managers, List<ManagerFeature> features) {
@@ -110,10 +110,10 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
 
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
-    return change.object() instanceof Secret ? change.id().startsWith(Webhook.PREFIX) : isOn(after);
+    return change.object() instanceof Secret ? change.id().startsWith(Webhook.PREFIX) : isEnabled(after);
   }
 
-  private static boolean isOn(StoreView view) {
+  private static boolean isEnabled(StoreView view) {
     return view.get(Table.SECRET, Webhook.SETTINGS).isPresent();
   }
 
@@ -123,7 +123,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     found.clear();
     nextSend = Instant.MIN;
     delivery.resetBackoff();
-    if (isOn(view)) {
+    if (isEnabled(view)) {
       // A new leader needs time to detect the open problems again.
       Webhook.state(view.get(Table.SECRET, Webhook.STATE).filter(stored -> !InternalRecord.isUnreadable(stored))).getOpenList()
           .forEach(open -> seen.put(open.getId(), new Seen(open, now, Optional.of(now))));
@@ -140,7 +140,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     if (!isWokenBy(change, after)) {
       return;
     }
-    Instant soon = now.plus(GATHER);
+    Instant soon = now.plus(BATCH_DELAY);
     switch (change.object()) {
       case Task task -> enqueueAt(new Key(Subject.SERVICE, task.getServiceId()), soon);
       case Service service -> enqueueAt(new Key(Subject.SERVICE, service.getId()), soon);
@@ -159,27 +159,27 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
 
   @Override
   protected void reconcile(Key key, StoreView view, Instant now) {
-    if (!isOn(view)) {
-      answer = Optional.empty();
+    if (!isEnabled(view)) {
+      response = Optional.empty();
       return;
     }
     switch (key.subject()) {
-      case NODE -> note(key, view.get(Table.NODE, key.id()).flatMap(ProblemRules::ofNode).stream().toList(), now);
-      case SERVICE -> note(key, view.get(Table.SERVICE, key.id()).flatMap(service -> ServiceProblems.of(service,
+      case NODE -> recordProblems(key, view.get(Table.NODE, key.id()).flatMap(ProblemRules::ofNode).stream().toList(), now);
+      case SERVICE -> recordProblems(key, view.get(Table.SERVICE, key.id()).flatMap(service -> ServiceProblems.of(service,
           view.find(Index.TASK_BY_SERVICE, key.id()), id -> view.get(Table.NODE, id).map(NodeFitness::down).orElse(true)))
           .stream().toList(), now);
-      case VOLUME -> note(key, view.get(Table.VOLUME, key.id())
+      case VOLUME -> recordProblems(key, view.get(Table.VOLUME, key.id())
           .flatMap(volume -> ProblemRules.ofVolume(volume, id -> NodeName.of(view.get(Table.NODE, id), id))).stream().toList(),
           now);
       case SWARM -> {
-        note(key, ofSwarm(view, now), now);
+        recordProblems(key, swarmProblems(view, now), now);
         enqueueAt(SWARM, now.plus(SWARM_PERIOD));
       }
-      case MESSAGES -> messages(view, now);
+      case MESSAGES -> reconcileMessages(view, now);
     }
   }
 
-  private List<Problem> ofSwarm(StoreView view, Instant now) {
+  private List<Problem> swarmProblems(StoreView view, Instant now) {
     List<Problem> all = new ArrayList<>(AlertsFeature.findProblems(features, view, view, now));
     List<ManagerGroup.Member> members = managers.members();
     ProblemRules.ofManagers(members.size(), members.stream().filter(member -> !member.reachable())
@@ -188,7 +188,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     return all;
   }
 
-  private void note(Key key, List<Problem> problems, Instant now) {
+  private void recordProblems(Key key, List<Problem> problems, Instant now) {
     Map<String, Problem> present = new HashMap<>();
     for (Problem problem : problems) {
       Instant from = WireTime.instant(problem.getCountsFrom());
@@ -206,26 +206,26 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
         seen.put(id, new Seen(problem, seen.containsKey(id) ? seen.get(id).first() : now, Optional.empty())));
     found.compute(key, (_, _) -> present.isEmpty() ? null : Set.copyOf(present.keySet()));
     if (!before.equals(present.keySet())) {
-      enqueueAt(MESSAGES, now.plus(GATHER));
+      enqueueAt(MESSAGES, now.plus(BATCH_DELAY));
     }
   }
 
-  private void messages(StoreView view, Instant now) {
+  private void reconcileMessages(StoreView view, Instant now) {
     WebhookSettings settings = Webhook.settings(view.get(Table.SECRET, Webhook.SETTINGS));
-    if (answer.isPresent() && !answer.get().to().equals(settings)) {
-      answer = Optional.empty();
+    if (response.isPresent() && !response.get().to().equals(settings)) {
+      response = Optional.empty();
       delivery.resetBackoff();
     }
     Optional<Secret> stored = view.get(Table.SECRET, Webhook.STATE);
     WebhookState before = Webhook.state(stored);
-    WebhookState after = withNotices(withAnswer(before, now), now);
+    WebhookState after = withNotices(withResponse(before, now), now);
     if (!after.equals(before)) {
-      List<Unit.Write> writes = new ArrayList<>(List.of(new Unit.Require("a webhook is set", WebhookLoop::isOn)));
+      List<Unit.Write> writes = new ArrayList<>(List.of(new Unit.Require("a webhook is set", WebhookLoop::isEnabled)));
       writes.addAll(Records.putting(view, Table.SECRET, InternalSecrets.with(Webhook.STATE, after, stored)));
       write(MESSAGES, new Unit(Webhook.STATE, writes));
       return;
     }
-    answer = Optional.empty();
+    response = Optional.empty();
     if (before.getPendingCount() > 0 && delivery.isReady()) {
       if (now.isBefore(nextSend)) {
         enqueueAt(MESSAGES, nextSend);
@@ -235,9 +235,10 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     }
   }
 
-  private WebhookState.Builder withAnswer(WebhookState state, Instant now) {
+  private WebhookState.Builder withResponse(WebhookState state, Instant now) {
     WebhookState.Builder next = state.toBuilder();
-    answer.filter(last -> state.getPendingCount() > 0 && state.getPending(0).getNumber() <= last.lastNumber()).ifPresent(last -> {
+    response.filter(last -> state.getPendingCount() > 0 && state.getPending(0).getNumber() <= last.lastNumber())
+        .ifPresent(last -> {
       next.setError(last.error().orElse(""));
       if (last.error().isEmpty()) {
         next.setLastSent(WireTime.timestamp(now)).clearPending()
@@ -256,12 +257,12 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       if (!ends && open.containsKey(id)) {
         continue;
       }
-      Instant due = one.gone().map(gone -> gone.plus(ENDS_AFTER)).orElse(one.first().plus(BEGINS_AFTER));
+      Instant due = one.gone().map(gone -> gone.plus(RESOLVE_DELAY)).orElse(one.first().plus(OPEN_DELAY));
       if (now.isBefore(due)) {
-        enqueueAt(MESSAGES, due.plus(GATHER));
+        enqueueAt(MESSAGES, due.plus(BATCH_DELAY));
       } else if (ends && !open.containsKey(id)) {
         seen.remove(id);
-      } else if (state.getPendingCount() < MOST_PENDING && (ends || open.size() < MOST_OPEN)) {
+      } else if (state.getPendingCount() < MAX_PENDING && (ends || open.size() < MAX_OPEN)) {
         state.setLastNumber(state.getLastNumber() + 1).addPending(Notice.newBuilder().setNumber(state.getLastNumber())
             .setProblem(one.problem()).setEnded(ends).setAt(WireTime.timestamp(now)));
         open.compute(id, (_, _) -> ends ? null : one.problem());
@@ -276,8 +277,8 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     delivery.start(now, () -> sender.send(to, message, notices).thenCompose(WebhookLoop::failOnError), (result, at) -> {
       Optional<String> error = result.fold(_ -> Optional.empty(), failure -> Optional.of(reason(failure)));
       error.filter(text -> !text.equals(state.getError())).ifPresent(text -> log.warn("webhook delivery failed: {}", text));
-      answer = Optional.of(new Answer(to, notices.getLast().getNumber(), error));
-      nextSend = at.plus(GATHER);
+      response = Optional.of(new Response(to, notices.getLast().getNumber(), error));
+      nextSend = at.plus(BATCH_DELAY);
     });
   }
 

@@ -68,13 +68,13 @@ class HttpWebhookTest {
   }
 
   @Test
-  void manyEndsWithLongErrorsMakeSeveralMessages() {
+  void manyLongNoticesAreSplitIntoMessages() {
     Notice ended = Notice.newBuilder().setEnded(true).setProblem(ProblemRules.of("node", "n", "w", "\u20ac".repeat(300))).build();
     assertThat(Webhook.nextMessage(WebhookSettings.getDefaultInstance(), Collections.nCopies(100, ended))).hasSize(8);
   }
 
   @Test
-  void receiverThatIsSilentOrAwayIsNamed() throws IOException {
+  void reportsUnresponsiveOrUnreachableReceiver() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThat(send("http://127.0.0.1:" + silent.getLocalPort() + "/hush", Duration.ofMillis(100)).orElseThrow())
           .startsWith("127.0.0.1 did not respond within");

@@ -80,7 +80,7 @@ class WebhookCallsTest {
   @ParameterizedTest
   @ValueSource(strings = {"chat.example/hush", "file:///hush", "https://a.test/hush\nhttps://b.test",
       "https://a.test:70000/hush"})
-  void wrongUrlIsRefusedWithoutRepeatingIt(String url) {
+  void rejectsInvalidUrlWithoutEchoingIt(String url) {
     assertThatThrownBy(() -> set(url)).hasMessageStartingWith("INVALID_ARGUMENT: url").hasMessageNotContaining("hush");
     assertThat(get().getReceiver()).isEmpty();
   }
@@ -111,7 +111,7 @@ class WebhookCallsTest {
   @CsvSource({"true, 10, is not a duration", "true, 0s, is not a duration", "true, -1m, is not a duration",
       "true, 9000h, is not a duration",
       "false, 10m, needs a job or a schedule"})
-  void wrongTimeLimitIsRefused(boolean job, String limit, String reason) {
+  void rejectsInvalidTimeLimit(boolean job, String limit, String reason) {
     ServiceSpec.Builder spec = ControlFixture.spec("import");
     spec.getAnnotationsBuilder().putLabels(TimeLimit.LABEL, limit);
     if (job) {

@@ -10,8 +10,8 @@ import io.swarmd.backups.swarm.SwarmBackupsService;
 import io.swarmd.backups.target.BackupTargetsService;
 import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.backups.volume.BackupNodes;
-import io.swarmd.backups.volume.CalledBackupNodes;
-import io.swarmd.backups.volume.TargetFoldersService;
+import io.swarmd.backups.volume.RpcBackupNodes;
+import io.swarmd.backups.volume.TargetDirectoriesService;
 import io.swarmd.backups.volume.VolumeBackups;
 import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.controlapi.call.ManagerContext;
@@ -40,10 +40,10 @@ import java.util.stream.Stream;
 /**
  * Backups of volumes and of the swarm's state.
  *
- * @param folders reaches the targets that are directories on nodes
+ * @param directories reaches the targets that are directories on nodes
  * @param secrets generates the restore key
  */
-public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<TargetFoldersService> folders,
+public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<TargetDirectoriesService> directories,
     SecureRandom secrets) implements ManagerFeature {
 
   /** For a swarm in memory, which cannot store backups. */
@@ -52,16 +52,16 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
   }
 
   public static BackupsFeature over(NodeRpc rpc, Store store, Function<ManagerGroup.Member, BackupBlockingStub> managers) {
-    return new BackupsFeature(new CalledBackupNodes(rpc), BackupKeepers.over(managers),
-        Optional.of(new TargetFoldersService(store, rpc)), new SecureRandom());
+    return new BackupsFeature(new RpcBackupNodes(rpc), BackupKeepers.over(managers),
+        Optional.of(new TargetDirectoriesService(store, rpc)), new SecureRandom());
   }
 
   public BackupKeeper keeperIn(Path stateDirectory) {
-    return new BackupKeeper(stateDirectory.resolve("backups"), target -> new Restic(target, folderCalls()));
+    return new BackupKeeper(stateDirectory.resolve("backups"), target -> new Restic(target, directoryCalls()));
   }
 
-  private Restic.Folders folderCalls() {
-    return folders.<Restic.Folders>map(service -> service::call).orElse(Restic.Folders.NONE);
+  private Restic.Directories directoryCalls() {
+    return directories.<Restic.Directories>map(service -> service::call).orElse(Restic.Directories.NONE);
   }
 
   @Override
@@ -72,8 +72,8 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
 
   @Override
   public List<BindableService> services(ManagerContext manager) {
-    return Stream.<BindableService>concat(folders.stream(), Stream.of(new BackupTargetsService(manager, folderCalls()),
-        new VolumeBackupsService(manager, folderCalls()), new SwarmBackupsService(manager))).toList();
+    return Stream.<BindableService>concat(directories.stream(), Stream.of(new BackupTargetsService(manager, directoryCalls()),
+        new VolumeBackupsService(manager, directoryCalls()), new SwarmBackupsService(manager))).toList();
   }
 
   @Override
@@ -84,7 +84,7 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
   /** Members see those of their volumes, and viewers see no reasons. */
   private static Stream<Problem> ofVolumeBackups(StoreView visible, Instant now) {
     return BackedUpVolumes.resources(visible).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
-        .flatMap(state -> VolumeBackup.trouble(state, now)
+        .flatMap(state -> VolumeBackup.problem(state, now)
             .map(text -> ProblemRules.of("backup", state.getVolume(), "volume " + state.getVolume(), text).build()).stream());
   }
 

@@ -71,7 +71,7 @@ class SwarmBackupCallsTest {
     addManager("new", Release.FOURTH);
     request();
     String key = key();
-    assertThat(UpgradeGate.refusalAsManager(control.store.view(), Release.THIRD)).isEmpty();
+    assertThat(UpgradeGate.rejectionAsManager(control.store.view(), Release.THIRD)).isEmpty();
 
     addManager("old", Release.THIRD);
     assertThatThrownBy(this::request).hasMessageContaining("needs a newer swarmd on all managers: upgrade old");

@@ -40,14 +40,15 @@ class VolumeRestoreCallsTest {
 
   @ParameterizedTest
   @CsvSource({"PAUSE, paused", "DRAIN, drained"})
-  void restoreOnANodeThatTakesNoTasksIsRefused(NodeSpec.Availability availability, String word) {
+  void rejectsRestoreOnUnavailableNode(NodeSpec.Availability availability, String word) {
     node("m1", availability);
 
-    refusedOn("m1", "node m1 is " + word + ", so the tasks of volume data could not start there: activate it, or choose another "
+    assertRejectedOn("m1",
+        "node m1 is " + word + ", so the tasks of volume data could not start there: activate it, or choose another "
         + "node with --node");
   }
 
-  private void refusedOn(String node, String text) {
+  private void assertRejectedOn(String node, String text) {
     control.store.commit(TargetSecrets.secret(BackupTarget.newBuilder().setName("attic").setRepository("node:m1:/srv")
         .setNodeId("m1").build()));
     control.refused(Code.FAILED_PRECONDITION, text, _ -> VolumeBackupsGrpc.newFutureStub(control.channel)
@@ -55,7 +56,7 @@ class VolumeRestoreCallsTest {
   }
 
   @Test
-  void restoreOnANodeThatTheServiceMayNotRunOnIsRefused() {
+  void rejectsRestoreOnNodeExcludedByConstraints() {
     ServiceSpec.Builder spec = ControlFixture.spec("db");
     spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==m1");
     spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource("data")
@@ -64,7 +65,7 @@ class VolumeRestoreCallsTest {
     Node allowed = node("m1", NodeSpec.Availability.ACTIVE);
     Node other = node("m2", NodeSpec.Availability.ACTIVE);
 
-    refusedOn("m2", "service db mounts volume data, and its constraint node.hostname==m1 keeps it off node m2: change the "
+    assertRejectedOn("m2", "service db mounts volume data, and its constraint node.hostname==m1 keeps it off node m2: change the "
         + "constraint first, or choose another node with --node");
     VolumeUses uses = new VolumeUses(control.store.view());
     assertThat(uses.constraintAgainst("data", allowed)).isEmpty();

@@ -194,7 +194,7 @@ class AccessCallsTest {
   }
 
   @Test
-  void aTestMakesTheCallsOfADeployAndChangesNothing() {
+  void testDryRunsDeploy() {
     apply();
     control.create(ControlFixture.spec("shop_old"));
     ServiceSpec.Builder web = ControlFixture.spec("shop_web");

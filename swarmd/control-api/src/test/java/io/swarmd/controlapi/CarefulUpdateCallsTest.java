@@ -54,7 +54,7 @@ class CarefulUpdateCallsTest {
   }
 
   @Test
-  void aWrongLabelIsRefused() {
+  void rejectsInvalidLabel() {
     ServiceSpec.Builder wrong = web();
     wrong.getAnnotationsBuilder().putLabels(RolloutPolicy.ON_FAILURE, "stop");
 

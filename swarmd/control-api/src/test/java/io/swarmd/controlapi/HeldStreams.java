@@ -34,19 +34,19 @@ final class HeldStreams {
       @Override
       public StreamObserver<ToTask> connect(StreamObserver<FromTask> answers) {
         ((ServerCallStreamObserver<?>) answers).setOnCancelHandler(() -> cancelled++);
-        return new Answers<>(received);
+        return new Responses<>(received);
       }
     };
   }
 
   /** The messages received on a stream so far. */
-  static final class Answers<T extends Message> implements StreamObserver<T> {
+  static final class Responses<T extends Message> implements StreamObserver<T> {
 
     final List<? super T> messages;
     /** Empty while the stream is open. */
     String end = "";
 
-    Answers(List<? super T> messages) {
+    Responses(List<? super T> messages) {
       this.messages = messages;
     }
 

@@ -21,7 +21,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.DoorSettings;
-import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.VolumeHome;
@@ -103,12 +103,12 @@ class InternalRecordCallsTest {
 
   @Test
   void unreadableSecretIsAnErrorAndCanBeRemoved() {
-    String id = DoorSecrets.SETTINGS;
+    String id = ProxySecrets.SETTINGS;
     Secret.Builder damaged = InternalSecrets.with(id, DoorSettings.getDefaultInstance(), Optional.empty()).toBuilder();
     damaged.getSpecBuilder().setData(ByteString.copyFromUtf8("?"));
     control.store.commit(damaged.build());
 
-    assertThatThrownBy(() -> DoorSecrets.settings(Optional.of(damaged.build()))).hasMessageContaining(id);
+    assertThatThrownBy(() -> ProxySecrets.settings(Optional.of(damaged.build()))).hasMessageContaining(id);
     // Clients look a secret up before they remove it.
     control.call(stub -> stub.getSecret(GetSecretRequest.newBuilder().setSecretId(id).build()));
     control.call(stub -> stub.removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build()));

@@ -152,7 +152,7 @@ class LocalVolumesTest {
   }
 
   @Test
-  void noHomeIsMadeWhileAManagerIsOlder() {
+  void createsNoHomeWhileAManagerIsOlder() {
     change("a", node -> node.setRole(NodeRole.MANAGER).getDescriptionBuilder().setRelease(0).setKnowsTeams(true));
 
     assertThat(list().getNoHomes()).contains("upgrade a");
@@ -180,7 +180,7 @@ class LocalVolumesTest {
   }
 
   @Test
-  void volumesThatTasksJoinMoveToOneNodeOrNotAtAll() {
+  void volumesMountedTogetherMoveToOneNodeOrNotAtAll() {
     control.create(spec("app", "one", "two"));
     control.create(on("!=b", spec("proxy", "two", "three")));
     create(HomeGroup.newBuilder().addAllNames(List.of("one", "two", "three", "unused")).setNodeId("a"));
@@ -196,7 +196,7 @@ class LocalVolumesTest {
   }
 
   @Test
-  void whatIsNeverCopiedStaysWithItsCompanionsAndTheRestMoves() {
+  void uncopyableVolumesStayWithTheirGroupAndOthersMove() {
     ServiceSpec.Builder app = spec("app", "disk", "media");
     app.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).getVolumeOptionsBuilder().getDriverConfigBuilder()
         .putAllOptions(Map.of("type", "none", "o", "bind", "device", "/srv/disk"));

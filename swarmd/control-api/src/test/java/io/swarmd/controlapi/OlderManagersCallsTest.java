@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Calls to a current leader with a follower of the first release. */
 class OlderManagersCallsTest {
 
-  private static final String REFUSED = " needs a newer swarmd on all managers: upgrade m2 (0.1) first";
+  private static final String REJECTED = " needs a newer swarmd on all managers: upgrade m2 (0.1) first";
 
   private final ControlFixture control = new ControlFixture();
 
@@ -56,11 +56,11 @@ class OlderManagersCallsTest {
   }
 
   @Test
-  void aNewLabelIsRefusedUntilTheUpgradeAndThenKeepsOlderManagersOut() {
+  void newLabelIsRejectedUntilUpgradeThenExcludesOlderManagers() {
     node("m2", NodeRole.MANAGER, false);
     ServiceSpec.Builder nightly = spec("nightly", 1, Map.of("swarmd.schedule", "0 3 * * *"));
     assertThatThrownBy(() -> control.create(nightly))
-        .hasMessageStartingWith("FAILED_PRECONDITION: label swarmd.schedule of service nightly" + REFUSED);
+        .hasMessageStartingWith("FAILED_PRECONDITION: label swarmd.schedule of service nightly" + REJECTED);
 
     node("m2", NodeRole.MANAGER, true);
     control.create(nightly);
@@ -72,7 +72,7 @@ class OlderManagersCallsTest {
   }
 
   @Test
-  void helpersGoOnAsBefore() {
+  void thirdPartyControllersKeepWorking() {
     node("m2", NodeRole.MANAGER, false);
     Map<String, String> cronjob = Map.of("swarm.cronjob.enable", "true", "swarm.cronjob.schedule", "0 3 * * *");
     Service job = update(control.create(spec("job", 0, cronjob)), spec("job", 1, cronjob));
@@ -92,14 +92,14 @@ class OlderManagersCallsTest {
     node("m2", NodeRole.MANAGER, false);
     ServiceSpec.Builder next = spec("web", 2, Map.of("swarmd.canary", "1"));
     next.getTaskBuilder().getContainerBuilder().setImage("other");
-    assertThatThrownBy(() -> update(web, next)).hasMessageContaining("canaries or blue-green for service web" + REFUSED);
+    assertThatThrownBy(() -> update(web, next)).hasMessageContaining("canaries or blue-green for service web" + REJECTED);
 
     next.getAnnotationsBuilder().clearLabels();
     assertThat(update(web, next).hasRollout()).isFalse();
   }
 
   @Test
-  void newDataIsRefusedAndTheOldStays() {
+  void rejectsNewDataAndKeepsOld() {
     node("m2", NodeRole.MANAGER, false);
     ConfigSpec.Builder spec = ConfigSpec.newBuilder().setData(ByteString.copyFromUtf8("old"));
     spec.getAnnotationsBuilder().setName("setting");
@@ -107,18 +107,18 @@ class OlderManagersCallsTest {
 
     assertThatThrownBy(() -> control.call(stub -> stub.updateConfig(UpdateConfigRequest.newBuilder().setConfigId(old.getId())
         .setConfigVersion(old.getMeta().getVersion()).setSpec(spec.setData(ByteString.copyFromUtf8("new"))).build())))
-        .hasMessageContaining("new data for config setting" + REFUSED);
+        .hasMessageContaining("new data for config setting" + REJECTED);
     assertThat(control.store.view().all(Table.CONFIG)).containsExactly(old);
   }
 
   @Test
-  void anEncryptedNetworkIsRefusedOnlyWhereItWouldGetWireGuard() {
+  void rejectsEncryptedNetworkOnlyIfItWouldUseWireGuard() {
     node("m2", NodeRole.MANAGER, false);
     CreateNetworkRequest.Builder request = CreateNetworkRequest.newBuilder();
     request.getSpecBuilder().getAnnotationsBuilder().setName("safe");
     request.getSpecBuilder().getDriverConfigBuilder().setName("overlay").putOptions("encrypted", "");
     assertThatThrownBy(() -> control.call(stub -> stub.createNetwork(request.build())))
-        .hasMessageContaining("WireGuard for network safe" + REFUSED);
+        .hasMessageContaining("WireGuard for network safe" + REJECTED);
 
     Node.Builder engine = Node.newBuilder().setId("e1");
     engine.getDescriptionBuilder().setHostname("e1");

@@ -81,7 +81,7 @@ class ResolvedTagsTest {
   }
 
   @Test
-  void clientsReadBackWhatTheySentAndCannotSetTheMeaning() {
+  void clientsReadBackTheirSpecAndCannotSetResolvedImage() {
     ServiceSpec sent = ControlFixture.spec("web").build();
     assertThat(update(spec -> spec.getTaskBuilder().getContainerBuilder().getResolvedImageBuilder()
         .setReference("busybox:latest").setId("sha256:other"))).isEqualTo("sha256:one");
@@ -126,7 +126,7 @@ class ResolvedTagsTest {
   }
 
   @Test
-  void theFollowerThatWasCalledIsAsked() {
+  void queriesTheFollowerThatWasCalled() {
     control.caller = new Caller("m2", Set.of(Caller.MANAGER), "cluster", "192.0.2.2:1", Optional.empty());
     send(request());
     assertThat(askedManager).isEqualTo("m2");

@@ -51,7 +51,7 @@ class ScheduleCallsTest {
       swarmd.schedule.late    | soon       | label swarmd.schedule: 'soon' is not a duration: write one such as 90s, 10m or 1h30m
       swarmd.stopped          | yes        | label swarmd.stopped: 'yes' is neither true nor false
       """)
-  void aWrongLabelIsRefusedWithTheReason(String label, String value, String reason) {
+  void rejectsInvalidLabelWithReason(String label, String value, String reason) {
     Service stored = control.create(job("@daily"));
     ServiceSpec.Builder wrong = job("@daily");
     wrong.getAnnotationsBuilder().setName("other").putLabels(label, value);
@@ -62,7 +62,7 @@ class ScheduleCallsTest {
   }
 
   @Test
-  void aZoneAloneIsRefused() {
+  void rejectsZoneWithoutSchedule() {
     ServiceSpec.Builder spec = ControlFixture.spec("web");
     spec.getAnnotationsBuilder().putLabels("swarmd.schedule.zone", "UTC");
     control.refused(Code.INVALID_ARGUMENT,
@@ -71,7 +71,7 @@ class ScheduleCallsTest {
   }
 
   @Test
-  void aRollbackLeadsPastAStopAndLeavesItStopped() {
+  void rollbackSkipsStopAndServiceStaysStopped() {
     Service first = control.create(ControlFixture.spec("web"));
     Service second = updated(first, spec -> spec.getTaskBuilder().getContainerBuilder().setImage("image:2"));
     Service stopped = updated(second, spec -> spec.getAnnotationsBuilder().putLabels("swarmd.stopped", "true"));

@@ -86,7 +86,7 @@ class SecretVariablesTest {
   }
 
   @Test
-  void theSecretIsInUseUntilTheLabelGoes() {
+  void secretIsInUseUntilLabelIsRemoved() {
     RemoveSecretRequest removal = RemoveSecretRequest.newBuilder().setSecretId(secret("password", "hush").getId()).build();
     Service service = create("PW=password");
     control.refused(Code.INVALID_ARGUMENT, "secret 'password' is in use by the following service: shop_db",
@@ -97,7 +97,7 @@ class SecretVariablesTest {
   }
 
   @Test
-  void wrongLabelsAreRefused() {
+  void rejectsInvalidLabels() {
     secret("binary", "a\0b");
     Map.of("PW=none", "secret not found for PW: shop_none or none",
         "PW", "PW needs the name of a secret, as in PW=db_password",
@@ -109,7 +109,7 @@ class SecretVariablesTest {
   }
 
   @Test
-  void dataThatNoVariableCanHaveIsRefusedWhileAServiceUsesIt() {
+  void rejectsInvalidVariableDataWhileInUse() {
     Secret secret = secret("password", "hush");
     create("PW=password");
     control.refused(Code.INVALID_ARGUMENT,
@@ -119,7 +119,7 @@ class SecretVariablesTest {
   }
 
   @Test
-  void onlyWhatEditorsAddIsTakenAway() {
+  void stripsOnlyEditorArtifacts() {
     assertThat(SecretVariables.value("A", "a", ByteString.copyFromUtf8("\uFEFF one\r\ntwo \r\n\n"))).isEqualTo(" one\r\ntwo ");
   }
 }

@@ -28,7 +28,7 @@ class ServiceVersionsTest {
   }
 
   @Test
-  void anyKeptVersionComesBackWithThePresentNumberOfTasks() {
+  void rollbackToAnyVersionKeepsReplicaCount() {
     Service service = control.create(image("web:1"));
     service = update(service, image("web:2"));
     service = update(service, image("web:3"));
@@ -37,7 +37,7 @@ class ServiceVersionsTest {
     service = update(service, scaled);
     assertThat(versions(service)).containsExactly("1 web:1", "2 web:2", "3 web:3");
 
-    service = back(service, 1);
+    service = rollBackTo(service, 1);
 
     assertThat(service.getSpec().getTask().getContainer().getImage()).isEqualTo("web:1");
     assertThat(service.getSpec().getReplicated().getReplicas()).isEqualTo(5);
@@ -57,7 +57,7 @@ class ServiceVersionsTest {
   }
 
   @Test
-  void unknownVersionsAndThePresentOneAreRefused() {
+  void rejectsUnknownAndCurrentVersions() {
     Service service = update(control.create(image("web:1")), image("web:2"));
 
     control.refused(Code.FAILED_PRECONDITION, "service web has no version 7: there are 1 to 2",
@@ -70,7 +70,7 @@ class ServiceVersionsTest {
   }
 
   @Test
-  void aSecretThatWasMadeAnewIsFoundByItsName() {
+  void recreatedSecretIsFoundByName() {
     secret("old");
     ServiceSpec.Builder first = image("web:1");
     first.getTaskBuilder().getContainerBuilder().addSecretsBuilder().setSecretId("old").setSecretName("password")
@@ -79,13 +79,13 @@ class ServiceVersionsTest {
     control.store.delete(Table.SECRET, "old");
     secret("new");
 
-    Service back = back(service, 1);
+    Service back = rollBackTo(service, 1);
 
     assertThat(back.getSpec().getTask().getContainer().getSecrets(0).getSecretId()).isEqualTo("new");
   }
 
   @Test
-  void theHistoryGoesWithItsService() {
+  void historyIsDeletedWithService() {
     Service service = update(control.create(image("web:1")), image("web:2"));
     Service other = update(control.create(image("web:1").setAnnotations(ControlFixture.spec("b").getAnnotations())),
         image("web:2").setAnnotations(ControlFixture.spec("b").getAnnotations()));
@@ -104,7 +104,7 @@ class ServiceVersionsTest {
     control.store.commit(secret.build());
   }
 
-  private Service back(Service service, long version) {
+  private Service rollBackTo(Service service, long version) {
     return control.call(stub -> stub.updateService(
         request(service, service.getSpec().toBuilder()).setRollbackTo(version).build())).getService();
   }

@@ -49,7 +49,7 @@ class StartOrderCallsTest {
   }
 
   @Test
-  void aWrongLabelIsRefused() {
+  void rejectsInvalidLabel() {
     control.refused(Code.INVALID_ARGUMENT, "label swarmd.depends-on: 'healthy' of db is none of service_started, "
             + "service_healthy, service_completed_successfully, restart and optional",
         stub -> stub.createService(CreateServiceRequest.newBuilder().setSpec(spec("web", "db:healthy")).build()));
@@ -57,7 +57,7 @@ class StartOrderCallsTest {
 
   @Test
   @Tag("compose-files-45")
-  void theServiceThatClosesACircleIsRefused() {
+  void rejectsDependencyCycle() {
     control.create(spec("a", "b"));
     Service b = control.create(spec("b", "c"));
     String refusal = "label swarmd.depends-on: these services would wait for each other: ";

@@ -69,7 +69,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamStack;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
-import io.swarmd.controlapi.HeldStreams.Answers;
+import io.swarmd.controlapi.HeldStreams.Responses;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.sticky.SlotHome;
@@ -190,7 +190,7 @@ class TeamCallsTest {
     return as(user).call(stub -> stub.listResources(ListResourcesRequest.getDefaultInstance())).getResourcesList();
   }
 
-  private static void refused(String text, ThrowingCallable call) {
+  private static void assertRejected(String text, ThrowingCallable call) {
     assertThatThrownBy(call).hasMessageStartingWith("PERMISSION_DENIED: ").hasMessageContaining(text);
   }
 
@@ -210,7 +210,7 @@ class TeamCallsTest {
 
   @Test
   @Tag("teams-4")
-  void membersListWhatIsTheirsOrAllowed() {
+  void membersListOwnAndAllowedObjects() {
     secret("bob", "pay_pw", Map.of());
     secret("erin", "tls", Map.of());
     policy.getTeamsBuilder(0).getAllowBuilder().addSecrets("tls");
@@ -229,17 +229,17 @@ class TeamCallsTest {
         .extracting(Table.NETWORK::objectName).containsExactly("ingress");
     assertThat(control.call(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())).toString()).contains("w1")
         .doesNotContain("pay_net");
-    refused("user mallory may not call ListServices", () -> services("mallory"));
+    assertRejected("user mallory may not call ListServices", () -> services("mallory"));
   }
 
   @Test
   @Tag("teams-5")
-  void servicesOfOthersAreNotFoundOrRefused() {
+  void foreignServicesAreHiddenOrDenied() {
     assertThatThrownBy(() -> remove("alice", pay)).hasMessage("NOT_FOUND: service " + pay.getId() + " not found");
-    refused("user val may not remove service pay_web: it is in no stack of team shop (shop)", () -> remove("val", pay));
-    refused("user val may not change service pay_web", () -> update("val", change(pay, image("other"))));
-    refused("user vera may not call RemoveService: that is for members of teams", () -> remove("vera", pay));
-    refused("may not remove task",
+    assertRejected("user val may not remove service pay_web: it is in no stack of team shop (shop)", () -> remove("val", pay));
+    assertRejected("user val may not change service pay_web", () -> update("val", change(pay, image("other"))));
+    assertRejected("user vera may not call RemoveService: that is for members of teams", () -> remove("vera", pay));
+    assertRejected("may not remove task",
         () -> as("val").call(stub -> stub.removeTask(RemoveTaskRequest.newBuilder().setTaskId("p1").build())));
 
     update("alice", change(shop, image("other")));
@@ -251,24 +251,24 @@ class TeamCallsTest {
   @Tag("teams-6")
   @Tag("teams-7")
   @Tag("teams-9")
-  void namesAreRefusedWhetherTheyAreTakenOrNot() {
-    refused("user alice may not create service pay_web: it is in", () -> as("alice").create(spec("pay_web", "pay")));
-    refused("user alice may not create service pay_new: it is in", () -> as("alice").create(spec("pay_new", "shop")));
+  void namesAreRejectedWhetherTakenOrNot() {
+    assertRejected("user alice may not create service pay_web: it is in", () -> as("alice").create(spec("pay_web", "pay")));
+    assertRejected("user alice may not create service pay_new: it is in", () -> as("alice").create(spec("pay_new", "shop")));
     as("alice").create(spec("Shop_db", "Shop"));
     secret("alice", "shop_x", Map.of());
-    refused("may not create secret x", () -> secret("alice", "x", Map.of()));
+    assertRejected("may not create secret x", () -> secret("alice", "x", Map.of()));
     assertThatThrownBy(() -> secret("alice", "shop_x", Map.of())).hasMessageStartingWith("ALREADY_EXISTS");
     secret("erin", "root-pw", Map.of());
-    refused("team shop may not", () -> secret("alice", "root-pw", Map.of(STACK, "shop")));
+    assertRejected("team shop may not", () -> secret("alice", "root-pw", Map.of(STACK, "shop")));
   }
 
   @Test
   @Tag("teams-8")
   void aServiceStaysWithItsTeam() {
-    refused("may not move service shop_web out of the stacks of team shop",
+    assertRejected("may not move service shop_web out of the stacks of team shop",
         () -> update("alice", change(shop, spec -> spec.getAnnotationsBuilder().putLabels(STACK, "pay"))));
     Service other = as("erin").create(spec("db", "pay"));
-    refused("may not change service db",
+    assertRejected("may not change service db",
         () -> update("val", change(other, spec -> spec.getAnnotationsBuilder().putLabels(STACK, "shop"))));
   }
 
@@ -276,12 +276,12 @@ class TeamCallsTest {
   @Tag("teams-14")
   void theWholeSpecIsCheckedAlsoInARollback() {
     String why = "team shop may not mount /";
-    refused(why, () -> update("alice", change(shop, TeamCallsTest::mountRoot)));
+    assertRejected(why, () -> update("alice", change(shop, TeamCallsTest::mountRoot)));
     update("erin", change(shop, TeamCallsTest::mountRoot));
-    refused(why, () -> update("alice", change(shop, image("other"))));
+    assertRejected(why, () -> update("alice", change(shop, image("other"))));
     update("alice", change(shop, spec -> spec.getTaskBuilder().getContainerBuilder().clearMounts()));
-    refused(why, () -> update("alice", change(shop, spec -> {}).setRollback(UpdateServiceRequest.Rollback.PREVIOUS)));
-    refused(why, () -> update("alice", change(shop, spec -> {}).setRollbackTo(2)));
+    assertRejected(why, () -> update("alice", change(shop, spec -> {}).setRollback(UpdateServiceRequest.Rollback.PREVIOUS)));
+    assertRejected(why, () -> update("alice", change(shop, spec -> {}).setRollbackTo(2)));
     update("alice", change(shop, spec -> {}).setRollbackTo(1));
   }
 
@@ -359,7 +359,7 @@ class TeamCallsTest {
 
     assertThatThrownBy(() -> write.apply("alice", control.store.get(Table.RESOURCE, shop.getId())))
         .hasMessageContaining("is the history of a service");
-    refused("may not change resource",
+    assertRejected("may not change resource",
         () -> write.apply("alice", new SlotHome(shop.getId(), 1, "m1", "m1").resource(Optional.empty())));
     Resource forgotten = home.forgotten().resource(Optional.empty());
     assertThatThrownBy(() -> write.apply("bob", forgotten)).hasMessageStartingWith("NOT_FOUND");
@@ -383,20 +383,21 @@ class TeamCallsTest {
     as("dave");
     var _ = update.apply(NodeSpec.newBuilder().setAvailability(NodeSpec.Availability.DRAIN)
         .setAnnotations(Annotations.newBuilder().putLabels("team", "pay")));
-    refused("may not change the role of node", () -> update.apply(NodeSpec.newBuilder().setDesiredRole(NodeRole.MANAGER)));
-    refused("more than the availability", () -> update.apply(NodeSpec.newBuilder().setMembership(NodeSpec.Membership.ACCEPTED)));
-    refused("may not remove node", () -> remove.apply("m9"));
+    assertRejected("may not change the role of node", () -> update.apply(NodeSpec.newBuilder().setDesiredRole(NodeRole.MANAGER)));
+    assertRejected("more than the availability",
+        () -> update.apply(NodeSpec.newBuilder().setMembership(NodeSpec.Membership.ACCEPTED)));
+    assertRejected("may not remove node", () -> remove.apply("m9"));
     assertThat(control.store.get(Table.CLUSTER, "cluster-id").getBlacklistedCertificatesMap()).isEmpty();
     var _ = remove.apply("w1");
     assertThat(control.store.get(Table.CLUSTER, "cluster-id").getRootCa()).isEqualTo(cluster.getRootCa());
     assertThat(control.store.get(Table.TASK, "p1").getSpec()).isEqualTo(pay.getSpec().getTask());
   }
 
-  private Answers<WatchMessage> watch(String user, List<Message> messages) {
+  private Responses<WatchMessage> watch(String user, List<Message> messages) {
     WatchRequest.Builder request = WatchRequest.newBuilder().setIncludeOldObject(true);
     Stream.of("service", "secret", "cluster", Policy.ID)
         .forEach(kind -> request.addEntriesBuilder().setKind(kind).setActionValue(7));
-    Answers<WatchMessage> answers = new Answers<>(messages);
+    Responses<WatchMessage> answers = new Responses<>(messages);
     WatchGrpc.newStub(as(user).channel).watch(request.build(), answers);
     settle();
     messages.clear();
@@ -405,7 +406,7 @@ class TeamCallsTest {
 
   @Test
   @Tag("teams-20")
-  void watchesShowWhatListsShow() {
+  void watchesAreFilteredLikeLists() {
     List<Message> member = new ArrayList<>();
     List<Message> viewer = new ArrayList<>();
     watch("alice", member);
@@ -425,15 +426,15 @@ class TeamCallsTest {
     assertThat(member.toString()).contains("WATCH_ACTION_REMOVE").doesNotContain("after");
   }
 
-  private Answers<SubscribeLogsMessage> logs(String user, LogSelector.Builder selector) {
-    Answers<SubscribeLogsMessage> answers = new Answers<>(new ArrayList<>());
+  private Responses<SubscribeLogsMessage> logs(String user, LogSelector.Builder selector) {
+    Responses<SubscribeLogsMessage> answers = new Responses<>(new ArrayList<>());
     LogsGrpc.newStub(as(user).channel).subscribeLogs(SubscribeLogsRequest.newBuilder().setSelector(selector).build(), answers);
     settle();
     return answers;
   }
 
-  private Answers<FromTask> connect(String user, OpenConnection.Builder open, ToTask... more) {
-    Answers<FromTask> answers = new Answers<>(new ArrayList<>());
+  private Responses<FromTask> connect(String user, OpenConnection.Builder open, ToTask... more) {
+    Responses<FromTask> answers = new Responses<>(new ArrayList<>());
     StreamObserver<ToTask> call = TaskConnectionsGrpc.newStub(as(user).channel).connect(answers);
     call.onNext(ToTask.newBuilder().setOpen(open).build());
     Stream.of(more).forEach(call::onNext);
@@ -471,7 +472,7 @@ class TeamCallsTest {
     TeamStack ofPay = TeamStack.newBuilder().setTeam("pay").setStack("pay").build();
     SubscribeLogsRequest request =
         SubscribeLogsRequest.newBuilder().setPast(PastLogs.newBuilder().addStacks("pay").addOnlyOf(ofPay)).build();
-    Answers<SubscribeLogsMessage> answers = new Answers<>(new ArrayList<>());
+    Responses<SubscribeLogsMessage> answers = new Responses<>(new ArrayList<>());
     LogsGrpc.newStub(as("alice").channel).subscribeLogs(request, answers);
     settle();
     assertThat(((SubscribeLogsRequest) control.streams.received.getFirst()).getPast().getOnlyOfList())
@@ -511,17 +512,17 @@ class TeamCallsTest {
   @Tag("teams-28")
   void aRemovedMemberLosesCallsAndStreams() {
     List<Message> narrowed = new ArrayList<>();
-    Answers<?> stillViewer = watch("val", narrowed);
-    List<Answers<?>> streams = List.of(watch("alice", new ArrayList<>()), connect("alice", port("s1")),
+    Responses<?> stillViewer = watch("val", narrowed);
+    List<Responses<?>> streams = List.of(watch("alice", new ArrayList<>()), connect("alice", port("s1")),
         logs("alice", LogSelector.newBuilder().addTaskIds("s1")));
-    Answers<?> ofPay = connect("bob", port("p1"));
+    Responses<?> ofPay = connect("bob", port("p1"));
     policy.getTeamsBuilder(0).clearMembers();
     apply();
 
     assertThat(streams).allMatch(stream -> stream.end.startsWith("PERMISSION_DENIED"));
     assertThat(control.streams.cancelled).isEqualTo(2);
     assertThat(ofPay.end + stillViewer.end).isEmpty();
-    refused("may not call UpdateService", () -> update("alice", change(shop, image("other"))));
+    assertRejected("may not call UpdateService", () -> update("alice", change(shop, image("other"))));
     update("erin", change(shop, image("other")));
     assertThat(narrowed.toString()).contains("other").doesNotContain(PRIVATE);
   }
@@ -532,7 +533,7 @@ class TeamCallsTest {
     policy.getTeamsBuilder(0).clearMembers();
     control.store.store().update(tx ->
         tx.update(Table.RESOURCE, new Policy(policy.build()).toResource(tx.get(Table.RESOURCE, Policy.ID))));
-    refused("may not create secret shop_x", () -> secret("alice", "shop_x", Map.of()));
+    assertRejected("may not create secret shop_x", () -> secret("alice", "shop_x", Map.of()));
   }
 
   @Test
@@ -540,7 +541,7 @@ class TeamCallsTest {
   void rootIsNeverLockedOut() {
     policy.clear();
     apply();
-    refused("may not call", () -> services("erin"));
+    assertRejected("may not call", () -> services("erin"));
     control.user = User.newBuilder().setName("root").setWay(User.Way.SOCKET).setOwnsMachine(true).build();
     control.call(stub -> AccessGrpc.newFutureStub(control.channel).applyPolicy(
         ApplyPolicyRequest.newBuilder().setPolicy(policy.addAdmins("erin")).build()));

@@ -88,7 +88,7 @@ class TeamFieldsTest {
     as(user).call(stub -> stub.updateService(request.build()));
   }
 
-  private void refused(String mayNot, ThrowingCallable call) {
+  private void assertRejected(String mayNot, ThrowingCallable call) {
     long version = control.store.store().view().version();
     assertThatThrownBy(call).hasMessageStartingWith("PERMISSION_DENIED: team shop may not " + mayNot);
     assertThat(control.store.store().view().version()).isEqualTo(version);
@@ -114,21 +114,21 @@ class TeamFieldsTest {
       endpoint { ports { target_port: 80 published_port: 9000 } } | publish port 9000
       annotations { labels { key: 'swarmd.privileged' value: 'true' } } | set the label swarmd.privileged
       """)
-  void createUpdateAndRollbackRefuseAlike(String fields, String mayNot) {
-    refused(mayNot, () -> as("alice").create(web(fields)));
+  void createUpdateAndRollbackRejectAlike(String fields, String mayNot) {
+    assertRejected(mayNot, () -> as("alice").create(web(fields)));
     String id = as("alice").create(web("")).getId();
-    refused(mayNot, () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(fields))));
+    assertRejected(mayNot, () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(fields))));
 
     update("erin", id, UpdateServiceRequest.newBuilder().setSpec(web(fields)));
     update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web("")));
-    refused(mayNot, () -> update("alice", id,
+    assertRejected(mayNot, () -> update("alice", id,
         UpdateServiceRequest.newBuilder().setSpec(web("")).setRollback(UpdateServiceRequest.Rollback.PREVIOUS)));
-    refused(mayNot, () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web("")).setRollbackTo(2)));
+    assertRejected(mayNot, () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web("")).setRollbackTo(2)));
   }
 
   @Tag("teams-14")
   @Test
-  void aFailedUpdateCannotReturnToWhatTheTeamMayNotHave() {
+  void failedUpdateCannotRollBackToForbiddenSpec() {
     String rollsBack = "update { failure_action: ROLLBACK } ";
     String id = as("erin").create(web(MOUNTS_ROOT)).getId();
     update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(rollsBack)));
@@ -141,15 +141,15 @@ class TeamFieldsTest {
   @Tag("teams-14")
   @ParameterizedTest
   @CsvSource({"swarmd.canary, 1", "swarmd.update, blue-green"})
-  void noCarefulUpdateKeepsWhatTheTeamMayNotHave(String label, String value) {
+  void noRolloutKeepsForbiddenSpec(String label, String value) {
     String id = as("erin").create(web(MOUNTS_ROOT)).getId();
     ServiceSpec.Builder careful = web("annotations { labels { key: '%s' value: '%s' } }".formatted(label, value));
-    refused("mount / of the machine; the previous version does",
+    assertRejected("mount / of the machine; the previous version does",
         () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(careful)));
   }
 
   @Test
-  void aRollbackCannotJoinTheLabelThatMovesWithASharedVolume() {
+  void rollbackCannotCombineStickyMoveWithSharedVolume() {
     String id = as("alice").create(web("task { container { mounts { type: VOLUME source: 'media' target: '/m' } } }")).getId();
     update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(
         "update { failure_action: ROLLBACK } annotations { labels { key: 'swarmd.sticky' value: 'move' } }")));
@@ -173,7 +173,7 @@ class TeamFieldsTest {
 
   @Tag("teams-15")
   @Test
-  void anotherTeamsSecretComesNeitherByItsIdNorByARollback() {
+  void foreignSecretIsDeniedByIdAndByRollback() {
     String secret = "task { container { secrets { secret_id: 'id-pay_pw' secret_name: '%s' file { name: 'pw' } } } }";
     for (String name : List.of("shop_pw", "pay_pw")) {
       assertThatThrownBy(() -> as("alice").create(web(secret.formatted(name))))
@@ -182,14 +182,14 @@ class TeamFieldsTest {
 
     String id = as("erin").create(web(secret.formatted("pay_pw"))).getId();
     update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web("")));
-    refused("use the secret pay_pw", () -> update("alice", id,
+    assertRejected("use the secret pay_pw", () -> update("alice", id,
         UpdateServiceRequest.newBuilder().setSpec(web("")).setRollback(UpdateServiceRequest.Rollback.PREVIOUS)));
   }
 
   @Tag("teams-16")
   @Tag("teams-24")
   @Test
-  void whatIsAllowedWorks() {
+  void acceptsAllowedFields() {
     ServiceSpec.Builder spec = web("""
         endpoint { ports { target_port: 80 published_port: 8001 } }
         task { networks { target: 'id-public' } container { mounts { source: '/srv/shop' target: '/m' }
@@ -200,28 +200,28 @@ class TeamFieldsTest {
 
   @Tag("teams-27")
   @Test
-  void aTaskLargerThanTheQuotaIsRefused() {
+  void rejectsTaskLargerThanQuota() {
     control.store.commit(new Policy(parse(AccessPolicy.newBuilder(),
         "teams { name: 'shop' stacks: 'shop' members: 'alice' quota { nano_cpus: 8000000000 } }").build())
         .toResource(Optional.of(control.store.get(Table.RESOURCE, Policy.ID))));
     String limit = "task { resources { limits { nano_cpus: %d000000000 } } }";
-    refused("have a task with a limit of 9 CPUs", () -> as("alice").create(web(limit.formatted(9))));
+    assertRejected("have a task with a limit of 9 CPUs", () -> as("alice").create(web(limit.formatted(9))));
     String id = as("alice").create(web(limit.formatted(8))).getId();
-    refused("have a task with a limit of 9 CPUs",
+    assertRejected("have a task with a limit of 9 CPUs",
         () -> update("alice", id, UpdateServiceRequest.newBuilder().setSpec(web(limit.formatted(9)))));
   }
 
   @Tag("teams-14")
   @Test
   void networksSecretsAndClusterVolumesAreCheckedToo() {
-    refused("use the network driver macvlan", () -> as("alice").call(stub -> stub.createNetwork(parse(
+    assertRejected("use the network driver macvlan", () -> as("alice").call(stub -> stub.createNetwork(parse(
         CreateNetworkRequest.newBuilder(),
         "spec { annotations { name: 'shop_n' } driver_config { name: 'macvlan' } }").build())));
     CreateSecretRequest.Builder login = parse(CreateSecretRequest.newBuilder(),
         "spec { annotations { name: 'shop_s' labels { key: 'swarmd.registry' value: 'example.com' } } }");
     login.getSpecBuilder().setData(ByteString.copyFromUtf8("{\"username\":\"a\",\"password\":\"b\"}"));
-    refused("set the label swarmd.registry", () -> as("alice").call(stub -> stub.createSecret(login.build())));
-    refused("add a volume to the group pay_all", () -> as("alice").call(stub -> stub.createVolume(parse(
+    assertRejected("set the label swarmd.registry", () -> as("alice").call(stub -> stub.createSecret(login.build())));
+    assertRejected("add a volume to the group pay_all", () -> as("alice").call(stub -> stub.createVolume(parse(
         CreateVolumeRequest.newBuilder(),
         "spec { annotations { name: 'shop_v' } group: 'pay_all' driver { name: 'd' } access_mode { mount {} } }").build())));
   }

@@ -102,7 +102,7 @@ class VolumeCallsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("faults")
-  void faultySpecIsRefused(String text, Consumer<VolumeSpec.Builder> mistake) {
+  void rejectsInvalidSpec(String text, Consumer<VolumeSpec.Builder> mistake) {
     VolumeSpec.Builder spec = spec("data");
     mistake.accept(spec);
 
@@ -161,7 +161,7 @@ class VolumeCallsTest {
 
   @Test
   @Tag("cluster-volumes-7")
-  void takenNameIsRefusedInAnyCase() {
+  void rejectsTakenNameIgnoringCase() {
     Volume data = create(spec("data"));
     control.refused(Code.UNKNOWN, "name conflicts with an existing object: volume data already exists",
         stub -> stub.createVolume(creation(spec("Data"))));
@@ -180,7 +180,7 @@ class VolumeCallsTest {
     return control.call(stub -> stub.updateVolume(changing(volume, spec).build())).getVolume();
   }
 
-  private void updateRefused(Code code, String text, UpdateVolumeRequest.Builder request) {
+  private void assertUpdateRejected(Code code, String text, UpdateVolumeRequest.Builder request) {
     control.refused(code, text, stub -> stub.updateVolume(request.build()));
   }
 
@@ -195,33 +195,33 @@ class VolumeCallsTest {
 
     assertThat(updated.getSpec()).isEqualTo(spec.build());
     assertThat(control.store.get(Table.VOLUME, created.getId())).isEqualTo(updated);
-    updateRefused(Code.UNKNOWN, "update out of sequence", changing(created, spec));
+    assertUpdateRejected(Code.UNKNOWN, "update out of sequence", changing(created, spec));
   }
 
   @Test
   void nothingElseCanBeUpdated() {
     Volume created = create(spec("data"));
-    updateRefused(Code.INVALID_ARGUMENT, "VolumeID must not be empty", changing(created, spec("data")).clearVolumeId());
-    updateRefused(Code.INVALID_ARGUMENT, "Spec must not be empty", changing(created, spec("data")).clearSpec());
-    updateRefused(Code.INVALID_ARGUMENT, "VolumeVersion must not be empty",
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "VolumeID must not be empty", changing(created, spec("data")).clearVolumeId());
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "Spec must not be empty", changing(created, spec("data")).clearSpec());
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "VolumeVersion must not be empty",
         changing(created, spec("data")).clearVolumeVersion());
-    updateRefused(Code.NOT_FOUND, "volume x not found", changing(created, spec("data")).setVolumeId("x"));
+    assertUpdateRejected(Code.NOT_FOUND, "volume x not found", changing(created, spec("data")).setVolumeId("x"));
 
     VolumeSpec.Builder changed = spec("data");
     changed.getCapacityRangeBuilder().setLimitBytes(1);
-    updateRefused(Code.INVALID_ARGUMENT, "CapacityRange cannot be updated", changing(created, changed));
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "CapacityRange cannot be updated", changing(created, changed));
     changed.addSecretsBuilder().setKey("k").setSecret("s");
-    updateRefused(Code.INVALID_ARGUMENT, "Secrets cannot be updated", changing(created, changed));
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "Secrets cannot be updated", changing(created, changed));
     changed.getAccessModeBuilder().getBlockBuilder();
-    updateRefused(Code.INVALID_ARGUMENT, "AccessMode cannot be updated", changing(created, changed));
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "AccessMode cannot be updated", changing(created, changed));
     changed.getDriverBuilder().putOptions("fast", "yes");
-    updateRefused(Code.INVALID_ARGUMENT, "Driver cannot be updated", changing(created, changed));
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "Driver cannot be updated", changing(created, changed));
     changed.getAccessibilityRequirementsBuilder().addPreferred(Topology.newBuilder().putSegments("zone", "a"));
-    updateRefused(Code.INVALID_ARGUMENT, "AccessibilityRequirements cannot be updated", changing(created, changed));
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "AccessibilityRequirements cannot be updated", changing(created, changed));
     changed.setGroup("fast");
-    updateRefused(Code.INVALID_ARGUMENT, "Group cannot be updated", changing(created, changed));
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "Group cannot be updated", changing(created, changed));
     changed.getAnnotationsBuilder().setName("other");
-    updateRefused(Code.INVALID_ARGUMENT, "Name cannot be updated", changing(created, changed));
+    assertUpdateRejected(Code.INVALID_ARGUMENT, "Name cannot be updated", changing(created, changed));
     assertThat(control.store.get(Table.VOLUME, created.getId())).isEqualTo(created);
   }
 

@@ -109,7 +109,7 @@ public final class EngineApi implements AutoCloseable {
     LocalEngine hidden = LocalEngine.hidden();
     new Networks(managers, hidden).routes(routes);
     new SystemRoutes(program, node, hidden).routes(routes);
-    ImageDigests.ofRegistries(routes, engine);
+    ImageDigests.registryOnlyRoutes(routes, engine);
     new EventRoutes(events, hidden, policy::rightsOfLimited).routes(routes);
     return withObjects(routes, managers, hidden, new BuiltImages());
   }

@@ -56,7 +56,7 @@ final class RunnerExecutor implements TaskExecutor {
   @Override
   public TaskController controller(Task task, TaskDependencies dependencies) {
     RunnerController controller =
-        new RunnerController(runner, new GivenTask(task, node, dependencies, new TaskOutput()), controllers::remove);
+        new RunnerController(runner, new TaskContext(task, node, dependencies, new TaskOutput()), controllers::remove);
     controllers.add(controller);
     return controller;
   }
@@ -71,19 +71,19 @@ final class RunnerExecutor implements TaskExecutor {
   /** Controls one task: each call to the {@link TaskRunner} has its own thread. */
   private static final class RunnerController implements TaskController {
 
-    private static final Duration USUAL_GRACE = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(10);
 
     private final TaskRunner runner;
-    private final GivenTask task;
-    private final Consumer<RunnerController> gone;
+    private final TaskContext task;
+    private final Consumer<RunnerController> onRemoved;
     private Optional<Work> preparation = Optional.empty();
     private Optional<Work> run = Optional.empty();
 
-    /** @param gone called once the task is fully removed */
-    RunnerController(TaskRunner runner, GivenTask task, Consumer<RunnerController> gone) {
+    /** @param onRemoved called once the task is fully removed */
+    RunnerController(TaskRunner runner, TaskContext task, Consumer<RunnerController> onRemoved) {
       this.runner = runner;
       this.task = task;
-      this.gone = gone;
+      this.onRemoved = onRemoved;
     }
 
     /** A call to the runner, which may throw anything. */
@@ -156,12 +156,12 @@ final class RunnerExecutor implements TaskExecutor {
 
     private Duration grace() {
       var container = task.task().getSpec().getContainer();
-      return container.hasStopGracePeriod() ? WireTime.duration(container.getStopGracePeriod()) : USUAL_GRACE;
+      return container.hasStopGracePeriod() ? WireTime.duration(container.getStopGracePeriod()) : DEFAULT_GRACE_PERIOD;
     }
 
     @Override
     public CompletableFuture<Void> remove() {
-      return shutdown().thenRun(() -> gone.accept(this));
+      return shutdown().thenRun(() -> onRemoved.accept(this));
     }
 
     @Override
@@ -171,7 +171,7 @@ final class RunnerExecutor implements TaskExecutor {
   }
 
   /** A task as it was assigned to a node. */
-  private record GivenTask(Task task, String node, TaskDependencies dependencies, TaskOutput output) implements RunningTask {
+  private record TaskContext(Task task, String node, TaskDependencies dependencies, TaskOutput output) implements RunningTask {
 
     private ContainerSpec container() {
       return task.getSpec().getContainer();
@@ -204,18 +204,18 @@ final class RunnerExecutor implements TaskExecutor {
     @Override
     public byte[] secret(String name) {
       String id = container().getSecretsList().stream().filter(given -> given.getSecretName().equals(name)).findFirst()
-          .map(SecretReference::getSecretId).orElseThrow(() -> notGiven("secret", name));
+          .map(SecretReference::getSecretId).orElseThrow(() -> notReferenced("secret", name));
       return dependencies.secret(id).getSpec().getData().toByteArray();
     }
 
     @Override
     public byte[] config(String name) {
       String id = container().getConfigsList().stream().filter(given -> given.getConfigName().equals(name)).findFirst()
-          .map(ConfigReference::getConfigId).orElseThrow(() -> notGiven("config", name));
+          .map(ConfigReference::getConfigId).orElseThrow(() -> notReferenced("config", name));
       return dependencies.config(id).getSpec().getData().toByteArray();
     }
 
-    private IllegalArgumentException notGiven(String kind, String name) {
+    private IllegalArgumentException notReferenced(String kind, String name) {
       return new IllegalArgumentException(
           "service " + task.getServiceAnnotations().getName() + " was not given the " + kind + " " + name);
     }

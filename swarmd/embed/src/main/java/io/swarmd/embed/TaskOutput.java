@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutionException;
 /** The last lines that a task wrote. Thread-safe. */
 final class TaskOutput implements TaskLogs {
 
-  private static final int MOST_LINES = 1000;
+  private static final int MAX_LINES = 1000;
 
   private final List<LogLine> lines = new ArrayList<>();
   /** The number of lines dropped before the first one kept. */
@@ -24,7 +24,7 @@ final class TaskOutput implements TaskLogs {
   private boolean ended;
 
   synchronized void add(String line) {
-    if (lines.size() == MOST_LINES) {
+    if (lines.size() == MAX_LINES) {
       lines.removeFirst();
       dropped++;
     }
@@ -40,19 +40,19 @@ final class TaskOutput implements TaskLogs {
   }
 
   /** Some lines and the number of the next one. */
-  record Part(List<LogLine> lines, long next) {}
+  record Batch(List<LogLine> lines, long next) {}
 
   /**
    * The lines from a number on.
    *
    * @param wait whether to wait for a line if there is none yet and more may come
    */
-  synchronized Part from(long number, boolean wait) throws InterruptedException {
+  synchronized Batch from(long number, boolean wait) throws InterruptedException {
     while (wait && !ended && dropped + lines.size() <= number) {
       wait();
     }
     int first = (int) Math.clamp(number - dropped, 0, lines.size());
-    return new Part(List.copyOf(lines.subList(first, lines.size())), dropped + lines.size());
+    return new Batch(List.copyOf(lines.subList(first, lines.size())), dropped + lines.size());
   }
 
   @Override
@@ -67,9 +67,9 @@ final class TaskOutput implements TaskLogs {
     @Override
     public void run() {
       try {
-        TaskOutput.Part part = output.from(0, false);
+        TaskOutput.Batch part = output.from(0, false);
         List<LogLine> wanted = part.lines().stream().filter(this::isWanted).toList();
-        pass(wanted.subList((int) Math.max(0, wanted.size() - options.last().orElse(wanted.size())), wanted.size()));
+        deliver(wanted.subList((int) Math.max(0, wanted.size() - options.last().orElse(wanted.size())), wanted.size()));
         long next = part.next();
         while (options.follow()) {
           part = output.from(next, true);
@@ -77,7 +77,7 @@ final class TaskOutput implements TaskLogs {
             break; // the task has ended
           }
           next = part.next();
-          pass(part.lines().stream().filter(this::isWanted).toList());
+          deliver(part.lines().stream().filter(this::isWanted).toList());
         }
         sink.ended();
       } catch (InterruptedException | ExecutionException cancelled) {
@@ -89,7 +89,7 @@ final class TaskOutput implements TaskLogs {
       return options.streams().contains(LogStream.LOG_STREAM_STDOUT) && options.since().filter(line.at()::isBefore).isEmpty();
     }
 
-    private void pass(List<LogLine> lines) throws InterruptedException, ExecutionException {
+    private void deliver(List<LogLine> lines) throws InterruptedException, ExecutionException {
       for (LogLine line : lines) {
         if (!sink.ready()) {
           CompletableFuture<Void> room = new CompletableFuture<>();

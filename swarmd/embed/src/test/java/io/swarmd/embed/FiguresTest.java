@@ -30,7 +30,7 @@ class FiguresTest {
   }
 
   @Test
-  void howSoonASwarmIsReadyAndWhatItTakes() {
+  void measuresStartupTimeAndFootprint() {
     timed("the first swarm").close();
     timed("the second swarm").close();
     long before = heapBytes();

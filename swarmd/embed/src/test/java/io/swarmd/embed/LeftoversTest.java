@@ -34,7 +34,7 @@ class LeftoversTest {
   @TempDir Path directory;
 
   /** Threads, temporary files, JMX beans and system properties. */
-  private static Set<String> present() throws IOException {
+  private static Set<String> currentResources() throws IOException {
     Set<String> present = new TreeSet<>();
     Thread.getAllStackTraces().keySet().forEach(thread -> present.add("thread " + thread.getName()));
     try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
@@ -49,25 +49,25 @@ class LeftoversTest {
   }
 
   @Test
-  void nothingIsLeftOfASwarmWhoseDirectoryIsRefused() throws Exception {
+  void rejectedDirectoryLeaksNothing() throws Exception {
     Path file = Files.createFile(directory.resolve("file"));
-    Set<String> before = present();
+    Set<String> before = currentResources();
     assertThatThrownBy(Swarm.builder().directory(file)::start).isInstanceOf(IllegalArgumentException.class);
-    assertThat(present()).filteredOn(name -> name.startsWith("/")).isSubsetOf(before);
+    assertThat(currentResources()).filteredOn(name -> name.startsWith("/")).isSubsetOf(before);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void nothingIsLeftOfAClosedSwarm(boolean onDisk) throws Exception {
-    Set<String> before = present();
+  void closedSwarmLeaksNothing(boolean onDisk) throws Exception {
+    Set<String> before = currentResources();
     SwarmBuilder builder = Swarm.builder().workers(1);
     try (Swarm swarm = onDisk ? builder.directory(directory).start() : builder.start()) {
       new Services(swarm, "report").create(2);
-      assertThat(present()).anyMatch(name -> name.startsWith("thread ") && !before.contains(name))
+      assertThat(currentResources()).anyMatch(name -> name.startsWith("thread ") && !before.contains(name))
           .anyMatch(name -> name.startsWith("/") && !before.contains(name));
     }
     await().untilAsserted(() -> {
-      Set<String> left = present();
+      Set<String> left = currentResources();
       left.removeAll(before);
       assertThat(left).isEmpty();
     });

@@ -24,7 +24,7 @@ class SwarmTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aSwarmDoesWhatDockerClientsAskFor(boolean onDisk) {
+  void servesDockerClients(boolean onDisk) {
     SwarmBuilder builder = Swarm.builder().managers(3).workers(2);
     try (Swarm swarm = onDisk ? builder.directory(directory).start() : builder.start()) {
       assertThat(swarm.docker().listSwarmNodesCmd().exec()).hasSize(5)
@@ -59,7 +59,7 @@ class SwarmTest {
   }
 
   @Test
-  void swarmsOfOneProgramKnowNothingOfEachOther() {
+  void swarmsInOneProgramAreIsolated() {
     List<Swarm> swarms = IntStream.range(0, 5).parallel().mapToObj(number -> Swarm.builder().workers(1).start()).toList();
     try {
       new Services(swarms.getFirst(), "report").create(2);
@@ -71,7 +71,7 @@ class SwarmTest {
   }
 
   @Test
-  void anotherManagerLeadsWhenOneIsGoneAndNobodyWithoutAMajority() {
+  void leaderFailsOverOnlyWithQuorum() {
     try (Swarm swarm = Swarm.builder().managers(3).start()) {
       Services report = new Services(swarm, "report");
       swarm.node("manager-1").kill();
@@ -85,7 +85,7 @@ class SwarmTest {
   }
 
   @Test
-  void whatCannotBeIsRefusedByItsName() throws Exception {
+  void invalidArgumentsAreRejectedByName() throws Exception {
     assertThatThrownBy(() -> Swarm.builder().managers(0)).hasMessageStartingWith("managers: 0");
     assertThatThrownBy(() -> Swarm.builder().workers(-1)).hasMessageStartingWith("workers: -1");
     Path file = Files.writeString(directory.resolve("file"), "");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class TaskRunnerTest {
 
   @Test
-  void aTaskIsGivenWhatItsServiceHas() {
+  void taskReceivesServiceSettings() {
     Queue<String> seen = new ConcurrentLinkedQueue<>();
     TaskRunner runner = task -> {
       seen.add(task.node() + " " + task.image() + " " + task.arguments() + " " + task.environment() + " "
@@ -45,7 +45,7 @@ class TaskRunnerTest {
   }
 
   @Test
-  void howItReturnsIsWhatBecameOfTheTask() {
+  void runnerOutcomeDeterminesTaskState() {
     TaskRunner runner = new TaskRunner() {
       @Override
       public void prepare(io.swarmd.api.Task task) {
@@ -79,7 +79,7 @@ class TaskRunnerTest {
   }
 
   @Test
-  void aTaskThatIsToStopIsInterrupted() {
+  void stoppingInterruptsTask() {
     CountDownLatch stopped = new CountDownLatch(3);
     TaskRunner runner = task -> {
       try {
@@ -99,7 +99,7 @@ class TaskRunnerTest {
   }
 
   @Test
-  void itsLinesAreTheServicesLog() throws Exception {
+  void outputAppearsInServiceLog() throws Exception {
     CountDownLatch written = new CountDownLatch(1);
     TaskRunner runner = task -> {
       task.log("printing");

@@ -49,10 +49,10 @@ public final class SwarmExtension implements BeforeAllCallback, ParameterResolve
   /** Called only if the field is static; called again for nested classes, which inherit the outer class's value. */
   @Override
   public void beforeAll(ExtensionContext context) {
-    own(context).getOrComputeIfAbsent(Shared.class, type -> new Shared(context));
+    store(context).getOrComputeIfAbsent(Shared.class, type -> new Shared(context));
   }
 
-  private ExtensionContext.Store own(ExtensionContext context) {
+  private ExtensionContext.Store store(ExtensionContext context) {
     return context.getStore(ExtensionContext.Namespace.create(SwarmExtension.class, this));
   }
 
@@ -64,7 +64,7 @@ public final class SwarmExtension implements BeforeAllCallback, ParameterResolve
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     SwarmScope scope = builder.map(given -> new SwarmScope(
-            own(context).getOrDefault(Shared.class, Shared.class, new Shared(context)).context(), given))
+            store(context).getOrDefault(Shared.class, Shared.class, new Shared(context)).context(), given))
         .orElseGet(() -> SwarmScope.annotated(context).orElseThrow(() ->
             new ParameterResolutionException("no swarm is configured here: annotate the class or the method with @WithSwarm")));
     return PARAMETERS.get(parameter.getParameter().getType()).apply(scope.swarm());

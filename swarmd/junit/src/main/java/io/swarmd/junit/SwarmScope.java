@@ -53,12 +53,12 @@ record SwarmScope(ExtensionContext context, SwarmBuilder builder) {
     return test;
   }
 
-  private static SwarmBuilder builder(WithSwarm asked) {
-    SwarmBuilder builder = Swarm.builder().managers(asked.managers()).workers(asked.workers());
-    return asked.runner() == TaskRunner.class ? builder : builder.runner(made(asked.runner()));
+  private static SwarmBuilder builder(WithSwarm annotation) {
+    SwarmBuilder builder = Swarm.builder().managers(annotation.managers()).workers(annotation.workers());
+    return annotation.runner() == TaskRunner.class ? builder : builder.runner(instantiate(annotation.runner()));
   }
 
-  private static TaskRunner made(Class<? extends TaskRunner> type) {
+  private static TaskRunner instantiate(Class<? extends TaskRunner> type) {
     try {
       Constructor<? extends TaskRunner> constructor = type.getDeclaredConstructor();
       constructor.setAccessible(true);

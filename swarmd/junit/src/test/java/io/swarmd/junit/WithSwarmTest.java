@@ -26,15 +26,15 @@ class WithSwarmTest {
   private static final Set<Swarm> SHARED = ConcurrentHashMap.newKeySet();
   private static final Set<Swarm> OWN = ConcurrentHashMap.newKeySet();
   private static final Set<Swarm> REGISTERED = ConcurrentHashMap.newKeySet();
-  private static final Set<Swarm> REGISTERED_ANEW = ConcurrentHashMap.newKeySet();
+  private static final Set<Swarm> REGISTERED_PER_TEST = ConcurrentHashMap.newKeySet();
 
   @AfterAll
   static void eachClassOrTestHadASwarmWhichIsClosed() {
     assertThat(SHARED).hasSize(1);
     assertThat(OWN).hasSize(4);
     assertThat(REGISTERED).hasSize(1);
-    assertThat(REGISTERED_ANEW).hasSize(2);
-    for (Set<Swarm> swarms : Set.of(SHARED, OWN, REGISTERED, REGISTERED_ANEW)) {
+    assertThat(REGISTERED_PER_TEST).hasSize(2);
+    for (Set<Swarm> swarms : Set.of(SHARED, OWN, REGISTERED, REGISTERED_PER_TEST)) {
       assertThat(swarms).allSatisfy(swarm -> assertThatThrownBy(swarm::docker).hasMessage("the swarm is closed"));
     }
   }
@@ -113,7 +113,7 @@ class WithSwarmTest {
 
     @RepeatedTest(2)
     void anotherIsMadeAnew(Swarm swarm) {
-      REGISTERED_ANEW.add(swarm);
+      REGISTERED_PER_TEST.add(swarm);
     }
   }
 }

@@ -77,43 +77,43 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    * @param secrets for network keys and join tokens
    * @param networkKeyPeriod from one rotation of the network keys to the next
    * @param issuers sign certificates where the cluster has a key
-   * @param authorities sign them where it leaves that to others
+   * @param externalCas sign them where it leaves that to others
    * @param drivers make cluster volumes
    * @param commands runs commands in tasks
-   * @param use what tasks use, as their nodes have reported it
+   * @param usage what tasks use, as their nodes have reported it
    * @param requests what tasks have counted, for updates that go by their share of errors
    * @param images lists and removes the images of nodes
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
-      ExternalAuthorities authorities, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
-      TaskUse use, RequestCounts requests, ImagesOnNodes images) {}
+      ExternalAuthorities externalCas, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
+      TaskUse usage, RequestCounts requests, ImagesOnNodes images) {}
 
   /**
    * All control loops of the leader. A new one is added here or to its feature: managers and the simulation run this list.
    *
-   * @param own gives each loop a thread
+   * @param dedicated gives each loop a thread
    * @param shared for loops that one change wakes together: they share a thread while they have little to do
    */
-  public static List<LeaderLoop> all(Environment own, Environment shared, ManagerGroup managers, Settings settings,
+  public static List<LeaderLoop> all(Environment dedicated, Environment shared, ManagerGroup managers, Settings settings,
       List<ManagerFeature> features) {
     Stream<LeaderLoop> core = Stream.of(
         new LeaderLoop("network key rotation", shared,
             () -> new NetworkKeyRotation(settings.secrets(), settings.networkKeyPeriod())),
         // Signing takes a while, and many nodes may join at once.
-        new LeaderLoop("certificate-signing", own, () -> new SigningLoop(settings.authorities(), settings.issuers())),
+        new LeaderLoop("certificate-signing", dedicated, () -> new SigningLoop(settings.externalCas(), settings.issuers())),
         new LeaderLoop("unregistered-nodes", shared, () -> new UnregisteredNodes(
             nodeId -> managers.members().stream().anyMatch(member -> member.nodeId().equals(nodeId)))),
         new LeaderLoop("root-rotation", shared, () -> new RotationLoop(settings.secrets())),
         new LeaderLoop("allocator", shared, () -> new Allocator(settings.allocation())),
         new LeaderLoop("tunnels", shared, TunnelAdmissions::new, Release.THIRD),
         new LeaderLoop("scheduler", shared, Scheduler::new),
-        new LeaderLoop("task-orchestrator", shared, () -> new TaskOrchestrator(own)),
+        new LeaderLoop("task-orchestrator", shared, () -> new TaskOrchestrator(dedicated)),
         new LeaderLoop("rollouts", shared, () -> new Rollouts(settings.requests())),
         new LeaderLoop("task-reaper", shared, TaskReaper::new),
         new LeaderLoop("schedules", shared, Schedules::new, Release.THIRD),
         new LeaderLoop("time-limits", shared, TimeLimits::new, Release.FOURTH),
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
-        new LeaderLoop("scaling", shared, () -> new Scaler(settings.use()), Release.THIRD),
+        new LeaderLoop("scaling", shared, () -> new Scaler(settings.usage()), Release.THIRD),
         new LeaderLoop("one-offs", shared, AbandonedOneOffs::new, Release.FOURTH),
         new LeaderLoop("start-gate", shared, StartGate::new),
         new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),
@@ -160,7 +160,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
     /** Returns the stop action. */
     synchronized Runnable start(Store store, EventLoop loop) {
       Subscription managers = store.watch(loop, this);
-      UpgradeGate.refusal(managers.start(), need).ifPresent(log::info);
+      UpgradeGate.rejection(managers.start(), need).ifPresent(log::info);
       onResync(managers.start());
       return () -> {
         managers.close();

@@ -15,10 +15,10 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.rollout.TaskRole;
-import io.swarmd.model.route.Door;
-import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.route.RouteSecrets;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -41,20 +41,21 @@ import java.util.stream.Stream;
 public final class RouteHealth {
 
   /** Nobody renews a user's own certificate. */
-  private static final Duration WARNING_BEFORE_END = Duration.ofDays(14);
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
   private final StoreView view;
   private final Instant now;
   private final RouteTable table;
   private final Map<String, String> certificates;
-  private final List<Task> doors;
+  private final List<Task> proxies;
 
   public RouteHealth(StoreView view, Instant now) {
     this.view = view;
     this.now = now;
     this.table = RouteTable.of(view);
     this.certificates = table.certificates();
-    this.doors = RouteTable.door(view).stream().flatMap(door -> view.find(Index.TASK_BY_SERVICE, door.getId()).stream()).toList();
+    this.proxies = RouteTable.proxy(view).stream().flatMap(proxy -> view.find(Index.TASK_BY_SERVICE, proxy.getId()).stream())
+        .toList();
   }
 
   /** Warnings for the deploy of a service. */
@@ -69,41 +70,42 @@ public final class RouteHealth {
     }
     boolean isFirstOrder = RouteTable.settings(view).getAcmeUrl().isEmpty()
         && routes.stream().anyMatch(route -> !route.plain() && route.cert().isEmpty() && !HostNames.isLocal(route.host()))
-        && view.byIdPrefix(Table.SECRET, DoorSecrets.HOST_PREFIX).stream()
-            .allMatch(stored -> DoorSecrets.certificate(Optional.of(stored)).getIssued().getAcmeUrl().isEmpty());
-    return Stream.concat(noNodeForDoors(view).stream(), !isFirstOrder ? Stream.empty() : Stream.of(
+        && view.byIdPrefix(Table.SECRET, ProxySecrets.HOST_PREFIX).stream()
+            .allMatch(stored -> ProxySecrets.certificate(Optional.of(stored)).getIssued().getAcmeUrl().isEmpty());
+    return Stream.concat(noNodeForProxies(view).stream(), !isFirstOrder ? Stream.empty() : Stream.of(
         "certificates are ordered from Let's Encrypt, whose terms you accept by this: https://letsencrypt.org/repository/"));
   }
 
-  private static Optional<String> noNodeForDoors(StoreView view) {
-    ServiceConstraints constraints = ServiceConstraints.of(RouteTable.door(view).map(Service::getSpec)
-        .orElseGet(() -> Door.spec(RouteTable.settings(view))).getTask());
+  private static Optional<String> noNodeForProxies(StoreView view) {
+    ServiceConstraints constraints = ServiceConstraints.of(RouteTable.proxy(view).map(Service::getSpec)
+        .orElseGet(() -> RouteProxy.spec(RouteTable.settings(view))).getTask());
     List<Node> nodes = view.all(Table.NODE).stream().filter(NodeFitness::holdsGlobalTasks).filter(constraints::met).toList();
     if (nodes.isEmpty()) {
       return Optional.of("no active node can run a proxy: activate a manager, or choose other nodes with \"docker service "
-          + "update --constraint-rm node.role==manager " + Door.NAME + "\"");
+          + "update --constraint-rm node.role==manager " + RouteProxy.NAME + "\"");
     }
-    return nodes.stream().anyMatch(node -> Door.canRunOn(node.getDescription())) ? Optional.empty()
-        : Optional.of(Door.INSTALL + " on " + nodes.stream().map(NodeName::of).sorted().limit(5).collect(Collectors.joining(", "))
+    return nodes.stream().anyMatch(node -> RouteProxy.canRunOn(node.getDescription())) ? Optional.empty()
+        : Optional.of(RouteProxy.INSTALL + " on " + nodes.stream().map(NodeName::of).sorted().limit(5)
+            .collect(Collectors.joining(", "))
             + ": routes need it");
   }
 
   /** In the order of their names. */
   public List<RouteStatus> routes() {
-    Optional<String> ofDoors = table.served().isEmpty() || doors.stream().anyMatch(this::isOpen) ? Optional.empty()
-        : noNodeForDoors(view).or(() -> Optional.of("no proxy is running" + lastError(doors) + "; see \"docker service ps "
-            + Door.NAME
+    Optional<String> proxyProblem = table.served().isEmpty() || proxies.stream().anyMatch(this::isOpen) ? Optional.empty()
+        : noNodeForProxies(view).or(() -> Optional.of("no proxy is running" + lastError(proxies) + "; see \"docker service ps "
+            + RouteProxy.NAME
             + "\""));
     List<RouteStatus> all = new ArrayList<>();
-    table.entries().forEach(entry -> all.add(status(entry, ofDoors)));
+    table.entries().forEach(entry -> all.add(status(entry, proxyProblem)));
     table.unreadable().forEach((service, why) ->
         all.add(of(service).setName("-").setProblem(ReasonCode.ROUTE_NOT_SERVED + why).build()));
     all.sort(Comparator.comparing(RouteStatus::getName).thenComparing(RouteStatus::getServiceName));
     return all;
   }
 
-  private boolean isOpen(Task door) {
-    return Door.isOpen(door) && isOnLiveNode(door);
+  private boolean isOpen(Task proxy) {
+    return RouteProxy.isOpen(proxy) && isOnLiveNode(proxy);
   }
 
   private boolean isOnLiveNode(Task task) {
@@ -120,7 +122,7 @@ public final class RouteHealth {
     return RouteStatus.newBuilder().setServiceId(service.getId()).setServiceName(service.getSpec().getAnnotations().getName());
   }
 
-  private RouteStatus status(RouteTable.Entry entry, Optional<String> ofDoors) {
+  private RouteStatus status(RouteTable.Entry entry, Optional<String> proxyProblem) {
     Route route = entry.route();
     RouteStatus.Builder status = of(entry.service()).setName(route.name())
         .setTarget(route.redirect().isEmpty() ? "port " + entry.port() : "redirect to " + route.redirect());
@@ -130,7 +132,7 @@ public final class RouteHealth {
     Optional<String> ofTasks = route.redirect().isEmpty() ? addTasks(entry, status) : Optional.empty();
     Optional<String> ofCertificate = route.plain() ? Optional.empty() : certificates.get(route.host()).isEmpty()
         ? addOrdered(route.host(), status) : addOwn(certificates.get(route.host()), status);
-    return status.setProblem(ofDoors.or(() -> ofTasks).or(() -> ofCertificate).orElse("")).build();
+    return status.setProblem(proxyProblem.or(() -> ofTasks).or(() -> ofCertificate).orElse("")).build();
   }
 
   private Optional<String> addTasks(RouteTable.Entry entry, RouteStatus.Builder status) {
@@ -142,7 +144,7 @@ public final class RouteHealth {
       return Optional.of(ReasonCode.ROUTE_WITHOUT_TASK + "see \"docker service ps " + status.getServiceName() + "\"");
     }
     String networkId = entry.networkIds().getFirst();
-    return doors.stream().filter(this::isOpen).allMatch(door -> door.getNetworksList().stream()
+    return proxies.stream().filter(this::isOpen).allMatch(proxy -> proxy.getNetworksList().stream()
         .anyMatch(attachment -> attachment.getNetwork().getId().equals(networkId))) ? Optional.empty()
         : Optional.of("a proxy is waiting for an address in the service's network: if this persists, choose a larger subnet");
   }
@@ -154,18 +156,18 @@ public final class RouteHealth {
           .toInstant();
       status.setExpiresAt(WireTime.timestamp(end));
       return Optional.of("the certificate " + (end.isBefore(now) ? "has expired" : "expires soon") + ": update secret " + secret)
-          .filter(_ -> end.isBefore(now.plus(WARNING_BEFORE_END)));
+          .filter(_ -> end.isBefore(now.plus(EXPIRY_WARNING)));
     } catch (IllegalArgumentException unreadable) {
       return Optional.of("secret " + secret + " " + unreadable.getMessage());
     }
   }
 
   private Optional<String> addOrdered(String host, RouteStatus.Builder status) {
-    Optional<Secret> secret = view.get(Table.SECRET, DoorSecrets.idOf(host));
+    Optional<Secret> secret = view.get(Table.SECRET, ProxySecrets.idOf(host));
     if (secret.filter(InternalRecord::isUnreadable).isPresent()) {
-      return Optional.of(UnreadableRecordException.message(DoorSecrets.idOf(host)));
+      return Optional.of(UnreadableRecordException.message(ProxySecrets.idOf(host)));
     }
-    HostCertificate stored = DoorSecrets.certificate(secret);
+    HostCertificate stored = ProxySecrets.certificate(secret);
     if (!stored.hasIssued()) {
       return Optional.of("no certificate yet");
     }

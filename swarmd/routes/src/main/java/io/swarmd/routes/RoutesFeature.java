@@ -25,7 +25,7 @@ public record RoutesFeature(HostAuthorities authorities, UnaryOperator<RouteStat
   /** They need no release: routes cannot be stored while there are older managers. */
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
-    return List.of(new LeaderLoop("doors", environment, () -> new DoorService(environment.random())),
+    return List.of(new LeaderLoop("doors", environment, () -> new ProxyService(environment.random())),
         new LeaderLoop("route-certificates", environment, () -> new CertificateLoop(authorities)));
   }
 

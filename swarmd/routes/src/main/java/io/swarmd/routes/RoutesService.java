@@ -25,8 +25,8 @@ import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
@@ -49,9 +49,9 @@ import java.util.function.UnaryOperator;
 /** The calls for routes (docs/reference/routes.md, 6). Members see the routes of their services. */
 public final class RoutesService extends RoutesGrpc.RoutesImplBase {
 
-  private static final int LAST_PORT = 65_535;
-  private static final int MOST_BYTES = 256 << 10;
-  private static final int MOST_PROXIES = 1000;
+  private static final int MAX_PORT = 65_535;
+  private static final int MAX_SETTINGS_BYTES = 256 << 10;
+  private static final int MAX_TRUSTED_PROXIES = 1000;
   private static final String SET = "set";
 
   private final Environment environment;
@@ -80,7 +80,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     Rights rights = policy.rightsOf(user, all);
     StoreView visible = VisibleObjects.of(all, rights);
     ListRoutesResponse.Builder response = ListRoutesResponse.newBuilder()
-        .setLocalCa(DoorSecrets.keys(all.get(Table.SECRET, DoorSecrets.KEYS)).getLocalCa());
+        .setLocalCa(ProxySecrets.keys(all.get(Table.SECRET, ProxySecrets.KEYS)).getLocalCa());
     new RouteHealth(all, environment.now()).routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
         // An unserved route may have the same name as another owner's route.
@@ -109,18 +109,18 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
         .noneMatch(entry -> entry.route().host().equals(host) && rights.owns(entry.service().getSpec().getAnnotations()))) {
       throw Refusal.notFound("route", VisibleText.value(host));
     }
-    Optional<Secret> secret = all.get(Table.SECRET, DoorSecrets.idOf(host));
+    Optional<Secret> secret = all.get(Table.SECRET, ProxySecrets.idOf(host));
     if (!"".equals(table.certificates().get(host)) || HostNames.isLocal(host)) {
       throw Refusal.failedPrecondition("no certificate is ordered for " + host + ": it is plain, local, or has cert=");
     }
-    HostCertificate stored = DoorSecrets.certificate(secret);
+    HostCertificate stored = ProxySecrets.certificate(secret);
     Instant now = environment.now();
     if (stored.getRateLimited() && now.isBefore(WireTime.instant(stored.getNextTry()))) {
       throw Refusal.failedPrecondition("the CA takes no order for " + host + " before " + WireTime.instant(stored.getNextTry()));
     }
     if (stored.hasNextTry() || !stored.getError().isEmpty()) {
       all.update(Table.SECRET,
-          InternalSecrets.with(DoorSecrets.idOf(host), stored.toBuilder().setNextTry(WireTime.timestamp(now)).build(), secret));
+          InternalSecrets.with(ProxySecrets.idOf(host), stored.toBuilder().setNextTry(WireTime.timestamp(now)).build(), secret));
     }
     return RetryCertificateResponse.getDefaultInstance();
   }
@@ -128,13 +128,13 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
   @Override
   public void updateDoorSettings(UpdateDoorSettingsRequest request, StreamObserver<UpdateDoorSettingsResponse> observer) {
     calls.write(observer, () -> {
-      DoorSettings asked = checked(request.getSettings());
+      DoorSettings requested = checked(request.getSettings());
       List<FieldDescriptor> fields = request.getFieldsList().stream().map(RoutesService::field).toList();
       return tx -> {
-        Optional<Secret> stored = tx.get(Table.SECRET, DoorSecrets.SETTINGS);
-        DoorSettings.Builder settings = DoorSecrets.settings(stored).toBuilder();
-        fields.forEach(field -> settings.setField(field, asked.getField(field)));
-        Records.put(tx, Table.SECRET, InternalSecrets.with(DoorSecrets.SETTINGS, settings.build(), stored));
+        Optional<Secret> stored = tx.get(Table.SECRET, ProxySecrets.SETTINGS);
+        DoorSettings.Builder settings = ProxySecrets.settings(stored).toBuilder();
+        fields.forEach(field -> settings.setField(field, requested.getField(field)));
+        Records.put(tx, Table.SECRET, InternalSecrets.with(ProxySecrets.SETTINGS, settings.build(), stored));
         if (!RouteTable.of(tx).served().isEmpty()) {
           RouteUse.checkPortsAreFree(tx, tx, settings.build());
         }
@@ -150,31 +150,32 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     return field;
   }
 
-  private static DoorSettings checked(DoorSettings asked) {
-    require(asked.getSerializedSize() <= MOST_BYTES, "the settings", "may have 256 KiB");
-    checkAddress("acme-url", asked.getAcmeUrl());
-    require(asked.getAcmeUrl().isEmpty() || URI.create(asked.getAcmeUrl()).getUserInfo() == null, "acme-url",
+  private static DoorSettings checked(DoorSettings requested) {
+    require(requested.getSerializedSize() <= MAX_SETTINGS_BYTES, "the settings", "may have 256 KiB");
+    checkAddress("acme-url", requested.getAcmeUrl());
+    require(requested.getAcmeUrl().isEmpty() || URI.create(requested.getAcmeUrl()).getUserInfo() == null, "acme-url",
         "cannot have a password");
-    checkAddress("acme-dns-hook", asked.getAcmeDnsHook());
-    require(asked.getAcmeEmail().matches("|[\\w.+-]+@[\\w.-]+"), "acme-email", "is not an email address");
-    require(asked.getAcmeEab().matches("|[!-~]+:[\\w=-]{22,}"), "acme-eab", "is not KEY-ID:KEY, with the key in Base64");
-    List<Integer> ports = asked.getRoutePortsList();
-    require(ports.isEmpty() || (ports.size() == 2 && ports.stream().filter(port -> port >= 1 && port <= LAST_PORT).distinct()
+    checkAddress("acme-dns-hook", requested.getAcmeDnsHook());
+    require(requested.getAcmeEmail().matches("|[\\w.+-]+@[\\w.-]+"), "acme-email", "is not an email address");
+    require(requested.getAcmeEab().matches("|[!-~]+:[\\w=-]{22,}"), "acme-eab", "is not KEY-ID:KEY, with the key in Base64");
+    List<Integer> ports = requested.getRoutePortsList();
+    require(ports.isEmpty() || (ports.size() == 2 && ports.stream().filter(port -> port >= 1 && port <= MAX_PORT).distinct()
         .count() == 2), "route-ports", "needs two ports, for HTTP and for HTTPS, as in 8080,8443");
-    require(asked.getTrustedProxiesCount() <= MOST_PROXIES, "trusted-proxies", "may have " + MOST_PROXIES + " entries");
-    DoorSettings.Builder checked = asked.toBuilder().clearTrustedProxies();
-    for (String proxy : asked.getTrustedProxiesList()) {
+    require(requested.getTrustedProxiesCount() <= MAX_TRUSTED_PROXIES, "trusted-proxies", "may have " + MAX_TRUSTED_PROXIES
+        + " entries");
+    DoorSettings.Builder checked = requested.toBuilder().clearTrustedProxies();
+    for (String proxy : requested.getTrustedProxiesList()) {
       Optional<String> parsed = Subnet.parse(proxy).map(Subnet::toString)
           .or(() -> IpAddress.parse(proxy).map(IpAddress::toString));
       require(parsed.isPresent(), "trusted-proxies", "has '" + VisibleText.value(proxy) + "', which is not an address or subnet");
       checked.addTrustedProxies(parsed.orElseThrow());
     }
     try {
-      checked.setAcmeCaBytes(CertificateText.require(asked.getAcmeCaBytes()));
+      checked.setAcmeCaBytes(CertificateText.require(requested.getAcmeCaBytes()));
     } catch (IllegalArgumentException wrong) {
       throw Refusal.invalidArgument("acme-ca " + wrong.getMessage());
     }
-    require(asked.getAcmeCa().isEmpty() || !checked.getAcmeCa().isEmpty(), "acme-ca", "holds no certificate in PEM form");
+    require(requested.getAcmeCa().isEmpty() || !checked.getAcmeCa().isEmpty(), "acme-ca", "holds no certificate in PEM form");
     return checked.build();
   }
 
@@ -188,9 +189,9 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     }
   }
 
-  private static void require(boolean holds, String name, String otherwise) {
-    if (!holds) {
-      throw Refusal.invalidArgument(name + " " + otherwise);
+  private static void require(boolean condition, String name, String message) {
+    if (!condition) {
+      throw Refusal.invalidArgument(name + " " + message);
     }
   }
 }

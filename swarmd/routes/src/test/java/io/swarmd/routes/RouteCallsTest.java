@@ -22,7 +22,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.ControlFixture;
 import io.swarmd.identity.certificate.LocalHostAuthority;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.store.route.RouteTable;
@@ -73,7 +73,7 @@ class RouteCallsTest {
   }
 
   private void settings(DoorSettings.Builder settings) {
-    control.store.commit(InternalSecrets.with(DoorSecrets.SETTINGS, settings.build(), Optional.empty()));
+    control.store.commit(InternalSecrets.with(ProxySecrets.SETTINGS, settings.build(), Optional.empty()));
   }
 
   private RouteTable table() {
@@ -98,7 +98,7 @@ class RouteCallsTest {
       a.test redirect=a.test | needs one other host name
       a.test cert=none | there is no secret none
       """)
-  void wrongRouteIsRefusedWithTheReason(String route, String reason) {
+  void rejectsInvalidRouteWithReason(String route, String reason) {
     assertThatThrownBy(() -> create("web", route.replace("BREAK", "\n").replace("LONG", "a".repeat(300))))
         .hasMessageStartingWith("INVALID_ARGUMENT").hasMessageContaining(reason);
     assertThat(table().entries()).isEmpty();
@@ -183,7 +183,7 @@ class RouteCallsTest {
 
   @Test
   @Tag("routes-29")
-  void deployAndStatusSayWhyNoDoorCanRun() {
+  void deployAndStatusExplainWhyNoProxyCanRun() {
     Service web = create("web", "a.test");
     assertThat(RouteHealth.advice(web, control.store.store().view())).singleElement().asString().startsWith("no active node");
 

@@ -8,16 +8,16 @@ import java.util.Optional;
 final class Answer<A> implements StreamObserver<A> {
 
   private Optional<A> value = Optional.empty();
-  private Optional<Throwable> refusal = Optional.empty();
+  private Optional<Throwable> error = Optional.empty();
 
   @Override
-  public void onNext(A answer) {
-    value = Optional.of(answer);
+  public void onNext(A response) {
+    value = Optional.of(response);
   }
 
   @Override
   public void onError(Throwable failure) {
-    refusal = Optional.of(failure);
+    error = Optional.of(failure);
   }
 
   @Override
@@ -25,12 +25,12 @@ final class Answer<A> implements StreamObserver<A> {
     // The response was stored in onNext.
   }
 
-  boolean isThere() {
-    return value.isPresent() || refusal.isPresent();
+  boolean isDone() {
+    return value.isPresent() || error.isPresent();
   }
 
   /** @throws io.grpc.StatusRuntimeException when the call failed */
   A get() {
-    return value.orElseThrow(() -> Status.fromThrowable(refusal.orElseThrow()).asRuntimeException());
+    return value.orElseThrow(() -> Status.fromThrowable(error.orElseThrow()).asRuntimeException());
   }
 }

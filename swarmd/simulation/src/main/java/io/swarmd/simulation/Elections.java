@@ -50,11 +50,11 @@ final class Elections {
         .filter(manager -> manager.isRunning() && !cutOff.contains(manager.member())).toList();
     if (2 * there.size() <= cluster.managers().size()) {
       if (cluster.leader().isPresent()) {
-        history.note("no manager leads: too few are left");
+        history.addEvent("no manager leads: too few are left");
       }
       cluster.group().depose();
-    } else if (there.stream().noneMatch(SimulatedManager::leads)) {
-      history.note(there.getFirst().place() + " leads");
+    } else if (there.stream().noneMatch(SimulatedManager::isLeader)) {
+      history.addEvent(there.getFirst().place() + " leads");
       cluster.group().elect(there.getFirst().member());
     }
   }

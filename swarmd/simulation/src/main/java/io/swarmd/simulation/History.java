@@ -26,7 +26,7 @@ final class History implements Observer {
   private final List<Event> events = new ArrayList<>();
   private final Map<String, ServiceHistory> services = new TreeMap<>();
   private long version;
-  private long beganNanos;
+  private long startNanos;
 
   History(SimulatedEnvironment environment) {
     this.environment = environment;
@@ -34,16 +34,16 @@ final class History implements Observer {
 
   /** Resets the clock and the events. */
   void begin() {
-    beganNanos = environment.monotonicNanos();
+    startNanos = environment.monotonicNanos();
     events.clear();
   }
 
   Duration now() {
-    return Duration.ofNanos(environment.monotonicNanos() - beganNanos);
+    return Duration.ofNanos(environment.monotonicNanos() - startNanos);
   }
 
-  void note(String what) {
-    events.add(new Event(now(), what));
+  void addEvent(String description) {
+    events.add(new Event(now(), description));
   }
 
   List<Event> events() {
@@ -69,13 +69,13 @@ final class History implements Observer {
   @Override
   public void taskStarts(Task task, String nodeId) {
     of(task).taskStarts(now());
-    note("task " + name(task) + " runs on " + nodeId);
+    addEvent("task " + name(task) + " runs on " + nodeId);
   }
 
   @Override
   public void taskEnds(Task task, String nodeId) {
     of(task).taskEnds(now());
-    note("task " + name(task) + " ends on " + nodeId);
+    addEvent("task " + name(task) + " ends on " + nodeId);
   }
 
   /** Records each change once, from the first manager that has it. */
@@ -86,7 +86,7 @@ final class History implements Observer {
       public void onChanges(ChangeSet committed) {
         if (committed.version() > version) {
           version = committed.version();
-          committed.changes().forEach(History.this::take);
+          committed.changes().forEach(History.this::recordChange);
           count(committed.after());
         }
       }
@@ -99,22 +99,22 @@ final class History implements Observer {
     });
   }
 
-  private void take(Change<?> change) {
+  private void recordChange(Change<?> change) {
     if (change instanceof Change.Updated<?> updated && updated.object() instanceof Node node
         && updated.old() instanceof Node old && node.getStatus().getState() != old.getStatus().getState()) {
-      note("node " + node.getId() + " is " + node.getStatus().getState());
+      addEvent("node " + node.getId() + " is " + node.getStatus().getState());
     }
   }
 
   private void count(StoreView view) {
     Map<String, Long> wanted = new TreeMap<>();
     view.all(Table.SERVICE).forEach(service ->
-        wanted.put(service.getSpec().getAnnotations().getName(), wanted(service, view)));
+        wanted.put(service.getSpec().getAnnotations().getName(), desiredTasks(service, view)));
     wanted.keySet().forEach(name -> services.computeIfAbsent(name, added -> new ServiceHistory()));
-    services.forEach((name, history) -> history.wants(now(), wanted.getOrDefault(name, 0L)));
+    services.forEach((name, history) -> history.setDesired(now(), wanted.getOrDefault(name, 0L)));
   }
 
-  private static long wanted(Service service, StoreView view) {
+  private static long desiredTasks(Service service, StoreView view) {
     return switch (service.getSpec().getModeCase()) {
       case REPLICATED -> service.getSpec().getReplicated().getReplicas();
       case GLOBAL -> view.find(Index.TASK_BY_SERVICE, service.getId()).stream()

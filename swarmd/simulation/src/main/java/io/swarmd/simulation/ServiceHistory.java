@@ -9,31 +9,31 @@ final class ServiceHistory {
 
   private final List<TaskCount> counts = new ArrayList<>();
   private long running;
-  private long wanted;
+  private long desired;
 
   void taskStarts(Duration now) {
     running++;
-    note(now);
+    addCount(now);
   }
 
   void taskEnds(Duration now) {
     running--;
-    note(now);
+    addCount(now);
   }
 
-  void wants(Duration now, long tasks) {
-    if (tasks != wanted) {
-      wanted = tasks;
-      note(now);
+  void setDesired(Duration now, long tasks) {
+    if (tasks != desired) {
+      desired = tasks;
+      addCount(now);
     }
   }
 
   /** Replaces the last entry if it has the same time. */
-  private void note(Duration now) {
+  private void addCount(Duration now) {
     if (!counts.isEmpty() && counts.getLast().from().equals(now)) {
       counts.removeLast();
     }
-    counts.add(new TaskCount(now, running, wanted));
+    counts.add(new TaskCount(now, running, desired));
   }
 
   long running() {

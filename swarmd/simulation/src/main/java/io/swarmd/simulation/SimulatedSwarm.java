@@ -20,8 +20,8 @@ import java.util.function.BiConsumer;
  */
 public final class SimulatedSwarm {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final Duration LOOK = Duration.ofMillis(1);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
   private final SimulatedEnvironment environment;
   private final Cluster cluster;
@@ -76,24 +76,24 @@ public final class SimulatedSwarm {
    * @throws io.grpc.StatusRuntimeException if the managers reject the call or have no leader
    */
   public <A> A ask(BiConsumer<ControlGrpc.AsyncService, StreamObserver<A>> call) {
-    Duration limit = now().plus(PATIENCE);
+    Duration limit = now().plus(CALL_TIMEOUT);
     while (cluster.leader().isEmpty()) {
-      passUnless(limit);
+      advanceOrTimeOut(limit);
     }
     Answer<A> answer = new Answer<>();
     call.accept(cluster.leader().flatMap(SimulatedManager::control).orElseThrow(), answer);
-    while (!answer.isThere()) {
-      passUnless(limit);
+    while (!answer.isDone()) {
+      advanceOrTimeOut(limit);
     }
     return answer.get();
   }
 
-  private void passUnless(Duration limit) {
+  private void advanceOrTimeOut(Duration limit) {
     if (now().compareTo(limit) > 0) {
-      throw Status.UNAVAILABLE.withDescription("no manager has answered for " + PATIENCE.toSeconds() + " s")
+      throw Status.UNAVAILABLE.withDescription("no manager has answered for " + CALL_TIMEOUT.toSeconds() + " s")
           .asRuntimeException();
     }
-    pass(LOOK);
+    pass(POLL_INTERVAL);
   }
 
   /**
@@ -103,7 +103,7 @@ public final class SimulatedSwarm {
    */
   public void kill(String node) {
     Optional<SimulatedManager> manager = manager(node);
-    history.note(node + " is killed");
+    history.addEvent(node + " is killed");
     cluster.loseMachine(node);
     manager.ifPresent(killed -> elections.scheduleElection());
   }
@@ -111,7 +111,7 @@ public final class SimulatedSwarm {
   /** Starts a node after {@link #kill}: its agent, and its manager if it has one. */
   public void start(String node) {
     Optional<SimulatedManager> manager = manager(node);
-    history.note(node + " is started");
+    history.addEvent(node + " is started");
     cluster.network().reconnect(node);
     manager.ifPresent(started -> {
       cluster.start(started);
@@ -123,7 +123,7 @@ public final class SimulatedSwarm {
   /** Disconnects a node from all others. Its tasks keep running. */
   public void cutOff(String node) {
     Optional<SimulatedManager> manager = manager(node);
-    history.note(node + " is cut off");
+    history.addEvent(node + " is cut off");
     cluster.cutOff(node);
     manager.ifPresent(elections::cutOff);
   }
@@ -131,7 +131,7 @@ public final class SimulatedSwarm {
   /** Connects a node again after {@link #cutOff}. */
   public void reconnect(String node) {
     Optional<SimulatedManager> manager = manager(node);
-    history.note(node + " is reconnected");
+    history.addEvent(node + " is reconnected");
     cluster.network().reconnect(node);
     manager.ifPresent(elections::reconnected);
   }

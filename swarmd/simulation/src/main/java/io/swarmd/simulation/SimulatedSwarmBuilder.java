@@ -28,7 +28,7 @@ public final class SimulatedSwarmBuilder {
 
   private static final int CPUS = 4;
   private static final int MEMORY_GIB = 8;
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private record Machine(int cpus, int memoryGib, Map<String, String> labels) {}
 
@@ -83,8 +83,9 @@ public final class SimulatedSwarmBuilder {
    * Sets the longest time that a task takes to start, including the download of its image. Each task takes a random part of it.
    * The default is 2 s.
    */
-  public SimulatedSwarmBuilder startsWithin(Duration longest) {
-    behavior = new TaskBehavior(longest, Duration.ZERO, behavior.stop(), 0, 0, 0, 0, 0, behavior.life(), behavior.work(), 0);
+  public SimulatedSwarmBuilder startsWithin(Duration maxDuration) {
+    behavior = new TaskBehavior(maxDuration, Duration.ZERO, behavior.stop(), 0, 0, 0, 0, 0, behavior.lifetime(), behavior.work(),
+        0);
     return this;
   }
 
@@ -102,7 +103,7 @@ public final class SimulatedSwarmBuilder {
     all.keySet().forEach(name -> cluster.addWorker(name).machine().behavior(behavior));
     cluster.start();
     while (!isReady(cluster)) {
-      environment.runFor(LOOK);
+      environment.runFor(POLL_INTERVAL);
     }
     history.begin();
     return new SimulatedSwarm(environment, cluster, history);

@@ -54,7 +54,7 @@ class CarefulUpdateTest {
     cluster.network().conditions(Conditions.GOOD);
     cluster.workers().forEach(worker -> worker.machine().behavior(ONLY_BROKEN_FAILS));
     cluster.start();
-    pass(10);
+    advance(10);
   }
 
   @Test
@@ -68,7 +68,7 @@ class CarefulUpdateTest {
     assertThat(serving()).isEqualTo(Map.of("1", 9L, "2", 1L));
 
     deploy("2");
-    pass(3_600);
+    advance(3_600);
     assertWaits("1 of 10 tasks runs the new version");
     assertThat(ids()).isEqualTo(tasks);
   }
@@ -82,7 +82,7 @@ class CarefulUpdateTest {
 
     cluster.workers().forEach(worker -> cluster.crash(worker, true));
     cluster.workers().forEach(cluster::start);
-    pass(60);
+    advance(60);
 
     assertThat(ids()).doesNotContainAnyElementsOf(tasks);
     assertThat(serving()).isEqualTo(Map.of("1", 6L, "2", 2L));
@@ -111,7 +111,7 @@ class CarefulUpdateTest {
 
   @Test
   @Tag("looks-after-itself-28")
-  void aPromotionChangesAllAndARollbackBringsTheOldVersion() {
+  void promotionUpdatesAllAndRollbackRestoresOldVersion() {
     create(5, "canary=1");
     deploy("2");
 
@@ -128,7 +128,7 @@ class CarefulUpdateTest {
 
   @Test
   @Tag("looks-after-itself-30")
-  void nodesReadCountersOnlyDuringATrialAndErrorsTakeItBack() {
+  void countersAreReadOnlyDuringTrialAndErrorsRollBack() {
     List<String> read = new ArrayList<>();
     cluster.workers().forEach(worker -> {
       worker.machine().measure(task -> Optional.of(TaskCounters.getDefaultInstance()));
@@ -144,20 +144,20 @@ class CarefulUpdateTest {
     assertThat(read).isEmpty();
 
     deploy("worse");
-    pass(120);
+    advance(120);
     assertThat(serving()).isEqualTo(Map.of("1", 4L));
     assertThat(service().getUpdateStatus().getState()).isEqualTo(UpdateState.ROLLBACK_COMPLETED);
 
     deploy("2");
-    pass(240);
+    advance(240);
     assertThat(serving()).isEqualTo(Map.of("2", 4L));
     read.clear();
-    pass(60);
+    advance(60);
     assertThat(read).isEmpty();
   }
 
   @Test
-  void anotherImageStartsAnewAndTheShareGrowsInSteps() {
+  void newImageRestartsRolloutAndShareGrowsInSteps() {
     create(6, "canary=1");
     deploy("2");
 
@@ -175,7 +175,7 @@ class CarefulUpdateTest {
 
   @Test
   @Tag("looks-after-itself-29")
-  void aCanaryThatFailsIsTakenBack() {
+  void failedCanaryIsRolledBack() {
     create(4, "canary=1", "canary.for=10s");
     List<String> others = ids().subList(1, 4);
 
@@ -192,13 +192,13 @@ class CarefulUpdateTest {
     create(4, "canary=1", "canary.for=2m", "canary.on-failure=pause");
 
     deploy("broken");
-    pass(300);
+    advance(300);
     assertThat(service().getUpdateStatus().getMessage()).startsWith("update paused due to failure");
     assertThat(serving()).containsEntry("1", 3L);
 
     deploy("2");
     assertWaits("1 of 4 tasks runs the new version");
-    pass(120);
+    advance(120);
     assertThat(serving()).isEqualTo(Map.of("2", 4L));
   }
 
@@ -207,19 +207,19 @@ class CarefulUpdateTest {
   void neitherANewLeaderNorItsClockShortensTheWait() {
     create(4, "canary=1", "canary.for=10m");
     deploy("2");
-    pass(400);
+    advance(400);
 
     SimulatedManager lost = cluster.leader().orElseThrow();
     cluster.crash(lost);
     cluster.group().elect((lost.member() + 1) % cluster.managers().size());
-    pass(400);
+    advance(400);
     assertWaits("1 of 4 tasks runs the new version");
 
     cluster.shiftClock(cluster.managers().indexOf(cluster.leader().orElseThrow()), Duration.ofHours(1));
-    pass(400);
+    advance(400);
     assertWaits("1 of 4 tasks runs the new version");
 
-    pass(600);
+    advance(600);
     assertThat(serving()).isEqualTo(Map.of("2", 4L));
   }
 
@@ -231,11 +231,11 @@ class CarefulUpdateTest {
     SimulatedWorker canary = cluster.workers().stream().filter(worker -> worker.nodeId().equals(node)).findFirst().orElseThrow();
 
     cluster.crash(canary, true);
-    pass(120);
+    advance(120);
     assertThat(serving()).isEqualTo(Map.of("1", 2L, "2", 1L));
 
     cluster.start(canary);
-    pass(60);
+    advance(60);
     assertThat(serving()).isEqualTo(Map.of("1", 3L, "2", 1L));
     assertWaits("1 of 4 tasks runs the new version");
   }
@@ -245,7 +245,7 @@ class CarefulUpdateTest {
     create(4, "canary=1", "canary.for=5m");
     change(spec -> label(spec, "stopped=true"));
     deploy("2");
-    pass(600);
+    advance(600);
     assertThat(service().getUpdateStatus().getMessage()).isEqualTo("stopped");
 
     change(spec -> label(spec, "stopped=false"));
@@ -278,7 +278,7 @@ class CarefulUpdateTest {
     assertThat(serving()).isEqualTo(Map.of("1", 4L));
     assertThat(ids()).isEqualTo(both);
 
-    pass(600);
+    advance(600);
     assertThat(ids()).hasSize(4);
   }
 
@@ -300,7 +300,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  void aNextSetThatFailsGoesAndTheServingOneIsNotTouched() {
+  void failedPreviewSetIsRemovedAndServingSetIsKept() {
     create(3, BLUE_GREEN);
     List<String> tasks = ids();
 
@@ -324,7 +324,7 @@ class CarefulUpdateTest {
     mode.accept(spec);
     List.of(labels).forEach(label -> label(spec, label));
     control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(done -> { }));
-    pass(30);
+    advance(30);
   }
 
   private static void label(ServiceSpec.Builder spec, String label) {
@@ -351,12 +351,12 @@ class CarefulUpdateTest {
 
   private void rollBack() {
     send(spec -> { }, UpdateServiceRequest.Rollback.PREVIOUS);
-    pass(60);
+    advance(60);
   }
 
   private void change(Consumer<ServiceSpec.Builder> change) {
     send(change, UpdateServiceRequest.Rollback.NONE);
-    pass(60);
+    advance(60);
   }
 
   private void send(Consumer<ServiceSpec.Builder> change, UpdateServiceRequest.Rollback rollback) {
@@ -389,7 +389,7 @@ class CarefulUpdateTest {
         .sorted((one, other) -> Long.compare(one.getSlot(), other.getSlot())).map(Task::getId).toList();
   }
 
-  private void pass(long seconds) {
+  private void advance(long seconds) {
     environment.runFor(Duration.ofSeconds(seconds));
     cluster.violations().throwIfAny();
   }

@@ -50,18 +50,18 @@ class FullDisksTest {
       worker.changeHardware(machine.build());
     }
     cluster.start();
-    pass(Duration.ofSeconds(10));
+    advance(Duration.ofSeconds(10));
   }
 
   @Test
-  void aFullNodeKeepsEveryVersionOfAServiceAndTheLastCopyOfWhatWasBuilt() {
+  void fullNodeKeepsServiceVersionsAndLastCopyOfBuiltImage() {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("web");
     spec.getReplicatedBuilder().setReplicas(0);
     spec.getTaskBuilder().getContainerBuilder().setImage("web:1");
     control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { }));
     for (String image : List.of("web:2", "web:3")) {
-      pass(Duration.ofSeconds(1));
+      advance(Duration.ofSeconds(1));
       Service web = view().byName(Table.SERVICE, "web").iterator().next();
       spec.getTaskBuilder().getContainerBuilder().setImage(image);
       control().updateService(UpdateServiceRequest.newBuilder().setServiceId(web.getId())
@@ -72,7 +72,7 @@ class FullDisksTest {
     put("node-2", false, "twice:1");
     put("node-2", true, "web:0");
     fill("node-1");
-    pass(ROUND);
+    advance(ROUND);
 
     assertThat(names("node-1")).containsExactly("web:1", "web:2", "web:3", "only:1");
     assertThat(names("node-2")).containsExactly("twice:1", "web:0");
@@ -80,7 +80,7 @@ class FullDisksTest {
         .containsExactly("web:0", "twice:1");
 
     put("node-1", true, "later:1");
-    pass(Duration.ofMinutes(10));
+    advance(Duration.ofMinutes(10));
     assertThat(names("node-1")).doesNotContain("later:1");
   }
 
@@ -89,25 +89,25 @@ class FullDisksTest {
     List<String> all = List.of("node-1", "node-2", "node-3");
     all.forEach(node -> put(node, false, "built:1"));
     all.forEach(this::fill);
-    pass(Duration.ofMinutes(25));
+    advance(Duration.ofMinutes(25));
     assertThat(all.stream().flatMap(node -> names(node).stream())).containsExactly("built:1");
   }
 
   @Test
-  void aNewLeaderDoesNotCountOnACopyThatIsAboutToGo() {
+  void newLeaderIgnoresCopyBeingRemoved() {
     put("node-1", false, "built:1");
     put("node-2", false, "built:1");
     fill("node-2");
     for (int second = 0; second < ROUND.toSeconds() && record().isEmpty(); second++) {
-      pass(Duration.ofSeconds(1));
+      advance(Duration.ofSeconds(1));
     }
-    pass(Duration.ofMillis(100));
+    advance(Duration.ofMillis(100));
     SimulatedManager old = cluster.leader().orElseThrow();
     cluster.crash(old);
     cluster.network().breakConnections(old.place());
     cluster.group().elect((old.member() + 1) % cluster.managers().size());
     fill("node-1");
-    pass(Duration.ofMinutes(15));
+    advance(Duration.ofMinutes(15));
 
     assertThat(names("node-2")).isEmpty();
     assertThat(names("node-1")).containsExactly("built:1");
@@ -126,11 +126,11 @@ class FullDisksTest {
     labelCluster("false");
     fill("node-1");
     fill("node-2");
-    pass(ROUND);
+    advance(ROUND);
     assertThat(record()).isEmpty();
 
     labelCluster("true");
-    pass(ROUND);
+    advance(ROUND);
     assertThat(names("node-1")).containsExactly("old:1");
     assertThat(names("node-2")).isEmpty();
   }
@@ -141,7 +141,7 @@ class FullDisksTest {
         .setClusterVersion(settings.getMeta().getVersion()).setSpec(settings.getSpec());
     update.getSpecBuilder().getAnnotationsBuilder().putLabels(PruneRecord.LABEL, value);
     control().updateCluster(update.build(), answers.then(_ -> { }));
-    pass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
   }
 
   private void put(String node, boolean inRegistry, String... names) {
@@ -175,7 +175,7 @@ class FullDisksTest {
     return cluster.leader().flatMap(SimulatedManager::store).orElseThrow().view();
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }

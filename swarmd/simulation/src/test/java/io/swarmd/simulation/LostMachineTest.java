@@ -33,10 +33,10 @@ class LostMachineTest {
   private static final int WORKERS = 6;
   private static final int REPLICAS = 18;
   /** Three heartbeat periods of maximum length, and the time to start tasks elsewhere. */
-  private static final Duration REPLACED = Duration.ofMillis(3 * 5500).plusSeconds(4);
+  private static final Duration MAX_REPLACEMENT_TIME = Duration.ofMillis(3 * 5500).plusSeconds(4);
   /** Within this time all live nodes have connected to the new leader. */
-  private static final Duration SETTLED = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(250);
+  private static final Duration SETTLE_TIME = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private CheckedCluster cluster;
   private SimulatedEnvironment environment;
@@ -45,7 +45,7 @@ class LostMachineTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Tag(Seeds.TAG)
-  void itsTasksAreReplacedInTimeAndNobodyElseCountsAsLost(boolean leaders) {
+  void tasksAreReplacedInTimeAndOtherNodesStayUp(boolean leaders) {
     for (long seed : Seeds.first(SEEDS)) {
       start(seed);
       int leader = cluster.leader().orElseThrow().member();
@@ -54,14 +54,14 @@ class LostMachineTest {
       cluster.loseMachine(lost);
       long began = environment.monotonicNanos();
       if (leaders) {
-        pass(Duration.ofMillis(1000 + environment.random().nextInt(2000)));
+        advance(Duration.ofMillis(1000 + environment.random().nextInt(2000)));
         cluster.group().elect((leader + 1) % cluster.managers().size());
       }
       while (tasks().size() < REPLICAS || tasks().stream().anyMatch(task -> task.getNodeId().equals(lost))) {
-        pass(LOOK);
-        assertThat(Duration.ofNanos(environment.monotonicNanos() - began)).as("seed " + seed).isLessThan(REPLACED);
+        advance(POLL_INTERVAL);
+        assertThat(Duration.ofNanos(environment.monotonicNanos() - began)).as("seed " + seed).isLessThan(MAX_REPLACEMENT_TIME);
       }
-      pass(SETTLED);
+      advance(SETTLE_TIME);
       assertThat(down).as("nodes that were down, seed " + seed).containsExactly(lost);
     }
   }
@@ -73,20 +73,20 @@ class LostMachineTest {
     cluster.workers().forEach(worker -> worker.machine().behavior(TaskBehavior.CALM));
     cluster.start();
     down.clear();
-    pass(Duration.ofSeconds(5));
+    advance(Duration.ofSeconds(5));
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("web");
     spec.getReplicatedBuilder().setReplicas(REPLICAS);
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/app:1");
     cluster.leader().flatMap(SimulatedManager::control).orElseThrow().createService(
         CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(created -> { }));
-    pass(Duration.ofSeconds(20));
+    advance(Duration.ofSeconds(20));
     assertThat(tasks()).hasSize(REPLICAS);
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     for (long end = environment.monotonicNanos() + span.toNanos(); environment.monotonicNanos() < end;) {
-      environment.runFor(LOOK);
+      environment.runFor(POLL_INTERVAL);
       cluster.violations().throwIfAny();
       view().all(Table.NODE).stream().filter(node -> node.getStatus().getState() == NodeStatus.State.DOWN)
           .map(Node::getId).forEach(down::add);

@@ -36,10 +36,10 @@ import java.util.stream.Stream;
 /** A cluster of many nodes with many small networks, which measures the network messages to each node. */
 final class NetworkedCluster {
 
-  private static final int SERVICES_OF_NETWORK = 2;
+  private static final int SERVICES_PER_NETWORK = 2;
   private static final int REPLICAS = 10;
-  private static final Duration LOOK = Duration.ofSeconds(5);
-  private static final Duration PATIENCE = Duration.ofMinutes(20);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
   private final SimulatedEnvironment environment;
   private final Random random;
@@ -59,18 +59,18 @@ final class NetworkedCluster {
     cluster.network().conditions(Conditions.GOOD);
     cluster.workers().forEach(worker -> worker.machine().behavior(TaskBehavior.CALM));
     cluster.start();
-    pass(LOOK);
-    for (int network = 0; network < services / SERVICES_OF_NETWORK; network++) {
+    advance(POLL_INTERVAL);
+    for (int network = 0; network < services / SERVICES_PER_NETWORK; network++) {
       NetworkSpec.Builder spec = NetworkSpec.newBuilder();
       spec.getAnnotationsBuilder().setName("net-" + network);
       control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build(), answers.then(created -> { }));
     }
-    pass(LOOK);
+    advance(POLL_INTERVAL);
     for (int service = 0; service < services; service++) {
       control().createService(CreateServiceRequest.newBuilder().setSpec(spec(service)).build(),
           answers.then(created -> { }));
     }
-    awaitAgreement();
+    awaitConvergence();
   }
 
   private ServiceSpec spec(int number) {
@@ -78,7 +78,7 @@ final class NetworkedCluster {
     spec.getAnnotationsBuilder().setName("service-" + number);
     spec.getReplicatedBuilder().setReplicas(REPLICAS);
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/app:1");
-    Network network = view().byName(Table.NETWORK, "net-" + number / SERVICES_OF_NETWORK).iterator().next();
+    Network network = view().byName(Table.NETWORK, "net-" + number / SERVICES_PER_NETWORK).iterator().next();
     spec.getTaskBuilder().addNetworks(NetworkAttachmentConfig.newBuilder().setTarget(network.getId()));
     if (number == 0) {
       spec.getEndpointBuilder().addPorts(PortConfig.newBuilder().setTargetPort(80).setPublishedPort(8080));
@@ -121,7 +121,7 @@ final class NetworkedCluster {
         .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build(), answers.then(updated -> { }));
   }
 
-  void pass(Duration span) {
+  void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }
@@ -136,21 +136,21 @@ final class NetworkedCluster {
         view().all(Table.SERVICE).stream().skip(random.nextInt(services)).findFirst()
             .ifPresent(service -> scale(service, 1 + random.nextInt(2 * REPLICAS)));
       }
-      pass(Duration.ofMillis(random.nextInt(6000)));
+      advance(Duration.ofMillis(random.nextInt(6000)));
     }
     chaos.stop();
-    awaitAgreement();
+    awaitConvergence();
   }
 
   /** Waits until all tasks run and every node has exactly the network state it needs. */
-  void awaitAgreement() {
+  void awaitConvergence() {
     long began = environment.monotonicNanos();
     Optional<String> missing = Optional.of("nothing was looked at");
     while (missing.isPresent()) {
-      if (environment.monotonicNanos() - began > PATIENCE.toNanos()) {
-        throw new AssertionError("after " + PATIENCE + " still " + missing.get());
+      if (environment.monotonicNanos() - began > TIMEOUT.toNanos()) {
+        throw new AssertionError("after " + TIMEOUT + " still " + missing.get());
       }
-      pass(LOOK);
+      advance(POLL_INTERVAL);
       missing = cluster.leader().isEmpty() ? Optional.of("there is no leader") : missing();
     }
   }
@@ -196,7 +196,7 @@ final class NetworkedCluster {
   /** The gossip relays have the state of all networks, although their tasks use only a few. */
   private Stream<String> relays() {
     return cluster.workers().stream().filter(worker -> cluster.networks(worker).items().stream()
-        .filter(NetworkChange::hasNetwork).count() >= services / SERVICES_OF_NETWORK).map(SimulatedWorker::nodeId);
+        .filter(NetworkChange::hasNetwork).count() >= services / SERVICES_PER_NETWORK).map(SimulatedWorker::nodeId);
   }
 
   private static Stream<String> networks(Task task) {
@@ -207,7 +207,7 @@ final class NetworkedCluster {
   Map<String, MessageCount> messagesAfter(Runnable event, Duration span) {
     Map<String, MessageCount> before = messageCounts();
     event.run();
-    pass(span);
+    advance(span);
     Map<String, MessageCount> after = messageCounts();
     after.replaceAll((nodeId, messageCounts) -> messageCounts.since(before.get(nodeId)));
     after.values().removeIf(messageCounts -> messageCounts.messages() == 0);

@@ -32,7 +32,7 @@ import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.secret.InternalSecrets;
@@ -85,10 +85,10 @@ class ProblemsTest {
   ProblemsTest() {
     cluster.addWorker("w1");
     cluster.addWorker("w2");
-    behave(TaskBehavior.CALM);
+    setBehavior(TaskBehavior.CALM);
     cluster.network().conditions(Conditions.GOOD);
     cluster.start();
-    pass(10);
+    advance(10);
     cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> tx.create(Table.SECRET, InternalSecrets.with(
         Webhook.SETTINGS, WebhookSettings.newBuilder().setUrl("http://chat.test").build(), Optional.empty())));
   }
@@ -112,7 +112,7 @@ class ProblemsTest {
     create("resting", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.stopped", "true"));
     for (int round = 0; round < 5; round++) {
       update("web", spec -> spec.getTaskBuilder().setForceUpdate(spec.getTask().getForceUpdate() + 1));
-      pass(100);
+      advance(100);
       electAnother(100);
     }
     assertThat(lines).isEmpty();
@@ -122,10 +122,10 @@ class ProblemsTest {
   @Test
   void lostNodeIsSentOnceAndSoIsItsReturnUnderAnyLeader() {
     create("web", spec -> spec.getReplicatedBuilder().setReplicas(2));
-    pass(10);
+    advance(10);
     cluster.crash(cluster.workers().getFirst(), true);
     for (int round = 0; round < 6; round++) {
-      pass(90);
+      advance(90);
       electAnother(1);
     }
     assertThat(lines).containsExactly("Problem: node w1: is down");
@@ -139,24 +139,24 @@ class ProblemsTest {
 
   @Test
   void serviceThatKeepsCrashingIsOneProblem() {
-    behave(CRASHING);
+    setBehavior(CRASHING);
     create("web", spec -> spec.getReplicatedBuilder().setReplicas(1));
-    pass(3600);
+    advance(3600);
     assertThat(lines).singleElement().asString().startsWith("Problem: service web: 0 of 1 run");
 
-    behave(TaskBehavior.CALM);
-    pass(300);
+    setBehavior(TaskBehavior.CALM);
+    advance(300);
     assertThat(lines).hasSize(2).last().isEqualTo("Resolved: service web");
   }
 
   @Test
-  void whatADumpCommandHasPrintedStaysInTheSwarm() {
+  void dumpCommandOutputIsNotSent() {
     create("db", spec -> {
       spec.getReplicatedBuilder().setReplicas(0);
       spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource("data")
           .setTarget("/data").getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@yearly");
     });
-    pass(5);
+    advance(5);
     cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> {
       VolumeBackupState.Builder state = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder();
       state.getLastBackupBuilder().setError(ReasonCode.DUMP_FAILED + "1: wrong password hunter2");
@@ -165,7 +165,7 @@ class ProblemsTest {
       tx.create(Table.RESOURCE, VolumeHome.undecided("data").resource(Optional.empty()));
       return tx.update(Table.RESOURCE, VolumeBackup.resource(state.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
     });
-    pass(60);
+    advance(60);
     assertThat(lines).containsExactly("Problem: backup of volume data: the backup failed: the dump command ended with 1");
     assertThat(BackedUpVolumes.status("data", view(), environment.now())).endsWith("hunter2");
   }
@@ -179,7 +179,8 @@ class ProblemsTest {
             SwarmBackupRecord.with(SwarmBackupState.getDefaultInstance(), Optional.empty()),
             PruneRecord.with(List.of(), Optional.empty(), environment.now()))
         .map(record -> record.toBuilder().clearPayload().build()).toList();
-    List<String> secrets = List.of(DoorSecrets.SETTINGS, DoorSecrets.KEYS, DoorSecrets.idOf("a.test"), TargetSecrets.id("attic"));
+    List<String> secrets = List.of(ProxySecrets.SETTINGS, ProxySecrets.KEYS, ProxySecrets.idOf("a.test"),
+        TargetSecrets.id("attic"));
     cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> {
       damaged.forEach(record -> Records.put(tx, Table.RESOURCE, record));
       for (String id : secrets) {
@@ -189,12 +190,12 @@ class ProblemsTest {
       }
       return true;
     });
-    pass(5);
+    advance(5);
     electAnother(30);
     create("web", _ -> { });
     create("db", spec -> spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME)
         .setSource("data").setTarget("/data").getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@yearly"));
-    pass(180);
+    advance(180);
 
     assertThat(tasks("web")).extracting(task -> task.getStatus().getState()).containsExactly(TaskState.RUNNING);
     assertThat(tasks("db").getFirst().getStatus().getErr()).contains(VolumeBackup.id("data"), "cannot be parsed");
@@ -206,7 +207,7 @@ class ProblemsTest {
       damaged.forEach(record -> Records.delete(tx, Table.RESOURCE, record.getId()));
       return true;
     });
-    pass(90);
+    advance(90);
     assertThat(tasks("db")).extracting(task -> task.getStatus().getState()).containsExactly(TaskState.RUNNING);
     assertThat(view().get(Table.RESOURCE, VolumeBackup.id("data")).flatMap(VolumeBackup::of)).isPresent();
   }
@@ -218,14 +219,14 @@ class ProblemsTest {
     for (int number = 0; number < services; number++) {
       create("s" + number, spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.labels.a==b"));
     }
-    pass(1800);
+    advance(1800);
     update("s0", spec -> spec.getTaskBuilder().clearPlacement());
     electAnother(1800);
     assertThat(tries).hasSizeBetween(10, 30);
     assertThat(Webhook.state(view().get(Table.SECRET, Webhook.STATE)).getError()).isEqualTo("down");
 
     refusal = Optional.empty();
-    pass(600);
+    advance(600);
     assertThat(lines).hasSize(services + 1).doesNotHaveDuplicates().filteredOn(line -> line.matches(".*service s0(:.*)?"))
         .satisfiesExactly(began -> assertThat(began).contains("1 task pending: node.labels.a==b: no suitable node"),
             ended -> assertThat(ended).isEqualTo("Resolved: service s0"));
@@ -236,54 +237,54 @@ class ProblemsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void jobFailsAtItsLimitWhichNoElectionExtends(boolean global) {
-    behave(HANGING);
+    setBehavior(HANGING);
     create("import", spec -> {
       spec.getAnnotationsBuilder().putLabels(TimeLimit.LABEL, "10m");
       var _ = global ? spec.getGlobalJobBuilder() : spec.getReplicatedJobBuilder().setMaxConcurrent(2).setTotalCompletions(5);
     });
-    pass(5);
+    advance(5);
     for (int round = 0; round < 5; round++) {
       electAnother(118);
     }
     assertThat(tasks("import")).extracting(task -> task.getStatus().getState())
         .containsExactly(TaskState.RUNNING, TaskState.RUNNING);
 
-    pass(15);
+    advance(15);
     assertThat(cluster.workers()).allSatisfy(worker -> assertThat(worker.machine().running()).isEmpty());
     electAnother(600);
     assertThat(tasks("import")).extracting(task -> task.getStatus().getState() + " " + task.getStatus().getErr())
         .containsExactly("FAILED timed out after 10m", "FAILED timed out after 10m");
     assertThat(lines).containsExactly("Problem: service import: timed out after 10m");
 
-    behave(TaskBehavior.CALM);
+    setBehavior(TaskBehavior.CALM);
     update("import", spec -> spec.getTaskBuilder().setForceUpdate(1));
-    pass(1200);
+    advance(1200);
     assertThat(tasks("import")).extracting(task -> task.getStatus().getState()).containsOnly(TaskState.COMPLETE);
     assertThat(service("import").hasLimitedRun()).isFalse();
     assertThat(lines).hasSize(2).last().isEqualTo("Resolved: service import");
   }
 
   @Test
-  void limitFreesAScheduleFromARunThatHangs() {
-    behave(HANGING);
+  void timeoutUnblocksScheduleAfterHungRun() {
+    setBehavior(HANGING);
     create("report", spec -> {
       spec.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(2);
       spec.getAnnotationsBuilder().putLabels(Schedule.LABEL, "@every 10m");
     });
-    pass(3100);
+    advance(3100);
     String hanging = tasks("report").getFirst().getId();
     assertThat(tasks("report")).hasSize(1);
 
-    behave(TaskBehavior.CALM);
+    setBehavior(TaskBehavior.CALM);
     update("report", spec -> spec.getAnnotationsBuilder().putLabels(TimeLimit.LABEL, "1m"));
-    pass(700);
+    advance(700);
     assertThat(tasks("report")).extracting(task -> task.getId().equals(hanging) + " " + task.getStatus().getState())
         .containsExactlyInAnyOrder("true FAILED", "false COMPLETE", "false COMPLETE");
   }
 
   @Test
-  void oneOffCommandsWithoutClientsAreNotSentAndGoUnderAnyLeader() {
-    behave(CRASHING);
+  void abandonedOneOffCommandsAreRemovedWithoutAlertUnderAnyLeader() {
+    setBehavior(CRASHING);
     for (String role : List.of("worker", "none")) {
       create("web-run-" + role, spec -> {
         spec.getAnnotationsBuilder().putLabels(OneOff.LABEL, "web");
@@ -292,17 +293,17 @@ class ProblemsTest {
         spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.role==" + role);
       });
     }
-    pass(5);
+    advance(5);
     electAnother(95);
     assertThat(view().all(Table.SERVICE)).containsExactly(service("web-run-none"));
     assertThat(ServiceProblems.of(service("web-run-none"), tasks("web-run-none"), _ -> false)).isEmpty();
-    pass(100);
+    advance(100);
     assertThat(view().all(Table.SERVICE)).isEmpty();
     assertThat(view().all(Table.TASK)).isEmpty();
     assertThat(lines).isEmpty();
   }
 
-  private void behave(TaskBehavior behavior) {
+  private void setBehavior(TaskBehavior behavior) {
     cluster.workers().forEach(worker -> worker.machine().behavior(behavior));
   }
 
@@ -322,7 +323,7 @@ class ProblemsTest {
     change.accept(spec);
     control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
         .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build(), new Answers().then(_ -> { }));
-    pass(1);
+    advance(1);
     assertThat(service(name).getSpec()).isNotEqualTo(service.getSpec());
   }
 
@@ -336,10 +337,10 @@ class ProblemsTest {
 
   private void electAnother(int thenSeconds) {
     cluster.group().elect((cluster.leader().orElseThrow().member() + 1) % cluster.managers().size());
-    pass(thenSeconds);
+    advance(thenSeconds);
   }
 
-  private void pass(int seconds) {
+  private void advance(int seconds) {
     environment.runFor(Duration.ofSeconds(seconds));
   }
 

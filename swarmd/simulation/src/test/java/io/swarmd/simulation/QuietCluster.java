@@ -39,12 +39,12 @@ final class QuietCluster {
    * lost nodes are noticed.
    */
   private static final Duration HEARTBEAT = Duration.ofMinutes(5);
-  private static final Duration LOOK = Duration.ofHours(1);
-  private static final Duration LONGEST_OUTAGE = Duration.ofDays(3);
+  private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
+  private static final Duration MAX_OUTAGE = Duration.ofDays(3);
   /** Within this time the cluster must reach the desired state. A node that never connects is removed after an hour. */
-  private static final Duration PATIENCE = Duration.ofHours(2);
+  private static final Duration CONVERGENCE_TIMEOUT = Duration.ofHours(2);
   /** Network keys change after every twelve hours of a leadership. */
-  private static final Duration KEYS_LAST = Duration.ofHours(13);
+  private static final Duration MAX_KEY_AGE = Duration.ofHours(13);
 
   private final SimulatedEnvironment environment;
   private final Random random;
@@ -74,7 +74,7 @@ final class QuietCluster {
    * @param certificates validity of certificates
    * @throws AssertionError with the first violations found
    */
-  static Result pass(long seed, int days, Duration certificates) {
+  static Result runDays(long seed, int days, Duration certificates) {
     QuietCluster times = new QuietCluster(seed, days);
     try {
       times.start(certificates);
@@ -97,10 +97,10 @@ final class QuietCluster {
     });
     while (view().all(Table.SERVICE).size() < SERVICES) {
       workload.act();
-      passTime(Duration.ofSeconds(1));
+      advance(Duration.ofSeconds(1));
     }
     workload.settleNodes();
-    comeToRest();
+    awaitConvergence();
   }
 
   private void update(Consumer<ClusterSpec.Builder> change) {
@@ -110,7 +110,7 @@ final class QuietCluster {
     Answer<UpdateClusterResponse> answer = new Answer<>();
     leader().control().orElseThrow().updateCluster(UpdateClusterRequest.newBuilder().setClusterId(now.getId())
         .setClusterVersion(now.getMeta().getVersion()).setSpec(spec).build(), answer);
-    passTime(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
     answer.get();
   }
 
@@ -121,13 +121,13 @@ final class QuietCluster {
       if (random.nextBoolean()) {
         outage();
       }
-      comeToRest();
+      awaitConvergence();
     } else if (random.nextInt(3) == 0) {
       act();
-      comeToRest();
+      awaitConvergence();
     }
     while (now().compareTo(end) < 0) {
-      passTime(LOOK);
+      advance(CHECK_INTERVAL);
     }
   }
 
@@ -136,13 +136,13 @@ final class QuietCluster {
       case 0, 1 -> outage();
       case 2 -> restart();
       case 3 -> {
-        cluster.joinAndStayAway(leader());
+        cluster.joinWithoutConnecting(leader());
         away++;
       }
       default -> {
         workload.act();
         changes++;
-        passTime(Duration.ofMinutes(1));
+        advance(Duration.ofMinutes(1));
         workload.settleNodes();
         cluster.stopRemoved(); // removed nodes would try to come back as long as they run
       }
@@ -153,48 +153,48 @@ final class QuietCluster {
   private void outage() {
     SimulatedWorker worker = cluster.workers().get(random.nextInt(cluster.workers().size()));
     cluster.crash(worker, true);
-    passTime(Duration.ofMillis(random.nextLong(LONGEST_OUTAGE.toMillis())));
+    advance(Duration.ofMillis(random.nextLong(MAX_OUTAGE.toMillis())));
     cluster.start(worker);
     outages++;
   }
 
   private void restart() {
     SimulatedManager manager = cluster.managers().get(random.nextInt(cluster.managers().size()));
-    boolean led = manager.leads();
+    boolean led = manager.isLeader();
     cluster.crash(manager);
     cluster.network().breakConnections(manager.place()); // the machine keeps running and closes them
     if (led) {
       cluster.group().elect((manager.member() + 1) % cluster.managers().size());
       keysSince = now();
     }
-    passTime(Duration.ofMinutes(1 + random.nextInt(60)));
+    advance(Duration.ofMinutes(1 + random.nextInt(60)));
     cluster.start(manager);
     restarts++;
   }
 
-  private void comeToRest() {
-    Duration limit = now().plus(PATIENCE);
+  private void awaitConvergence() {
+    Duration limit = now().plus(CONVERGENCE_TIMEOUT);
     Optional<String> missing;
     do {
-      passTime(Duration.ofMinutes(1));
+      advance(Duration.ofMinutes(1));
       missing = cluster.leader().isEmpty() ? Optional.of("there is no leader") : cluster.missing();
     } while (missing.isPresent() && now().compareTo(limit) < 0);
-    missing.ifPresent(text -> cluster.violations().add("not at rest after " + PATIENCE + ": " + text));
+    missing.ifPresent(text -> cluster.violations().add("not at rest after " + CONVERGENCE_TIMEOUT + ": " + text));
     cluster.violations().throwIfAny();
   }
 
   /** Advances the time and checks the invariants every hour. */
-  private void passTime(Duration span) {
+  private void advance(Duration span) {
     Duration end = now().plus(span);
     while (now().compareTo(end) < 0) {
       Duration left = end.minus(now());
-      environment.runFor(left.compareTo(LOOK) < 0 ? left : LOOK);
+      environment.runFor(left.compareTo(CHECK_INTERVAL) < 0 ? left : CHECK_INTERVAL);
       cluster.workers().stream().filter(worker -> worker.isRunning() && !worker.certificate().isValid(environment.now()))
           .forEach(worker -> cluster.violations().add("the certificate of " + worker.nodeId() + " has expired"));
       if (rules.keyChanges() != keyChanges) {
         keyChanges = rules.keyChanges();
         keysSince = now();
-      } else if (now().minus(keysSince).compareTo(KEYS_LAST) > 0) {
+      } else if (now().minus(keysSince).compareTo(MAX_KEY_AGE) > 0) {
         cluster.violations().add("the network keys are those of " + keysSince);
       }
       cluster.violations().throwIfAny();
@@ -209,7 +209,7 @@ final class QuietCluster {
       cluster.violations().add("managers are at " + versions);
     }
     cluster.violations().throwIfAny();
-    return new Result(outages, restarts, changes, away, rules.neverCame(), rules.certificates(), rules.roots(), keyChanges,
+    return new Result(outages, restarts, changes, away, rules.neverConnected(), rules.certificates(), rules.roots(), keyChanges,
         cluster.ledger().starts(), versions.getFirst(), view().all(Table.NODE).size());
   }
 

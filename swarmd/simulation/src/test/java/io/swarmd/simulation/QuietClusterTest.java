@@ -17,7 +17,7 @@ class QuietClusterTest {
   @Tag(Seeds.TAG)
   @Tag("longer")
   void aMonthPasses() {
-    QuietCluster.Result month = pass(30, Duration.ofDays(5));
+    QuietCluster.Result month = simulate(30, Duration.ofDays(5));
     // The workload may remove nodes. Each that stays needs six certificates of five days.
     assertThat(month.nodesLeft()).isPositive();
     assertThat(month.certificates()).as("certificates issued").isGreaterThan(6 * month.nodesLeft());
@@ -27,14 +27,14 @@ class QuietClusterTest {
   @Test
   @Tag("soak")
   void aYearPasses() {
-    QuietCluster.Result year = pass(365, Duration.ofDays(90));
+    QuietCluster.Result year = simulate(365, Duration.ofDays(90));
     assertThat(year.certificates()).as("certificates issued").isGreaterThan(6 * year.nodesLeft());
     assertThat(year.keyChanges()).as("changes of the network keys").isGreaterThan(600);
   }
 
-  private static QuietCluster.Result pass(int days, Duration certificates) {
+  private static QuietCluster.Result simulate(int days, Duration certificates) {
     long began = System.nanoTime();
-    QuietCluster.Result result = QuietCluster.pass(Seeds.one(1), days, certificates);
+    QuietCluster.Result result = QuietCluster.runDays(Seeds.one(1), days, certificates);
     System.out.println(days + " quiet days in " + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s: " + result);
     assertThat(result.roots()).as("rotations of the root").isGreaterThanOrEqualTo(3);
     assertThat(result.neverCame()).as("nodes removed because they never came").isEqualTo(result.away());

@@ -17,13 +17,13 @@ import io.swarmd.controlapi.ControlService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
-import io.swarmd.model.route.Door;
-import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.RouteHealth;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
-import io.swarmd.routes.certificate.HostAuthorities.Reach;
+import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.simulation.cluster.CheckedCluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.cluster.SimulatedWorker;
@@ -56,12 +56,12 @@ class RouteCertificatesTest {
     for (SimulatedWorker worker : cluster.workers()) {
       worker.machine().behavior(TaskBehavior.CALM);
       NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
-      machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated").putLabels(Door.HAPROXY_LABEL, "true")
+      machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated").putLabels(RouteProxy.HAPROXY_LABEL, "true")
           .putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
       worker.changeHardware(machine.build());
     }
     cluster.start();
-    pass(Duration.ofSeconds(10));
+    advance(Duration.ofSeconds(10));
     // Heartbeats are most of the events of a year.
     Cluster settings = view().all(Table.CLUSTER).iterator().next();
     UpdateClusterRequest.Builder calm = UpdateClusterRequest.newBuilder().setClusterId(settings.getId())
@@ -71,20 +71,20 @@ class RouteCertificatesTest {
     NetworkSpec.Builder front = NetworkSpec.newBuilder();
     front.getAnnotationsBuilder().setName("front");
     control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(front).build(), answers.then(_ -> { }));
-    pass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
   }
 
   @Test
   @Tag("routes-21")
   void nameWithoutAnAddressIsOrderedSoonAfterItGetsOne() {
-    cluster.acme().name(HOST, Reach.NO_ADDRESS);
+    cluster.acme().setReach(HOST, Reachability.NO_ADDRESS);
     deploy();
-    pass(Duration.ofHours(5));
+    advance(Duration.ofHours(5));
     assertThat(cluster.acme().orders()).isEmpty();
     assertThat(status().getProblem()).startsWith("no public certificate yet: " + HOST + " has no address");
 
-    cluster.acme().name(HOST, Reach.DOOR);
-    pass(Duration.ofMinutes(2));
+    cluster.acme().setReach(HOST, Reachability.DOOR);
+    advance(Duration.ofMinutes(2));
     assertThat(status().getProblem()).isEmpty();
   }
 
@@ -93,13 +93,13 @@ class RouteCertificatesTest {
   void nextLeaderFinishesTheSameOrder() {
     deploy();
     for (int step = 0; step < 1000 && stored().getOrderUrl().isEmpty(); step++) {
-      pass(Duration.ofMillis(100));
+      advance(Duration.ofMillis(100));
     }
     assertThat(stored().getOrderUrl()).isNotEmpty();
     for (int change = 0; change < 4; change++) {
       electAnother(Duration.ofMillis(400));
     }
-    pass(Duration.ofMinutes(5));
+    advance(Duration.ofMinutes(5));
 
     assertThat(cluster.acme().orders()).hasSize(1);
     assertThat(cluster.acme().certificates()).containsExactly(stored().getIssued());
@@ -107,7 +107,7 @@ class RouteCertificatesTest {
 
   @Test
   @Tag("routes-23")
-  void triesKeepTheirTimesUnderANewLeader() {
+  void retryScheduleSurvivesLeaderChange() {
     cluster.acme().fail(Optional.of(DOWN));
     deploy();
     for (int change = 0; change < 12; change++) {
@@ -118,7 +118,7 @@ class RouteCertificatesTest {
 
     Instant limit = environment.now().plus(Duration.ofDays(4));
     cluster.acme().fail(Optional.of(new Failure("too many orders", false, Optional.of(limit))));
-    pass(Duration.ofDays(1));
+    advance(Duration.ofDays(1));
     cluster.acme().fail(Optional.empty());
     electAnother(Duration.ofDays(4));
     assertThat(cluster.acme().orders()).hasSize(6).last().matches(at -> !at.isBefore(limit));
@@ -127,38 +127,38 @@ class RouteCertificatesTest {
 
   @Test
   @Tag("routes-24")
-  void noCertificateRunsOutInAYear() {
+  void noCertificateExpiresInAYear() {
     deploy();
-    pass(Duration.ofMinutes(2));
+    advance(Duration.ofMinutes(2));
     Random random = new Random(1);
     for (int day = 0; day < 365; day++) {
       cluster.acme().fail(Optional.of(DOWN).filter(_ -> random.nextInt(3) == 0));
       if (day % 100 == 50) {
         String before = stored().getIssued().getPem();
         cluster.acme().fail(Optional.empty());
-        cluster.acme().recall();
-        pass(Duration.ofDays(2));
+        cluster.acme().requestEarlyRenewal();
+        advance(Duration.ofDays(2));
         assertThat(stored().getIssued().getPem()).isNotEqualTo(before);
       } else if (random.nextInt(20) == 0) {
         electAnother(Duration.ofMinutes(1));
       }
       assertThat(WireTime.instant(stored().getIssued().getNotAfter())).isAfter(environment.now().plus(Duration.ofDays(5)));
       assertThat(stored().getIssued().getAcmeUrl()).isNotEmpty();
-      pass(Duration.ofDays(1));
+      advance(Duration.ofDays(1));
     }
     assertThat(cluster.acme().certificates()).hasSizeBetween(12, 16);
   }
 
   @Test
-  void certificateOutlivesItsRouteByThirtyDaysAndTheDoorsDoNot() {
-    assertThat(RouteTable.door(view())).isEmpty();
+  void certificateOutlivesItsRouteByThirtyDaysAndTheProxiesDoNot() {
+    assertThat(RouteTable.proxy(view())).isEmpty();
     for (int days : new int[] {1, 31}) {
       deploy();
-      pass(Duration.ofMinutes(2));
+      advance(Duration.ofMinutes(2));
       view().byName(Table.SERVICE, "shop").forEach(shop ->
           control().removeService(RemoveServiceRequest.newBuilder().setServiceId(shop.getId()).build(), answers.then(_ -> { })));
-      pass(Duration.ofDays(days));
-      assertThat(RouteTable.door(view())).isEmpty();
+      advance(Duration.ofDays(days));
+      assertThat(RouteTable.proxy(view())).isEmpty();
       assertThat(stored().hasIssued()).isEqualTo(days == 1);
     }
     assertThat(cluster.acme().orders()).hasSize(1);
@@ -172,28 +172,28 @@ class RouteCertificatesTest {
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/shop:1");
     spec.getTaskBuilder().addNetworksBuilder().setTarget(view().byName(Table.NETWORK, "front").iterator().next().getId());
     control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { }));
-    pass(Duration.ofSeconds(1));
-    RouteTable.door(view()).ifPresent(door -> {
-      ServiceSpec.Builder anywhere = door.getSpec().toBuilder();
+    advance(Duration.ofSeconds(1));
+    RouteTable.proxy(view()).ifPresent(proxy -> {
+      ServiceSpec.Builder anywhere = proxy.getSpec().toBuilder();
       anywhere.getTaskBuilder().getPlacementBuilder().clearConstraints();
-      control().updateService(UpdateServiceRequest.newBuilder().setServiceId(door.getId())
-          .setServiceVersion(door.getMeta().getVersion()).setSpec(anywhere).build(), answers.then(_ -> { }));
+      control().updateService(UpdateServiceRequest.newBuilder().setServiceId(proxy.getId())
+          .setServiceVersion(proxy.getMeta().getVersion()).setSpec(anywhere).build(), answers.then(_ -> { }));
     });
-    pass(Duration.ofMillis(100));
+    advance(Duration.ofMillis(100));
   }
 
   private void electAnother(Duration then) {
     cluster.group().elect((cluster.leader().orElseThrow().member() + 1) % cluster.managers().size());
-    pass(then);
+    advance(then);
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }
 
   private HostCertificate stored() {
-    return DoorSecrets.certificate(view().get(Table.SECRET, DoorSecrets.idOf(HOST)));
+    return ProxySecrets.certificate(view().get(Table.SECRET, ProxySecrets.idOf(HOST)));
   }
 
   private RouteStatus status() {

@@ -60,7 +60,7 @@ class ScalingUnderFaultsTest {
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:1");
     leader().control().orElseThrow()
         .createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(done -> { }));
-    pass(60);
+    advance(60);
   }
 
   private SimulatedManager leader() {
@@ -75,7 +75,7 @@ class ScalingUnderFaultsTest {
     return web().getSpec().getReplicated().getReplicas();
   }
 
-  private void pass(int seconds) {
+  private void advance(int seconds) {
     for (int second = 0; second < seconds; second++) {
       List<String> running = cluster.workers().stream().flatMap(worker -> worker.machine().running().stream()).toList();
       running.forEach(task -> cpuNanos.merge(task, (long) (1e9 * Math.min(1, load / running.size())), Long::sum));
@@ -91,7 +91,7 @@ class ScalingUnderFaultsTest {
     Answers answers = new Answers();
     leader().control().orElseThrow().updateService(
         request.setServiceId(web().getId()).setServiceVersion(web().getMeta().getVersion()).build(), answers.then(done -> { }));
-    pass(1);
+    advance(1);
     assertThat(answers.good()).isOne();
   }
 
@@ -110,13 +110,13 @@ class ScalingUnderFaultsTest {
     for (int faults = 0; faults < 30; faults++) {
       load = faults % 10 == 0 ? 12 * random.nextDouble() : load;
       chaos.act();
-      pass(random.nextInt(60));
+      advance(random.nextInt(60));
     }
     chaos.stop();
     load = 4;
-    pass(780);
+    advance(780);
     long version = web().getMeta().getVersion().getIndex();
-    pass(330);
+    advance(330);
 
     assertThat(count()).isEqualTo(6);
     assertThat(web().getMeta().getVersion().getIndex()).as("it is not written any more").isEqualTo(version);
@@ -124,11 +124,11 @@ class ScalingUnderFaultsTest {
   }
 
   @Test
-  void stickySlotsComeAndGoWithTheLoad() {
+  void stickySlotsScaleWithLoad() {
     start(1, Map.of("swarmd.sticky", "true"));
     for (double next : List.of(2.0, 0.5, 2.0)) {
       load = next;
-      pass(next < 1 ? 400 : 120);
+      advance(next < 1 ? 400 : 120);
       assertThat(count()).isEqualTo(next < 1 ? MIN : 3);
       assertThat(cluster.missing()).isEmpty();
     }
@@ -136,14 +136,14 @@ class ScalingUnderFaultsTest {
 
   @ParameterizedTest
   @CsvSource({"swarmd.canary, 1, 1", "swarmd.update, blue-green, 6"})
-  void aVersionThatWaitsForItsPromotionDoesNotSpreadAsItGrows(String label, String value, int newTasks) {
+  void unpromotedVersionDoesNotSpreadOnScaleUp(String label, String value, int newTasks) {
     start(1, Map.of(label, value));
     ServiceSpec.Builder next = web().getSpec().toBuilder();
     next.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:2");
     update(UpdateServiceRequest.newBuilder().setSpec(next));
     // Here the second set takes its share, too.
     load = label.equals("swarmd.canary") ? 4 : 8;
-    pass(300);
+    advance(300);
 
     assertThat(count()).isEqualTo(6);
     assertThat(web().getUpdateStatus().getState()).isEqualTo(UpdateState.PAUSED);
@@ -153,20 +153,20 @@ class ScalingUnderFaultsTest {
   }
 
   @Test
-  void anUpdateGoesOnWhileItGrowsAndARollbackKeepsTheCount() {
+  void updateContinuesDuringScaleUpAndRollbackKeepsCount() {
     start(1, Map.of());
     load = 3;
-    pass(300);
+    advance(300);
     long before = count();
     ServiceSpec.Builder next = web().getSpec().toBuilder();
     next.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:2");
     next.getUpdateBuilder().setParallelism(1).getDelayBuilder().setSeconds(90);
     update(UpdateServiceRequest.newBuilder().setSpec(next));
     load = 20;
-    pass(120);
+    advance(120);
     assertThat(count()).isGreaterThan(before);
     assertThat(web().getUpdateStatus().getState()).isEqualTo(UpdateState.UPDATING);
-    pass(480);
+    advance(480);
     assertThat(web().getUpdateStatus().getState()).isEqualTo(UpdateState.COMPLETED);
 
     update(UpdateServiceRequest.newBuilder().setSpec(web().getSpec()).setRollback(UpdateServiceRequest.Rollback.PREVIOUS));

@@ -41,7 +41,7 @@ class SchedulesWhileManagersFailTest {
   @Test
   @Tag("looks-after-itself-3")
   @Tag(Seeds.TAG)
-  void eachTimeRunsOnceWhateverManagersDo() {
+  void eachScheduledTimeRunsOnceDespiteManagerFaults() {
     List<String> failures = new ArrayList<>();
     for (long seed : Seeds.first(SEEDS)) {
       try {
@@ -103,22 +103,22 @@ class SchedulesWhileManagersFailTest {
     cluster = new CheckedCluster(environment, 3, random.nextBoolean() ? LogFaults.NONE : LogFaults.WILD);
     cluster.network().conditions(Conditions.GOOD);
     cluster.start();
-    pass(Duration.ofSeconds(5));
+    advance(Duration.ofSeconds(5));
     for (String schedule : SCHEDULES) {
       create("job-" + SCHEDULES.indexOf(schedule), schedule, random);
     }
     Chaos chaos = new Chaos(cluster, random);
     for (int faults = 20 + random.nextInt(40); faults > 0; faults--) {
       chaos.act();
-      pass(Duration.ofMillis(random.nextInt(20_000)));
+      advance(Duration.ofMillis(random.nextInt(20_000)));
     }
     chaos.stop();
-    pass(Duration.ofMinutes(5));
+    advance(Duration.ofMinutes(5));
     Map<String, Long> before = iterations();
     assertThat(before).isNotEmpty();
     // Where a clock was set back by up to an hour, nothing runs before it has caught up.
     for (int minutes = 0; minutes < 70 && !haveRunSince(before); minutes += 5) {
-      pass(Duration.ofMinutes(5));
+      advance(Duration.ofMinutes(5));
     }
     assertThat(haveRunSince(before)).as("all run again: " + before + " " + iterations()).isTrue();
   }
@@ -142,7 +142,7 @@ class SchedulesWhileManagersFailTest {
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/job:1");
     cluster.leader().flatMap(SimulatedManager::control).ifPresent(control -> control.createService(
         CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(done -> { })));
-    pass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
   }
 
   private Map<String, Long> iterations() {
@@ -153,7 +153,7 @@ class SchedulesWhileManagersFailTest {
     return iterations;
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SimulatedSwarmTest {
 
   /** An election, three heartbeats of maximum length, and the time to start tasks elsewhere. */
-  private static final Duration REPLACED = Duration.ofSeconds(2).plusMillis(3 * 5500).plusSeconds(4);
+  private static final Duration MAX_REPLACEMENT_TIME = Duration.ofSeconds(2).plusMillis(3 * 5500).plusSeconds(4);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private static SimulatedSwarm lossOf(String node, long seed) {
@@ -31,7 +31,7 @@ class SimulatedSwarmTest {
     for (String node : List.of("worker-1", "manager-1")) {
       SimulatedSwarm swarm = lossOf(node, 7);
       assertThat(swarm.running("web")).isEqualTo(12);
-      assertThat(swarm.shortage("web")).isBetween(Duration.ofSeconds(10), REPLACED);
+      assertThat(swarm.shortage("web")).isBetween(Duration.ofSeconds(10), MAX_REPLACEMENT_TIME);
       assertThat(swarm.taskCounts("web")).anyMatch(TaskCount::isShort);
       assertThat(swarm.events()).extracting(Event::what)
           .containsSubsequence(node + " is killed", "node " + node + " is DOWN");
@@ -46,7 +46,7 @@ class SimulatedSwarmTest {
   }
 
   @Test
-  void tasksOfANodeThatIsCutOffGoOnUntilItIsBack() {
+  void tasksOfPartitionedNodeRunUntilItReconnects() {
     SimulatedSwarm swarm = SimulatedSwarm.withSeed(1).workers(2).start();
     swarm.createService("web", 6);
     swarm.pass(MINUTE);

@@ -68,7 +68,7 @@ class SimulationTest {
       }
     });
     // Of a few seeds the figures say nothing.
-    if (results.size() + failures.size() >= SEEDS || Seeds.isOne()) {
+    if (results.size() + failures.size() >= SEEDS || Seeds.isSingle()) {
       System.out.println(summary(results, failures.size(), Duration.ofNanos(System.nanoTime() - began)));
     }
     assertThat(failures).as("seeds that failed").isEmpty();

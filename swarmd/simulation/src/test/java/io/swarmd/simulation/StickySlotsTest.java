@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 @Tag("longer")
 class StickySlotsTest {
 
-  private static final Duration WHILE = Duration.ofMinutes(2);
+  private static final Duration SETTLE_TIME = Duration.ofMinutes(2);
   /** Tasks take up to an hour to stop. */
   private static final TaskBehavior SLOW_TO_STOP = new TaskBehavior(Duration.ofSeconds(1), Duration.ofSeconds(1),
       Duration.ofHours(1), 0, 0, 0, 0, 0, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
@@ -66,16 +66,16 @@ class StickySlotsTest {
     assertThat(running()).isEqualTo(Map.of(1L, first.get(1L)));
     change(spec -> spec.getReplicatedBuilder().setReplicas(0));
     cluster.group().elect(1);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     change(spec -> spec.getReplicatedBuilder().setReplicas(3));
     assertThat(running()).isEqualTo(first);
     change(spec -> spec.getAnnotationsBuilder().putLabels("swarmd.stopped", "true"));
     assertThat(running()).isEmpty();
     change(spec -> spec.getAnnotationsBuilder().removeLabels("swarmd.stopped"));
     cluster.crash(worker(first.get(2L)), true);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     cluster.start(worker(first.get(2L)));
-    pass(WHILE);
+    advance(SETTLE_TIME);
 
     assertThat(running()).isEqualTo(first);
     assertThat(cluster.commits().sticky().returns()).isEqualTo(10);
@@ -83,13 +83,13 @@ class StickySlotsTest {
 
   @Test
   @Tag("looks-after-itself-37")
-  void slotWaitsForItsNodeAndSaysSo() {
+  void slotWaitsForItsNodeAndReportsWhy() {
     start("true", 1);
     String home = task().getNodeId();
     String waits = "waits for host-" + home + ", which has its data: ";
 
     setNode(home, node -> node.setAvailability(Availability.DRAIN));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(task().getStatus().getErr()).isEqualTo(waits + "it is drained");
     setNode(home, node -> node.setAvailability(Availability.ACTIVE));
     change(spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.id!=" + home));
@@ -97,14 +97,14 @@ class StickySlotsTest {
     change(spec -> spec.getTaskBuilder().clearPlacement());
     assertThat(running()).containsEntry(1L, home);
     cluster.crash(worker(home), true);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(task().getStatus().getErr()).isEqualTo(waits + "it is down");
     control().removeNode(RemoveNodeRequest.newBuilder().setNodeId(home).build(), answers.then(removed -> { }));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(task().getStatus().getErr()).isEqualTo(waits + "it was removed from the swarm");
 
     new StickyWorkload(new Random(1), answers).forget(view(), control(), slot -> true);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(running().get(1L)).isNotEqualTo(home).isEqualTo(home());
   }
 
@@ -115,10 +115,10 @@ class StickySlotsTest {
     worker(old.getNodeId()).machine().behavior(SLOW_TO_STOP);
 
     control().removeTask(RemoveTaskRequest.newBuilder().setTaskId(old.getId()).build(), answers.then(removed -> { }));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(worker(old.getNodeId()).machine().running()).containsExactly(old.getId());
     assertThat(task().getStatus().getState()).isEqualTo(TaskState.PENDING);
-    pass(Duration.ofHours(1));
+    advance(Duration.ofHours(1));
     assertThat(running()).containsEntry(1L, old.getNodeId());
   }
 
@@ -130,16 +130,16 @@ class StickySlotsTest {
     worker(old.getNodeId()).machine().behavior(SLOW_TO_STOP);
 
     cluster.cutOff(old.getNodeId());
-    pass(Duration.ofHours(25));
+    advance(Duration.ofHours(25));
     assertThat(worker(old.getNodeId()).machine().running()).containsExactly(old.getId());
     cluster.network().healAll();
-    pass(Duration.ofMinutes(65));
+    advance(Duration.ofMinutes(65));
     assertThat(running()).containsEntry(1L, old.getNodeId());
     assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
   }
 
   @Test
-  void labelThatComesWithAnUpdateKeepsTheNodesAndGoesWithTheHomes() {
+  void addingLabelKeepsNodesAndRemovingItDropsHomes() {
     start("false", 6);
     Map<Long, String> first = running();
 
@@ -156,10 +156,10 @@ class StickySlotsTest {
 
   @Test
   @Tag("looks-after-itself-38")
-  void drainTakesTheDataAlong() {
+  void drainMovesData() {
     String source = beginMove();
     assertThat(home()).isEqualTo(source);
-    pass(WHILE);
+    advance(SETTLE_TIME);
 
     assertThat(running().get(1L)).isNotEqualTo(source).isEqualTo(home());
     assertThat(worker(home()).machine().data().of(task())).isEqualTo(3);
@@ -173,23 +173,23 @@ class StickySlotsTest {
 
     cluster.crash(worker(target), true);
     cluster.crash(worker(source), true);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(home()).isEqualTo(source);
     assertThat(running()).isEmpty();
     assertThat(task().getStatus().getErr()).containsAnyOf("which has its data: it is down", "broke off");
     assertThat(worker(source).machine().data().of(task())).isEqualTo(2);
     cluster.start(worker(source));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(running().get(1L)).isNotIn(source, target).isEqualTo(home());
     assertThat(cluster.commits().sticky().moves()).isEqualTo(1);
   }
 
   @Test
-  void moveIsGivenUpWhenTheSourceIsActiveAgain() {
+  void moveIsCancelledWhenSourceIsReactivated() {
     String source = beginMove();
 
     setNode(source, node -> node.setAvailability(Availability.ACTIVE));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(running()).containsEntry(1L, source);
     assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
   }
@@ -213,7 +213,7 @@ class StickySlotsTest {
       returns += cluster.commits().sticky().returns();
     }
     System.out.println("sticky slots moved " + moves + " times, and returned " + returns + " times");
-    if (!Seeds.isOne()) {
+    if (!Seeds.isSingle()) {
       assertThat(moves).isPositive();
     }
   }
@@ -228,18 +228,18 @@ class StickySlotsTest {
       if (random.nextInt(3) == 0 || cluster.leader().isEmpty()) {
         chaos.act();
       } else if (random.nextInt(5) == 0) {
-        ask(spec -> spec.setReplicated(spec.getReplicatedBuilder().setReplicas(2 + random.nextInt(3)))
+        request(spec -> spec.setReplicated(spec.getReplicatedBuilder().setReplicas(2 + random.nextInt(3)))
             .getTaskBuilder().setForceUpdate(random.nextInt(2)));
       } else {
         setNode(cluster.workers().get(random.nextInt(4)).nodeId(),
             node -> node.setAvailability(random.nextInt(5) < 2 ? Availability.DRAIN : Availability.ACTIVE));
       }
-      pass(Duration.ofMillis(random.nextInt(12_000)));
+      advance(Duration.ofMillis(random.nextInt(12_000)));
     }
     chaos.stop();
-    pass(WHILE);
+    advance(SETTLE_TIME);
     cluster.workers().forEach(worker -> setNode(worker.nodeId(), node -> node.setAvailability(Availability.ACTIVE)));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(running()).hasSize((int) service().getSpec().getReplicated().getReplicas());
   }
 
@@ -248,7 +248,7 @@ class StickySlotsTest {
     start("move", 1);
     String source = task().getNodeId();
     setNode(source, node -> node.setAvailability(Availability.DRAIN));
-    passUntil(() -> task().getCopyFromNodeId().equals(source) && task().getStatus().getState() == TaskState.PREPARING);
+    advanceUntil(() -> task().getCopyFromNodeId().equals(source) && task().getStatus().getState() == TaskState.PREPARING);
     return source;
   }
 
@@ -261,13 +261,13 @@ class StickySlotsTest {
       worker.changeHardware(machine.setHostname("host-" + worker.nodeId()).build());
     }
     cluster.start();
-    pass(Duration.ofSeconds(10));
+    advance(Duration.ofSeconds(10));
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, label);
     spec.getReplicatedBuilder().setReplicas(replicas);
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:1");
     control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(created -> { }));
-    pass(Duration.ofSeconds(30));
+    advance(Duration.ofSeconds(30));
   }
 
   private Service service() {
@@ -275,12 +275,12 @@ class StickySlotsTest {
   }
 
   private void change(Consumer<ServiceSpec.Builder> change) {
-    ServiceSpec asked = ask(change);
-    pass(WHILE);
+    ServiceSpec asked = request(change);
+    advance(SETTLE_TIME);
     assertThat(service().getSpec()).isEqualTo(asked);
   }
 
-  private ServiceSpec ask(Consumer<ServiceSpec.Builder> change) {
+  private ServiceSpec request(Consumer<ServiceSpec.Builder> change) {
     Service service = service();
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     change.accept(spec);
@@ -297,15 +297,15 @@ class StickySlotsTest {
         .build(), answers.then(updated -> { }));
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }
 
-  private void passUntil(BooleanSupplier reached) {
+  private void advanceUntil(BooleanSupplier reached) {
     for (int step = 0; !reached.getAsBoolean(); step++) {
       assertThat(step).as("steps of 10 ms").isLessThan(10_000);
-      pass(Duration.ofMillis(10));
+      advance(Duration.ofMillis(10));
     }
   }
 

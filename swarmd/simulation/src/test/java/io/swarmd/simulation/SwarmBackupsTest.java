@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 /** Managers back up the swarm automatically. */
 class SwarmBackupsTest {
 
-  private static final List<String> PLACES = List.of("manager-1", "manager-2", "manager-3", "offsite");
+  private static final List<String> LOCATIONS = List.of("manager-1", "manager-2", "manager-3", "offsite");
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
   private final CheckedCluster cluster = new CheckedCluster(environment, 1, LogFaults.NONE);
 
   SwarmBackupsTest() {
     cluster.network().conditions(Conditions.GOOD);
-    cluster.backups().turnOn();
+    cluster.backups().enable();
     cluster.start();
     // Heartbeats are most of the events of a day.
     store().update(tx -> {
@@ -42,12 +42,12 @@ class SwarmBackupsTest {
   }
 
   @Test
-  void everyPlaceGetsTwoADayUnderAnyLeader() {
-    pass(Duration.ofHours(5));
+  void everyLocationGetsTwoBackupsADayUnderAnyLeader() {
+    advance(Duration.ofHours(5));
     String key = key();
     changeLeader();
-    pass(Duration.ofHours(20));
-    assertThat(PLACES).allSatisfy(place -> assertThat(cluster.backups().in(place)).hasSize(3));
+    advance(Duration.ofHours(20));
+    assertThat(LOCATIONS).allSatisfy(place -> assertThat(cluster.backups().in(place)).hasSize(3));
     assertThat(key()).startsWith("SWMKEY-1-").isEqualTo(key);
     assertThat(SwarmBackupRecord.problems(state(), environment.now())).isEmpty();
     assertThat(SwarmBackupRecord.problems(state(), environment.now().plus(Duration.ofHours(13))))
@@ -55,26 +55,26 @@ class SwarmBackupsTest {
   }
 
   @Test
-  void aBackupWhoseLeaderIsLostHalfwayIsMadeAgain() {
+  void backupIsRetriedAfterLeaderLoss() {
     for (int second = 0; second < 1000 && state().getPlacesCount() == 0; second++) {
-      pass(Duration.ofSeconds(1));
+      advance(Duration.ofSeconds(1));
     }
-    pass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
     changeLeader();
     assertThat(state().getPlacesList()).hasSize(4).allMatch(place -> place.getBackupsCount() == 2);
   }
 
   @Test
-  void aPlaceThatFailsKeepsItsBackupsAndHoldsUpNoOther() {
-    pass(Duration.ofHours(1));
+  void failingLocationKeepsItsBackupsAndBlocksNoOther() {
+    advance(Duration.ofHours(1));
     cluster.backups().failing().add("offsite");
-    pass(Duration.ofHours(12));
+    advance(Duration.ofHours(12));
     assertThat(SwarmBackupRecord.problems(state(), environment.now()))
         .containsExactly("the backup of the swarm to target offsite failed: no space left");
     assertThat(state().getPlacesList()).map(BackupPlace::getBackupsCount).containsExactly(2, 2, 2, 1);
 
     cluster.backups().failing().clear();
-    pass(Duration.ofMinutes(11));
+    advance(Duration.ofMinutes(11));
     assertThat(SwarmBackupRecord.problems(state(), environment.now())).isEmpty();
     assertThat(state().getPlacesList()).allMatch(place -> place.getBackupsCount() == 2);
   }
@@ -84,7 +84,7 @@ class SwarmBackupsTest {
     cluster.crash(old);
     cluster.group().elect((old.member() + 1) % cluster.managers().size());
     cluster.start(old);
-    pass(Duration.ofMinutes(1));
+    advance(Duration.ofMinutes(1));
   }
 
   private String key() {
@@ -99,7 +99,7 @@ class SwarmBackupsTest {
     return cluster.leader().flatMap(SimulatedManager::store).orElseThrow();
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }

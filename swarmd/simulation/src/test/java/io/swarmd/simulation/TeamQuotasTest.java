@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TeamQuotasTest {
 
   private static final long CPU = 1_000_000_000;
-  private static final Duration WHILE = Duration.ofMinutes(1);
+  private static final Duration SETTLE_TIME = Duration.ofMinutes(1);
   private static final String FULL = "team shop: 2 of 2 CPUs used";
 
   private SimulatedEnvironment environment = new SimulatedEnvironment(1);
@@ -91,13 +91,13 @@ class TeamQuotasTest {
     assertThat(running("shop_web")).hasSize(4).containsOnly("node-1");
     assertThat(running("other")).contains("node-2");
     long version = view().version();
-    pass();
+    advance();
     assertThat(view().version()).as("no moves are tried to nodes of others").isEqualTo(version);
 
     change("other", spec -> spec.getAnnotationsBuilder().putLabels(Stack.LABEL, "shop"));
     assertThat(running("other")).hasSize(4).containsOnly("node-1");
     apply(team -> { });
-    pass();
+    advance();
     assertThat(running("shop_web")).hasSize(4).doesNotHaveDuplicates();
   }
 
@@ -136,15 +136,15 @@ class TeamQuotasTest {
     assertThat(warnings("shop_b")).containsExactly(FULL + "; tasks of this service wait until there is room");
 
     cluster.group().elect(1);
-    pass();
+    advance();
     change("shop_a", spec -> spec.getReplicatedBuilder().setReplicas(1));
     assertThat(errors("shop_b")).containsExactly(FULL, FULL);
     apply(team -> team.getQuotaBuilder().setNanoCpus(7 * CPU / 2));
     assertThat(errors("shop_b")).containsExactly("team shop: 3 of 3.5 CPUs used, 1 more needed");
     remove("shop_a");
-    pass();
+    advance();
     assertThat(running("shop_b")).hasSize(3);
-    assertThat(Teams.uses(view())).containsEntry("shop", new QuotaUse(3 * CPU, 0, 3));
+    assertThat(Teams.usageByTeam(view())).containsEntry("shop", new QuotaUse(3 * CPU, 0, 3));
   }
 
   @Test
@@ -159,13 +159,13 @@ class TeamQuotasTest {
 
     String lost = running("shop_agent").getFirst();
     cluster.crash(cluster.workers().stream().filter(worker -> worker.nodeId().equals(lost)).findFirst().orElseThrow(), true);
-    pass();
+    advance();
     assertThat(running("shop_agent")).hasSize(3).doesNotContain(lost);
   }
 
   @Test
   @Tag("teams-26")
-  void updateEndsInAFullQuota() {
+  void updateCompletesWithFullQuota() {
     start();
     apply(team -> team.getQuotaBuilder().setNanoCpus(2 * CPU));
     create("shop_a", 2, spec -> spec.getUpdateBuilder().setParallelism(1).setOrder(UpdateConfig.UpdateOrder.START_FIRST));
@@ -211,24 +211,24 @@ class TeamQuotasTest {
       String name = names.get(random.nextInt(names.size()));
       switch (cluster.leader().flatMap(SimulatedManager::control).isEmpty() ? 0 : random.nextInt(6)) {
         case 0, 1 -> chaos.act();
-        case 2 -> askFor(team -> team.getQuotaBuilder().setNanoCpus((3 + random.nextInt(3)) * CPU));
-        case 3 -> ask(name, spec -> spec.getTaskBuilder().setForceUpdate(random.nextInt(100)));
-        default -> ask(name, spec -> spec.getReplicatedBuilder().setReplicas(2 + random.nextInt(4)));
+        case 2 -> submitPolicy(team -> team.getQuotaBuilder().setNanoCpus((3 + random.nextInt(3)) * CPU));
+        case 3 -> submitUpdate(name, spec -> spec.getTaskBuilder().setForceUpdate(random.nextInt(100)));
+        default -> submitUpdate(name, spec -> spec.getReplicatedBuilder().setReplicas(2 + random.nextInt(4)));
       }
       environment.runFor(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 30 : 5000)));
     }
     chaos.stop();
-    pass();
-    pass();
-    pass();
+    advance();
+    advance();
+    advance();
 
-    assertThat(Teams.uses(view()).get("shop").nanoCpus())
+    assertThat(Teams.usageByTeam(view()).get("shop").nanoCpus())
         .isGreaterThanOrEqualTo(Teams.of(service("shop_a"), view()).orElseThrow().getQuota().getNanoCpus());
   }
 
   /** A lost node returns, and its old task ends just when the successor is placed. */
   @Test
-  void seedThatFoundSomething() {
+  void regressionSeed() {
     quotaHoldsUnderFaultsAndIsUsedUpAfterwards(7_200_014);
   }
 
@@ -245,15 +245,15 @@ class TeamQuotasTest {
       worker.changeHardware(machine.setHostname("host-" + worker.nodeId()).build());
     }
     cluster.start();
-    pass();
+    advance();
   }
 
   private void apply(Consumer<Team.Builder> settings) {
-    askFor(settings);
-    pass();
+    submitPolicy(settings);
+    advance();
   }
 
-  private void askFor(Consumer<Team.Builder> settings) {
+  private void submitPolicy(Consumer<Team.Builder> settings) {
     Team.Builder team = Team.newBuilder().setName("shop").addStacks("shop");
     settings.accept(team);
     Policy policy = new Policy(AccessPolicy.newBuilder().addTeams(team).build());
@@ -276,15 +276,15 @@ class TeamQuotasTest {
     spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(CPU);
     settings.accept(spec);
     control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(created -> { }));
-    pass();
+    advance();
   }
 
   private void change(String name, Consumer<ServiceSpec.Builder> change) {
-    ask(name, change);
-    pass();
+    submitUpdate(name, change);
+    advance();
   }
 
-  private void ask(String name, Consumer<ServiceSpec.Builder> change) {
+  private void submitUpdate(String name, Consumer<ServiceSpec.Builder> change) {
     Service service = service(name);
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     change.accept(spec);
@@ -302,7 +302,7 @@ class TeamQuotasTest {
     node.getSpecBuilder().getAnnotationsBuilder().putLabels("team", team);
     control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(id).setNodeVersion(node.getMeta().getVersion())
         .setSpec(node.getSpec()).build(), answers.then(updated -> { }));
-    pass();
+    advance();
   }
 
   private List<String> warnings(String name) {
@@ -310,7 +310,7 @@ class TeamQuotasTest {
     new WaitingService(store(), Runnable::run).adviseOnService(
         AdviseOnServiceRequest.newBuilder().setServiceId(service(name).getId()).build(),
         answers.then(advice -> warnings.addAll(advice.getWarningsList())));
-    pass();
+    advance();
     return warnings;
   }
 
@@ -319,7 +319,7 @@ class TeamQuotasTest {
     new WaitingService(store(), Runnable::run).explainTasks(
         ExplainTasksRequest.newBuilder().addAllTaskIds(tasks(name).stream().map(Task::getId).toList()).build(),
         answers.then(explained -> explained.getTasksList().forEach(task -> texts.add(task.getText()))));
-    pass();
+    advance();
     return texts;
   }
 
@@ -343,8 +343,8 @@ class TeamQuotasTest {
     return view().byName(Table.SERVICE, name).iterator().next();
   }
 
-  private void pass() {
-    environment.runFor(WHILE);
+  private void advance() {
+    environment.runFor(SETTLE_TIME);
     cluster.violations().throwIfAny();
   }
 

@@ -45,7 +45,7 @@ class UpdateWhileMachinesFailTest {
   private static final int WORKERS = 6;
   private static final int REPLICAS = 8;
   private static final String NEW = "registry.example/app:2";
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private CheckedCluster cluster;
   private SimulatedEnvironment environment;
@@ -53,7 +53,7 @@ class UpdateWhileMachinesFailTest {
 
   @Test
   @Tag(Seeds.TAG)
-  void theUpdateIsCompletedWhateverMachinesDo() {
+  void updateCompletesDespiteMachineFaults() {
     List<String> failures = new ArrayList<>();
     for (long seed : Seeds.first(SEEDS)) {
       try {
@@ -69,20 +69,20 @@ class UpdateWhileMachinesFailTest {
     random = new Random(seed);
     start(seed);
     create();
-    pass(Duration.ofSeconds(30));
+    advance(Duration.ofSeconds(30));
     update();
     for (int faults = 1 + random.nextInt(4); faults > 0; faults--) {
-      pass(Duration.ofMillis(random.nextInt(8_000)));
+      advance(Duration.ofMillis(random.nextInt(8_000)));
       fail(cluster.workers().get(random.nextInt(cluster.workers().size())));
     }
-    pass(Duration.ofMillis(random.nextInt(30_000)));
+    advance(Duration.ofMillis(random.nextInt(30_000)));
     cluster.workers().forEach(cluster::start);
     long began = environment.monotonicNanos();
     while (service().getUpdateStatus().getState() == UpdateState.UPDATING
-        && environment.monotonicNanos() - began < PATIENCE.toNanos()) {
-      pass(Duration.ofSeconds(5));
+        && environment.monotonicNanos() - began < TIMEOUT.toNanos()) {
+      advance(Duration.ofSeconds(5));
     }
-    pass(Duration.ofSeconds(30));
+    advance(Duration.ofSeconds(30));
     assertThat(service().getUpdateStatus().getState()).as(service().getUpdateStatus().getMessage())
         .isEqualTo(UpdateState.COMPLETED);
     List<Task> tasks = view().all(Table.TASK).stream().filter(TaskStates::wanted).toList();
@@ -99,7 +99,7 @@ class UpdateWhileMachinesFailTest {
     cluster.network().conditions(Conditions.GOOD);
     cluster.workers().forEach(worker -> worker.machine().behavior(TaskBehavior.CALM));
     cluster.start();
-    pass(Duration.ofSeconds(5));
+    advance(Duration.ofSeconds(5));
   }
 
   private void create() {
@@ -131,16 +131,16 @@ class UpdateWhileMachinesFailTest {
       case 0 -> cluster.crash(worker, true);
       case 1 -> {
         cluster.crash(worker, true);
-        pass(Duration.ofMillis(random.nextInt(5_000)));
+        advance(Duration.ofMillis(random.nextInt(5_000)));
         cluster.start(worker);
       }
       case 2 -> drain(worker.nodeId());
       case 3 -> {
         cluster.crash(worker, false);
-        pass(Duration.ofMillis(random.nextInt(20_000)));
+        advance(Duration.ofMillis(random.nextInt(20_000)));
         cluster.start(worker);
       }
-      default -> throwOut(worker);
+      default -> evictNode(worker);
     }
   }
 
@@ -151,16 +151,16 @@ class UpdateWhileMachinesFailTest {
         new Answers().then(done -> { })));
   }
 
-  private void throwOut(SimulatedWorker worker) {
+  private void evictNode(SimulatedWorker worker) {
     if (cluster.workers().size() > 2) {
       cluster.remove(worker, true);
-      pass(Duration.ofMillis(random.nextInt(20_000)));
+      advance(Duration.ofMillis(random.nextInt(20_000)));
       control().removeNode(RemoveNodeRequest.newBuilder().setNodeId(worker.nodeId()).setForce(true).build(),
           new Answers().then(done -> { }));
     }
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }

@@ -43,21 +43,21 @@ class UsageAcrossLeadersTest {
           Optional.of(TaskCounters.newBuilder().setCpuNanos(environment.monotonicNanos() / 2).setMemoryBytes(100).build()));
     });
     cluster.start();
-    pass(Duration.ofSeconds(5));
+    advance(Duration.ofSeconds(5));
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("web");
     spec.getReplicatedBuilder().setReplicas(TASKS);
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/web:1");
     leader().control().orElseThrow()
         .createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(done -> { }));
-    pass(Duration.ofMinutes(1));
+    advance(Duration.ofMinutes(1));
   }
 
   private SimulatedManager leader() {
     return cluster.leader().orElseThrow();
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }
@@ -78,10 +78,10 @@ class UsageAcrossLeadersTest {
 
   @Test
   @Tag("looks-after-itself-47")
-  void figuresAreNeverStored() {
+  void metricsAreNeverStored() {
     start(1);
     long before = leader().store().orElseThrow().view().version();
-    pass(Duration.ofMinutes(20));
+    advance(Duration.ofMinutes(20));
     allAreMeasured();
     assertThat(leader().store().orElseThrow().view().version()).isEqualTo(before);
   }
@@ -92,7 +92,7 @@ class UsageAcrossLeadersTest {
     SimulatedManager lost = leader();
     cluster.crash(lost);
     cluster.group().elect((lost.member() + 1) % cluster.managers().size());
-    pass(Duration.ofSeconds(40));
+    advance(Duration.ofSeconds(40));
     allAreMeasured();
   }
 
@@ -103,16 +103,16 @@ class UsageAcrossLeadersTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Tag(Seeds.TAG)
-  void figuresAreRightAgainAfterFaults(long seed) {
+  void metricsRecoverAfterFaults(long seed) {
     start(seed);
     Random random = new Random(seed);
     Chaos chaos = new Chaos(cluster, random);
     for (int faults = 0; faults < 30; faults++) {
       chaos.act();
-      pass(Duration.ofMillis(random.nextInt(20_000)));
+      advance(Duration.ofMillis(random.nextInt(20_000)));
     }
     chaos.stop();
-    pass(Duration.ofMinutes(5));
+    advance(Duration.ofMinutes(5));
     allAreMeasured();
   }
 }

@@ -41,7 +41,7 @@ class VersionsAcrossLeadersTest {
   private static final int CHANGES = 9;
   /** Simulated tasks of such images fail at their start. */
   private static final String BROKEN = ":broken";
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final TaskBehavior BROKEN_IMAGES_FAIL = new TaskBehavior(Duration.ofSeconds(1), Duration.ofSeconds(1),
       Duration.ofSeconds(2), 0, 0, 0, 1, 0, Duration.ofSeconds(1), Duration.ofSeconds(5), 0);
 
@@ -69,7 +69,7 @@ class VersionsAcrossLeadersTest {
           .allSatisfy(version -> assertThat(version.getUpdate().getMessage()).startsWith("update rolled back due to failure"));
       failures += takenBack.size();
     }
-    if (!Seeds.isOne()) {
+    if (!Seeds.isSingle()) {
       assertThat(failures).as("versions that failed").isPositive();
     }
   }
@@ -87,7 +87,7 @@ class VersionsAcrossLeadersTest {
     cluster.network().conditions(Conditions.GOOD);
     cluster.workers().forEach(worker -> worker.machine().behavior(BROKEN_IMAGES_FAIL));
     cluster.start();
-    pass(Duration.ofSeconds(5));
+    advance(Duration.ofSeconds(5));
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("web");
     spec.getReplicatedBuilder().setReplicas(3);
@@ -138,29 +138,29 @@ class VersionsAcrossLeadersTest {
     Answers answers = new Answers();
     control().updateService(request.setServiceId(service().getId())
         .setServiceVersion(service().getMeta().getVersion()).build(), answers.then(done -> { }));
-    pass(Duration.ofMillis(500));
+    advance(Duration.ofMillis(500));
     assertThat(answers.good()).isOne();
   }
 
   /** Changes the leader a few times, and waits until the update is over. */
   private void settle() {
     for (int leaders = random.nextInt(3); leaders > 0; leaders--) {
-      pass(Duration.ofMillis(random.nextInt(8_000)));
+      advance(Duration.ofMillis(random.nextInt(8_000)));
       cluster.group().elect(cluster.managers().get(random.nextInt(cluster.managers().size())).member());
     }
     long began = environment.monotonicNanos();
     do {
-      pass(Duration.ofSeconds(10));
-      assertThat(environment.monotonicNanos() - began).as("waiting for the update").isLessThan(PATIENCE.toNanos());
-    } while (isUnderWay());
+      advance(Duration.ofSeconds(10));
+      assertThat(environment.monotonicNanos() - began).as("waiting for the update").isLessThan(TIMEOUT.toNanos());
+    } while (isInProgress());
   }
 
-  private boolean isUnderWay() {
+  private boolean isInProgress() {
     UpdateState state = service().getUpdateStatus().getState();
     return state == UpdateState.UPDATING || state == UpdateState.ROLLBACK_STARTED;
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }

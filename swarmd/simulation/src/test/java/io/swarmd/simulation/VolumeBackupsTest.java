@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("longer")
 class VolumeBackupsTest {
 
-  private static final Duration WHILE = Duration.ofMinutes(2);
+  private static final Duration SETTLE_TIME = Duration.ofMinutes(2);
   private static final Duration STEP = Duration.ofSeconds(20);
   private static final BackupTarget TARGET = BackupTarget.newBuilder().setName("offsite").build();
 
@@ -99,13 +99,13 @@ class VolumeBackupsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"CHECK", "STOP", "SAVE", "TIDY"})
-  void nextLeaderGoesOnAndTheTaskStartsAgain(Step step) {
+  void nextLeaderResumesAndTaskRestarts(Step step) {
     start();
     Service before = service();
     Task first = running().getFirst();
     reach(step);
     loseLeader();
-    pass(WHILE);
+    advance(SETTLE_TIME);
 
     assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE, Step.TIDY);
     assertThat(nodes.ranMeanwhile).isEmpty();
@@ -121,14 +121,14 @@ class VolumeBackupsTest {
     start();
     nodes.errors.put(Step.SAVE, "no space left");
     reach(Step.SAVE);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE);
     assertThat(running()).hasSize(1);
     assertThat(problem(environment.now())).contains("volume data: the backup failed: no space left");
 
     nodes.errors.clear();
     reach(Step.TIDY);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(problem(environment.now())).isEmpty();
     assertThat(running()).as("the history of the slot does not keep it empty").hasSize(1);
   }
@@ -139,15 +139,15 @@ class VolumeBackupsTest {
     SimulatedWorker home = worker(running().getFirst().getNodeId());
     reach(Step.SAVE);
     cluster.crash(home, true);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     cluster.start(home);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(state().hasRun()).isFalse();
     assertThat(running()).extracting(Task::getNodeId).containsExactly(home.nodeId());
   }
 
   @Test
-  void restoreMovesTheHomeAndTheOldDataGoesAfterADay() {
+  void restoreMovesHomeAndRemovesOldDataAfterADay() {
     start();
     String old = running().getFirst().getNodeId();
     String next = cluster.workers().stream().map(SimulatedWorker::nodeId).filter(id -> !id.equals(old)).findFirst().orElseThrow();
@@ -159,7 +159,7 @@ class VolumeBackupsTest {
     reach(Step.SWAP);
     assertThat(running()).isEmpty();
     loseLeader();
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.FETCH, Step.SWAP);
     assertThat(running()).extracting(Task::getNodeId).containsExactly(next);
     assertThat(state().getReplacedList()).hasSize(2)
@@ -172,7 +172,7 @@ class VolumeBackupsTest {
       due.getReplacedBuilderList().forEach(data -> data.setUntil(WireTime.timestamp(environment.now().plusSeconds(60))));
       return tx.update(Table.RESOURCE, VolumeBackup.resource(due.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
     });
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(nodes.removed).containsExactlyInAnyOrder("data.before-1 on " + next, "data on " + old);
     assertThat(state().getReplacedList()).isEmpty();
   }
@@ -181,7 +181,7 @@ class VolumeBackupsTest {
     environment = new SimulatedEnvironment(1);
     cluster = new CheckedCluster(environment, 2, LogFaults.NONE);
     cluster.network().conditions(Conditions.GOOD);
-    cluster.managers().forEach(manager -> manager.backUpBy(nodes));
+    cluster.managers().forEach(manager -> manager.setBackupNodes(nodes));
     for (SimulatedWorker worker : cluster.workers()) {
       worker.machine().behavior(TaskBehavior.CALM);
       NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
@@ -190,7 +190,7 @@ class VolumeBackupsTest {
       worker.changeHardware(machine.build());
     }
     cluster.start();
-    pass(Duration.ofSeconds(10));
+    advance(Duration.ofSeconds(10));
     store().update(tx -> tx.create(Table.SECRET, TargetSecrets.secret(TARGET)));
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("db");
@@ -203,7 +203,7 @@ class VolumeBackupsTest {
     leader.homes().orElseThrow().createHomes(CreateHomesRequest.newBuilder().addGroups(HomeGroup.newBuilder().addNames("data"))
         .build(), answers.then(_ -> leader.control().orElseThrow()
             .createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { }))));
-    pass(WHILE);
+    advance(SETTLE_TIME);
   }
 
   private void loseLeader() {
@@ -216,11 +216,11 @@ class VolumeBackupsTest {
     Instant end = environment.now().plus(Duration.ofMinutes(15));
     while (state().getRun().getStep() != step) {
       assertThat(environment.now()).as("%s", state()).isBefore(end);
-      pass(Duration.ofMillis(100));
+      advance(Duration.ofMillis(100));
     }
   }
 
-  private void pass(Duration time) {
+  private void advance(Duration time) {
     environment.runFor(time);
     cluster.violations().throwIfAny();
   }

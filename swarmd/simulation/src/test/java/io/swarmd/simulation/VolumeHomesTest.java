@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 @Tag("longer")
 class VolumeHomesTest {
 
-  private static final Duration WHILE = Duration.ofMinutes(2);
+  private static final Duration SETTLE_TIME = Duration.ofMinutes(2);
   private static final TaskBehavior SLOW_TO_STOP = new TaskBehavior(Duration.ofSeconds(1), Duration.ofSeconds(1),
       Duration.ofHours(1), 0, 0, 0, 0, 0, Duration.ofSeconds(1), Duration.ofSeconds(1), 0);
 
@@ -66,15 +66,15 @@ class VolumeHomesTest {
     String home = home("data");
 
     update("db", spec -> spec.getTaskBuilder().setForceUpdate(1));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     remove("db");
-    pass(WHILE);
+    advance(SETTLE_TIME);
     deploy(spec("db", "data"));
     cluster.crash(worker(home), true);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(errors()).containsExactly("waits for host-" + home + ", which has volume data: it is down");
     cluster.start(worker(home));
-    pass(WHILE);
+    advance(SETTLE_TIME);
 
     assertThat(running()).isEqualTo(Map.of("db", home));
     assertThat(cluster.commits().sticky().returns()).isEqualTo(3);
@@ -85,12 +85,12 @@ class VolumeHomesTest {
     start(1);
     deploy(spec("db", "data.{{.Task.Slot}}"));
     update("db", spec -> spec.getReplicatedBuilder().setReplicas(2));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     String home = home("data.2");
     assertThat(home).isNotEmpty().isNotEqualTo(home("data.1"));
 
     cluster.crash(worker(home), true);
-    pass(WHILE);
+    advance(SETTLE_TIME);
 
     assertThat(errors()).contains("waits for host-" + home + ", which has volume data.2: it is down");
   }
@@ -104,10 +104,10 @@ class VolumeHomesTest {
     home.machine().behavior(SLOW_TO_STOP);
 
     remove("db");
-    pass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
     deploy(spec("db", "data"));
     assertThat(home.machine().running()).isEqualTo(old);
-    pass(Duration.ofHours(1));
+    advance(Duration.ofHours(1));
     assertThat(running()).isEqualTo(Map.of("db", home.nodeId()));
   }
 
@@ -120,9 +120,9 @@ class VolumeHomesTest {
     worker(home).machine().behavior(SLOW_TO_STOP);
 
     cluster.cutOff(home);
-    pass(Duration.ofHours(25));
+    advance(Duration.ofHours(25));
     cluster.network().healAll();
-    pass(Duration.ofMinutes(65));
+    advance(Duration.ofMinutes(65));
     assertThat(running()).isEqualTo(Map.of("db", home));
     assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
   }
@@ -135,11 +135,11 @@ class VolumeHomesTest {
     assertThat(running()).containsEntry("app", home).containsEntry("proxy", home).containsEntry("db", home);
 
     setAvailability(home, Availability.DRAIN);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(running()).isEmpty();
     assertThat(errors()).isNotEmpty().allMatch(error -> error.endsWith("it is drained"));
     move(home);
-    pass(WHILE.multipliedBy(3));
+    advance(SETTLE_TIME.multipliedBy(3));
 
     String next = home("media");
     assertThat(List.of(home("data"), home("dumps"), home("static"))).containsOnly(next).doesNotContain(home);
@@ -154,19 +154,19 @@ class VolumeHomesTest {
     String home = home("data");
     update("backup", spec -> spec.getReplicatedBuilder().setReplicas(0));
     setAvailability(home, Availability.DRAIN);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     move(home);
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(home("dumps")).isEqualTo(home).isNotEqualTo(home("data"));
 
     setAvailability(home, Availability.ACTIVE);
     update("backup", spec -> spec.getReplicatedBuilder().setReplicas(1));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(running()).isEqualTo(Map.of("db", home("data"), "backup", home("dumps"))).doesNotContainValue(home);
   }
 
   @Test
-  void stickySlotTakesItsVolumeAlongAndThoseThatShareItFollow() {
+  void stickySlotMovesWithItsVolumeAndOtherUsersFollow() {
     start(1);
     ServiceSpec.Builder db = spec("db", "data");
     db.getAnnotationsBuilder().putLabels(Sticky.LABEL, "move");
@@ -174,7 +174,7 @@ class VolumeHomesTest {
     String home = home("data");
 
     setAvailability(home, Availability.DRAIN);
-    pass(WHILE.multipliedBy(2));
+    advance(SETTLE_TIME.multipliedBy(2));
     assertThat(home("data")).isNotEqualTo(home);
     assertThat(running()).isEqualTo(Map.of("db", home("data"), "reader", home("data")));
   }
@@ -191,7 +191,7 @@ class VolumeHomesTest {
     assertThat(running()).containsOnlyKeys("db");
 
     homes().setHome(SetHomeRequest.newBuilder().setName("data").build(), answers.then(_ -> { }));
-    pass(WHILE);
+    advance(SETTLE_TIME);
     assertThat(running().get("other")).isEqualTo(home("data")).isNotEqualTo(home);
   }
 
@@ -204,21 +204,21 @@ class VolumeHomesTest {
       deploy(shop());
       Random random = new Random(seed);
       for (int step = 0; step < 40; step++) {
-        disturb(random);
-        pass(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 30_000 : 500)));
+        injectFault(random);
+        advance(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 30_000 : 500)));
       }
       cluster.network().healAll();
       cluster.workers().stream().filter(worker -> !worker.isRunning()).forEach(cluster::start);
-      pass(WHILE);
+      advance(SETTLE_TIME);
       cluster.workers().forEach(worker -> setAvailability(worker.nodeId(), Availability.ACTIVE));
       deploy(shop());
       // An aborted move may have left the volumes on two nodes. Another move reunites them.
       List<String> apart = Stream.of("data", "dumps", "media", "static").map(this::home).distinct().toList();
       for (String node : apart.subList(1, apart.size())) {
         setAvailability(node, Availability.DRAIN);
-        pass(WHILE);
+        advance(SETTLE_TIME);
         move(node);
-        pass(WHILE.multipliedBy(3));
+        advance(SETTLE_TIME.multipliedBy(3));
       }
       assertThat(running()).as("seed %d: %s", seed, errors()).containsKeys("app", "proxy", "db");
       moves += cluster.commits().sticky().moves();
@@ -226,7 +226,7 @@ class VolumeHomesTest {
     assertThat(moves).isPositive();
   }
 
-  private void disturb(Random random) {
+  private void injectFault(Random random) {
     if (cluster.leader().isEmpty()) {
       return;
     }
@@ -246,14 +246,14 @@ class VolumeHomesTest {
       }
       case 5, 6 -> {
         setAvailability(worker.nodeId(), Availability.DRAIN);
-        pass(Duration.ofMillis(200));
+        advance(Duration.ofMillis(200));
         move(worker.nodeId());
       }
       case 7 -> cluster.workers().forEach(each -> setAvailability(each.nodeId(), Availability.ACTIVE));
       case 8 -> update(name, spec -> spec.getTaskBuilder().setForceUpdate(random.nextInt(1000)));
       case 9 -> {
         remove(name);
-        pass(Duration.ofMillis(200));
+        advance(Duration.ofMillis(200));
         create(service);
       }
       default -> cluster.group().elect(random.nextInt(3));
@@ -289,7 +289,7 @@ class VolumeHomesTest {
       worker.changeHardware(machine.setHostname("host-" + worker.nodeId()).build());
     }
     cluster.start();
-    pass(Duration.ofSeconds(10));
+    advance(Duration.ofSeconds(10));
   }
 
   private void deploy(ServiceSpec.Builder... services) {
@@ -297,7 +297,7 @@ class VolumeHomesTest {
     CreateHomesRequest.Builder request = CreateHomesRequest.newBuilder();
     VolumeNames.groups(specs, _ -> true).forEach(names -> request.addGroupsBuilder().addAllNames(names).addAllUsers(specs));
     homes().createHomes(request.build(), answers.then(_ -> Stream.of(services).forEach(this::create)));
-    pass(WHILE);
+    advance(SETTLE_TIME);
   }
 
   private void create(ServiceSpec.Builder spec) {
@@ -330,7 +330,7 @@ class VolumeHomesTest {
         .setSpec(node.getSpec().toBuilder().setAvailability(availability)).build(), answers.then(_ -> { }));
   }
 
-  private void pass(Duration span) {
+  private void advance(Duration span) {
     environment.runFor(span);
     cluster.violations().throwIfAny();
   }

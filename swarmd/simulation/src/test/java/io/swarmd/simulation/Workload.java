@@ -70,7 +70,7 @@ final class Workload {
 
   /** Sends a random request. */
   void act() {
-    any(cluster.managers().stream().filter(SimulatedManager::leads).toList()).ifPresent(leader -> {
+    any(cluster.managers().stream().filter(SimulatedManager::isLeader).toList()).ifPresent(leader -> {
       StoreView view = leader.store().orElseThrow().view();
       ControlService control = leader.control().orElseThrow();
       switch (random.nextInt(30)) {
@@ -92,7 +92,7 @@ final class Workload {
 
   /** Sends a random request about two services with canaries or blue-green, or about a node. */
   void actCarefully() {
-    any(cluster.managers().stream().filter(SimulatedManager::leads).toList()).ifPresent(leader -> {
+    any(cluster.managers().stream().filter(SimulatedManager::isLeader).toList()).ifPresent(leader -> {
       StoreView view = leader.store().orElseThrow().view();
       ControlService control = leader.control().orElseThrow();
       if (view.all(Table.SERVICE).size() < 2) {
@@ -120,7 +120,7 @@ final class Workload {
     } else if (random.nextBoolean()) {
       sticky.forgetSome(leader.store().orElseThrow().view(), leader.control().orElseThrow());
     } else {
-      cluster.joinAndStayAway(leader);
+      cluster.joinWithoutConnecting(leader);
     }
   }
 
@@ -174,10 +174,10 @@ final class Workload {
     // For others, managers choose newer configs.
     if (random.nextBoolean() && version.getNumber() != versions.getLast().getNumber()
         && version.getSpec().getTask().getContainer().getConfigsCount() == 0) {
-      update(service, ServiceHistory.back(service.getSpec(), version.getSpec()),
+      update(service, ServiceHistory.rollbackSpec(service.getSpec(), version.getSpec()),
           UpdateServiceRequest.newBuilder().setSpec(service.getSpec()).setRollbackTo(version.getNumber()), control);
     } else if (service.hasPreviousSpec()) {
-      update(service, SpecChange.back(service),
+      update(service, SpecChange.rollbackSpec(service),
           UpdateServiceRequest.newBuilder().setSpec(service.getSpec()).setRollback(Rollback.PREVIOUS), control);
     }
   }

@@ -28,18 +28,18 @@ import java.util.stream.Stream;
 /** The audit log files, one per UTC day (docs/reference/teams/audit.md, 8.4). Not thread-safe, except {@link #since}. */
 final class AuditFiles {
 
-  static final int KEPT_DAYS = 400;
-  static final long KEPT_BYTES = 1L << 30;
+  static final int RETENTION_DAYS = 400;
+  static final long MAX_TOTAL_BYTES = 1L << 30;
 
   /** Keeps a flood of changes, which any member can cause, from evicting all earlier days unnoticed. */
-  static final long DAY_BYTES = KEPT_BYTES / 8;
+  static final long MAX_DAILY_BYTES = MAX_TOTAL_BYTES / 8;
   /** Longer than any line. */
   private static final int TAIL_BYTES = 2 << 20;
   private static final String SUFFIX = ".jsonl";
 
   private final Path directory;
-  private final long keptBytes;
-  private final long dayBytes;
+  private final long maxTotalBytes;
+  private final long maxDailyBytes;
   /** The tails of files written by an earlier process; empty once a file has been appended to. */
   private final Map<Path, Optional<End>> ends = new HashMap<>();
   private final Set<Path> unsynced = new HashSet<>();
@@ -49,10 +49,10 @@ final class AuditFiles {
   /** The last transaction in a file, the number of its lines not yet replayed, and the latest timestamp. */
   private record End(long version, Instant at, long lines, Instant latest) {}
 
-  AuditFiles(Path directory, long keptBytes, long dayBytes) {
+  AuditFiles(Path directory, long maxTotalBytes, long maxDailyBytes) {
     this.directory = directory;
-    this.keptBytes = keptBytes;
-    this.dayBytes = dayBytes;
+    this.maxTotalBytes = maxTotalBytes;
+    this.maxDailyBytes = maxDailyBytes;
   }
 
   Path fileOf(Instant at) {
@@ -63,7 +63,7 @@ final class AuditFiles {
    * Whether an earlier process wrote this line, since a starting manager replays the tail of its log. Call once per line, in
    * order. The time is compared too, because versions restart in a restored or different swarm.
    */
-  boolean has(Line line) throws IOException {
+  boolean isAlreadyWritten(Line line) throws IOException {
     Path file = fileOf(line.at());
     if (!ends.containsKey(file)) {
       ends.put(file, endOf(file));
@@ -114,11 +114,11 @@ final class AuditFiles {
     if (!Files.isDirectory(directory)) {
       Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
-    if ((Files.isRegularFile(file) ? Files.size(file) : 0) + text.remaining() > dayBytes) {
-      throw new IOException(file.getFileName() + " has reached the limit of " + dayBytes + " bytes for one day");
+    if ((Files.isRegularFile(file) ? Files.size(file) : 0) + text.remaining() > maxDailyBytes) {
+      throw new IOException(file.getFileName() + " has reached the limit of " + maxDailyBytes + " bytes for one day");
     }
-    if (!file.equals(lastWritten) || bytes + text.remaining() > keptBytes) {
-      makeRoom(file, at, text.remaining());
+    if (!file.equals(lastWritten) || bytes + text.remaining() > maxTotalBytes) {
+      prune(file, at, text.remaining());
       lastWritten = file;
     }
     try (FileChannel channel = FileChannel.open(file, Set.of(CREATE, WRITE),
@@ -139,15 +139,15 @@ final class AuditFiles {
   }
 
   /** Removes the oldest days, but never the current one. */
-  private void makeRoom(Path current, Instant at, long needed) throws IOException {
-    Path oldestKept = directory.resolve(LocalDate.ofInstant(at, ZoneOffset.UTC).minusDays(KEPT_DAYS) + SUFFIX);
+  private void prune(Path current, Instant at, long needed) throws IOException {
+    Path oldestKept = directory.resolve(LocalDate.ofInstant(at, ZoneOffset.UTC).minusDays(RETENTION_DAYS) + SUFFIX);
     List<Path> files = since(Instant.EPOCH);
     bytes = 0;
     for (Path file : files) {
       bytes += Files.size(file);
     }
     for (Path file : files) {
-      if (!file.equals(current) && (file.compareTo(oldestKept) < 0 || bytes + needed > keptBytes)) {
+      if (!file.equals(current) && (file.compareTo(oldestKept) < 0 || bytes + needed > maxTotalBytes)) {
         bytes -= Files.size(file);
         Files.delete(file);
         ends.remove(file);
@@ -177,7 +177,7 @@ final class AuditFiles {
   }
 
   /** An empty file, which can usually be created on a full disk. It exists while lost lines have no gap entry. */
-  Path incompleteMark() {
+  Path incompleteMarker() {
     return directory.resolve("incomplete");
   }
 

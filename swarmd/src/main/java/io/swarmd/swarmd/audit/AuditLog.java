@@ -28,19 +28,19 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   static final String FAILING = "swarm_audit_failing";
   static final String LOST = "swarm_audit_entries_lost_total";
-  static final int MOST_WAITING = 20_000;
+  static final int MAX_QUEUED = 20_000;
 
   private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+  private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(2);
   /** Lines are batched, so that a burst of changes does not wake the loop and open the file for each. */
-  private static final Duration GATHER = Duration.ofMillis(20);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(20);
   private static final String NOT_WRITTEN = "its files could not be written";
 
   private sealed interface Item {}
 
   private record Committed(ChangeSet transaction) implements Item {}
 
-  private record Gap(long first, long last, String why) implements Item {}
+  private record Gap(long first, long last, String reason) implements Item {}
 
   private final Environment environment;
   private final Metrics metrics;
@@ -49,7 +49,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
   private final EventLoop loop;
 
   /** Guarded by this. */
-  private List<Item> waiting = new ArrayList<>();
+  private List<Item> queue = new ArrayList<>();
   private boolean unsynced;
   private CompletableFuture<Void> syncing = CompletableFuture.completedFuture(null);
 
@@ -61,7 +61,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   /** @param directory created on the first write */
   public AuditLog(Environment environment, Metrics metrics, Path directory, Optional<SyslogAddress> syslog) {
-    this(environment, metrics, new AuditFiles(directory, AuditFiles.KEPT_BYTES, AuditFiles.DAY_BYTES),
+    this(environment, metrics, new AuditFiles(directory, AuditFiles.MAX_TOTAL_BYTES, AuditFiles.MAX_DAILY_BYTES),
         syslog.map(address -> new Syslog(environment, metrics, address, directory.resolveSibling("audit-syslog-behind"))));
   }
 
@@ -76,9 +76,9 @@ public final class AuditLog implements CommitListener, AutoCloseable {
   @Override
   public void installed(StoreView state) {
     if (applied == null) {
-      if (Files.exists(files.incompleteMark())) {
+      if (Files.exists(files.incompleteMarker())) {
         add(new Gap(1, state.version(), NOT_WRITTEN + " before it was started again"));
-      } else if (AuditNote.isOn(state) && !Files.exists(files.incompleteMark().getParent())) {
+      } else if (AuditNote.isOn(state) && !Files.exists(files.incompleteMarker().getParent())) {
         add(new Gap(1, state.version(), "it started with a state, and without audit files"));
       }
     } else if (state.version() > applied.version() && (AuditNote.isOn(state) || AuditNote.isOn(applied))) {
@@ -90,38 +90,38 @@ public final class AuditLog implements CommitListener, AutoCloseable {
   @Override
   public void committed(ChangeSet transaction) {
     applied = transaction.after();
-    if (Entries.concern(transaction)) {
+    if (Entries.isAudited(transaction)) {
       add(new Committed(transaction));
     }
   }
 
   private synchronized void add(Item item) {
-    if (waiting.isEmpty()) {
-      loop.schedule(GATHER, this::write);
+    if (queue.isEmpty()) {
+      loop.schedule(BATCH_DELAY, this::write);
     }
     unsynced = true;
-    if (waiting.size() < MOST_WAITING || !(item instanceof Committed(ChangeSet dropped))) {
-      waiting.add(item);
+    if (queue.size() < MAX_QUEUED || !(item instanceof Committed(ChangeSet dropped))) {
+      queue.add(item);
       return;
     }
     long first = dropped.version();
-    if (waiting.getLast() instanceof Gap earlier) {
+    if (queue.getLast() instanceof Gap earlier) {
       first = earlier.first();
-      waiting.removeLast();
+      queue.removeLast();
     }
-    waiting.add(new Gap(first, dropped.version(), "it fell behind with writing"));
+    queue.add(new Gap(first, dropped.version(), "it fell behind with writing"));
     metrics.count(LOST, 1, "output", "file");
   }
 
-  private synchronized List<Item> take() {
-    List<Item> taken = waiting;
-    waiting = new ArrayList<>();
+  private synchronized List<Item> drain() {
+    List<Item> taken = queue;
+    queue = new ArrayList<>();
     return taken;
   }
 
   private void write() {
     List<Line> day = new ArrayList<>();
-    for (Item item : take()) {
+    for (Item item : drain()) {
       for (Line line : linesOf(item)) {
         if (!day.isEmpty() && (day.size() == 1000 || !files.fileOf(line.at()).equals(files.fileOf(day.getFirst().at())))) {
           append(day);
@@ -140,7 +140,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   private List<Line> linesOf(Item item) {
     return switch (item) {
-      case Gap gap -> List.of(Line.gap(environment.now(), gap.first(), gap.last(), gap.why()));
+      case Gap gap -> List.of(Line.gap(environment.now(), gap.first(), gap.last(), gap.reason()));
       case Committed(ChangeSet transaction) -> {
         try {
           yield Entries.of(transaction);
@@ -154,7 +154,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   private boolean isNew(Line line) {
     try {
-      return !files.has(line);
+      return !files.isAlreadyWritten(line);
     } catch (IOException unreadable) {
       return true; // writing fails, too, and reports it
     }
@@ -162,12 +162,12 @@ public final class AuditLog implements CommitListener, AutoCloseable {
 
   private void append(List<Line> lines) {
     List<Line> all = new ArrayList<>();
-    lost.ifPresent(gap -> all.add(Line.gap(lines.getFirst().at(), gap.first(), gap.last(), gap.why())));
+    lost.ifPresent(gap -> all.add(Line.gap(lines.getFirst().at(), gap.first(), gap.last(), gap.reason())));
     all.addAll(lines);
     try {
       files.append(all);
     } catch (IOException failed) {
-      lose(lines, failed);
+      recordLoss(lines, failed);
       return;
     }
     if (lost.isPresent()) {
@@ -180,7 +180,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
     }
   }
 
-  private void lose(List<Line> lines, IOException failed) {
+  private void recordLoss(List<Line> lines, IOException failed) {
     if (lost.isEmpty()) {
       log.error("the audit log in {} cannot be written; changes continue unaudited: {}", files, FailureMessage.of(failed));
       mark(true);
@@ -193,12 +193,12 @@ public final class AuditLog implements CommitListener, AutoCloseable {
   private void mark(boolean incomplete) {
     try {
       if (incomplete) {
-        Files.write(files.incompleteMark(), new byte[0]);
+        Files.write(files.incompleteMarker(), new byte[0]);
       } else {
-        Files.deleteIfExists(files.incompleteMark());
+        Files.deleteIfExists(files.incompleteMarker());
       }
     } catch (IOException failed) {
-      log.debug("{} cannot be changed: {}", files.incompleteMark(), FailureMessage.of(failed));
+      log.debug("{} cannot be changed: {}", files.incompleteMarker(), FailureMessage.of(failed));
     }
   }
 
@@ -226,7 +226,7 @@ public final class AuditLog implements CommitListener, AutoCloseable {
         synced.complete(null);
       }
     });
-    synced.copy().completeOnTimeout(null, LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
+    synced.copy().completeOnTimeout(null, SYNC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   /** Completes when the files have the lines of all applied transactions. */

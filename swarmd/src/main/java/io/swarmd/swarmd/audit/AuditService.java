@@ -36,18 +36,18 @@ import java.util.concurrent.TimeUnit;
 public final class AuditService extends AuditGrpc.AuditImplBase {
 
   /** Applies separately to admins and members, so members cannot lock admins out. */
-  private static final int MOST_READERS = 4;
-  private static final int PART_CHARACTERS = 64 << 10;
+  private static final int MAX_READERS = 4;
+  private static final int BATCH_CHARACTERS = 64 << 10;
   private static final int BARRIER_SECONDS = 2;
   private static final int STALLED_MINUTES = 10;
-  private static final Set<String> KINDS_OF_TEAMS =
+  private static final Set<String> TEAM_KINDS =
       Set.of("service", "task", "network", "secret", "config", "volume", BackupEntries.TARGET);
 
   private final Store store;
   private final AuditLog audit;
   private final StoredPolicy policy = new StoredPolicy();
-  private final Semaphore admins = new Semaphore(MOST_READERS);
-  private final Semaphore members = new Semaphore(MOST_READERS);
+  private final Semaphore admins = new Semaphore(MAX_READERS);
+  private final Semaphore members = new Semaphore(MAX_READERS);
 
   public AuditService(Store store, AuditLog audit) {
     this.store = store;
@@ -64,9 +64,9 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
           + " may not read the audit log: it is for admins, and for members of teams"));
     } else if (!free.tryAcquire()) {
       observer.onError(Refusal.of(Status.RESOURCE_EXHAUSTED,
-          MOST_READERS + " others are reading the audit log, try again later"));
+          MAX_READERS + " others are reading the audit log, try again later"));
     } else {
-      Reading reading = new Reading(request, rights, (ServerCallStreamObserver<ReadAuditResponse>) observer);
+      ReadCall reading = new ReadCall(request, rights, (ServerCallStreamObserver<ReadAuditResponse>) observer);
       Thread.startVirtualThread(() -> {
         try {
           reading.run();
@@ -78,37 +78,37 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
   }
 
   /** Gaps match every request, as they may hide matching entries. */
-  static boolean fits(Line line, ReadAuditRequest request, Rights rights) {
+  static boolean matches(Line line, ReadAuditRequest request, Rights rights) {
     if (request.hasSince() && line.at().isBefore(WireTime.instant(request.getSince()))) {
       return false;
     }
     return line.isGap() || (request.getUser().isEmpty() || request.getUser().equals(line.get("user")))
-        && (request.getStack().isEmpty() || isOfStack(line, request.getStack())) && (rights.admin() || isOwn(line, rights));
+        && (request.getStack().isEmpty() || belongsToStack(line, request.getStack())) && (rights.admin() || isOwn(line, rights));
   }
 
-  private static boolean isOfStack(Line line, String stack) {
+  private static boolean belongsToStack(Line line, String stack) {
     return line.get("stack").isEmpty()
-        ? KINDS_OF_TEAMS.contains(line.get("kind")) && line.get("name").regionMatches(true, 0, stack + "_", 0, stack.length() + 1)
+        ? TEAM_KINDS.contains(line.get("kind")) && line.get("name").regionMatches(true, 0, stack + "_", 0, stack.length() + 1)
         : line.get("stack").equalsIgnoreCase(stack);
   }
 
   /** A rejection's reason may name other users' objects. */
   private static boolean isOwn(Line line, Rights rights) {
-    return KINDS_OF_TEAMS.contains(line.get("kind")) && !line.get("action").equals(Line.REFUSED)
+    return TEAM_KINDS.contains(line.get("kind")) && !line.get("action").equals(Line.REFUSED)
         && rights.owns(Annotations.newBuilder().setName(line.get("name")).putLabels(Stack.LABEL, line.get("stack")).build());
   }
 
   /** One call. Created when the call starts, and run on a thread that may block. */
-  private final class Reading {
+  private final class ReadCall {
 
     private final ReadAuditRequest request;
     private final Rights rights;
     private final ServerCallStreamObserver<ReadAuditResponse> client;
     private final Semaphore changed = new Semaphore(0);
-    private final ReadAuditResponse.Builder part = ReadAuditResponse.newBuilder();
+    private final ReadAuditResponse.Builder batch = ReadAuditResponse.newBuilder();
     private int characters;
 
-    Reading(ReadAuditRequest request, Rights rights, ServerCallStreamObserver<ReadAuditResponse> client) {
+    ReadCall(ReadAuditRequest request, Rights rights, ServerCallStreamObserver<ReadAuditResponse> client) {
       this.request = request;
       this.rights = rights;
       this.client = client;
@@ -140,13 +140,13 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
     private void read(Path file) throws IOException, InterruptedException {
       try (BufferedReader lines = new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
         for (String json = lines.readLine(); json != null && !client.isCancelled(); json = lines.readLine()) {
-          Optional<Line> line = Line.parse(json).filter(parsed -> fits(parsed, request, rights));
+          Optional<Line> line = Line.parse(json).filter(parsed -> matches(parsed, request, rights));
           if (line.isPresent()) {
-            part.addLines(AuditLine.newBuilder().setJson(line.get().json()).setAt(WireTime.timestamp(line.get().at()))
+            batch.addLines(AuditLine.newBuilder().setJson(line.get().json()).setAt(WireTime.timestamp(line.get().at()))
                 .setText(line.get().text()));
             characters += json.length();
           }
-          if (characters >= PART_CHARACTERS) {
+          if (characters >= BATCH_CHARACTERS) {
             send();
           }
         }
@@ -161,8 +161,8 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
           throw new IOException("the client read nothing for " + STALLED_MINUTES + " minutes");
         }
       }
-      client.onNext(part.build());
-      part.clear();
+      client.onNext(batch.build());
+      batch.clear();
       characters = 0;
     }
   }

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 public final class AuditedCalls implements ServerInterceptor {
 
   /** Docker API calls that only inspect a container, or continue an exec that was already audited. */
-  private static final Pattern NO_ACT =
+  private static final Pattern UNAUDITED_PATHS =
       Pattern.compile("(/v[0-9.]+)?/(containers/[^/]+/(json|logs|stats|top|changes|resize|wait)|exec/[^/]+/(json|start|resize))");
   /** An entrypoint may take the first word of a one-off command as an argument. */
   private static final Pattern PROGRAM = Pattern.compile("[\\w./][\\w./-]*");
@@ -67,7 +67,7 @@ public final class AuditedCalls implements ServerInterceptor {
     if (!Caller.current().isLocal() && !TaskConnectionsGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       return Contexts.interceptCall(named, call, headers, next);
     }
-    Watched<Q, A> watched = new Watched<>(call, named);
+    AuditingCall<Q, A> watched = new AuditingCall<>(call, named);
     return new SimpleForwardingServerCallListener<>(Contexts.interceptCall(named, watched, headers, next)) {
       @Override
       public void onMessage(Q message) {
@@ -91,7 +91,7 @@ public final class AuditedCalls implements ServerInterceptor {
     } else if (part.hasCall() && open.hasEngine()) {
       // The purpose is supplied by the client, so rely on the call instead.
       String path = part.getCall().getTarget().split("\\?", 2)[0];
-      if (!part.getCall().getMethod().equals("HEAD") && !NO_ACT.matcher(path).matches()) {
+      if (!part.getCall().getMethod().equals("HEAD") && !UNAUDITED_PATHS.matcher(path).matches()) {
         report(Action.EXEC, (open.getPurpose() + " (" + part.getCall().getMethod() + " "
             + path.substring(path.lastIndexOf('/') + 1) + ")").strip(), open, call);
       }
@@ -159,22 +159,22 @@ public final class AuditedCalls implements ServerInterceptor {
         object -> event.setName(table.objectName(object)).setStack(Stack.of(Differences.annotations(object))));
   }
 
-  private final class Watched<Q, A> extends SimpleForwardingServerCall<Q, A> {
+  private final class AuditingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private final Context context;
     private volatile Object request;
     private volatile boolean failed;
-    private volatile boolean answered;
+    private volatile boolean responded;
 
-    Watched(ServerCall<Q, A> call, Context context) {
+    AuditingCall(ServerCall<Q, A> call, Context context) {
       super(call);
       this.context = context;
     }
 
     @Override
     public void sendMessage(A message) {
-      if (!answered) {
-        answered = true;
+      if (!responded) {
+        responded = true;
         reportRead(request, getMethodDescriptor().getFullMethodName(), context);
       }
       super.sendMessage(message);
@@ -184,9 +184,9 @@ public final class AuditedCalls implements ServerInterceptor {
     public void close(Status status, Metadata trailers) {
       failed = !status.isOk();
       // The node makes the login calls itself, and reports a rejection with the user who attempted it.
-      boolean ofLogin = LoginGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName())
+      boolean isLogin = LoginGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName())
           && CallingUser.KEY.get(context) == null;
-      if (status.getCode() == Status.Code.PERMISSION_DENIED && !ofLogin) {
+      if (status.getCode() == Status.Code.PERMISSION_DENIED && !isLogin) {
         AuditEvent.Builder event = Author.of(context).toBuilder().setAction(Action.REFUSED)
             .setDetail(Objects.requireNonNullElse(status.getDescription(), ""));
         if (request instanceof Message first) {

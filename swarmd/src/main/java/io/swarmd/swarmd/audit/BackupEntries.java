@@ -1,6 +1,6 @@
 package io.swarmd.swarmd.audit;
 
-import static io.swarmd.proto.AuditReporter.cut;
+import static io.swarmd.proto.AuditReporter.truncate;
 
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
@@ -45,7 +45,7 @@ final class BackupEntries {
     VolumeRun run = state.getRun();
     String target = run.getPlan().getTarget();
     return line.with("action", VolumeBackup.isRestore(run) ? "restore" : "backup").with("kind", Table.VOLUME.name())
-        .with("name", cut(state.getVolume())).with("detail", cut(!VolumeBackup.isRestore(run) ? "to " + target
+        .with("name", truncate(state.getVolume())).with("detail", truncate(!VolumeBackup.isRestore(run) ? "to " + target
             : "backup " + VolumeBackup.shortId(run.getSnapshot()) + " from " + target + " on node "
                 + NodeName.of(after.get(Table.NODE, run.getNodeId()), run.getNodeId())));
   }
@@ -53,7 +53,7 @@ final class BackupEntries {
   private static Optional<Line> ofTarget(Line line, String action, List<Change<?>> changes) {
     return changed(Secret.class, changes).stream().flatMap(secret -> TargetSecrets.of(secret).stream()).findFirst()
         .map(target -> line.with("action", action).with("kind", TARGET).with("name", target.getName())
-            .with("detail", cut(target.getRepository())));
+            .with("detail", truncate(target.getRepository())));
   }
 
   private static <T> List<T> changed(Class<T> type, List<Change<?>> changes) {

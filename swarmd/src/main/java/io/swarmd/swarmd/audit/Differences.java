@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 final class Differences {
 
   /** Texts of the policy that are shown, by message or field. A new message is hidden until it is listed. */
-  private static final Set<String> SHOWN_OF_POLICY = Set.of("AccessPolicy.admins", "AccessPolicy.operators",
+  private static final Set<String> VISIBLE_POLICY_FIELDS = Set.of("AccessPolicy.admins", "AccessPolicy.operators",
       "AccessPolicy.viewers", "Team", "TeamAllowances", "OidcProvider.issuer", "OidcProvider.client_id", "AccessToken.name");
 
   /**
@@ -103,7 +103,7 @@ final class Differences {
 
   private static void add(Map<String, Value> fields, String path, Message message) {
     message.getAllFields().forEach((field, value) -> {
-      String name = (path + " " + word(field)).strip();
+      String name = (path + " " + displayName(field)).strip();
       if (field.isMapField()) {
         // People put passwords into labels and options, too.
         for (Object entry : (List<?>) value) {
@@ -128,7 +128,7 @@ final class Differences {
     });
   }
 
-  private static String word(FieldDescriptor field) {
+  private static String displayName(FieldDescriptor field) {
     return switch (field.getName()) {
       case "annotations" -> "";
       case "labels" -> "label";
@@ -148,8 +148,8 @@ final class Differences {
     String message = field.getContainingType().getName();
     return switch (field.getJavaType()) {
       case BYTE_STRING -> false;
-      case STRING -> VisibleFields.isPublic(field) || SHOWN_OF_POLICY.contains(message)
-          || SHOWN_OF_POLICY.contains(message + "." + field.getName());
+      case STRING -> VisibleFields.isPublic(field) || VISIBLE_POLICY_FIELDS.contains(message)
+          || VISIBLE_POLICY_FIELDS.contains(message + "." + field.getName());
       default -> true;
     };
   }

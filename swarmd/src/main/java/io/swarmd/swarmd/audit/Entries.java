@@ -1,6 +1,6 @@
 package io.swarmd.swarmd.audit;
 
-import static io.swarmd.proto.AuditReporter.cut;
+import static io.swarmd.proto.AuditReporter.truncate;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
@@ -35,15 +35,15 @@ import java.util.Optional;
 final class Entries {
 
   /** Further changed fields of an object are only counted. */
-  static final int MOST_FIELDS = 200;
+  static final int MAX_FIELDS = 200;
   /** This call writes only to create the user CA, which is not the caller's action. */
   private static final String FIRST_LOGIN = LoginGrpc.getIssueUserCertificateMethod().getBareMethodName();
 
   private Entries() {}
 
   /** Whether the transaction yields entries. Must be cheap: the log thread calls it for each one. */
-  static boolean concern(ChangeSet transaction) {
-    return AuditNote.isPart(transaction.changes().getLast())
+  static boolean isAudited(ChangeSet transaction) {
+    return AuditNote.isNoteChange(transaction.changes().getLast())
         || AuditNote.isOn(transaction.after()) && transaction.changes().stream().anyMatch(Entries::isOfInterest);
   }
 
@@ -63,20 +63,21 @@ final class Entries {
   static List<Line> of(ChangeSet transaction) {
     Optional<AuditNote> found = AuditNote.of(transaction);
     if (found.isEmpty()) {
-      return transaction.changes().stream().filter(Entries::isOfInterest).map(change -> ownChange(change, transaction)).toList();
+      return transaction.changes().stream().filter(Entries::isOfInterest).map(change -> automaticChange(change, transaction))
+          .toList();
     }
     AuditNote note = found.get();
     if (note.event().getAction() != AuditEvent.Action.CHANGE) {
       return List.of(event(note, transaction.version()));
     }
-    List<Change<?>> all = transaction.changes().stream().filter(change -> !AuditNote.isPart(change)).toList();
-    Optional<Line> ofBackups = BackupEntries.describe(signed(note, transaction.version()), all, transaction.after());
+    List<Change<?>> all = transaction.changes().stream().filter(change -> !AuditNote.isNoteChange(change)).toList();
+    Optional<Line> ofBackups = BackupEntries.describe(withAuthor(note, transaction.version()), all, transaction.after());
     if (ofBackups.isPresent()) {
       return List.of(ofBackups.get());
     }
     List<Change<?>> main = all.stream().filter(change -> !isBookkeeping(change)).toList();
     return (main.isEmpty() ? all : main).stream()
-        .map(change -> describe(signed(note, transaction.version()), change, transaction)).toList();
+        .map(change -> describe(withAuthor(note, transaction.version()), change, transaction)).toList();
   }
 
   /** Whether this is a side effect of the user's change, such as a service's history. */
@@ -89,19 +90,19 @@ final class Entries {
     };
   }
 
-  private static <T extends Message> Line ownChange(Change<T> change, ChangeSet transaction) {
+  private static <T extends Message> Line automaticChange(Change<T> change, ChangeSet transaction) {
     Line line = Line.begin(WireTime.instant(change.table().meta(change.object()).getUpdatedAt()), transaction.version());
     return describe(line.with("user", "swarmd").with("by", "manager"), change, transaction);
   }
 
-  private static Line signed(AuditNote note, long version) {
+  private static Line withAuthor(AuditNote note, long version) {
     AuditEvent event = note.event();
     User user = event.getUser();
     Line line = Line.begin(note.at(), version);
     if (event.getAction() == AuditEvent.Action.CHANGE && event.getCall().equals(FIRST_LOGIN)) {
       line.with("user", "swarmd").with("by", "manager");
     } else if (event.hasUser()) {
-      line.with("user", user.getName()).with("by", word(user.getWay())).with("from", user.getAddress());
+      line.with("user", user.getName()).with("by", displayName(user.getWay())).with("from", user.getAddress());
     } else if (event.getCount() == 0) {
       line.with("user", "root").with("by", "control-socket");
     }
@@ -110,7 +111,7 @@ final class Entries {
 
   private static Line event(AuditNote note, long version) {
     AuditEvent event = note.event();
-    Line line = signed(note, version).with("action", word(event.getAction())).with("kind", event.getKind())
+    Line line = withAuthor(note, version).with("action", displayName(event.getAction())).with("kind", event.getKind())
         .with("name", event.getName()).with("stack", event.getStack()).with("detail", event.getDetail());
     if (event.getCount() != 0) {
       line.fields().put("count", event.getCount());
@@ -118,7 +119,7 @@ final class Entries {
     return line;
   }
 
-  private static String word(Enum<?> constant) {
+  private static String displayName(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
@@ -132,8 +133,8 @@ final class Entries {
     if (table == Table.RESOURCE && change.id().equals(Policy.ID)) {
       line.with("kind", "policy");
     } else {
-      line.with("kind", table.name()).with("name", cut(table.objectName(object))).with("id", change.id())
-          .with("stack", cut(Stack.of(Differences.annotations(object))));
+      line.with("kind", table.name()).with("name", truncate(table.objectName(object))).with("id", change.id())
+          .with("stack", truncate(Stack.of(Differences.annotations(object))));
     }
     if (!removed) {
       addChanges(line, Differences.between(before.isPresent() ? before.get() : table.defaultInstance(), object,
@@ -173,11 +174,12 @@ final class Entries {
       return;
     }
     ObjectNode changed = line.fields().putObject("changed");
-    differences.stream().sorted(Comparator.comparing(field -> !field.open())).limit(MOST_FIELDS).forEach(field -> {
+    differences.stream().sorted(Comparator.comparing(field -> !field.open())).limit(MAX_FIELDS).forEach(field -> {
       if (field.open()) {
-        changed.putArray(cut(field.field())).add(cut(field.before())).add(cut(field.after()));
+        changed.putArray(truncate(field.field())).add(truncate(field.before())).add(truncate(field.after()));
       } else {
-        changed.put(cut(field.field()), field.before().isEmpty() ? "added" : field.after().isEmpty() ? "removed" : "changed");
+        changed.put(truncate(field.field()), field.before().isEmpty() ? "added" : field.after().isEmpty() ? "removed"
+            : "changed");
       }
     });
     if (differences.size() > changed.size()) {

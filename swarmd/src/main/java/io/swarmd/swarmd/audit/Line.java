@@ -28,9 +28,9 @@ record Line(Instant at, long version, ObjectNode fields) {
   }
 
   /** Says that this manager may lack entries of the versions from first to last. */
-  static Line gap(Instant at, long first, long last, String why) {
+  static Line gap(Instant at, long first, long last, String reason) {
     return begin(at, last).with("action", GAP)
-        .with("detail", "this manager may lack entries of versions " + first + " to " + last + ": " + why);
+        .with("detail", "this manager may lack entries of versions " + first + " to " + last + ": " + reason);
   }
 
   /** Empty for a damaged line. */

@@ -26,17 +26,17 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
 
-  static final int PER_SECOND = 10;
+  static final int MAX_PER_SECOND = 10;
 
-  private static final class Second {
+  private static final class RateWindow {
     private int written;
-    private long counted;
+    private long suppressed;
   }
 
   private final Store store;
   private final EventLoop loop;
   /** Guarded by this. Only actions that had an event within the last second are here. */
-  private final Map<Action, Second> seconds = new EnumMap<>(Action.class);
+  private final Map<Action, RateWindow> windows = new EnumMap<>(Action.class);
 
   public ReportService(Environment environment, Store store) {
     this.store = store;
@@ -44,18 +44,19 @@ public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
   }
 
   @Override
-  public void reportEvent(AuditEvent event, StreamObserver<ReportEventResponse> answer) {
+  public void reportEvent(AuditEvent event, StreamObserver<ReportEventResponse> response) {
     if (CallingUser.current().isPresent()) {
-      answer.onError(Refusal.of(Status.PERMISSION_DENIED, "users may not write the audit log"));
+      response.onError(Refusal.of(Status.PERMISSION_DENIED, "users may not write the audit log"));
     } else if (event.getAction() == Action.CHANGE || event.getAction() == Action.UNRECOGNIZED || event.getCount() < 0) {
-      answer.onError(Refusal.invalidArgument("action: only rejections, logins, reads and connections to tasks can be reported"));
+      response.onError(
+          Refusal.invalidArgument("action: only rejections, logins, reads and connections to tasks can be reported"));
     } else {
       report(event.toBuilder().setNodeId(Caller.current().nodeId()).build()).whenComplete((done, failure) -> {
         if (failure != null) {
-          answer.onError(Failure.status(failure).asRuntimeException());
+          response.onError(Failure.status(failure).asRuntimeException());
         } else {
-          answer.onNext(ReportEventResponse.getDefaultInstance());
-          answer.onCompleted();
+          response.onNext(ReportEventResponse.getDefaultInstance());
+          response.onCompleted();
         }
       });
     }
@@ -67,22 +68,22 @@ public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
   }
 
   private synchronized boolean admits(AuditEvent event) {
-    Second second = seconds.computeIfAbsent(event.getAction(), action -> {
-      loop.schedule(Duration.ofSeconds(1), () -> end(action));
-      return new Second();
+    RateWindow second = windows.computeIfAbsent(event.getAction(), action -> {
+      loop.schedule(Duration.ofSeconds(1), () -> closeWindow(action));
+      return new RateWindow();
     });
-    if (event.getCount() == 0 && second.written < PER_SECOND) {
+    if (event.getCount() == 0 && second.written < MAX_PER_SECOND) {
       second.written++;
       return true;
     }
-    second.counted += Math.max(1, event.getCount());
+    second.suppressed += Math.max(1, event.getCount());
     return false;
   }
 
-  private synchronized void end(Action action) {
-    long counted = seconds.remove(action).counted;
-    if (counted > 0) {
-      write(AuditEvent.newBuilder().setAction(action).setCount(counted).build());
+  private synchronized void closeWindow(Action action) {
+    long suppressed = windows.remove(action).suppressed;
+    if (suppressed > 0) {
+      write(AuditEvent.newBuilder().setAction(action).setCount(suppressed).build());
     }
   }
 

@@ -41,15 +41,15 @@ import org.slf4j.LoggerFactory;
  */
 final class Syslog implements AutoCloseable {
 
-  static final int MOST_WAITING_BYTES = 16 << 20;
-  static final Duration RETRY = Duration.ofSeconds(5);
+  static final int MAX_QUEUED_BYTES = 16 << 20;
+  static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
   /** A server that accepts a connection and reads nothing gives no error. */
-  static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+  static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Logger log = LoggerFactory.getLogger(Syslog.class);
   private static final DateTimeFormatter LOCAL_TIME =
       DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH).withZone(ZoneId.systemDefault());
-  private static final int LONGEST_DATAGRAM = 65_000;
+  private static final int MAX_DATAGRAM_BYTES = 65_000;
   private static final int CONNECT_MILLIS = 5_000;
   /** The facility "log audit", with the severities informational and warning. */
   private static final int INFO = 13 * 8 + 6;
@@ -67,22 +67,22 @@ final class Syslog implements AutoCloseable {
   private final Metrics metrics;
   private final SyslogAddress address;
   /** Exists while the server accepts no lines; contains the first unsent version. */
-  private final Path behindMark;
+  private final Path backlogMarker;
   private final EventLoop loop;
   /** Guarded by this. The first one stays here until it is sent. */
-  private final Queue<Message> waiting = new ArrayDeque<>();
-  private long waitingBytes;
+  private final Queue<Message> queue = new ArrayDeque<>();
+  private long queuedBytes;
   private boolean failing;
   private boolean marked;
   /** The first version of the lines that are dropped now. */
   private OptionalLong dropped = OptionalLong.empty();
   private volatile Connection connection;
 
-  Syslog(Environment environment, Metrics metrics, SyslogAddress address, Path behindMark) {
+  Syslog(Environment environment, Metrics metrics, SyslogAddress address, Path backlogMarker) {
     this.environment = environment;
     this.metrics = metrics;
     this.address = address;
-    this.behindMark = behindMark;
+    this.backlogMarker = backlogMarker;
     this.loop = environment.newLoop("audit-syslog");
     markedVersion().ifPresent(first -> {
       marked = true;
@@ -92,28 +92,28 @@ final class Syslog implements AutoCloseable {
 
   private OptionalLong markedVersion() {
     try {
-      return OptionalLong.of(Long.parseLong(Files.readString(behindMark).strip()));
+      return OptionalLong.of(Long.parseLong(Files.readString(backlogMarker).strip()));
     } catch (IOException | NumberFormatException unreadable) {
-      return Files.exists(behindMark) ? OptionalLong.of(1) : OptionalLong.empty();
+      return Files.exists(backlogMarker) ? OptionalLong.of(1) : OptionalLong.empty();
     }
   }
 
-  private Line gap(long first, String why) {
+  private Line gap(long first, String reason) {
     return Line.begin(environment.now(), first).with("action", Line.GAP)
-        .with("detail", "syslog may lack this manager's entries from version " + first + " up to this line: " + why);
+        .with("detail", "syslog may lack this manager's entries from version " + first + " up to this line: " + reason);
   }
 
   synchronized void send(Line line) {
     Message message = message(line);
-    if (dropped.isPresent() || waitingBytes + message.bytes().length > MOST_WAITING_BYTES) {
+    if (dropped.isPresent() || queuedBytes + message.bytes().length > MAX_QUEUED_BYTES) {
       dropped = OptionalLong.of(dropped.orElse(line.version()));
       metrics.count(AuditLog.LOST, 1, "output", "syslog");
       failed("the server is not accepting entries");
       return;
     }
-    if (waiting.isEmpty()) {
+    if (queue.isEmpty()) {
       loop.execute(this::sendAll);
-    } else if (waiting.peek().queued().plus(LONGEST_WAIT).isBefore(message.queued())) {
+    } else if (queue.peek().queued().plus(STALL_TIMEOUT).isBefore(message.queued())) {
       failed("the server is not accepting entries");
     }
     add(message);
@@ -129,34 +129,34 @@ final class Syslog implements AutoCloseable {
   }
 
   private void add(Message message) {
-    waiting.add(message);
-    waitingBytes += message.bytes().length;
+    queue.add(message);
+    queuedBytes += message.bytes().length;
   }
 
   private synchronized Message first() {
-    return waiting.peek();
+    return queue.peek();
   }
 
   /** Returns the next message, or null. */
   private synchronized Message sent() {
-    waitingBytes -= waiting.remove().bytes().length;
-    if (dropped.isPresent() && waitingBytes <= MOST_WAITING_BYTES / 2) {
+    queuedBytes -= queue.remove().bytes().length;
+    if (dropped.isPresent() && queuedBytes <= MAX_QUEUED_BYTES / 2) {
       add(message(gap(dropped.getAsLong(), "too many waited for the server")));
       dropped = OptionalLong.empty();
     }
-    if (waiting.isEmpty()) {
+    if (queue.isEmpty()) {
       if (marked) {
         mark();
       }
       failing = false;
       metrics.gauge(AuditLog.FAILING, 0, "output", "syslog");
     }
-    return waiting.peek();
+    return queue.peek();
   }
 
-  private synchronized void failed(String why) {
+  private synchronized void failed(String reason) {
     if (!failing) {
-      log.error("the audit log cannot be sent to {}: {}", address, why);
+      log.error("the audit log cannot be sent to {}: {}", address, reason);
       mark();
     }
     metrics.gauge(AuditLog.FAILING, 1, "output", "syslog");
@@ -165,15 +165,15 @@ final class Syslog implements AutoCloseable {
 
   /** Queued lines are lost when the manager stops. The marker makes the next start send a gap entry for them. */
   private synchronized void mark() {
-    marked = !waiting.isEmpty();
+    marked = !queue.isEmpty();
     try {
       if (marked) {
-        Files.writeString(behindMark, waiting.peek().version() + "\n");
+        Files.writeString(backlogMarker, queue.peek().version() + "\n");
       } else {
-        Files.deleteIfExists(behindMark);
+        Files.deleteIfExists(backlogMarker);
       }
     } catch (IOException failed) {
-      log.debug("{} cannot be changed: {}", behindMark, FailureMessage.of(failed));
+      log.debug("{} cannot be changed: {}", backlogMarker, FailureMessage.of(failed));
     }
   }
 
@@ -191,7 +191,7 @@ final class Syslog implements AutoCloseable {
       if (!used) { // else the server may only have been restarted
         failed(FailureMessage.of(failed));
       }
-      loop.schedule(used ? Duration.ZERO : RETRY, this::sendAll);
+      loop.schedule(used ? Duration.ZERO : RETRY_INTERVAL, this::sendAll);
     }
   }
 
@@ -203,7 +203,7 @@ final class Syslog implements AutoCloseable {
       DatagramChannel channel = DatagramChannel.open();
       // The name is resolved for each message, as UDP never notices a server that has moved. Java caches the answer.
       return new Connection(channel,
-          message -> channel.send(ByteBuffer.wrap(message, 0, Math.min(message.length, LONGEST_DATAGRAM)), server()));
+          message -> channel.send(ByteBuffer.wrap(message, 0, Math.min(message.length, MAX_DATAGRAM_BYTES)), server()));
     }
     SocketChannel channel = SocketChannel.open();
     try {
@@ -216,15 +216,15 @@ final class Syslog implements AutoCloseable {
   }
 
   private InetSocketAddress server() throws IOException {
-    return new InetSocketAddress(InetAddress.getByName(address.place()), address.port());
+    return new InetSocketAddress(InetAddress.getByName(address.hostOrPath()), address.port());
   }
 
   private Connection connectLocally() throws IOException {
     try {
-      SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(address.place()));
+      SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(address.hostOrPath()));
       return new Connection(channel, message -> write(channel, message, new byte[] {'\n'}));
     } catch (IOException noStream) {
-      return UnixDatagrams.connect(address.place());
+      return UnixDatagrams.connect(address.hostOrPath());
     }
   }
 
@@ -294,7 +294,7 @@ final class Syslog implements AutoCloseable {
       int connected = socket;
       return new Connection(() -> LIBC.close(connected), message -> {
         try {
-          LIBC.send(connected, message, new NativeLong(Math.min(message.length, LONGEST_DATAGRAM)), 0);
+          LIBC.send(connected, message, new NativeLong(Math.min(message.length, MAX_DATAGRAM_BYTES)), 0);
         } catch (LastErrorException failed) {
           throw new IOException(failed.getMessage(), failed);
         }

@@ -8,20 +8,20 @@ import java.nio.charset.StandardCharsets;
  * Where the audit log is sent.
  *
  * @param scheme {@code udp}, {@code tcp} or {@code unix}
- * @param place a host, or the path of a socket
+ * @param hostOrPath a host, or the path of a socket
  * @param sender this machine's name in the messages
  */
-public record SyslogAddress(String scheme, String place, int port, String sender) {
+public record SyslogAddress(String scheme, String hostOrPath, int port, String sender) {
 
-  private static final int USUAL_PORT = 514;
-  private static final int LONGEST_PATH = 107;
+  private static final int DEFAULT_PORT = 514;
+  private static final int MAX_PATH_BYTES = 107;
 
   /** @throws IllegalArgumentException with a sentence for the user */
   public static SyslogAddress parse(String text, String sender) {
     if (text.startsWith("unix:///")) {
       String path = text.substring("unix://".length());
-      if (path.getBytes(StandardCharsets.UTF_8).length > LONGEST_PATH) {
-        throw new IllegalArgumentException("the path of a socket has " + LONGEST_PATH + " bytes at most");
+      if (path.getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
+        throw new IllegalArgumentException("the path of a socket has " + MAX_PATH_BYTES + " bytes at most");
       }
       return new SyslogAddress("unix", path, 0, sender);
     }
@@ -31,7 +31,7 @@ public record SyslogAddress(String scheme, String place, int port, String sender
       if (!text.matches("(udp|tcp)://[^/?#@]+/?") || uri.getHost() == null || uri.getPort() == 0 || uri.getPort() > 65535) {
         throw new IllegalArgumentException(expected);
       }
-      return new SyslogAddress(uri.getScheme(), uri.getHost(), uri.getPort() < 0 ? USUAL_PORT : uri.getPort(), sender);
+      return new SyslogAddress(uri.getScheme(), uri.getHost(), uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort(), sender);
     } catch (URISyntaxException malformed) {
       throw new IllegalArgumentException(expected, malformed);
     }
@@ -39,6 +39,6 @@ public record SyslogAddress(String scheme, String place, int port, String sender
 
   @Override
   public String toString() {
-    return scheme + "://" + place + (port == 0 ? "" : ":" + port);
+    return scheme + "://" + hostOrPath + (port == 0 ? "" : ":" + port);
   }
 }

@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
     "Run it as root, before or after joining. It changes no settings, and exits with status 1 if any check reports FAIL."})
 public final class CheckCommand {
 
-  private static final int DOCKERS_PORT = 2377;
-  private static final int MOST_PORT = 65_535;
-  private static final int AT_A_TIME = 32;
+  private static final int DEFAULT_MANAGER_PORT = 2377;
+  private static final int MAX_PORT = 65_535;
+  private static final int PARALLELISM = 32;
 
   @Option(names = "--join-addr", paramLabel = "HOST:PORT",
       description = "Address of a manager that this machine will join (default port 2377)")
@@ -54,8 +54,8 @@ public final class CheckCommand {
 
   /** @throws RuntimeException with one line if a check has failed, or the flags are wrong */
   public void run(PrintStream out) {
-    if (dataPathPort < 1 || dataPathPort > MOST_PORT) {
-      throw new IllegalArgumentException("--data-path-port: " + dataPathPort + " is not from 1 to " + MOST_PORT);
+    if (dataPathPort < 1 || dataPathPort > MAX_PORT) {
+      throw new IllegalArgumentException("--data-path-port: " + dataPathPort + " is not from 1 to " + MAX_PORT);
     }
     List<HostAndPort> asked = joinAddress.isBlank() ? List.of() : List.of(withPort(joinAddress.strip()));
     if (new UnixSystem().getUid() != 0) {
@@ -65,7 +65,7 @@ public final class CheckCommand {
     StoredNode node = StoredNode.in(options.stateDirectory);
     List<HostAndPort> managers = !asked.isEmpty() ? asked : managers(options, node);
     List<Port> datagrams = datagramPorts(options);
-    boolean hasNetworks = node.exists() && NodeNetworks.areLeft(new LinuxKernel(), node.id());
+    boolean hasNetworks = node.exists() && NodeNetworks.hasLeftovers(new LinuxKernel(), node.id());
     Port managing = new Port(ownPort(options, node), true, "being a manager", node.exists() || managers.isEmpty());
     List<Port> ports =
         node.exists() && !node.isManager() ? datagrams : Stream.concat(Stream.of(managing), datagrams.stream()).toList();
@@ -77,9 +77,9 @@ public final class CheckCommand {
       show(out, LocalChecks.freePorts(ports));
     }
     show(out, List.of(LocalChecks.clock(), LocalChecks.disk(options.stateDirectory)));
-    show(out, each(managers, manager -> RemoteChecks.manager(manager, datagrams)));
+    show(out, checkInParallel(managers, manager -> RemoteChecks.manager(manager, datagrams)));
     if (hasNetworks && !datagrams.isEmpty()) {
-      show(out, each(KnownPeer.all(new LinuxKernel(), node.id()), peer ->
+      show(out, checkInParallel(KnownPeer.all(new LinuxKernel(), node.id()), peer ->
           List.of(RemoteChecks.peer(peer, datagrams.getFirst()))));
     }
     if (managers.isEmpty()) {
@@ -97,26 +97,26 @@ public final class CheckCommand {
     }
     try {
       return HostAndPort.parse(address.matches(".*(]|^[^:]+):[^:]*") ? address
-          : (address.contains(":") && !address.startsWith("[") ? "[" + address + "]" : address) + ":" + DOCKERS_PORT);
+          : (address.contains(":") && !address.startsWith("[") ? "[" + address + "]" : address) + ":" + DEFAULT_MANAGER_PORT);
     } catch (RuntimeException malformed) {
       throw new IllegalArgumentException("--join-addr: " + malformed.getMessage(), malformed);
     }
   }
 
-  private static List<KnownManager> known(Options options) {
+  private static List<KnownManager> knownManagers(Options options) {
     return new ManagerListFile(StateDirectory.managerList(options.stateDirectory)).read();
   }
 
   private static List<HostAndPort> managers(Options options, StoredNode node) {
     Stream<String> addresses =
-        node.exists() ? known(options).stream().map(KnownManager::address) : Stream.of(options.joinAddress);
+        node.exists() ? knownManagers(options).stream().map(KnownManager::address) : Stream.of(options.joinAddress);
     return addresses.filter(address -> !address.isEmpty()).sorted().map(HostAndPort::parse).toList();
   }
 
   private static int ownPort(Options options, StoredNode node) {
-    int configured = options.engineApi.isAsked() && !options.isAddressGiven() ? DOCKERS_PORT
+    int configured = options.engineApi.isEnabled() && !options.isAddressGiven() ? DEFAULT_MANAGER_PORT
         : HostAndPort.parse(options.listenRemoteApi).port();
-    return !node.exists() ? configured : known(options).stream().filter(manager -> manager.nodeId().equals(node.id()))
+    return !node.exists() ? configured : knownManagers(options).stream().filter(manager -> manager.nodeId().equals(node.id()))
         .map(manager -> HostAndPort.parse(manager.address()).port()).findFirst().orElse(configured);
   }
 
@@ -127,8 +127,8 @@ public final class CheckCommand {
   }
 
   /** In parallel, because an unresponsive node takes seconds. */
-  private static <T> List<Finding> each(List<T> targets, Function<T, List<Finding>> check) {
-    try (ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME)) {
+  private static <T> List<Finding> checkInParallel(List<T> targets, Function<T, List<Finding>> check) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(PARALLELISM)) {
       return targets.stream().map(target -> CompletableFuture.supplyAsync(() -> check.apply(target), threads)).toList().stream()
           .flatMap(found -> found.join().stream()).toList();
     }

@@ -20,21 +20,21 @@ final class Firewalls {
   /** The iptables tables, which ufw and Docker use, and tables that are checked separately or accept swarmd's rules. */
   private static final Pattern KNOWN_TABLE = Pattern.compile("ip6? filter|inet firewalld|ip6? docker-bridges");
 
-  private final Function<List<String>, Optional<String>> machine;
+  private final Function<List<String>, Optional<String>> commandRunner;
 
-  /** @param machine runs a command, and returns its output if it succeeds */
-  Firewalls(Function<List<String>, Optional<String>> machine) {
-    this.machine = machine;
+  /** @param commandRunner runs a command, and returns its output if it succeeds */
+  Firewalls(Function<List<String>, Optional<String>> commandRunner) {
+    this.commandRunner = commandRunner;
   }
 
   /** @param ports the local ports that other nodes must reach */
   List<Finding> check(List<Port> ports) {
-    List<Finding> found = Stream.of(ufw(ports), firewalld(ports), ownRules(ports)).flatMap(List::stream).toList();
+    List<Finding> found = Stream.of(ufw(ports), firewalld(ports), customRules(ports)).flatMap(List::stream).toList();
     return found.isEmpty() ? List.of(Finding.ok(SUBJECT, "none found")) : found;
   }
 
   private Optional<String> run(String... command) {
-    return machine.apply(List.of(command));
+    return commandRunner.apply(List.of(command));
   }
 
   private List<Finding> ufw(List<Port> ports) {
@@ -102,7 +102,7 @@ final class Firewalls {
   }
 
   /** A packet that any table drops is lost, so swarmd cannot override such rules. */
-  private List<Finding> ownRules(List<Port> ports) {
+  private List<Finding> customRules(List<Port> ports) {
     List<Finding> found = new ArrayList<>();
     for (String table : run("nft", "--stateless", "--terse", "list", "ruleset").orElse("").split("(?m)^(?=table )")) {
       Matcher name = TABLE.matcher(table);

@@ -5,7 +5,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.process.ProcessExecutor;
 import io.swarmd.agent.system.ProgramOutput;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.kernel.linux.WireGuards;
 import io.swarmd.swarmd.flags.Options;
@@ -30,15 +30,15 @@ final class LocalChecks {
   private static final Path MOVED_ENGINE = Path.of("/run/docker-engine.sock");
   private static final Path CONTROLLERS = Path.of("/sys/fs/cgroup/cgroup.controllers");
   private static final long MIB = 1 << 20;
-  private static final long FULL_BYTES = 256 * MIB;
-  private static final long TIGHT_BYTES = 2048 * MIB;
+  private static final long MIN_FREE_BYTES = 256 * MIB;
+  private static final long LOW_SPACE_BYTES = 2048 * MIB;
   private static final int SYNCS = 9;
   private static final Duration SLOW_SYNC = Duration.ofMillis(100);
 
   private LocalChecks() {}
 
   static Finding engine(Options options) {
-    boolean isNamed = !options.namedEngine.isEmpty();
+    boolean isNamed = !options.configuredEngine.isEmpty();
     String address = !isNamed && Files.exists(MOVED_ENGINE) ? "unix://" + MOVED_ENGINE : options.engineAddress();
     if (Set.of("process", "hollow").contains(options.executor)) {
       return Finding.ok("Engine", "not used with --executor " + options.executor);
@@ -60,7 +60,7 @@ final class LocalChecks {
     if (options.dataPath().isOff()) {
       return List.of(Finding.ok("kernel", "no networks are needed with --data-path-addr none"), limits());
     }
-    List<Finding> found = new ArrayList<>(new LinuxKernel().abilities().missing().stream().map(LocalChecks::missing).toList());
+    List<Finding> found = new ArrayList<>(new LinuxKernel().capabilities().missing().stream().map(LocalChecks::missing).toList());
     if (found.isEmpty()) {
       found.add(Finding.ok("kernel", "Linux " + System.getProperty("os.version") + " has VXLAN, bridges and policy routing"));
       found.add(Finding.ok("nft", "nftables accepts rules"));
@@ -68,7 +68,7 @@ final class LocalChecks {
     if (!options.tunnel.isOff()) {
       try {
         found.add(Finding.ok("WireGuard", "provided by " + WireGuards.ofThisMachine().name()));
-      } catch (KernelRefusal none) {
+      } catch (KernelException none) {
         found.add(Finding.warn("WireGuard", "unavailable: this node cannot run tasks on encrypted networks", none.getMessage()));
       }
     }
@@ -130,8 +130,8 @@ final class LocalChecks {
 
   static Finding disk(Path directory, String type, long freeBytes, Duration sync) {
     String text = "%d MiB free for %s; a write takes %d ms".formatted(freeBytes / MIB, directory, sync.toMillis());
-    if (freeBytes < TIGHT_BYTES) {
-      return new Finding(freeBytes < FULL_BYTES ? Finding.Level.FAIL : Finding.Level.WARN, "disk", text,
+    if (freeBytes < LOW_SPACE_BYTES) {
+      return new Finding(freeBytes < MIN_FREE_BYTES ? Finding.Level.FAIL : Finding.Level.WARN, "disk", text,
           "keep 2 GiB free: a manager stops when its disk is full");
     }
     if (Set.of("tmpfs", "ramfs").contains(type)) {

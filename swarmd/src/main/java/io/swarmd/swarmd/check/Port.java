@@ -4,9 +4,9 @@ package io.swarmd.swarmd.check;
  * A port that nodes reach each other at.
  *
  * @param purpose completes "needed for"
- * @param certain false if this machine may never need it
+ * @param required false if this machine may never need it
  */
-record Port(int number, boolean tcp, String purpose, boolean certain) {
+record Port(int number, boolean tcp, String purpose, boolean required) {
 
   Port(int number, boolean tcp, String purpose) {
     this(number, tcp, purpose, true);
@@ -14,7 +14,7 @@ record Port(int number, boolean tcp, String purpose, boolean certain) {
 
   /** @param text says what is wrong with the port, and ends before its number */
   Finding unusable(String subject, String text, String fix) {
-    return new Finding(certain ? Finding.Level.FAIL : Finding.Level.WARN, subject,
+    return new Finding(required ? Finding.Level.FAIL : Finding.Level.WARN, subject,
         text + " port " + this + ", needed for " + purpose, fix);
   }
 

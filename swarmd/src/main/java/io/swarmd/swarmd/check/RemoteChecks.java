@@ -31,10 +31,10 @@ import javax.net.ssl.X509TrustManager;
 final class RemoteChecks {
 
   private static final int CONNECT_MILLIS = 5000;
-  private static final int REFUSAL_MILLIS = 700;
-  private static final int SMALL = 84;
+  private static final int REJECT_TIMEOUT_MILLIS = 700;
+  private static final int SMALL_PACKET_BYTES = 84;
   /** VXLAN takes up to 70 bytes, and IPv6 inside needs 1,280. */
-  private static final int LEAST_MTU = 1350;
+  private static final int MIN_MTU = 1350;
 
   private RemoteChecks() {}
 
@@ -107,7 +107,7 @@ final class RemoteChecks {
   private static Optional<Finding> path(InetAddress host, InetAddress own) throws IOException {
     NetworkInterface link = NetworkInterface.getByInetAddress(own);
     if (link == null || NetworkInterface.getByInetAddress(host) != null || host.isLoopbackAddress()
-        || !Ping.isAnswered(host, SMALL)) {
+        || !Ping.isAnswered(host, SMALL_PACKET_BYTES)) {
       return Optional.empty();
     }
     return Optional.of(mtu(host.getHostAddress(), link.getName(), link.getMTU(), size -> Ping.isAnswered(host, size)));
@@ -115,11 +115,11 @@ final class RemoteChecks {
 
   static Finding mtu(String host, String link, int mtu, IntPredicate passes) {
     if (passes.test(mtu)) {
-      return mtu >= LEAST_MTU ? Finding.ok("MTU", "packets of " + mtu + " bytes reach " + host)
+      return mtu >= MIN_MTU ? Finding.ok("MTU", "packets of " + mtu + " bytes reach " + host)
           : Finding.warn("MTU", link + " has an MTU of " + mtu + ", too small for IPv6 in overlay networks",
-              "raise it to " + LEAST_MTU + " or more");
+              "raise it to " + MIN_MTU + " or more");
     }
-    int good = SMALL;
+    int good = SMALL_PACKET_BYTES;
     int bad = mtu;
     while (bad - good > 1) {
       int middle = (good + bad) / 2;
@@ -138,21 +138,21 @@ final class RemoteChecks {
   private static boolean isRejected(InetAddress host, Port port) {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(host, port.number());
-      socket.setSoTimeout(REFUSAL_MILLIS);
+      socket.setSoTimeout(REJECT_TIMEOUT_MILLIS);
       socket.send(new DatagramPacket(new byte[1], 1));
       socket.receive(new DatagramPacket(new byte[1], 1));
       return false;
     } catch (PortUnreachableException | SocketTimeoutException noSign) {
       return false;
     } catch (IOException rejected) {
-      return Ping.isAnswered(host, SMALL);
+      return Ping.isAnswered(host, SMALL_PACKET_BYTES);
     }
   }
 
   /** Pings through the ingress network, which verifies both directions. */
   static Finding peer(KnownPeer peer, Port dataPath) {
     InetAddress inner = InetAddress.ofLiteral(peer.inner().toString());
-    if (!Ping.isAnswered(inner, SMALL)) {
+    if (!Ping.isAnswered(inner, SMALL_PACKET_BYTES)) {
       return Finding.warn("nodes", "overlay traffic does not get to " + peer.machine() + " and back",
           "unless that node is down or a stock Docker Engine, open " + dataPath + " on both nodes and between them");
     }

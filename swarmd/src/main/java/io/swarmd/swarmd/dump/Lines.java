@@ -67,7 +67,7 @@ record Lines(UnaryOperator<Message> shown) {
   /** Leaves out the notes for the audit log: they name users and their addresses. */
   private String transaction(ChangeSet transaction) {
     return "{\"version\":" + transaction.version() + ",\"changes\":[" + transaction.changes().stream()
-        .filter(change -> !AuditNote.isPart(change)).map(this::change).collect(Collectors.joining(",")) + "]}";
+        .filter(change -> !AuditNote.isNoteChange(change)).map(this::change).collect(Collectors.joining(",")) + "]}";
   }
 
   private String change(Change<?> change) {

@@ -2,7 +2,7 @@ package io.swarmd.swarmd.executor;
 
 import com.sun.security.auth.module.UnixSystem;
 import io.swarmd.agent.docker.EnginePlugins;
-import io.swarmd.csi.DriverFolder;
+import io.swarmd.csi.DriverDirectory;
 import io.swarmd.csi.DriverSource;
 import io.swarmd.csi.NodeDrivers;
 import io.swarmd.csi.NodeStorage;
@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class CsiPlugins {
 
   /** Not in the state directory: deleting that would delete the contents of volumes mounted there. */
-  private static final Path USUAL_FOLDER = Path.of("/run/swarmd-csi");
+  private static final Path DEFAULT_DIRECTORY = Path.of("/run/swarmd-csi");
   private static final long ROOT = 0;
 
   private CsiPlugins() {}
@@ -38,16 +38,16 @@ public final class CsiPlugins {
     if (isRoot && options.engineAddress().startsWith("unix:")) {
       sources.add(new EnginePlugins(options.engineAddress()));
     }
-    Optional.ofNullable(options.csiDirectory).or(() -> Optional.of(USUAL_FOLDER).filter(usual -> isRoot))
-        .ifPresent(folder -> sources.add(open(folder)));
+    Optional.ofNullable(options.csiDirectory).or(() -> Optional.of(DEFAULT_DIRECTORY).filter(usual -> isRoot))
+        .ifPresent(directory -> sources.add(open(directory)));
     return sources.isEmpty() ? NodeStorage.NONE : NodeDrivers.find(environment, sources);
   }
 
-  private static DriverSource open(Path folder) {
+  private static DriverSource open(Path directory) {
     try {
-      return DriverFolder.open(folder);
+      return DriverDirectory.open(directory);
     } catch (IOException unusable) {
-      throw new InvalidOption("--csi-dir: the directory " + folder + " cannot be used: " + unusable.getMessage());
+      throw new InvalidOption("--csi-dir: the directory " + directory + " cannot be used: " + unusable.getMessage());
     }
   }
 }

@@ -22,15 +22,15 @@ final class EngineSocket {
     Path socket = Path.of(address.substring(UNIX.length()));
     try (Stream<String> lines = Files.lines(SOCKETS)) {
       return lines.filter(line -> line.contains(" /")).map(line -> Path.of(line.substring(line.indexOf(" /") + 1)))
-          .anyMatch(made -> isSame(made, socket));
+          .anyMatch(created -> isSame(created, socket));
     } catch (IOException unknown) {
       return false;
     }
   }
 
-  private static boolean isSame(Path made, Path socket) {
+  private static boolean isSame(Path created, Path socket) {
     try {
-      return Files.isSameFile(made, socket);
+      return Files.isSameFile(created, socket);
     } catch (IOException gone) {
       return false;
     }

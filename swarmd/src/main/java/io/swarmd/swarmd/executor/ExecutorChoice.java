@@ -18,7 +18,7 @@ import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.network.NetworkedExecutor;
 import io.swarmd.network.NoNetworks;
 import io.swarmd.network.NodeNetworks;
-import io.swarmd.network.door.DoorExecutor;
+import io.swarmd.network.door.ProxyExecutor;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
 import java.io.IOException;
@@ -64,7 +64,7 @@ public enum ExecutorChoice {
    *
    * @throws InvalidOption when containers are requested and no Engine is at the default address
    */
-  public ExecutorChoice settled(Options options) {
+  public ExecutorChoice resolveChoice(Options options) {
     if (this != AUTO && this != DOCKER) {
       return this;
     }
@@ -72,17 +72,17 @@ public enum ExecutorChoice {
       requireEngine(options);
       return DOCKER;
     } catch (IllegalStateException away) {
-      if (this == DOCKER && options.namedEngine.isEmpty()) {
+      if (this == DOCKER && options.configuredEngine.isEmpty()) {
         throw new InvalidOption(away.getMessage()
             + "; start it, give its address with --engine-addr, or use --executor process");
       }
-      return options.namedEngine.isEmpty() ? AUTO : DOCKER;
+      return options.configuredEngine.isEmpty() ? AUTO : DOCKER;
     }
   }
 
   /** Choosing the Engine stops tasks that run as processes, so in that case it must actually respond. */
   private void requireEngine(Options options) {
-    if (this == AUTO && options.namedEngine.isEmpty() && ProcessExecutor.hasTasks(records(options.stateDirectory))) {
+    if (this == AUTO && options.configuredEngine.isEmpty() && ProcessExecutor.hasTasks(records(options.stateDirectory))) {
       try (Engine engine = new Engine(options.engineAddress())) {
         EngineInfo.requirePing(engine);
       }
@@ -101,7 +101,8 @@ public enum ExecutorChoice {
     }
     Path marker = stateDirectory.resolve("beside-engine");
     boolean isBeside =
-        EngineMembership.at(engine.address()).map(swarm -> swarm.isWith(managers)).orElseGet(() -> Files.exists(marker));
+        EngineMembership.at(engine.address()).map(swarm -> swarm.sharesManagerWith(managers))
+        .orElseGet(() -> Files.exists(marker));
     if (isBeside) {
       Files.write(marker, new byte[0]);
     } else {
@@ -124,25 +125,25 @@ public enum ExecutorChoice {
     return switch (this) {
       case HOLLOW, BESIDE -> new HollowExecutor(MachineDescription.hostname(), HOLLOW_CPUS, HOLLOW_MEMORY_BYTES, engine.labels());
       case PROCESS -> processes(stateDirectory, nodeId, networks, features, (processes, _) -> processes);
-      case AUTO -> processes(stateDirectory, nodeId, networks, features, (processes, carrying) -> DeferredExecutor.start(
-          engine.place(), Optional.of(processes),
-          () -> beside(stateDirectory, engine, nodeId, carrying).register(features, carrying)));
+      case AUTO -> processes(stateDirectory, nodeId, networks, features, (processes, taskNetworks) -> DeferredExecutor.start(
+          engine.addressSupplier(), Optional.of(processes),
+          () -> beside(stateDirectory, engine, nodeId, taskNetworks).register(features, taskNetworks)));
       case DOCKER -> {
-        endProcesses(stateDirectory);
+        stopProcesses(stateDirectory);
         yield DeferredExecutor.start(
-            engine.place(), Optional.empty(), () -> containers(stateDirectory, engine, nodeId, networks, features));
+            engine.addressSupplier(), Optional.empty(), () -> containers(stateDirectory, engine, nodeId, networks, features));
       }
     };
   }
 
   private static TaskExecutor processes(Path stateDirectory, String nodeId, Networks networks, NodeFeatures features,
       BiFunction<TaskExecutor, TaskNetworks, TaskExecutor> wrap) throws IOException {
-    TaskNetworks carrying = networks.open(nodeId);
+    TaskNetworks taskNetworks = networks.open(nodeId);
     try {
-      return networked(wrap.apply(ProcessExecutor.open(records(stateDirectory), real(carrying)), carrying), carrying,
+      return networked(wrap.apply(ProcessExecutor.open(records(stateDirectory), real(taskNetworks)), taskNetworks), taskNetworks,
           stateDirectory, features);
     } catch (IOException | RuntimeException failure) {
-      carrying.close();
+      taskNetworks.close();
       throw failure;
     }
   }
@@ -150,7 +151,7 @@ public enum ExecutorChoice {
   private static TaskExecutor networked(TaskExecutor executor, TaskNetworks networks, Path stateDirectory,
       NodeFeatures features) {
     NetworkedExecutor networked = new NetworkedExecutor(
-        networks instanceof NodeNetworks real ? new DoorExecutor(executor, real, doors(stateDirectory)) : executor, networks);
+        networks instanceof NodeNetworks real ? new ProxyExecutor(executor, real, proxies(stateDirectory)) : executor, networks);
     features.onNetworks(networked);
     return networked;
   }
@@ -160,43 +161,45 @@ public enum ExecutorChoice {
   }
 
   /** Separate from other processes, because proxies keep running when an Engine appears. */
-  static Path doors(Path stateDirectory) {
+  static Path proxies(Path stateDirectory) {
     return stateDirectory.resolve("worker").resolve("doors");
   }
 
   /** Stops the tasks that ran as processes before there was an Engine; nothing else would manage them. */
-  private static void endProcesses(Path stateDirectory) throws IOException {
+  private static void stopProcesses(Path stateDirectory) throws IOException {
     if (Files.exists(records(stateDirectory))) {
       ProcessExecutor.open(records(stateDirectory)).sweep(Set.of());
     }
   }
 
   /** For an Engine that appears while processes run: it uses the same networks. */
-  private static DockerExecutor beside(Path stateDirectory, LocalEngine engine, String nodeId, TaskNetworks carrying) {
-    if (real(carrying).isEmpty()) {
+  private static DockerExecutor beside(Path stateDirectory, LocalEngine engine, String nodeId, TaskNetworks taskNetworks) {
+    if (real(taskNetworks).isEmpty()) {
       return engine.open(stateDirectory, nodeId, Optional.empty());
     }
     if (!EngineSocket.isInThisNetwork(engine.address())) {
       throw new IllegalStateException("the Docker Engine at " + engine.address() + " is not in the network of swarmd: name it "
           + "with --engine-addr to run containers without networks of the cluster");
     }
-    return engine.open(stateDirectory, nodeId, Optional.of(carrying));
+    return engine.open(stateDirectory, nodeId, Optional.of(taskNetworks));
   }
 
   /** An Engine that does not support our networks can still run containers. */
   private static TaskExecutor containers(Path stateDirectory, LocalEngine engine, String nodeId, Networks networks,
       NodeFeatures features) {
-    TaskNetworks carrying = networks.open(nodeId, engine.address());
-    if (real(carrying).isPresent()) {
+    TaskNetworks taskNetworks = networks.open(nodeId, engine.address());
+    if (real(taskNetworks).isPresent()) {
       try {
-        return networked(engine.open(stateDirectory, nodeId, Optional.of(carrying)).register(features, carrying), carrying,
+        return networked(engine.open(stateDirectory, nodeId, Optional.of(taskNetworks)).register(features, taskNetworks),
+            taskNetworks,
             stateDirectory, features);
       } catch (IllegalStateException refusal) {
-        carrying.close();
-        carrying = Networks.without(refusal.getMessage());
+        taskNetworks.close();
+        taskNetworks = Networks.unsupported(refusal.getMessage());
       }
     }
-    return networked(engine.open(stateDirectory, nodeId, Optional.empty()).register(features, carrying), carrying, stateDirectory,
+    return networked(engine.open(stateDirectory, nodeId, Optional.empty()).register(features, taskNetworks), taskNetworks,
+        stateDirectory,
         features);
   }
 
@@ -233,7 +236,7 @@ public enum ExecutorChoice {
     }
 
     /** Whether the Engine uses one of these managers, too. */
-    boolean isWith(Collection<KnownManager> others) {
+    boolean sharesManagerWith(Collection<KnownManager> others) {
       return StreamSupport.stream(managers.spliterator(), false)
           .map(manager -> new KnownManager(manager.path("NodeID").asText(), manager.path("Addr").asText()))
           .anyMatch(manager -> others.stream().anyMatch(other -> isSame(manager, other)));

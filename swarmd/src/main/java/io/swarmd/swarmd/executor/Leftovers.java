@@ -30,10 +30,10 @@ public final class Leftovers {
   public static List<String> remove(StateDirectory directory) {
     List<String> removed = new ArrayList<>();
     removeProcesses(ExecutorChoice.records(directory.path()), "the tasks that were processes", removed);
-    removeProcesses(ExecutorChoice.doors(directory.path()), "the proxies", removed);
+    removeProcesses(ExecutorChoice.proxies(directory.path()), "the proxies", removed);
     StoredNode node = new StoredNode(directory.certificates());
     // The networks of this machine may belong to a node with another state directory.
-    if (node.exists() && NodeNetworks.areLeft(new LinuxKernel(), node.id())) {
+    if (node.exists() && NodeNetworks.hasLeftovers(new LinuxKernel(), node.id())) {
       Environment environment = new RealEnvironment();
       Networks networks = new Networks(environment, new DataPath("", List.of()), new TunnelOptions(),
           new KnownManagers(environment.random(), List.of(), _ -> { }), Optional.empty());
@@ -52,11 +52,11 @@ public final class Leftovers {
     directory.erase();
   }
 
-  private static void removeProcesses(Path records, String what, List<String> removed) {
+  private static void removeProcesses(Path records, String description, List<String> removed) {
     if (ProcessExecutor.hasTasks(records)) {
       try {
         ProcessExecutor.open(records).removeAll();
-        removed.add(what);
+        removed.add(description);
       } catch (IOException unread) {
         throw new UncheckedIOException(unread);
       }

@@ -13,22 +13,22 @@ import java.util.function.Supplier;
 /**
  * The Docker Engine of this machine.
  *
- * @param place its address; evaluated each time, as an Engine may be installed later
+ * @param addressSupplier its address; evaluated each time, as an Engine may be installed later
  * @param socket where this node serves the Docker API, if it does
  */
-public record LocalEngine(Supplier<String> place, Optional<DockerSocket> socket) {
+public record LocalEngine(Supplier<String> addressSupplier, Optional<DockerSocket> socket) {
 
   public static LocalEngine of(Options options) {
     return new LocalEngine(options::engineAddress, options.engineApi.socket());
   }
 
   public String address() {
-    return place.get();
+    return addressSupplier.get();
   }
 
   /** Labels that announce this node's API socket to the managers, for an Engine that is itself a node. */
   Map<String, String> labels() {
-    return socket.filter(DockerSocket::lasting).map(kept -> Map.of(DockerSocketMount.LABEL, kept.path().toString()))
+    return socket.filter(DockerSocket::persistent).map(kept -> Map.of(DockerSocketMount.LABEL, kept.path().toString()))
         .orElse(Map.of());
   }
 

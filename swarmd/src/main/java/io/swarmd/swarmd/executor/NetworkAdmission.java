@@ -28,7 +28,7 @@ public record NetworkAdmission(Agent agent, String nodeId) {
 
   /** The longest wait for the container afterwards. */
   private static final int SECONDS = 60;
-  private static final int LOOK_MILLIS = 50;
+  private static final int POLL_MILLIS = 50;
   private static final int RETRY_MILLIS = 500;
   /** Makes names as long as those that Engines give to containers. */
   private static final int CONTAINER_BITS = 48;
@@ -41,9 +41,9 @@ public record NetworkAdmission(Agent agent, String nodeId) {
    */
   public Optional<String> admit(String network) {
     return unlessUnknown(network, () -> {
-      String id = attached(network, "", List.of(), List.of());
+      String id = attachWithRetry(network, "", List.of(), List.of());
       try {
-        return prepared(network, id);
+        return awaitPrepared(network, id);
       } finally {
         agent.attachments().detach(id);
       }
@@ -64,9 +64,9 @@ public record NetworkAdmission(Agent agent, String nodeId) {
     String hostname = request.path("Hostname").asText();
     List<String> all = Stream.concat(names.stream(), Stream.of(hostname)).filter(name -> !name.isEmpty()).distinct().toList();
     return unlessUnknown(network, () -> {
-      String id = attached(network, container, all, addresses);
-      prepared(network, id);
-      PreparedAttachment.network(nodeId, id).orElseThrow(() -> new Failure(500, refusal(network) + "it has no namespace"))
+      String id = attachWithRetry(network, container, all, addresses);
+      awaitPrepared(network, id);
+      PreparedAttachment.network(nodeId, id).orElseThrow(() -> new Failure(500, errorPrefix(network) + "it has no namespace"))
           .addTo(request);
       request.put("Hostname", hostname.isEmpty() ? container : hostname);
       request.withObject("/Labels").put(PreparedAttachment.LABEL, container);
@@ -82,16 +82,16 @@ public record NetworkAdmission(Agent agent, String nodeId) {
         return Optional.empty();
       }
       Failure cause = Failure.of(refused);
-      throw new Failure(cause.status(), refusal(network) + cause.getMessage());
+      throw new Failure(cause.status(), errorPrefix(network) + cause.getMessage());
     }
   }
 
   /** Retries while no manager is reachable. */
-  private String attached(String network, String container, List<String> names, List<String> addresses) {
+  private String attachWithRetry(String network, String container, List<String> names, List<String> addresses) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     while (true) {
       try {
-        return answer(agent.attachments().attach(container, network, names, addresses));
+        return awaitResponse(agent.attachments().attach(container, network, names, addresses));
       } catch (StatusRuntimeException refused) {
         if (refused.getStatus().getCode() != Status.Code.UNAVAILABLE || System.nanoTime() - end >= 0) {
           throw refused;
@@ -101,11 +101,11 @@ public record NetworkAdmission(Agent agent, String nodeId) {
     }
   }
 
-  private static String refusal(String network) {
+  private static String errorPrefix(String network) {
     return "Could not attach to network " + network + ": ";
   }
 
-  private static <T> T answer(CompletableFuture<T> work) {
+  private static <T> T awaitResponse(CompletableFuture<T> work) {
     try {
       return work.orTimeout(SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException failure) {
@@ -114,21 +114,21 @@ public record NetworkAdmission(Agent agent, String nodeId) {
     }
   }
 
-  private String prepared(String network, String taskId) {
+  private String awaitPrepared(String network, String taskId) {
     String awaited = "";
-    for (long looks = TimeUnit.SECONDS.toMillis(SECONDS) / LOOK_MILLIS; looks > 0; looks--) {
-      Optional<Task> task = answer(agent.tasks()).stream().filter(each -> each.getId().equals(taskId)).findFirst();
+    for (long looks = TimeUnit.SECONDS.toMillis(SECONDS) / POLL_MILLIS; looks > 0; looks--) {
+      Optional<Task> task = awaitResponse(agent.tasks()).stream().filter(each -> each.getId().equals(taskId)).findFirst();
       int state = task.map(found -> found.getStatus().getStateValue()).orElse(0);
       if (state > TaskState.RUNNING_VALUE) {
-        throw new Failure(500, refusal(network) + task.get().getStatus().getErr());
+        throw new Failure(500, errorPrefix(network) + task.get().getStatus().getErr());
       }
       if (state == TaskState.RUNNING_VALUE) {
         return task.get().getNetworks(0).getNetwork().getSpec().getAnnotations().getName();
       }
       awaited = task.isEmpty() ? "its address from the managers" : "the Engine of this node to create it";
-      pause(LOOK_MILLIS);
+      pause(POLL_MILLIS);
     }
-    throw new Failure(503, refusal(network) + "it waited for " + awaited + " for " + SECONDS + " s");
+    throw new Failure(503, errorPrefix(network) + "it waited for " + awaited + " for " + SECONDS + " s");
   }
 
   private static void pause(int millis) {

@@ -10,7 +10,7 @@ import io.swarmd.network.NetworkServices;
 import io.swarmd.network.NoNetworks;
 import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.kernel.Kernel;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.kernel.linux.WireGuards;
 import io.swarmd.network.mesh.GatewayBridge;
@@ -42,7 +42,7 @@ public final class Networks {
   private final TunnelOptions tunnel;
   private final KnownManagers managers;
   private final Optional<NodeIdentity> identity;
-  private volatile Optional<NodeNetworks> carried = Optional.empty();
+  private volatile Optional<NodeNetworks> managed = Optional.empty();
   private volatile ClusterNetworks state = ClusterNetworks.NOTHING;
   private volatile Runnable changed = () -> { };
 
@@ -62,26 +62,26 @@ public final class Networks {
       return new NoNetworks("it was started with --data-path-addr " + DataPath.OFF);
     }
     Kernel kernel = new LinuxKernel();
-    List<String> missing = kernel.abilities().missing();
+    List<String> missing = kernel.capabilities().missing();
     if (!missing.isEmpty()) {
-      return without(String.join("; ", missing));
+      return unsupported(String.join("; ", missing));
     }
     try {
       Supplier<IpAddress> address = () -> path.address(new MachineAddresses(kernel.own().read()), managers.all());
       WorkerGossip gossip = new WorkerGossip(environment,
           (besideEngine, listener) ->
-              GossipMembers.start(environment, GossipMembers.EVERYWHERE, address.get(), besideEngine, listener));
+              GossipMembers.start(environment, GossipMembers.ANY_ADDRESS, address.get(), besideEngine, listener));
       NodeNetworks begun = new NodeNetworks(environment, nodeId, address, kernel,
           new NetworkServices(new NameServer(environment, nodeId), new Mesh(kernel), new GatewayBridge(kernel),
               Optional.of(gossip),
               tunnelSettings(nodeId)));
-      begun.whenDescriptionChanges(() -> changed.run());
-      begun.follow(latest -> state = latest);
-      identity.ifPresent(begun::passImages);
-      carried = Optional.of(begun);
+      begun.onDescriptionChange(() -> changed.run());
+      begun.subscribe(latest -> state = latest);
+      identity.ifPresent(begun::enableDirectImages);
+      managed = Optional.of(begun);
       return begun;
-    } catch (IllegalStateException | KernelRefusal refusal) {
-      return without(refusal.getMessage());
+    } catch (IllegalStateException | KernelException refusal) {
+      return unsupported(refusal.getMessage());
     }
   }
 
@@ -90,9 +90,9 @@ public final class Networks {
       return TunnelSettings.none("it was started with --tunnel-addr " + TunnelOptions.OFF);
     }
     try {
-      return new TunnelSettings(WireGuards.ofThisMachine(), tunnel.port, new OutsideEndpoint(environment, tunnel.outside()),
+      return new TunnelSettings(WireGuards.ofThisMachine(), tunnel.port, new OutsideEndpoint(environment, tunnel.external()),
           Path.of("/run/swarmd/tunnel", nodeId));
-    } catch (KernelRefusal missing) {
+    } catch (KernelException missing) {
       return TunnelSettings.none(missing.getMessage());
     }
   }
@@ -106,31 +106,31 @@ public final class Networks {
   }
 
   /** Sets what to call when this node's description has changed and should be reported at once. */
-  public void whenDescriptionChanges(Runnable action) {
+  public void onDescriptionChange(Runnable action) {
     changed = action;
   }
 
   /** For containers. The Engine takes their interfaces from its own network namespace, which must be this process's. */
   TaskNetworks open(String nodeId, String engineAddress) {
     return EngineSocket.isInThisNetwork(engineAddress) ? open(nodeId)
-        : without("the Docker Engine at " + engineAddress + " is not in the network of swarmd");
+        : unsupported("the Docker Engine at " + engineAddress + " is not in the network of swarmd");
   }
 
   /** Also logs the reason that users see in the node's labels. */
-  static TaskNetworks without(String reason) {
+  static TaskNetworks unsupported(String reason) {
     log.info("this node does not support overlay networks or published ports: {}", reason);
     return new NoNetworks(reason);
   }
 
   /** Whether this process manages the networks of its machine. */
-  public boolean areCarried() {
-    return carried.isPresent();
+  public boolean areManaged() {
+    return managed.isPresent();
   }
 
   /** Removes everything created for a node that leaves its cluster. */
   public void erase() {
     try {
-      carried.ifPresent(NodeNetworks::erase);
+      managed.ifPresent(NodeNetworks::erase);
     } catch (IllegalStateException stuck) {
       log.warn("some networks of this node may not have been removed: {}", stuck.getMessage());
     }

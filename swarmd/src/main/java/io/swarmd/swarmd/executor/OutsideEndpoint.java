@@ -22,33 +22,33 @@ final class OutsideEndpoint implements Supplier<String> {
   private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final Environment environment;
-  private final Optional<HostAndPort> given;
+  private final Optional<HostAndPort> configured;
   private Optional<Long> lookedUpAt = Optional.empty();
-  private volatile String found = "";
+  private volatile String resolved = "";
 
-  OutsideEndpoint(Environment environment, Optional<HostAndPort> given) {
+  OutsideEndpoint(Environment environment, Optional<HostAndPort> configured) {
     this.environment = environment;
-    this.given = given;
+    this.configured = configured;
   }
 
   /** Returns ADDRESS:PORT, or an empty text while there is none. */
   @Override
   public synchronized String get() {
     long now = environment.monotonicNanos();
-    if (given.isPresent() && lookedUpAt.filter(before -> now - before < INTERVAL_NANOS).isEmpty()) {
+    if (configured.isPresent() && lookedUpAt.filter(before -> now - before < INTERVAL_NANOS).isEmpty()) {
       lookedUpAt = Optional.of(now);
-      if (IpAddress.parse(given.get().host()).isPresent()) {
-        found = given.get().toString();
+      if (IpAddress.parse(configured.get().host()).isPresent()) {
+        resolved = configured.get().toString();
       } else {
-        Thread.ofVirtual().name("tunnel-addr").start(() -> lookUp(given.get()));
+        Thread.ofVirtual().name("tunnel-addr").start(() -> lookUp(configured.get()));
       }
     }
-    return found;
+    return resolved;
   }
 
   private void lookUp(HostAndPort name) {
     try {
-      found = new HostAndPort(InetAddress.getByName(name.host()).getHostAddress(), name.port()).toString();
+      resolved = new HostAndPort(InetAddress.getByName(name.host()).getHostAddress(), name.port()).toString();
     } catch (UnknownHostException unknown) {
       log.warn("--tunnel-addr: cannot resolve {}", name.host());
     }

@@ -52,19 +52,19 @@ public final class PluginMarker {
 
   /** Answers the Engine in place of the plugin until the result is closed. */
   public Optional<StandbyDriver> standBy() {
-    return read().flatMap(_ -> StandbyDriver.open(NetworkPlugin.FOLDER));
+    return read().flatMap(_ -> StandbyDriver.open(NetworkPlugin.DIRECTORY));
   }
 
   /**
    * Removes the swarm's containers and networks from the Engine, unless another daemon serves its plugin by now.
    *
-   * @param carriesNetworks whether this process manages the machine's networks, so that a running plugin is its own
+   * @param managesNetworks whether this process manages the machine's networks, so that a running plugin is its own
    */
-  public void cleanEngine(boolean carriesNetworks) {
+  public void cleanEngine(boolean managesNetworks) {
     StoredNode node = StoredNode.in(stateDirectory);
     Optional<StandbyDriver> standby = standBy();
     try {
-      if (node.exists() && (carriesNetworks || standby.isPresent())) {
+      if (node.exists() && (managesNetworks || standby.isPresent())) {
         read().ifPresent(address ->
             EngineCleanup.run(address, node.id(), namespace -> ContainerRules.remove(new LinuxKernel(), namespace)));
       }

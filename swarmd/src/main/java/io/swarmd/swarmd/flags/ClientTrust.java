@@ -36,16 +36,16 @@ public final class ClientTrust {
   private ClientTrust() {}
 
   /** @throws InvalidOption when a file cannot be used; the message names it */
-  public static SSLContext of(Path authority, Path certificate, Path key) {
-    List<X509Certificate> roots = certificates("--tlscacert", authority);
-    warnOfKey("--tlscacert", authority);
+  public static SSLContext of(Path caFile, Path certificate, Path key) {
+    List<X509Certificate> roots = certificates("--tlscacert", caFile);
+    warnIfContainsKey("--tlscacert", caFile);
     return of(certificate, key, roots);
   }
 
   /** Only for the Docker API, which has the leader verify each certificate that {@link LoginTrust} accepts. */
-  static SSLContext withLogins(Path authority, Path certificate, Path key) {
-    List<X509Certificate> roots = certificates("--tlscacert", authority);
-    warnOfKey("--tlscacert", authority);
+  static SSLContext withLogins(Path caFile, Path certificate, Path key) {
+    List<X509Certificate> roots = certificates("--tlscacert", caFile);
+    warnIfContainsKey("--tlscacert", caFile);
     return of(certificate, key, roots, LoginTrust::new);
   }
 
@@ -54,12 +54,12 @@ public final class ClientTrust {
    *
    * @throws InvalidOption also if one CA signs for both, because then everybody could change it
    */
-  static SSLContext ofViewers(Path viewers, Optional<Path> rulers, Path certificate, Path key) {
-    List<X509Certificate> roots = new ArrayList<>(certificates("--web-tlscacert", viewers));
-    warnOfKey("--web-tlscacert", viewers);
-    for (X509Certificate ruler : rulers.map(file -> certificates("--tlscacert", file)).orElse(List.of())) {
+  static SSLContext ofViewers(Path viewerCa, Optional<Path> adminCa, Path certificate, Path key) {
+    List<X509Certificate> roots = new ArrayList<>(certificates("--web-tlscacert", viewerCa));
+    warnIfContainsKey("--web-tlscacert", viewerCa);
+    for (X509Certificate ruler : adminCa.map(file -> certificates("--tlscacert", file)).orElse(List.of())) {
       if (roots.stream().anyMatch(root -> root.getPublicKey().equals(ruler.getPublicKey()))) {
-        throw new InvalidOption("--web-tlscacert: " + viewers + " contains a CA of --tlscacert, whose certificates grant access "
+        throw new InvalidOption("--web-tlscacert: " + viewerCa + " contains a CA of --tlscacert, whose certificates grant access "
             + "to the Docker API: sign viewer certificates with another CA");
       }
       roots.add(ruler);
@@ -68,8 +68,8 @@ public final class ClientTrust {
   }
 
   /** Whether one of these CAs signed the client's certificate. */
-  static Predicate<X509Certificate[]> signedBy(Path authority) {
-    List<X509Certificate> roots = certificates("--tlscacert", authority);
+  static Predicate<X509Certificate[]> signedBy(Path caFile) {
+    List<X509Certificate> roots = certificates("--tlscacert", caFile);
     return shown -> {
       try {
         for (TrustManager trust : trust(roots)) {
@@ -83,7 +83,7 @@ public final class ClientTrust {
   }
 
   /** For clients without certificates. */
-  static SSLContext ofNobody(Path certificate, Path key) {
+  static SSLContext withoutClientAuth(Path certificate, Path key) {
     return of(certificate, key, List.of());
   }
 
@@ -91,7 +91,8 @@ public final class ClientTrust {
     return of(certificate, key, roots, UnaryOperator.identity());
   }
 
-  private static SSLContext of(Path certificate, Path key, List<X509Certificate> roots, UnaryOperator<X509TrustManager> wider) {
+  private static SSLContext of(Path certificate, Path key, List<X509Certificate> roots,
+      UnaryOperator<X509TrustManager> trustWrapper) {
     List<X509Certificate> own = certificates("--tlscert", certificate);
     PrivateKey secret = privateKey(key);
     SecretFile.warn("--tlskey", key);
@@ -101,7 +102,8 @@ public final class ClientTrust {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(identity(own, secret),
-          roots.isEmpty() ? new TrustManager[0] : new TrustManager[] {wider.apply((X509TrustManager) trust(roots)[0])}, null);
+          roots.isEmpty() ? new TrustManager[0] : new TrustManager[] {trustWrapper.apply((X509TrustManager) trust(roots)[0])},
+          null);
       return context;
     } catch (GeneralSecurityException | IOException unusable) {
       throw new InvalidOption("--tlscert, --tlskey, --tlscacert: " + unusable.getMessage());
@@ -147,8 +149,8 @@ public final class ClientTrust {
   }
 
   /** Only the certificates in the file are used and none of it is sent to others; but whoever has the file may still share it. */
-  private static void warnOfKey(String flag, Path file) {
-    if (CertificateText.holdsKey(read(flag, file))) {
+  private static void warnIfContainsKey(String flag, Path file) {
+    if (CertificateText.containsKey(read(flag, file))) {
       log.warn("{}: {} also contains a private key: keep it in a separate file, as clients need only the certificates",
           flag, file);
     }

@@ -36,22 +36,22 @@ public final class ConfigurationFile {
    *
    * @throws InvalidOption for a file that cannot be read, or a line that is not a flag
    */
-  public static List<String> before(Path file, List<String> commandLine) {
-    List<String> words = words(file);
+  public static List<String> prependTo(Path file, List<String> commandLine) {
+    List<String> words = readArguments(file);
     if (words.stream().anyMatch(word -> SECRETS.contains(word.replaceAll("=.*", "")))) {
       SecretFile.warn("--config-file", file);
     }
     return Stream.concat(words.stream(), commandLine.stream()).toList();
   }
 
-  private static List<String> words(Path file) {
+  private static List<String> readArguments(Path file) {
     List<String> words = new ArrayList<>();
     int number = 0;
     for (String saved : text(file).lines().toList()) {
       number++;
       String line = PastedText.trimmed(saved);
       if (!line.isEmpty() && !line.startsWith("#")) {
-        words.add(word(file + ", line " + number + ": ", line));
+        words.add(toArgument(file + ", line " + number + ": ", line));
       }
     }
     parse(file + ": ", words);
@@ -71,16 +71,16 @@ public final class ConfigurationFile {
   }
 
   /** The line as one argument of a command line. */
-  private static String word(String place, String line) {
+  private static String toArgument(String location, String line) {
     Matcher flag = FLAG.matcher(line);
     if (!flag.matches()) {
-      throw new InvalidOption(place + "'" + line + "' is not a flag: write one per line, such as --log-level info");
+      throw new InvalidOption(location + "'" + line + "' is not a flag: write one per line, such as --log-level info");
     }
-    String value = PastedText.trimmed(withoutComment(place, line.substring(flag.end(1)), flag.group(2)));
+    String value = PastedText.trimmed(withoutComment(location, line.substring(flag.end(1)), flag.group(2)));
     String word = value.isEmpty() ? flag.group(1) : flag.group(1) + "=" + value;
-    Options alone = parse(place, List.of(word));
+    Options alone = parse(location, List.of(word));
     if (alone.help || alone.version || alone.configurationFile != null) {
-      throw new InvalidOption(place + flag.group(1) + " is for the command line only");
+      throw new InvalidOption(location + flag.group(1) + " is for the command line only");
     }
     return word;
   }
@@ -90,27 +90,27 @@ public final class ConfigurationFile {
    *
    * @param rest all that follows the flag's name
    */
-  private static String withoutComment(String place, String rest, String value) {
+  private static String withoutComment(String location, String rest, String value) {
     Matcher quoted = QUOTED.matcher(value);
     int from = rest.length() - value.length();
     int unquoted = from + (quoted.lookingAt() ? quoted.end() : 0);
     Matcher comment = COMMENT.matcher(rest).useTransparentBounds(true).region(unquoted, rest.length());
     int end = comment.find() ? comment.start() : rest.length();
-    CommandSpec known = Options.reader(new Options()).getCommandSpec();
+    CommandSpec known = Options.newParser(new Options()).getCommandSpec();
     SECOND_FLAG.matcher(rest).useTransparentBounds(true).region(unquoted, end).results().map(MatchResult::group)
         .filter(name -> known.findOption(name) != null).findFirst().ifPresent(name -> {
-          throw new InvalidOption(place + name + " is a second flag: write one per line");
+          throw new InvalidOption(location + name + " is a second flag: write one per line");
         });
     return rest.substring(from, end);
   }
 
-  private static Options parse(String place, List<String> words) {
+  private static Options parse(String location, List<String> words) {
     Options options = new Options();
     try {
-      Options.reader(options).parseArgs(words.toArray(String[]::new));
+      Options.newParser(options).parseArgs(words.toArray(String[]::new));
       return options;
     } catch (ParameterException unreadable) {
-      throw new InvalidOption(place + unreadable.getMessage());
+      throw new InvalidOption(location + unreadable.getMessage());
     }
   }
 }

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
  * node is known by, or the one from which it reaches the managers. A machine that has none of these has its loopback address,
  * which is enough for a swarm of one node (docs/reference/data-plane.md, 2.1).
  *
- * @param asked an address, a host or an interface; empty for none
+ * @param requested an address, a host or an interface; empty for none
  * @param own the addresses this node listens on or advertises, including wildcards
  */
-public record DataPath(String asked, List<HostAndPort> own) {
+public record DataPath(String requested, List<HostAndPort> own) {
 
   /** The value for a node without overlay networks. */
   public static final String OFF = "none";
@@ -28,11 +28,11 @@ public record DataPath(String asked, List<HostAndPort> own) {
   private static final String LOOPBACK_INTERFACE = "lo";
 
   public boolean isOff() {
-    return asked.equals(OFF);
+    return requested.equals(OFF);
   }
 
-  static InvalidOption unknown(String asked) {
-    return new InvalidOption("--data-path-addr: " + asked + " is neither an address nor an interface of this machine");
+  static InvalidOption unknown(String requested) {
+    return new InvalidOption("--data-path-addr: " + requested + " is neither an address nor an interface of this machine");
   }
 
   /**
@@ -41,10 +41,11 @@ public record DataPath(String asked, List<HostAndPort> own) {
    * @throws InvalidOption when the requested address is not one of this machine
    */
   public IpAddress address(MachineAddresses machine, Collection<KnownManager> managers) {
-    if (!asked.isEmpty()) {
-      return machine.of(asked).or(() -> asked.equals(LOOPBACK_INTERFACE) ? Optional.of(IpAddress.LOOPBACK) : Optional.empty())
-          .or(() -> resolved(asked).filter(address -> address.isLoopback() || machine.has(address)))
-          .orElseThrow(() -> unknown(asked));
+    if (!requested.isEmpty()) {
+      return machine.of(requested).or(() -> requested.equals(LOOPBACK_INTERFACE) ? Optional.of(IpAddress.LOOPBACK)
+          : Optional.empty())
+          .or(() -> resolved(requested).filter(address -> address.isLoopback() || machine.has(address)))
+          .orElseThrow(() -> unknown(requested));
     }
     Stream<IpAddress> known = own.stream().flatMap(address -> resolved(address.host()).stream()).filter(machine::has);
     Stream<IpAddress> reaching = managers.stream().flatMap(manager -> host(manager).stream())

@@ -15,15 +15,15 @@ public final class DataPathOptions {
 
   /** @throws InvalidOption when the machine has no such address */
   void check() {
-    if (!address.isEmpty() && !address.equals(DataPath.OFF) && !isOfThisMachine(address)) {
+    if (!address.isEmpty() && !address.equals(DataPath.OFF) && !isLocal(address)) {
       throw DataPath.unknown(address);
     }
   }
 
-  private static boolean isOfThisMachine(String asked) {
+  private static boolean isLocal(String requested) {
     try {
-      return NetworkInterface.getByName(asked) != null
-          || NetworkInterface.getByInetAddress(InetAddress.getByName(asked)) != null;
+      return NetworkInterface.getByName(requested) != null
+          || NetworkInterface.getByInetAddress(InetAddress.getByName(requested)) != null;
     } catch (IOException | IllegalArgumentException unknown) {
       return false;
     }

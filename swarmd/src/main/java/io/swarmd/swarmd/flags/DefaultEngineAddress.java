@@ -20,11 +20,11 @@ final class DefaultEngineAddress {
    * @param isDockerReplaced whether this node itself listens at Docker's address
    */
   static Optional<String> find(Path root, boolean isDockerReplaced) {
-    return Stream.of(DOCKER, PODMAN).filter(address -> isThere(root, address))
+    return Stream.of(DOCKER, PODMAN).filter(address -> socketExists(root, address))
         .filter(address -> !(isDockerReplaced && address.equals(DOCKER))).findFirst();
   }
 
-  private static boolean isThere(Path root, String address) {
+  private static boolean socketExists(Path root, String address) {
     return Files.exists(root.resolve(address.substring("unix:///".length())));
   }
 }

@@ -20,7 +20,7 @@ public final class EngineApiOptions {
 
   private static final String UNIX = "unix://";
   private static final String TCP = "tcp://";
-  private static final String PASSED = "fd://";
+  private static final String INHERITED = "fd://";
   /** An address with restricted permissions. A path may contain commas, as long as no {@code =} follows. */
   private static final Pattern LIMITED = Pattern.compile("(.*?),([^,=/]*=.*)");
   private static final String VIEWER = "role=viewer";
@@ -42,7 +42,7 @@ public final class EngineApiOptions {
 
   @Option(names = "--tlscacert", paramLabel = "FILE", description =
       "CA that signs the certificates of docker clients and browsers")
-  Path authority;
+  Path caFile;
 
   @Option(names = "--tlscert", paramLabel = "FILE", description = "TLS certificate presented to docker clients and browsers")
   Path certificate;
@@ -50,7 +50,7 @@ public final class EngineApiOptions {
   @Option(names = "--tlskey", paramLabel = "FILE", description = "Private key of the TLS certificate")
   Path key;
 
-  public boolean isAsked() {
+  public boolean isEnabled() {
     return !listen.isEmpty();
   }
 
@@ -62,30 +62,31 @@ public final class EngineApiOptions {
   /** The socket on which containers of this machine can reach this node, if any; never one with limited rights. */
   public Optional<DockerSocket> socket() {
     return listen.stream().filter(address -> !LIMITED.matcher(address).matches())
-        .map(address -> new DockerSocket(Path.of(opened(address).replaceFirst("^" + UNIX, "")), address.equals(PASSED)))
+        .map(address -> new DockerSocket(Path.of(resolveAddress(address).replaceFirst("^" + UNIX, "")),
+            address.equals(INHERITED)))
         .filter(socket -> socket.path().isAbsolute()).findFirst();
   }
 
   /** Whether this node listens at the address. */
-  boolean isAt(String address) {
+  boolean listensAt(String address) {
     // 'swarmd check' reads the daemon's flags, but does not get its socket.
-    return listen.stream().filter(own -> !own.equals(PASSED) || InheritedSocket.path().isPresent())
-        .anyMatch(own -> place(opened(own)).equals(place(address)));
+    return listen.stream().filter(own -> !own.equals(INHERITED) || InheritedSocket.path().isPresent())
+        .anyMatch(own -> canonicalPath(resolveAddress(own)).equals(canonicalPath(address)));
   }
 
   /** @param engineAddress where this node's Docker Engine is expected */
   void check(String engineAddress) {
     checkGroup();
     checkLimited();
-    listen.stream().map(EngineApiOptions::opened).forEach(address -> {
-      if (place(address).equals(place(engineAddress))) {
+    listen.stream().map(EngineApiOptions::resolveAddress).forEach(address -> {
+      if (canonicalPath(address).equals(canonicalPath(engineAddress))) {
         throw new InvalidOption("--listen-engine-api: " + address + " is where this node's Docker Engine is expected: "
             + "listen at another address, or give the Engine's with --engine-addr");
       }
       if (!address.startsWith(UNIX) && !address.startsWith(TCP)) {
         throw new InvalidOption("--listen-engine-api: " + address + " is none of unix:///PATH, fd:// and tcp://HOST:PORT");
       }
-      if (address.startsWith(TCP) && (!tlsVerify || authority == null || certificate == null || key == null)) {
+      if (address.startsWith(TCP) && (!tlsVerify || caFile == null || certificate == null || key == null)) {
         throw new InvalidOption("--listen-engine-api: " + address + " needs --tlsverify with --tlscacert, --tlscert and "
             + "--tlskey: otherwise anyone who can reach it has full control of the cluster");
       }
@@ -98,9 +99,11 @@ public final class EngineApiOptions {
   /** With two listeners on one path the later would win, and its clients would get permissions meant for others. */
   private void checkLimited() {
     for (String address : listen) {
-      if (limited(address).isPresent() && listen.stream().filter(other -> place(opened(other)).equals(place(opened(address))))
+      if (limited(address).isPresent()
+          && listen.stream().filter(other -> canonicalPath(resolveAddress(other)).equals(canonicalPath(resolveAddress(address))))
           .count() > 1) {
-        throw new InvalidOption("--listen-engine-api: " + opened(address) + " is given twice: each socket needs its own path");
+        throw new InvalidOption("--listen-engine-api: " + resolveAddress(address)
+            + " is given twice: each socket needs its own path");
       }
     }
   }
@@ -131,18 +134,18 @@ public final class EngineApiOptions {
   }
 
   /** The address of a socket passed to this process; returns other addresses without their options. */
-  private static String opened(String address) {
+  private static String resolveAddress(String address) {
     Matcher parts = LIMITED.matcher(address);
     if (parts.matches()) {
       return parts.group(1);
     }
-    return !address.equals(PASSED) ? address : InheritedSocket.path().map(path -> UNIX + path).orElseThrow(() ->
+    return !address.equals(INHERITED) ? address : InheritedSocket.path().map(path -> UNIX + path).orElseThrow(() ->
         new InvalidOption("--listen-engine-api: fd:// needs a unix socket of systemd as standard input, as swarmd.socket "
             + "gives it: elsewhere use unix:///PATH"));
   }
 
   /** Resolves links, so that all forms of a path are equal, such as /var/run where that is a link. */
-  private static String place(String address) {
+  private static String canonicalPath(String address) {
     Path path = Path.of(address.replaceFirst("^[a-z]+://", "")).toAbsolutePath();
     try {
       return path.getParent().toRealPath().resolve(path.getFileName()).toString();
@@ -156,16 +159,16 @@ public final class EngineApiOptions {
   }
 
   private Listener listener(String address) {
-    if (address.equals(PASSED)) {
+    if (address.equals(INHERITED)) {
       return new Listener.Passed();
     }
     if (address.startsWith(UNIX)) {
-      Listener.Unix socket = new Listener.Unix(Path.of(opened(address).substring(UNIX.length())),
+      Listener.Unix socket = new Listener.Unix(Path.of(resolveAddress(address).substring(UNIX.length())),
           Optional.of(group).filter(name -> !name.isEmpty()));
       return limited(address).<Listener>map(user -> new Listener.Limited(socket, user)).orElse(socket);
     }
     HostAndPort tcp = hostAndPort(address);
-    return new Listener.Tls(tcp.host(), tcp.port(), ClientTrust.withLogins(authority, certificate, key));
+    return new Listener.Tls(tcp.host(), tcp.port(), ClientTrust.withLogins(caFile, certificate, key));
   }
 
   private static HostAndPort hostAndPort(String address) {

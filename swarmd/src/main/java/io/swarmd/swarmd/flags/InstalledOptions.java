@@ -21,7 +21,7 @@ public final class InstalledOptions {
   public Options read() {
     Path file = configurationFile != null ? configurationFile : Files.exists(INSTALLED) ? INSTALLED : null;
     List<String> own = stateDirectory == null ? List.of() : List.of("--state-dir", stateDirectory.toString());
-    return Options.read(file == null ? own : ConfigurationFile.before(file, own));
+    return Options.read(file == null ? own : ConfigurationFile.prependTo(file, own));
   }
 
   /** The daemon's state directory. If it was given explicitly, no file is read, so a broken one does no harm. */

@@ -15,19 +15,19 @@ import javax.net.ssl.X509TrustManager;
  */
 final class LoginTrust implements X509TrustManager {
 
-  private final X509TrustManager others;
+  private final X509TrustManager delegate;
   /** Clients present a certificate only if the server lists its issuer. Only this certificate's name is sent. */
-  private final X509Certificate named = UserAuthority.root(UserAuthority.create(Instant.now()));
+  private final X509Certificate advertisedIssuer = UserAuthority.root(UserAuthority.create(Instant.now()));
 
-  /** @param others checks all other certificates */
-  LoginTrust(X509TrustManager others) {
-    this.others = others;
+  /** @param delegate checks all other certificates */
+  LoginTrust(X509TrustManager delegate) {
+    this.delegate = delegate;
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
     if (!LoginCertificate.isClaimed(chain[0])) {
-      others.checkClientTrusted(chain, type);
+      delegate.checkClientTrusted(chain, type);
     }
   }
 
@@ -38,6 +38,7 @@ final class LoginTrust implements X509TrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return Stream.concat(Arrays.stream(others.getAcceptedIssuers()), Stream.of(named)).toArray(X509Certificate[]::new);
+    return Stream.concat(Arrays.stream(delegate.getAcceptedIssuers()), Stream.of(advertisedIssuer))
+        .toArray(X509Certificate[]::new);
   }
 }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
         + "after a stopped node, and 'swarmd dump' prints a stopped manager's state. Each has --help."})
 public final class Options {
 
-  private static final String ANYWHERE = "0.0.0.0";
+  private static final String ANY_ADDRESS = "0.0.0.0";
   private static final Pattern ENGINE_ADDRESS = Pattern.compile("unix:///\\S+|tcp://[^/\\s]+:\\d{1,5}/?");
 
   /** The parsed command line; null when a program set the fields. */
@@ -56,7 +56,7 @@ public final class Options {
 
   @Option(names = "--listen-remote-api", paramLabel = "HOST:PORT",
       description = "Address other nodes connect to (default ${DEFAULT-VALUE})")
-  public String listenRemoteApi = ANYWHERE + ":4242";
+  public String listenRemoteApi = ANY_ADDRESS + ":4242";
 
   @Option(names = "--advertise-remote-api", paramLabel = "HOST:PORT",
       description = "Address to advertise to other nodes, if it differs from the one listened on")
@@ -86,9 +86,9 @@ public final class Options {
   @Option(names = "--engine-addr", paramLabel = "ADDRESS",
       description = "Address of the Docker Engine or Podman that runs containers; if set, swarmd waits for it (default "
           + DefaultEngineAddress.DOCKER + ", or " + DefaultEngineAddress.PODMAN + " if only that exists)")
-  public String namedEngine = "";
+  public String configuredEngine = "";
 
-  private volatile Optional<String> foundEngine = Optional.empty();
+  private volatile Optional<String> detectedEngine = Optional.empty();
 
   @Option(names = "--csi-dir", paramLabel = "DIR",
       description =
@@ -190,7 +190,7 @@ public final class Options {
    */
   public void check() {
     genericResources();
-    refuse(listenDebug != null, "--listen-debug", "use jcmd on the process instead");
+    rejectUnsupported(listenDebug != null, "--listen-debug", "use jcmd on the process instead");
     checkEngineAddress();
     if (!List.of("auto", "process", "docker", "hollow").contains(executor)) {
       throw new InvalidOption("--executor: '" + executor + "' is not one of auto, process, docker, hollow");
@@ -214,7 +214,7 @@ public final class Options {
     recovery.check(joins);
     takeOver.check(joins || recovery.backup().isPresent());
     unlockKey();
-    externals();
+    externalCas();
     allocation.settings();
     pools.check();
     dataPath.check();
@@ -233,26 +233,26 @@ public final class Options {
    */
   public static Options read(List<String> arguments) {
     Options options = new Options();
-    reader(options).setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
+    newParser(options).setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
     return options;
   }
 
   /** The values of the given flags that are present on a command line. */
   public static Map<String, String> given(List<String> arguments, List<String> flags) {
-    ParseResult read = reader(new Options()).setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
+    ParseResult read = newParser(new Options()).setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
     return flags.stream().filter(read::hasMatchedOption).collect(
         Collectors.toMap(flag -> flag, flag -> read.<String>matchedOptionValue(flag, ""), (one, other) -> other, TreeMap::new));
   }
 
   /** A parser that accepts flags pasted from web pages and documents. */
-  public static CommandLine reader(Object flags) {
+  public static CommandLine newParser(Object flags) {
     return new CommandLine(flags).setUnmatchedOptionsArePositionalParams(false)
         .registerConverter(String.class, PastedText::trimmed);
   }
 
   /** Whether this node accepts tasks after it has joined. A manager that replaces an Engine has no executor for them. */
   public NodeSpec.Availability availability() {
-    if (takeOver.isAsked() && availability.equals("active")) {
+    if (takeOver.isRequested() && availability.equals("active")) {
       return NodeSpec.Availability.DRAIN;
     }
     return switch (availability.toLowerCase(Locale.ROOT)) {
@@ -278,35 +278,35 @@ public final class Options {
 
   /** Listens on all addresses and advertises this one. */
   public void useAddress(HostAndPort known) {
-    listenRemoteApi = new HostAndPort(known.host().contains(":") ? "::" : ANYWHERE, known.port()).toString();
+    listenRemoteApi = new HostAndPort(known.host().contains(":") ? "::" : ANY_ADDRESS, known.port()).toString();
     advertiseRemoteApi = known.toString();
   }
 
   /** The address of this node's container engine, whether or not it is running. Fixed once an engine is found. */
   public String engineAddress() {
-    if (!namedEngine.isEmpty()) {
-      return namedEngine;
+    if (!configuredEngine.isEmpty()) {
+      return configuredEngine;
     }
-    if (foundEngine.isEmpty()) {
-      foundEngine = DefaultEngineAddress.find(Path.of("/"), engineApi.isAt(DefaultEngineAddress.DOCKER));
+    if (detectedEngine.isEmpty()) {
+      detectedEngine = DefaultEngineAddress.find(Path.of("/"), engineApi.listensAt(DefaultEngineAddress.DOCKER));
     }
-    return foundEngine.orElse(DefaultEngineAddress.DOCKER);
+    return detectedEngine.orElse(DefaultEngineAddress.DOCKER);
   }
 
   /** Whether the flags make the node join a swarm or start from other data than its own. */
   public boolean entersSwarm() {
-    return !joinAddress.isEmpty() || recovery.isAsked() || takeOver.isAsked();
+    return !joinAddress.isEmpty() || recovery.isAsked() || takeOver.isRequested();
   }
 
   /** Whether this manager continues from its own data without the other managers. */
-  public boolean goesOnAlone() {
-    return recovery.forceNewCluster && !takeOver.isAsked();
+  public boolean forcesNewCluster() {
+    return recovery.forceNewCluster && !takeOver.isRequested();
   }
 
   /** Whether an empty state directory becomes the first manager of a new cluster. */
   public boolean createsCluster() {
     return joinAddress.isEmpty() && joinToken.isEmpty() && unlockKey.isEmpty() && !recovery.forceNewCluster
-        && !takeOver.isAsked();
+        && !takeOver.isRequested();
   }
 
   /** The key that decrypts a locked manager's key file; empty when none is given. */
@@ -319,7 +319,7 @@ public final class Options {
   }
 
   /** The external CAs; empty if the managers sign certificates. */
-  public List<ExternalCA> externals() {
+  public List<ExternalCA> externalCas() {
     try {
       List<ExternalCA> externals = externalCa.stream().map(AuthorityOption::parse).toList();
       externals.forEach(external -> AuthorityUrl.parse(external.getUrl()));
@@ -329,7 +329,7 @@ public final class Options {
     }
   }
 
-  private static void refuse(boolean given, String flag, String instead) {
+  private static void rejectUnsupported(boolean given, String flag, String instead) {
     if (given) {
       throw new InvalidOption(flag + " is not supported yet: " + instead);
     }

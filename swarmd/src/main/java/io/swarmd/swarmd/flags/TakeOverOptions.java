@@ -13,19 +13,19 @@ public final class TakeOverOptions {
   @Option(names = "--dry-run", description = "With --take-over: only show the swarm's contents and what will change")
   public boolean dryRun;
 
-  public boolean isAsked() {
+  public boolean isRequested() {
     return directory != null;
   }
 
   /**
-   * @param elsewhere whether other flags set the origin of the node's swarm
+   * @param hasOtherOrigin whether other flags set the origin of the node's swarm
    * @throws InvalidOption with one line, when flags contradict each other
    */
-  void check(boolean elsewhere) {
-    if (isAsked() && elsewhere) {
+  void check(boolean hasOtherOrigin) {
+    if (isRequested() && hasOtherOrigin) {
       throw new InvalidOption("--take-over uses the swarm in that directory: leave out --join-addr, --join-token and --restore");
     }
-    if (dryRun && !isAsked()) {
+    if (dryRun && !isRequested()) {
       throw new InvalidOption("--dry-run without --take-over: specify the directory to inspect");
     }
   }

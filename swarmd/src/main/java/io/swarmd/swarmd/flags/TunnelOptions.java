@@ -14,7 +14,7 @@ public final class TunnelOptions {
   public static final String OFF = "none";
 
   private static final String ADDRESS = "--tunnel-addr";
-  private static final int MOST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   @Option(names = ADDRESS, paramLabel = "HOST[:PORT]",
       description = "External address for encrypted traffic from other sites, such as a router that forwards the UDP port, or '"
@@ -23,7 +23,7 @@ public final class TunnelOptions {
 
   @Option(names = "--tunnel-port", paramLabel = "PORT",
       description = "UDP port of this node for encrypted traffic (default ${DEFAULT-VALUE})")
-  public int port = TunnelSettings.USUAL_PORT;
+  public int port = TunnelSettings.DEFAULT_PORT;
 
   public boolean isOff() {
     return address.equals(OFF);
@@ -34,28 +34,28 @@ public final class TunnelOptions {
    *
    * @throws InvalidOption if the address is unusable
    */
-  public Optional<HostAndPort> outside() {
+  public Optional<HostAndPort> external() {
     if (address.isEmpty() || isOff()) {
       return Optional.empty();
     }
     boolean withoutPort = IpAddress.parse(address.replaceAll("^\\[(.*)]$", "$1")).isPresent() || address.indexOf(':') < 0;
     String host = address.indexOf(':') >= 0 && !address.startsWith("[") && withoutPort ? "[" + address + "]" : address;
     try {
-      HostAndPort outside = HostAndPort.parse(withoutPort ? host + ":" + port : address);
-      if (ListenAddress.isWildcard(outside.host()) || outside.port() == 0) {
+      HostAndPort external = HostAndPort.parse(withoutPort ? host + ":" + port : address);
+      if (ListenAddress.isWildcard(external.host()) || external.port() == 0) {
         throw new InvalidOption(
-            ADDRESS + ": others cannot send to " + outside + ": give the address and port of this node's router");
+            ADDRESS + ": others cannot send to " + external + ": give the address and port of this node's router");
       }
-      return Optional.of(outside);
+      return Optional.of(external);
     } catch (IdentityException malformed) {
       throw new InvalidOption(ADDRESS + ": " + malformed.getMessage() + ", or only a host");
     }
   }
 
   void check() {
-    if (port < 1 || port > MOST_PORT) {
-      throw new InvalidOption("--tunnel-port must be from 1 to " + MOST_PORT);
+    if (port < 1 || port > MAX_PORT) {
+      throw new InvalidOption("--tunnel-port must be from 1 to " + MAX_PORT);
     }
-    outside();
+    external();
   }
 }

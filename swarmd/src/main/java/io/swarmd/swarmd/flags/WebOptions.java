@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 public final class WebOptions {
 
   private static final Logger log = LoggerFactory.getLogger(WebOptions.class);
-  private static final int SHORTEST_PASSWORD = 8;
+  private static final int MIN_PASSWORD_LENGTH = 8;
 
   @Option(names = "--listen-web", paramLabel = "ADDRESS",
       description = "Address of a manager's web UI: HOST:PORT, or PORT for loopback only. A non-loopback address needs "
@@ -35,7 +35,7 @@ public final class WebOptions {
 
   @Option(names = "--web-tlscacert", paramLabel = "FILE", description =
       "CA for read-only web UI certificates. Unlike those of --tlscacert, they allow neither Docker API access nor changes")
-  Path viewers;
+  Path viewerCa;
 
   @Option(names = "--web-login", description =
       "Require web UI users to log in with the access policy's provider instead of a password or certificate")
@@ -45,28 +45,28 @@ public final class WebOptions {
       description = "Allow changes from the web UI, such as scaling services and draining nodes (default: read-only)")
   boolean changes;
 
-  public boolean isAsked() {
+  public boolean isEnabled() {
     return !listen.isEmpty();
   }
 
   /** @param tls the certificate flags */
   void check(EngineApiOptions tls) {
-    if (!isAsked()) {
-      if (passwordFile != null || changes || viewers != null || login) {
+    if (!isEnabled()) {
+      if (passwordFile != null || changes || viewerCa != null || login) {
         throw new InvalidOption((changes ? "--web-changes" : login ? "--web-login"
-            : viewers != null ? "--web-tlscacert" : "--web-password-file") + " needs --listen-web, which enables the web UI");
+            : viewerCa != null ? "--web-tlscacert" : "--web-password-file") + " needs --listen-web, which enables the web UI");
       }
       return;
     }
     HostAndPort address = address();
-    if (viewers != null && passwordFile != null) {
+    if (viewerCa != null && passwordFile != null) {
       throw new InvalidOption("--web-tlscacert and --web-password-file cannot be combined");
     }
-    if (login && (viewers != null || passwordFile != null)) {
-      throw new InvalidOption("--web-login and " + (viewers != null ? "--web-tlscacert" : "--web-password-file")
+    if (login && (viewerCa != null || passwordFile != null)) {
+      throw new InvalidOption("--web-login and " + (viewerCa != null ? "--web-tlscacert" : "--web-password-file")
           + " cannot be combined");
     }
-    if (viewers != null && isLoopback(address)) {
+    if (viewerCa != null && isLoopback(address)) {
       throw new InvalidOption("--web-tlscacert: the web UI at " + address
           + " is for this machine only and uses no client certificates");
     }
@@ -75,7 +75,7 @@ public final class WebOptions {
       if (tls.certificate == null || tls.key == null) {
         missing.add("--tlscert and --tlskey");
       }
-      if (passwordFile == null && !login && !asksForCertificates(tls)) {
+      if (passwordFile == null && !login && !requiresCertificates(tls)) {
         missing.add("--web-password-file (or --tlsverify with --tlscacert)");
       }
       if (!missing.isEmpty()) {
@@ -85,12 +85,12 @@ public final class WebOptions {
     password();
   }
 
-  private boolean asksForCertificates(EngineApiOptions tls) {
-    return viewers != null || rulersHaveCertificates(tls);
+  private boolean requiresCertificates(EngineApiOptions tls) {
+    return viewerCa != null || adminsHaveCertificates(tls);
   }
 
-  private static boolean rulersHaveCertificates(EngineApiOptions tls) {
-    return tls.tlsVerify && tls.authority != null;
+  private static boolean adminsHaveCertificates(EngineApiOptions tls) {
+    return tls.tlsVerify && tls.caFile != null;
   }
 
   /**
@@ -110,19 +110,19 @@ public final class WebOptions {
     }
     if (asked.isPresent()) {
       return new WebPage.Settings(new Listener.Tcp(address.host(), address.port(),
-          Optional.of(ClientTrust.ofNobody(tls.certificate, tls.key))), asked.get(), host, changes);
+          Optional.of(ClientTrust.withoutClientAuth(tls.certificate, tls.key))), asked.get(), host, changes);
     }
-    if (viewers == null) {
+    if (viewerCa == null) {
       if (tls.isOnTcp()) {
         log.warn("a certificate for the web UI also gives full access to the Docker API: for read-only access, "
             + "sign certificates with another CA and name it in --web-tlscacert");
       }
       return new WebPage.Settings(new Listener.Tls(address.host(), address.port(),
-          ClientTrust.of(tls.authority, tls.certificate, tls.key)), new Access.Certificate(), host, changes);
+          ClientTrust.of(tls.caFile, tls.certificate, tls.key)), new Access.Certificate(), host, changes);
     }
-    Optional<Path> rulers = Optional.ofNullable(tls.authority).filter(authority -> rulersHaveCertificates(tls));
+    Optional<Path> rulers = Optional.ofNullable(tls.caFile).filter(authority -> adminsHaveCertificates(tls));
     return new WebPage.Settings(new Listener.Tls(address.host(), address.port(),
-        ClientTrust.ofViewers(viewers, rulers, tls.certificate, tls.key)),
+        ClientTrust.ofViewers(viewerCa, rulers, tls.certificate, tls.key)),
         new Access.Certificate(rulers.map(ClientTrust::signedBy).orElse(shown -> false)), host, changes);
   }
 
@@ -152,9 +152,9 @@ public final class WebOptions {
       if (password.lines().count() > 1) {
         throw new InvalidOption("--web-password-file: " + passwordFile + " holds several lines: one password is expected");
       }
-      if (password.length() < SHORTEST_PASSWORD) {
+      if (password.length() < MIN_PASSWORD_LENGTH) {
         throw new InvalidOption("--web-password-file: the password in " + passwordFile + " is shorter than "
-            + SHORTEST_PASSWORD + " characters");
+            + MIN_PASSWORD_LENGTH + " characters");
       }
       return Optional.of(password);
     } catch (IllegalArgumentException noText) {

@@ -31,7 +31,7 @@ final class Announcements {
   private Map<String, AnnouncedNetwork> announced = Map.of();
 
   /** By network id; networks without endpoints on swarmd nodes are left out. */
-  Map<String, AnnouncedNetwork> follow(ClusterNetworks next) {
+  Map<String, AnnouncedNetwork> update(ClusterNetworks next) {
     Set<String> moved = new HashSet<>();
     Differences.between(current.nodes(), next.nodes(), node -> false,
         (was, is) -> moved.add(is.or(() -> was).orElseThrow().getNodeId()));
@@ -61,7 +61,7 @@ final class Announcements {
           changed.put(id, is.flatMap(task -> endpoint(task, next, members, before.endpoints().get(id))));
         });
     if (members.network().filter(network -> network.getNetwork().getSpec().getIngress()).isPresent()) {
-      moved.forEach(id -> changed.put(id, ours(id, next).flatMap(Rows::ingressEndpoint)));
+      moved.forEach(id -> changed.put(id, liveSwarmdNode(id, next).flatMap(Rows::ingressEndpoint)));
     }
     if (changed.entrySet().stream().allMatch(
         entry -> entry.getValue().equals(Optional.ofNullable(before.endpoints().get(entry.getKey()))))) {
@@ -75,12 +75,12 @@ final class Announcements {
 
   private static Optional<Endpoint> endpoint(
       NetworkEndpoint task, ClusterNetworks current, NetworkMembers members, Endpoint before) {
-    return ours(task.getNodeId(), current).flatMap(node -> Rows.endpoint(
+    return liveSwarmdNode(task.getNodeId(), current).flatMap(node -> Rows.endpoint(
         task, node, Optional.ofNullable(members.services().get(task.getServiceId())), Optional.ofNullable(before)));
   }
 
   /** A swarmd node that is up. Engines must not send traffic to a lost node, and gossip does not detect one. */
-  private static Optional<NetworkNode> ours(String nodeId, ClusterNetworks current) {
+  private static Optional<NetworkNode> liveSwarmdNode(String nodeId, ClusterNetworks current) {
     return Optional.ofNullable(current.nodes().get(nodeId)).filter(node -> !node.getEngine() && node.getReady());
   }
 
@@ -104,7 +104,7 @@ final class Announcements {
      */
     static Optional<Endpoint> endpoint(
         NetworkEndpoint task, NetworkNode node, Optional<NetworkService> service, Optional<Endpoint> before) {
-      Optional<ServiceRecord> found = task.getServing() ? Optional.of(found(task, service))
+      Optional<ServiceRecord> found = task.getServing() ? Optional.of(serviceRecord(task, service))
           : before.flatMap(Endpoint::record).map(ServiceRecord::disable);
       return peer(task.getAddressesList(), node).map(peer -> new Endpoint(peer, found));
     }
@@ -116,7 +116,7 @@ final class Announcements {
                   new Peer(address, subnet.prefixLength(), MacAddress.of(address).toString(), tunnel)))));
     }
 
-    private static ServiceRecord found(NetworkEndpoint task, Optional<NetworkService> service) {
+    private static ServiceRecord serviceRecord(NetworkEndpoint task, Optional<NetworkService> service) {
       List<String> names = task.getNamesList();
       return new ServiceRecord(
           names.isEmpty() ? task.getTaskId() : names.getFirst(),

@@ -38,11 +38,11 @@ import org.slf4j.LoggerFactory;
 public final class EngineGossip implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(EngineGossip.class);
-  private static final Duration AGAIN = Duration.ofSeconds(1);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   /** Starts a gossip member. */
   @FunctionalInterface
-  public interface Start {
+  public interface Starter {
     /**
      * @param besideEngine whether a Docker Engine of the cluster runs on this machine: it needs the default port, and others look
      *     for it there
@@ -63,12 +63,12 @@ public final class EngineGossip implements AutoCloseable {
   private Optional<OpenStream> stream = Optional.empty();
   private boolean closed;
 
-  public EngineGossip(Environment environment, Store store, NetworkFeed feed, Start start) {
+  public EngineGossip(Environment environment, Store store, NetworkFeed feed, Starter start) {
     this.loop = environment.newLoop("engine-gossip");
     this.store = store;
     this.feed = feed;
     this.membership = new GossipMembership(loop, start, () -> new EngineNewsListener(feed::dataAddresses),
-        () -> settle(store.view()));
+        () -> reconcile(store.view()));
   }
 
   public EngineGossip start() {
@@ -83,7 +83,7 @@ public final class EngineGossip implements AutoCloseable {
         return;
       }
       if (failure != null) {
-        loop.schedule(AGAIN, this::catchUp);
+        loop.schedule(RETRY_INTERVAL, this::catchUp);
         return;
       }
       Subscription subscription = store.watch(loop, new ClusterWatch());
@@ -103,10 +103,10 @@ public final class EngineGossip implements AutoCloseable {
     public void onChanges(ChangeSet changes) {
       boolean news = false;
       for (Change<?> change : changes.changes()) {
-        news |= !(change.object() instanceof Node node) || take(node, change instanceof Change.Deleted<?>);
+        news |= !(change.object() instanceof Node node) || trackNode(node, change instanceof Change.Deleted<?>);
       }
       if (news) {
-        settle(changes.after());
+        reconcile(changes.after());
       }
     }
 
@@ -118,19 +118,19 @@ public final class EngineGossip implements AutoCloseable {
 
   private void follow(StoreView view) {
     known.clear();
-    view.all(Table.NODE).forEach(node -> take(node, false));
-    settle(view);
+    view.all(Table.NODE).forEach(node -> trackNode(node, false));
+    reconcile(view);
   }
 
   /** Returns whether the set of Engines changed. */
-  private boolean take(Node node, boolean deleted) {
+  private boolean trackNode(Node node, boolean deleted) {
     Optional<IpAddress> now = deleted ? Optional.empty() : Engines.addressOf(node);
     Optional<IpAddress> before =
         Optional.ofNullable(now.isPresent() ? known.put(node.getId(), now.get()) : known.remove(node.getId()));
     return !now.equals(before);
   }
 
-  private void settle(StoreView view) {
+  private void reconcile(StoreView view) {
     Engines engines = new Engines(Set.copyOf(known.values()));
     if (closed || engines.addresses().isEmpty()) {
       leave();
@@ -166,7 +166,7 @@ public final class EngineGossip implements AutoCloseable {
 
     private final Gossip gossip;
     private final Announcements announcements = new Announcements();
-    private ClusterNetworks heard = ClusterNetworks.NOTHING;
+    private ClusterNetworks received = ClusterNetworks.NOTHING;
 
     NetworksOutlet(Gossip gossip) {
       this.gossip = gossip;
@@ -180,9 +180,9 @@ public final class EngineGossip implements AutoCloseable {
     @Override
     public void send(NetworksMessage message) {
       loop.execute(() -> {
-        heard = heard.after(message);
+        received = received.after(message);
         if (!message.getMore()) {
-          gossip.announce(announcements.follow(heard));
+          gossip.announce(announcements.update(received));
         }
       });
     }
@@ -193,9 +193,9 @@ public final class EngineGossip implements AutoCloseable {
 
     /** As after a start without other managers: until this manager is up to date, Engines keep what they know. */
     @Override
-    public void fail(Refusal why) {
-      log.info("Docker Engines get no updates of their networks yet: {}", why.getMessage());
-      loop.schedule(AGAIN, () -> {
+    public void fail(Refusal reason) {
+      log.info("Docker Engines get no updates of their networks yet: {}", reason.getMessage());
+      loop.schedule(RETRY_INTERVAL, () -> {
         if (member.filter(gossip::equals).isPresent()) {
           stream = Optional.of(watch(gossip));
         }

@@ -15,15 +15,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles announcements of Docker Engines. Managers need only the packet destinations.
  *
- * @param places receives, for a network, the node address of each address in it
+ * @param onLocations receives, for a network, the node address of each address in it
  */
-record EngineNewsListener(BiConsumer<String, Map<IpAddress, IpAddress>> places) implements GossipListener {
+record EngineNewsListener(BiConsumer<String, Map<IpAddress, IpAddress>> onLocations) implements GossipListener {
 
   private static final Logger log = LoggerFactory.getLogger(EngineNewsListener.class);
 
   @Override
   public void endpoints(String network, List<EngineEndpoint> endpoints) {
-    places.accept(network, endpoints.stream().map(entry -> entry.endpoint().peer())
+    onLocations.accept(network, endpoints.stream().map(entry -> entry.endpoint().peer())
         .collect(Collectors.toMap(Peer::address, Peer::tunnel, (one, other) -> other)));
   }
 

@@ -23,21 +23,21 @@ record Engines(Set<IpAddress> addresses) {
    * overlay networks.
    */
   static Optional<IpAddress> addressOf(Node node) {
-    return isOne(node) ? IpAddress.parse(node.getStatus().getAddr()) : Optional.empty();
+    return isEngine(node) ? IpAddress.parse(node.getStatus().getAddr()) : Optional.empty();
   }
 
-  private static boolean isOne(Node node) {
+  private static boolean isEngine(Node node) {
     return NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE && node.getStatus().getState() != NodeStatus.State.DOWN
         && node.getDescription().getEngine().getPluginsList().stream()
             .anyMatch(plugin -> plugin.getType().equals("Network") && plugin.getName().equals("overlay"));
   }
 
   /** Whether one of them runs on this machine. */
-  boolean isOneHere() {
-    return addresses.stream().anyMatch(Engines::isOfThisMachine);
+  boolean hasLocalEngine() {
+    return addresses.stream().anyMatch(Engines::isLocal);
   }
 
-  private static boolean isOfThisMachine(IpAddress address) {
+  private static boolean isLocal(IpAddress address) {
     try {
       return NetworkInterface.getByInetAddress(InetAddress.getByName(address.toString())) != null;
     } catch (SocketException | UnknownHostException unknown) {

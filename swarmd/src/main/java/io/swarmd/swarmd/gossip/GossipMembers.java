@@ -13,14 +13,14 @@ import java.net.InetAddress;
 /** Starts this node's gossip member. */
 public final class GossipMembers {
 
-  public static final IpAddress EVERYWHERE = IpAddress.ofIpv4(0);
+  public static final IpAddress ANY_ADDRESS = IpAddress.ofIpv4(0);
 
   private static final int PORT_BESIDE_ENGINE = GossipSettings.DOCKER_PORT + 1;
 
   private GossipMembers() {}
 
   /** For a manager; it listens on the same address as for everything else. */
-  public static EngineGossip.Start ofManager(Environment environment, HostAndPort listen, HostAndPort advertised) {
+  public static EngineGossip.Starter ofManager(Environment environment, HostAndPort listen, HostAndPort advertised) {
     return (besideEngine, listener) ->
         start(environment, address(listen.host()), address(advertised.host()), besideEngine, listener);
   }

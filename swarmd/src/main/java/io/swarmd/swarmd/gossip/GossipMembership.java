@@ -17,27 +17,27 @@ import org.slf4j.LoggerFactory;
 final class GossipMembership {
 
   private static final Logger log = LoggerFactory.getLogger(GossipMembership.class);
-  private static final Duration RETRY = Duration.ofSeconds(10);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
   private final EventLoop loop;
-  private final EngineGossip.Start start;
+  private final EngineGossip.Starter start;
   private final Supplier<GossipListener> listener;
-  private final Runnable again;
+  private final Runnable onRetry;
   private Optional<Gossip> member = Optional.empty();
   private boolean besideEngine;
   private boolean waiting;
 
-  /** @param again called some time after the port was found in use */
-  GossipMembership(EventLoop loop, EngineGossip.Start start, Supplier<GossipListener> listener, Runnable again) {
+  /** @param onRetry called some time after the port was found in use */
+  GossipMembership(EventLoop loop, EngineGossip.Starter start, Supplier<GossipListener> listener, Runnable onRetry) {
     this.loop = loop;
     this.start = start;
     this.listener = listener;
-    this.again = again;
+    this.onRetry = onRetry;
   }
 
   /** The member for this set of Engines, a new one if it had to move; empty while its port is in use. */
   Optional<Gossip> memberFor(Engines engines) {
-    if (besideEngine != engines.isOneHere()) {
+    if (besideEngine != engines.hasLocalEngine()) {
       end();
       besideEngine = !besideEngine;
     }
@@ -53,9 +53,9 @@ final class GossipMembership {
     } catch (IOException taken) {
       log.warn("this node cannot announce network endpoints to Docker Engines: {}", taken.getMessage());
       waiting = true;
-      loop.schedule(RETRY, () -> {
+      loop.schedule(RETRY_INTERVAL, () -> {
         waiting = false;
-        again.run();
+        onRetry.run();
       });
     }
   }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 public final class WorkerGossip implements NetworksListener {
 
-  private static final int LONGEST_LEAVING_SECONDS = 5;
+  private static final int LEAVE_TIMEOUT_SECONDS = 5;
 
   private final EventLoop loop;
   private final GossipMembership membership;
@@ -26,9 +26,9 @@ public final class WorkerGossip implements NetworksListener {
   /** Used by the calling threads; all other fields belong to the loop. */
   private boolean chosen;
 
-  public WorkerGossip(Environment environment, EngineGossip.Start start) {
+  public WorkerGossip(Environment environment, EngineGossip.Starter start) {
     this.loop = environment.newLoop("worker-gossip");
-    this.membership = new GossipMembership(loop, start, () -> new EngineNewsListener((network, places) -> {}), this::settle);
+    this.membership = new GossipMembership(loop, start, () -> new EngineNewsListener((network, places) -> {}), this::reconcile);
   }
 
   @Override
@@ -37,12 +37,12 @@ public final class WorkerGossip implements NetworksListener {
       chosen = !networks.gossipKeys().isEmpty();
       loop.execute(() -> {
         latest = networks;
-        settle();
+        reconcile();
       });
     }
   }
 
-  private void settle() {
+  private void reconcile() {
     if (latest.gossipKeys().isEmpty()) {
       membership.end();
       announcements = new Announcements();
@@ -53,7 +53,7 @@ public final class WorkerGossip implements NetworksListener {
     membership.memberFor(engines).ifPresent(gossip -> {
       gossip.keys(GossipKeys.of(latest.gossipKeys()));
       gossip.engines(engines.addresses());
-      gossip.announce(announcements.follow(latest));
+      gossip.announce(announcements.update(latest));
     });
   }
 
@@ -61,7 +61,7 @@ public final class WorkerGossip implements NetworksListener {
   public void close() {
     if (chosen) {
       update(ClusterNetworks.NOTHING);
-      CompletableFuture.runAsync(() -> {}, loop).completeOnTimeout(null, LONGEST_LEAVING_SECONDS, TimeUnit.SECONDS).join();
+      CompletableFuture.runAsync(() -> {}, loop).completeOnTimeout(null, LEAVE_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
     loop.close();
   }

@@ -34,7 +34,7 @@ public final class LeaveCoordinator {
 
   private static final Logger log = LoggerFactory.getLogger(LeaveCoordinator.class);
   private static final int DEMOTION_SECONDS = 30;
-  private static final int END_TASKS_SECONDS = 60;
+  private static final int STOP_TASKS_SECONDS = 60;
 
   /**
    * A progress message for the caller.
@@ -71,16 +71,16 @@ public final class LeaveCoordinator {
   }
 
   /** As {@link #leave(boolean, Consumer)}, but the node is removed, too. */
-  void leaveForGood(boolean force, Consumer<Progress> listener) {
+  void leaveAndRemove(boolean force, Consumer<Progress> listener) {
     leave(force, listener, this::removeNode);
   }
 
-  private void leave(boolean force, Consumer<Progress> listener, Consumer<Reporter> goodbye) {
+  private void leave(boolean force, Consumer<Progress> listener, Consumer<Reporter> notifyManagers) {
     if (!leaving.compareAndSet(false, true)) {
       throw new Refused("this node is leaving already");
     }
     try {
-      leave(force, new Reporter(listener), goodbye);
+      leave(force, new Reporter(listener), notifyManagers);
     } catch (Refused refused) {
       leaving.set(false);
       throw refused;
@@ -96,11 +96,11 @@ public final class LeaveCoordinator {
     node.end(failure);
   }
 
-  private void leave(boolean force, Reporter report, Consumer<Reporter> goodbye) {
+  private void leave(boolean force, Reporter report, Consumer<Reporter> notifyManagers) {
     if (node.isManager()) {
       OwnManager manager = new OwnManager(node);
       if (!force) {
-        throw new Refused(LeaveRefusal.of(manager.isInTouch(), manager.counts()));
+        throw new Refused(LeaveErrors.of(manager.isInTouch(), manager.counts()));
       }
       stepDown(manager, report);
     }
@@ -108,11 +108,11 @@ public final class LeaveCoordinator {
       throw new Refused("this node is stopping already");
     }
     report.info("stopping the tasks of this node");
-    long seconds = END_TASKS_SECONDS + node.longestGrace().toSeconds();
-    ended(node.endTasks(), seconds).ifPresent(why -> report.warn("tasks did not stop cleanly: " + why));
+    long seconds = STOP_TASKS_SECONDS + node.longestGrace().toSeconds();
+    awaitFailure(node.endTasks(), seconds).ifPresent(reason -> report.warn("tasks did not stop cleanly: " + reason));
     if (!node.isManager()) {
       report.info("notifying the managers");
-      goodbye.accept(report);
+      notifyManagers.accept(report);
     }
     report.info("erasing the state of this node");
     node.erase();
@@ -125,19 +125,19 @@ public final class LeaveCoordinator {
       return;
     }
     report.info("leaving the managers");
-    Optional<String> failure = manager.demote().or(() -> ended(node.becomesWorker(), DEMOTION_SECONDS));
-    failure.ifPresent(why -> report.warn("the other managers have not removed this one and may count it as lost ("
-        + why + "): once they have quorum, check there with 'swarmctl node ls', then 'swarmctl node demote "
+    Optional<String> failure = manager.demote().or(() -> awaitFailure(node.becomesWorker(), DEMOTION_SECONDS));
+    failure.ifPresent(reason -> report.warn("the other managers have not removed this one and may count it as lost ("
+        + reason + "): once they have quorum, check there with 'swarmctl node ls', then 'swarmctl node demote "
         + node.nodeId() + "' and 'swarmctl node rm " + node.nodeId() + "'"));
   }
 
   private void removeNode(Reporter report) {
-    notifier.removeNode(node.nodeId()).ifPresent(why -> report.warn("this node stays listed ("
-        + why + "): have a manager remove it by 'swarmctl node rm --force " + node.nodeId() + "'"));
+    notifier.removeNode(node.nodeId()).ifPresent(reason -> report.warn("this node stays listed ("
+        + reason + "): have a manager remove it by 'swarmctl node rm --force " + node.nodeId() + "'"));
   }
 
   /** Waits for the work; returns the reason if it failed. */
-  private static Optional<String> ended(CompletableFuture<Void> work, long seconds) {
+  private static Optional<String> awaitFailure(CompletableFuture<Void> work, long seconds) {
     try {
       work.orTimeout(seconds, TimeUnit.SECONDS).join();
       return Optional.empty();
@@ -166,7 +166,7 @@ public final class LeaveCoordinator {
 
     private static final int CALL_SECONDS = 10;
     /** Retries on conflicts: others, such as status reports, may update the node at the same time. */
-    private static final int TRIES = 5;
+    private static final int MAX_ATTEMPTS = 5;
 
     private final LeavingNode node;
     private final Optional<ControlGrpc.ControlBlockingStub> control;
@@ -202,9 +202,9 @@ public final class LeaveCoordinator {
       if (control.isEmpty()) {
         return Optional.of("this manager has no leader");
       }
-      for (int left = TRIES; ; left--) {
+      for (int left = MAX_ATTEMPTS; ; left--) {
         try {
-          wantWorker();
+          requestWorkerRole();
           return Optional.empty();
         } catch (StatusRuntimeException refused) {
           if (left == 1 || !isOutOfSequence(refused)) {
@@ -214,7 +214,7 @@ public final class LeaveCoordinator {
       }
     }
 
-    private void wantWorker() {
+    private void requestWorkerRole() {
       Node stored = call().getNode(GetNodeRequest.newBuilder().setNodeId(node.nodeId()).build()).getNode();
       if (stored.getSpec().getDesiredRole() != NodeRole.WORKER) {
         call().updateNode(UpdateNodeRequest.newBuilder()
@@ -233,7 +233,7 @@ public final class LeaveCoordinator {
    * Docker Engine's messages for a manager that is asked to leave without force (docs/reference/identity/members.md, section 17).
    * Pure.
    */
-  static final class LeaveRefusal {
+  static final class LeaveErrors {
 
     private static final String MANAGER =
         "You are attempting to leave the swarm on a node that is participating as a manager. ";
@@ -242,20 +242,20 @@ public final class LeaveCoordinator {
     private static final String CONSENSUS = "The only way to restore a swarm that has lost consensus is to reinitialize it "
         + "with `--force-new-cluster`. Use `--force` to suppress this message.";
 
-    private LeaveRefusal() {}
+    private LeaveErrors() {}
 
     /**
-     * @param leads whether the node's own manager has a leader
+     * @param hasLeader whether the node's own manager has a leader
      * @param counts the number of managers, if known
      */
-    static String of(boolean leads, Optional<ManagerCounts> counts) {
-      if (!leads) {
+    static String of(boolean hasLeader, Optional<ManagerCounts> counts) {
+      if (!hasLeader) {
         return SwarmRefusal.LEAVES_MANAGERS.text();
       }
       if (counts.filter(ManagerCounts::isLastManager).isPresent()) {
         return MANAGER + LAST;
       }
-      return MANAGER + counts.filter(ManagerCounts::losesQuorum).map(LeaveRefusal::quorum).orElse("") + CONSENSUS;
+      return MANAGER + counts.filter(ManagerCounts::losesQuorum).map(LeaveErrors::quorum).orElse("") + CONSENSUS;
     }
 
     private static String quorum(ManagerCounts counts) {

@@ -71,7 +71,7 @@ public final class NodeSocket implements AutoCloseable {
 
     private void run(LeaveSwarmRequest request, StreamObserver<LeaveSwarmProgress> observer) {
       try {
-        departure.leaveForGood(request.getForce(), progress -> observer.onNext(
+        departure.leaveAndRemove(request.getForce(), progress -> observer.onNext(
             LeaveSwarmProgress.newBuilder().setText(progress.text()).setWarning(progress.warning()).build()));
         observer.onCompleted();
         departure.end(Optional.empty());

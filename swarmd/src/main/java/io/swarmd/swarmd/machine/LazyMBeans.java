@@ -30,16 +30,16 @@ public final class LazyMBeans extends MBeanServerBuilder {
   @Override
   public MBeanServer newMBeanServer(String domain, MBeanServer outer, MBeanServerDelegate delegate) {
     return (MBeanServer) Proxy.newProxyInstance(LazyMBeans.class.getClassLoader(), new Class<?>[] {MBeanServer.class},
-        new Waiting(super.newMBeanServer(domain, outer, delegate)));
+        new DeferringHandler(super.newMBeanServer(domain, outer, delegate)));
   }
 
-  private static final class Waiting implements InvocationHandler {
+  private static final class DeferringHandler implements InvocationHandler {
 
     private final MBeanServer server;
     private final Map<ObjectName, Object> beans = new LinkedHashMap<>();
-    private boolean looked;
+    private boolean initialized;
 
-    private Waiting(MBeanServer server) {
+    private DeferringHandler(MBeanServer server) {
       this.server = server;
     }
 
@@ -49,15 +49,15 @@ public final class LazyMBeans extends MBeanServerBuilder {
         case "registerMBean" -> register(arguments[0], (ObjectName) arguments[1]);
         case "unregisterMBean" -> unregister((ObjectName) arguments[0]);
         default -> {
-          look();
-          yield passOn(method, arguments);
+          initialize();
+          yield forward(method, arguments);
         }
       };
     }
 
     private synchronized ObjectInstance register(Object bean, ObjectName name) throws Exception {
-      if (looked || bean == null || name == null || beans.containsKey(name)) {
-        look();
+      if (initialized || bean == null || name == null || beans.containsKey(name)) {
+        initialize();
         return server.registerMBean(bean, name);
       }
       beans.put(name, bean);
@@ -66,20 +66,20 @@ public final class LazyMBeans extends MBeanServerBuilder {
 
     private synchronized Object unregister(ObjectName name) throws Exception {
       if (beans.remove(name) == null) {
-        look();
+        initialize();
         server.unregisterMBean(name);
       }
       return null;
     }
 
-    private synchronized void look() throws Exception {
-      looked = true;
+    private synchronized void initialize() throws Exception {
+      initialized = true;
       for (ObjectName name : beans.keySet().toArray(ObjectName[]::new)) {
         server.registerMBean(beans.remove(name), name);
       }
     }
 
-    private Object passOn(Method method, Object[] arguments) throws Throwable {
+    private Object forward(Method method, Object[] arguments) throws Throwable {
       try {
         return method.invoke(server, arguments);
       } catch (InvocationTargetException failure) {

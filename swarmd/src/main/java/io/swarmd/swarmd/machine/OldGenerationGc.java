@@ -19,8 +19,8 @@ public final class OldGenerationGc {
   private static final Logger log = LoggerFactory.getLogger(OldGenerationGc.class);
   /** The serial collector's name for the memory of old objects. Other collectors clean it while the program runs. */
   private static final String OLD_OBJECTS = "Tenured Gen";
-  private static final long LEAST = 192L << 20;
-  private static final int GROWTH = 3;
+  private static final long MIN_THRESHOLD_BYTES = 192L << 20;
+  private static final int GROWTH_FACTOR = 3;
   private static final int START_SECONDS = 10;
 
   private OldGenerationGc() {}
@@ -48,6 +48,6 @@ public final class OldGenerationGc {
 
   /** How many bytes old objects may take, given the bytes in use after the last collection. */
   static long bound(long used, long max) {
-    return Math.min(Math.max(LEAST, GROWTH * used), max);
+    return Math.min(Math.max(MIN_THRESHOLD_BYTES, GROWTH_FACTOR * used), max);
   }
 }

@@ -21,19 +21,19 @@ public final class StartUpMemory {
   private static final Logger log = LoggerFactory.getLogger(StartUpMemory.class);
   private static final Path MAPPINGS = Path.of("/proc/self/smaps");
   /** Java continues to optimize the code of the start, and the C library keeps the memory that this takes. */
-  private static final int[] REST_SECONDS = {2, 4, 8, 16, 32, 64};
+  private static final int[] DELAY_SECONDS = {2, 4, 8, 16, 32, 64};
   private static final long DONTNEED = 4;
 
   private StartUpMemory() {}
 
   /** Does so on its own thread, shortly after the start has ended, and again in the following minute. */
-  public static void giveBackAfter(CompletableFuture<?> start) {
-    for (int seconds : REST_SECONDS) {
-      start.thenRunAsync(StartUpMemory::giveBack, CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS));
+  public static void releaseAfter(CompletableFuture<?> start) {
+    for (int seconds : DELAY_SECONDS) {
+      start.thenRunAsync(StartUpMemory::release, CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS));
     }
   }
 
-  static void giveBack() {
+  static void release() {
     try {
       // Only GNU's C library keeps freed memory.
       CFunction.named("malloc_trim")
@@ -49,7 +49,7 @@ public final class StartUpMemory {
   private static void dropPagesOfFiles() throws IOException {
     CFunction advise = CFunction.named("madvise").orElseThrow();
     for (Mapping mapping : Mapping.of(Files.readAllLines(MAPPINGS))) {
-      if (mapping.isOnlyRead()) {
+      if (mapping.isCleanReadOnly()) {
         long refused = advise.call(mapping.start(), mapping.length(), DONTNEED);
         log.trace("{}: {}", mapping, refused);
       }
@@ -59,12 +59,12 @@ public final class StartUpMemory {
   /**
    * A mapping of the process's memory, as Linux reports it.
    *
-   * @param ownKib the part that is in no file, in KiB
+   * @param anonymousKib the part that is in no file, in KiB
    */
-  record Mapping(long start, long end, String access, String file, long ownKib) {
+  record Mapping(long start, long end, String access, String file, long anonymousKib) {
 
     private static final Pattern HEAD = Pattern.compile("([0-9a-f]+)-([0-9a-f]+) (\\S{4}) \\S+ \\S+ \\d+ *(.*)");
-    private static final Pattern OWN = Pattern.compile("Anonymous: +(\\d+) kB");
+    private static final Pattern ANONYMOUS = Pattern.compile("Anonymous: +(\\d+) kB");
 
     /** All mappings, from the lines of {@code /proc/self/smaps}: a header line each, followed by its values. */
     static List<Mapping> of(List<String> lines) {
@@ -72,7 +72,7 @@ public final class StartUpMemory {
       Matcher head = HEAD.matcher("");
       for (String line : lines) {
         if (line.startsWith("Anonymous:")) {
-          Matcher own = OWN.matcher(line);
+          Matcher own = ANONYMOUS.matcher(line);
           if (own.matches()) {
             all.add(new Mapping(Long.parseUnsignedLong(head.group(1), 16),
                 Long.parseUnsignedLong(head.group(2), 16), head.group(3), head.group(4), Long.parseLong(own.group(1))));
@@ -87,8 +87,8 @@ public final class StartUpMemory {
     }
 
     /** Whether all of it can be read from its file again: nobody has written to it, nor can. */
-    boolean isOnlyRead() {
-      return file.startsWith("/") && access.startsWith("r-") && ownKib == 0;
+    boolean isCleanReadOnly() {
+      return file.startsWith("/") && access.startsWith("r-") && anonymousKib == 0;
     }
 
     long length() {

@@ -92,11 +92,11 @@ public final class Manager implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Manager.class);
   private static final int STOP_SECONDS = 8;
-  private static final int LAST_ANSWERS_SECONDS = 1;
+  private static final int DRAIN_SECONDS = 1;
   /** An election would take about as long, so waiting longer for a transfer is useless. */
   private static final int HAND_OVER_SECONDS = 2;
   /** Several elections long: a manager that has seen no leader for this time is isolated, or no longer a member. */
-  private static final Duration OUT_OF_TOUCH = Duration.ofSeconds(5);
+  private static final Duration ISOLATION_TIMEOUT = Duration.ofSeconds(5);
 
   private final Environment environment;
   private final OwnedLoops loops;
@@ -141,7 +141,7 @@ public final class Manager implements AutoCloseable {
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
           settings.self(), backups, Optional.of(backups.keeperIn(settings.directory().path())::keep)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
-      volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::ask);
+      volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::query);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
       engines = undo.keep(new EngineGossip(environment, store, parts.networks(),
           GossipMembers.ofManager(environment, settings.remote(), settings.advertised())).start());
@@ -212,10 +212,10 @@ public final class Manager implements AutoCloseable {
     return Stream.of(parts.services(connections.lookup), connections.services(), auditServices, volumeServices,
             ServerReflection.services(), List.of(localHealth, new ReplicaService(store::replicated, store::leading)))
         .flatMap(List::stream)
-        .<BindableService>map(service -> behind(proxy, service)).toList();
+        .<BindableService>map(service -> intercepted(proxy, service)).toList();
   }
 
-  private BindableService behind(ServerInterceptor proxy, BindableService service) {
+  private BindableService intercepted(ServerInterceptor proxy, BindableService service) {
     ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, parts.access(), proxy, audited);
     return () -> intercepted;
   }
@@ -239,9 +239,9 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Whether there is a leader, or was one until just now. */
-  boolean isInTouch() {
+  boolean hasRecentLeader() {
     return raft.group().leaderlessSinceNanos()
-        .map(since -> environment.monotonicNanos() - since < OUT_OF_TOUCH.toNanos()).orElse(true);
+        .map(since -> environment.monotonicNanos() - since < ISOLATION_TIMEOUT.toNanos()).orElse(true);
   }
 
   /** Its current view of the cluster. */
@@ -306,12 +306,12 @@ public final class Manager implements AutoCloseable {
     handOver();
     leadership.stop().orTimeout(STOP_SECONDS, TimeUnit.SECONDS).exceptionally(late -> null).join();
     engines.close();
-    parts.endStreams();
+    parts.closeStreams();
     connections.close();
     remote.shutdown();
     control.close();
     boolean interrupted = awaitRemote();
-    endLog();
+    closeLog();
     // Calls that ended with the log finish in a moment. A node that connected at the last moment may take longer.
     interrupted |= awaitRemote();
     remote.shutdownNow();
@@ -325,7 +325,7 @@ public final class Manager implements AutoCloseable {
   /** Returns and clears the thread's interrupt status, with which the log could not flush its files. */
   private boolean awaitRemote() {
     try {
-      remote.awaitTermination(LAST_ANSWERS_SECONDS, TimeUnit.SECONDS);
+      remote.awaitTermination(DRAIN_SECONDS, TimeUnit.SECONDS);
       return Thread.interrupted();
     } catch (InterruptedException interrupted) {
       return true;
@@ -333,7 +333,7 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Also ends the streams of the other managers and those forwarded to the leader, and not earlier. */
-  private void endLog() {
+  private void closeLog() {
     links.close();
     try {
       raft.close();
@@ -361,11 +361,11 @@ public final class Manager implements AutoCloseable {
     private final ImageLookup lookup;
     private final VolumeMovesService moves;
 
-    /** @param lasting environment for parts that live as long as the manager */
-    ConnectionParts(Environment environment, Environment lasting, Store store, ManagerGroup group, Path controlSocket) {
+    /** @param longLived environment for parts that live as long as the manager */
+    ConnectionParts(Environment environment, Environment longLived, Store store, ManagerGroup group, Path controlSocket) {
       this.environment = environment;
       this.leader = ControlSocket.ownChannel(controlSocket).build();
-      this.connections = new TaskConnectionsService(lasting, store, group, nodeCalls::get, leader, ConnectionLimits.standard());
+      this.connections = new TaskConnectionsService(longLived, store, group, nodeCalls::get, leader, ConnectionLimits.standard());
       this.rpc = connections.rpc();
       this.images = new ImagesService(store, rpc);
       this.lookup = new NodeImageLookup(environment, store, ImageCalls.over(rpc));

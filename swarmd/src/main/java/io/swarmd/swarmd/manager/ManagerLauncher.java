@@ -46,26 +46,27 @@ import org.slf4j.LoggerFactory;
  *
  * @param remote where the remote API listens, with the actual port
  * @param onLocked called when the node's key, unencrypted until then, was locked
- * @param alone whether the first manager launched continues without the others; false from then on
+ * @param forceNew whether the first manager launched continues without the others; false from then on
  */
 public record ManagerLauncher(Environment environment, Metrics metrics, Options options, HostAndPort remote,
     StateDirectory directory, NodeIdentity identity, KnownManagers managers,
-    Runnable onLocked, AtomicBoolean alone) implements RunningManager.Launch {
+    Runnable onLocked, AtomicBoolean forceNew) implements RunningManager.Launch {
 
   @Override
   public RunningManager launch(Consumer<Throwable> failed) {
     HostAndPort advertised = advertised();
     ClusterSettings cluster = new ClusterSettings(options.heartbeatTick, options.electionTick,
         options.pools.addressPool, options.pools.maskLength, options.pools.dataPathPort,
-        directory.certificates().readKey().lock(), options.externals());
-    ManagerStart start = new ManagerStart(directory, identity, managers, alone.get(), !options.externalCa.isEmpty());
-    new DuplicateMemberCheck(identity).refuse(new ManagerListFile(directory.managerList()).read(), advertised.toString());
+        directory.certificates().readKey().lock(), options.externalCas());
+    ManagerStart start = new ManagerStart(directory, identity, managers, forceNew.get(), !options.externalCa.isEmpty());
+    new DuplicateMemberCheck(identity).rejectIfRunning(new ManagerListFile(directory.managerList()).read(),
+        advertised.toString());
     Manager manager = Manager.start(environment, metrics, new ManagerSettings(directory, identity, start.keys(),
         remote, advertised, Path.of(options.listenControlApi), start.logStart(), cluster,
         options.availability(), options.allocation.settings(), Duration.ofDays(options.recovery.lateRenewal), onLocked, failed,
         options.audit.syslog(options.hostname.isEmpty() ? MachineDescription.hostname() : options.hostname),
         new SecretDrivers(options.secretDriverDirectory, options::engineAddress)));
-    alone.set(false);
+    forceNew.set(false);
     AdvertisedAddress address = AdvertisedAddress.keep(environment, identity, manager.group(), advertised.toString());
     return new Launched(manager, start.joinGroup(manager.group(), advertised.toString(), environment), address);
   }
@@ -92,8 +93,8 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
   private record Launched(Manager manager, CompletableFuture<?> joined, AdvertisedAddress address) implements RunningManager {
 
     @Override
-    public boolean isInTouch() {
-      return manager.isInTouch();
+    public boolean hasRecentLeader() {
+      return manager.hasRecentLeader();
     }
 
     @Override
@@ -132,12 +133,12 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
      * @param advertised this manager's address from now on
      * @throws IdentityException with one line, when a process with this identity answers at one of them
      */
-    void refuse(List<KnownManager> remembered, String advertised) {
+    void rejectIfRunning(List<KnownManager> remembered, String advertised) {
       String self = identity.current().nodeId();
       TreeSet<String> addresses = new TreeSet<>(List.of(advertised));
       remembered.stream().filter(manager -> manager.nodeId().equals(self)).map(KnownManager::address)
           .forEach(addresses::add);
-      addresses.stream().filter(address -> answers(self, address)).findFirst().ifPresent(taken -> {
+      addresses.stream().filter(address -> responds(self, address)).findFirst().ifPresent(taken -> {
         throw new IdentityException("node " + self + " runs already, at " + taken + ": two managers with one identity, "
             + "perhaps a copied state directory, would harm the quorum; stop that one, or empty this state directory and "
             + "join again");
@@ -145,7 +146,7 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
     }
 
     /** Only a process with this node's key can complete the handshake, whatever it answers then. */
-    private boolean answers(String self, String address) {
+    private boolean responds(String self, String address) {
       if (!isListening(HostAndPort.parse(address))) {
         return false;
       }
@@ -186,7 +187,7 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
     private final ManagerGroup group;
     private final String address;
     private final ManagerJoin join;
-    private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean updating = new AtomicBoolean();
     private volatile boolean closed;
 
     private AdvertisedAddress(ManagerGroup group, String address, ManagerJoin join) {
@@ -199,15 +200,15 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
     static AdvertisedAddress keep(Environment environment, NodeIdentity identity, ManagerGroup group, String address) {
       AdvertisedAddress kept = new AdvertisedAddress(group, address, new ManagerJoin(environment,
           new ChannelJoinCall(() -> NodeChannels.toManager(identity, address).build())));
-      group.onChange(kept::look);
-      kept.look();
+      group.onChange(kept::checkAddress);
+      kept.checkAddress();
       return kept;
     }
 
-    private void look() {
-      if (!closed && isListedElsewhere() && asking.compareAndSet(false, true)) {
+    private void checkAddress() {
+      if (!closed && isListedElsewhere() && updating.compareAndSet(false, true)) {
         join.join(address, TIMEOUT).whenComplete((answer, failure) -> {
-          asking.set(false);
+          updating.set(false);
           if (failure == null) {
             log.info("this manager's address is now {}", address);
           } else {

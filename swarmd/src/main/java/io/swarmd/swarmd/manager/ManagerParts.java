@@ -92,7 +92,7 @@ final class ManagerParts implements AutoCloseable {
       SecretProvider secretDrivers) {}
 
   private final Environment environment;
-  private final Environment lasting;
+  private final Environment longLived;
   private final Metrics metrics;
   private final Store store;
   private final ManagerGroup group;
@@ -102,46 +102,46 @@ final class ManagerParts implements AutoCloseable {
   private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
   private final CurrentDispatcher dispatcher;
   private final AtomicReference<Optional<LogBroker>> logBroker = new AtomicReference<>(Optional.empty());
-  private final CfsslAuthorities externals;
+  private final CfsslAuthorities externalCas;
   private final WatchService watches;
   private final AccessCheck access;
   private final NetworkFeed networks;
   private final UsageTracker usage;
   /** For loops that one change wakes together: they share a thread while they have little to do. */
-  private final Environment together;
+  private final Environment sharedThread;
   private final Optional<BackupService.Keeper> keeper;
   private final List<ManagerFeature> features;
 
   /**
    * The parts of one manager.
    *
-   * @param lasting for what lives as long as the manager; its loops are closed with it
+   * @param longLived for what lives as long as the manager; its loops are closed with it
    * @param barrier done when all that was committed before is in the store
    * @param keeper empty without a state directory
    */
-  ManagerParts(Environment environment, Environment lasting, Metrics metrics, Store store, ManagerGroup group,
+  ManagerParts(Environment environment, Environment longLived, Metrics metrics, Store store, ManagerGroup group,
       Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, Optional<BackupService.Keeper> keeper) {
     this.environment = environment;
-    this.lasting = lasting;
+    this.longLived = longLived;
     this.metrics = metrics;
     this.store = store;
     this.group = group;
     this.barrier = barrier;
     this.self = self;
     this.keeper = keeper;
-    this.externals = new CfsslAuthorities(self.identity());
-    this.watches = new WatchService(lasting, store);
-    this.together = new SharedLoop(lasting, "loops");
-    this.access = new AccessCheck(together, store);
+    this.externalCas = new CfsslAuthorities(self.identity());
+    this.watches = new WatchService(longLived, store);
+    this.sharedThread = new SharedLoop(longLived, "loops");
+    this.access = new AccessCheck(sharedThread, store);
     this.dispatcher = new CurrentDispatcher(() -> store.leading().isPresent());
-    store.onLeadership(together.newLoop("leadership-lost"), leading -> {
+    store.onLeadership(sharedThread.newLoop("leadership-lost"), leading -> {
       if (leading.isEmpty()) {
-        dispatcher.lost();
+        dispatcher.leadershipLost();
       }
     });
-    this.networks = new NetworkFeed(together, store, NetworkLimits.standard());
-    this.usage = new UsageTracker(lasting, store);
-    RoutesFeature routes = new RoutesFeature(new AcmeAuthorities(), usage.doors()::addTo);
+    this.networks = new NetworkFeed(sharedThread, store, NetworkLimits.standard());
+    this.usage = new UsageTracker(longLived, store);
+    RoutesFeature routes = new RoutesFeature(new AcmeAuthorities(), usage.proxies()::addTo);
     this.features = List.of(routes, backups, new AlertsFeature(new HttpWebhook(workers), List.of(routes, backups)));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
@@ -150,15 +150,15 @@ final class ManagerParts implements AutoCloseable {
   /** The services of both the remote port and the control socket. */
   List<BindableService> services(ImageLookup images) {
     WaitingService waiting = new WaitingService(store, workers, RouteHealth::advice);
-    ManagerContext context = new ManagerContext(lasting, store, group, workers);
+    ManagerContext context = new ManagerContext(longLived, store, group, workers);
     return Stream.concat(features.stream().flatMap(feature -> feature.services(context).stream()), Stream.of(
-        new ControlService(lasting, store, group, workers, externals, waiting::adviseOn, self.secretDrivers()::has, images),
-        new AccessService(lasting, store, group, workers),
+        new ControlService(longLived, store, group, workers, externalCas, waiting::adviseOn, self.secretDrivers()::has, images),
+        new AccessService(longLived, store, group, workers),
         watches,
-        new LoginService(lasting, store, group, workers),
-        new ResourceAllocatorService(lasting, store, group, workers),
+        new LoginService(longLived, store, group, workers),
+        new ResourceAllocatorService(longLived, store, group, workers),
         new RootService(store),
-        new NodeCertificateService(store, lasting, self.lateRenewal()),
+        new NodeCertificateService(store, longLived, self.lateRenewal()),
         new DispatcherService(dispatcher, () -> Optional.of(self.advertised().toString()), workers),
         new LogsService(logBroker::get, workers),
         new LogBrokerService(logBroker::get, workers),
@@ -173,9 +173,9 @@ final class ManagerParts implements AutoCloseable {
 
   /** The services for local volumes, which both serve too. */
   List<BindableService> volumeServices(VolumeNodes nodes) {
-    return List.of(new LocalVolumesService(lasting, store, group, workers, nodes,
+    return List.of(new LocalVolumesService(longLived, store, group, workers, nodes,
             (volume, view) -> BackedUpVolumes.status(volume, view, environment.now())),
-        new VolumeHomesService(lasting, store, group, workers, nodes));
+        new VolumeHomesService(longLived, store, group, workers, nodes));
   }
 
   /** Intercepts every service, after the leader proxy: the manager that handles a call checks it. */
@@ -186,16 +186,16 @@ final class ManagerParts implements AutoCloseable {
   /** The services of the remote port only, which only other nodes call. */
   List<BindableService> remoteServices() {
     return List.of(new RaftMembershipService(membership), new RaftService(group),
-        new FarewellService(lasting, store, group, workers));
+        new FarewellService(longLived, store, group, workers));
   }
 
   /** @param drivers create cluster volumes */
   List<Leadership.Part> leaderParts(DriverControllers drivers, TaskCommands commands, ImagesOnNodes images) {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
-        new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externals, self.allocation(),
+        new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externalCas, self.allocation(),
         drivers.whileLeading(store), commands, usage, usage.requests(), images);
-    for (LeaderLoop loop : LeaderLoop.all(environment, together, group, settings, features)) {
+    for (LeaderLoop loop : LeaderLoop.all(environment, sharedThread, group, settings, features)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }
     // Start the broker before the dispatcher, so that a node with a session finds it.
@@ -211,7 +211,7 @@ final class ManagerParts implements AutoCloseable {
   }
 
   private AutoCloseable startRoles(long term) {
-    RoleManager roles = new RoleManager(together, store, group, term);
+    RoleManager roles = new RoleManager(sharedThread, store, group, term);
     roles.start();
     return roles;
   }
@@ -239,7 +239,7 @@ final class ManagerParts implements AutoCloseable {
   }
 
   /** Closes the streams that would delay server shutdown. */
-  void endStreams() {
+  void closeStreams() {
     watches.endStreams();
     networks.endStreams();
     membership.close();
@@ -248,7 +248,7 @@ final class ManagerParts implements AutoCloseable {
   /** Call this after the servers have stopped, as their last responses need the workers. */
   @Override
   public void close() {
-    externals.close();
+    externalCas.close();
     workers.shutdown();
   }
 }

@@ -114,7 +114,7 @@ public final class ManagerSupervisor implements AutoCloseable {
   }
 
   private Optional<Running> serving() {
-    return member().filter(now -> now.manager().isInTouch());
+    return member().filter(now -> now.manager().hasRecentLeader());
   }
 
   /** Starts or stops the manager according to the certificate. */

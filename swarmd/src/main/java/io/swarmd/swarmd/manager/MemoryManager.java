@@ -67,30 +67,31 @@ public final class MemoryManager implements AutoCloseable {
   /**
    * Starts the manager; it serves when this returns.
    *
-   * @param founding writes the required objects into an empty store
-   * @param leads called each time this manager leads and has started all of the leader's parts
+   * @param initialObjects writes the required objects into an empty store
+   * @param onLeading called each time this manager leads and has started all of the leader's parts
    */
-  public MemoryManager(Environment environment, NodeIdentity identity, Connections place, InitialObjects founding,
-      Runnable leads) {
+  public MemoryManager(Environment environment, NodeIdentity identity, Connections connections, InitialObjects initialObjects,
+      Runnable onLeading) {
     CleanupStack undo = new CleanupStack();
     try {
       loops = undo.keep(new OwnedLoops(environment));
-      log = undo.keep(place.log());
+      log = undo.keep(connections.log());
       store = undo.keep(LocalStore.start(environment, log, Metrics.NONE));
-      parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, place.group(), store::readBarrier,
+      parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, connections.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), BackupsFeature.withoutStorage(), Optional.empty()));
       List<Leadership.Part> leading = new ArrayList<>(
           parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {
-        leads.run();
+        onLeading.run();
         return () -> {};
       }));
       leadership = undo.keep(new Leadership(environment, store,
-          () -> store.update(transaction -> writeMissing(transaction, founding, environment.random())), leading));
-      ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, place.group(), place.others());
-      services().forEach(service -> place.server().addService(ServerInterceptors.intercept(service, parts.access(), proxy)));
-      server = place.server().build().start();
+          () -> store.update(transaction -> writeMissing(transaction, initialObjects, environment.random())), leading));
+      ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, connections.group(), connections.others());
+      services().forEach(service -> connections.server().addService(ServerInterceptors.intercept(service, parts.access(),
+          proxy)));
+      server = connections.server().build().start();
     } catch (IOException failed) {
       undo.all();
       throw new UncheckedIOException(failed);
@@ -100,9 +101,9 @@ public final class MemoryManager implements AutoCloseable {
     }
   }
 
-  private static Void writeMissing(Transaction transaction, InitialObjects founding, RandomGenerator random) {
+  private static Void writeMissing(Transaction transaction, InitialObjects initialObjects, RandomGenerator random) {
     if (transaction.version() == 0) {
-      founding.accept(transaction);
+      initialObjects.accept(transaction);
       FirstNetworks.writeIngress(transaction, random);
       FirstNetworks.writePredefined(transaction, random);
     }
@@ -126,7 +127,7 @@ public final class MemoryManager implements AutoCloseable {
   @Override
   public void close() {
     leadership.stop().orTimeout(STOP_SECONDS, TimeUnit.SECONDS).exceptionally(late -> null).join();
-    parts.endStreams();
+    parts.closeStreams();
     server.shutdownNow();
     log.close();
     store.close();

@@ -24,7 +24,7 @@ interface RunningManager extends AutoCloseable {
   CompletableFuture<?> joined();
 
   /** Whether it has a leader, or lost one so recently that a new one is to be expected. */
-  boolean isInTouch();
+  boolean hasRecentLeader();
 
   /** Its current view of the cluster. */
   ManagerState state();

@@ -9,7 +9,7 @@ import java.util.Map;
 final class MetricNames {
 
   /** Served from the start, even without measurements; none of them has labels. */
-  static final List<String> SPANS = List.of(
+  static final List<String> TIMERS = List.of(
       "swarm_dispatcher_scheduling_delay_seconds", "swarm_raft_snapshot_latency_seconds",
       "swarm_raft_transaction_latency_seconds", "swarm_store_batch_latency_seconds",
       "swarm_store_lookup_latency_seconds", "swarm_store_memory_store_lock_duration_seconds",

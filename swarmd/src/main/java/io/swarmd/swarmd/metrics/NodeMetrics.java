@@ -39,11 +39,11 @@ public final class NodeMetrics {
    * Starts to serve.
    *
    * @param address empty for none
-   * @param made closes it together with the node
+   * @param cleanup closes it together with the node
    */
-  public static NodeMetrics at(String address, CleanupStack made) {
+  public static NodeMetrics at(String address, CleanupStack cleanup) {
     return new NodeMetrics(address.isEmpty() ? Optional.empty()
-        : Optional.of(made.keep(PrometheusMetrics.serve(HostAndPort.parse(address)))));
+        : Optional.of(cleanup.keep(PrometheusMetrics.serve(HostAndPort.parse(address)))));
   }
 
   /** The recorder for the node's parts. */
@@ -52,13 +52,13 @@ public final class NodeMetrics {
   }
 
   /** Also exports the node's swarm metrics. */
-  public void show(Supplier<NodeCredentials> self, Supplier<Optional<ManagerState>> manager) {
+  public void exportSwarm(Supplier<NodeCredentials> self, Supplier<Optional<ManagerState>> manager) {
     served.ifPresent(metrics -> metrics.add(new SwarmCollector(self, manager)));
   }
 
   /** Also exports the resource usage of the node's tasks, and the free space on the state directory's disk. */
-  public void showUsage(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Supplier<Instant> clock, Path directory) {
-    served.ifPresent(metrics -> metrics.add(new UsageCollector(agent, UsageCollector.LIMIT, clock, directory)));
+  public void exportUsage(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Supplier<Instant> clock, Path directory) {
+    served.ifPresent(metrics -> metrics.add(new UsageCollector(agent, UsageCollector.DEFAULT_TIMEOUT, clock, directory)));
   }
 
   /** Stores the recorded values and serves them at {@code /metrics} in Prometheus' text format. */
@@ -73,7 +73,7 @@ public final class NodeMetrics {
     private final HTTPServer server;
 
     private PrometheusMetrics(HostAndPort address) throws IOException {
-      MetricNames.SPANS.forEach(this::histogram);
+      MetricNames.TIMERS.forEach(this::histogram);
       JvmMetrics.builder().register(registry);
       server = HTTPServer.builder().inetAddress(new InetSocketAddress(address.host(), address.port()).getAddress())
           .port(address.port()).registry(registry).buildAndStart();
@@ -112,8 +112,8 @@ public final class NodeMetrics {
     }
 
     @Override
-    public void time(String name, Duration span, String... labels) {
-      histogram(name, labels).labelValues(values(labels)).observe(span.toNanos() / NANOS_PER_SECOND);
+    public void time(String name, Duration duration, String... labels) {
+      histogram(name, labels).labelValues(values(labels)).observe(duration.toNanos() / NANOS_PER_SECOND);
     }
 
     private Histogram histogram(String name, String... labels) {

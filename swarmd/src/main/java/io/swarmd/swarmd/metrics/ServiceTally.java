@@ -16,33 +16,33 @@ final class ServiceTally {
   /**
    * The published values.
    *
-   * @param wanted desired tasks; empty for a job
-   * @param most the maximum replicas of an autoscaled service
+   * @param desired desired tasks; empty for a job
+   * @param maxReplicas the maximum replicas of an autoscaled service
    * @param restarts tasks that replaced one that had exited on its own
    * @param failures tasks that failed while they should run
    * @param update {@code UNKNOWN} when there was none
    */
-  record Reading(String name, OptionalLong wanted, Optional<Long> most, long running, long restarts, long failures,
+  record Reading(String name, OptionalLong desired, Optional<Long> maxReplicas, long running, long restarts, long failures,
       UpdateState update) {}
 
-  static final Service GONE = Service.getDefaultInstance();
+  static final Service REMOVED = Service.getDefaultInstance();
 
-  private Service service = GONE;
+  private Service service = REMOVED;
   private long live;
   private long running;
   private long restarts;
   private long failures;
 
-  void is(Service now) {
+  void setService(Service now) {
     // A stopped service has no desired tasks.
     service = EffectiveService.of(now);
   }
 
   boolean exists() {
-    return service != GONE;
+    return service != REMOVED;
   }
 
-  boolean isOver() {
+  boolean isObsolete() {
     return !exists() && live == 0;
   }
 
@@ -67,11 +67,11 @@ final class ServiceTally {
   }
 
   Reading read() {
-    return new Reading(service.getSpec().getAnnotations().getName(), wanted(), Scaling.of(service.getSpec()).map(Scaling::max),
+    return new Reading(service.getSpec().getAnnotations().getName(), desired(), Scaling.of(service.getSpec()).map(Scaling::max),
         running, restarts, failures, service.getUpdateStatus().getState());
   }
 
-  private OptionalLong wanted() {
+  private OptionalLong desired() {
     return switch (ServiceMode.of(service)) {
       case REPLICATED -> OptionalLong.of(service.getSpec().getReplicated().getReplicas());
       case GLOBAL -> OptionalLong.of(live);

@@ -40,11 +40,11 @@ import java.util.stream.Stream;
 public final class SwarmCollector implements MultiCollector {
 
   /** The parts of a node's own manager that are needed here. */
-  public record ManagerState(StoreView cluster, boolean leads, SwarmTally tally) {
+  public record ManagerState(StoreView cluster, boolean isLeader, SwarmTally tally) {
 
     /** Without a tally that follows the cluster. */
-    public static ManagerState once(StoreView cluster, boolean leads) {
-      return new ManagerState(cluster, leads, SwarmTally.of(cluster));
+    public static ManagerState once(StoreView cluster, boolean isLeader) {
+      return new ManagerState(cluster, isLeader, SwarmTally.of(cluster));
     }
   }
 
@@ -63,9 +63,9 @@ public final class SwarmCollector implements MultiCollector {
     Optional<ManagerState> now = manager.get();
     Optional<StoreView> cluster = now.map(ManagerState::cluster);
     SwarmTally.Reading tally = now.map(ManagerState::tally).orElseGet(SwarmTally::new).read();
-    boolean leads = now.filter(ManagerState::leads).isPresent();
-    List<ServiceTally.Reading> services = leads ? tally.services() : List.of();
-    Optional<StoreView> led = cluster.filter(view -> leads);
+    boolean isLeader = now.filter(ManagerState::isLeader).isPresent();
+    List<ServiceTally.Reading> services = isLeader ? tally.services() : List.of();
+    Optional<StoreView> led = cluster.filter(view -> isLeader);
     List<RouteStatus> routes = led
         .flatMap(view -> UnreadableRecordException.skipping(() -> new RouteHealth(view, Instant.now()).routes()))
         .orElse(List.of());
@@ -75,33 +75,33 @@ public final class SwarmCollector implements MultiCollector {
         .flatMap(resource -> VolumeBackup.of(resource).stream()).filter(VolumeBackupState::hasPlan).toList();
     return MetricSnapshots.of(
         gauge("swarm_volume_backup_problem", volumes.stream().map(state ->
-            point(Labels.of("volume", state.getVolume()), VolumeBackup.trouble(state, Instant.now()).isEmpty() ? 0 : 1))),
+            point(Labels.of("volume", state.getVolume()), VolumeBackup.problem(state, Instant.now()).isEmpty() ? 0 : 1))),
         gauge("swarm_manager_backup_problem", backups.stream().collect(Collectors.toMap(SwarmBackupRecord::describe,
                 place -> SwarmBackupRecord.problem(place, Instant.now()).isPresent() ? 1 : 0, Math::max))
             .entrySet().stream().map(place -> point(Labels.of("place", place.getKey()), place.getValue()))),
         gauge("swarm_route_problem", routes.stream().map(route -> point(of(route), route.getProblem().isEmpty() ? 0 : 1))),
         gauge("swarm_route_certificate_expiry_seconds", routes.stream().filter(RouteStatus::hasExpiresAt)
             .map(route -> point(of(route), (double) route.getExpiresAt().getSeconds()))),
-        gauge("swarm_team_used", led.map(Teams::uses).orElse(Map.of()).entrySet().stream().flatMap(team ->
+        gauge("swarm_team_used", led.map(Teams::usageByTeam).orElse(Map.of()).entrySet().stream().flatMap(team ->
             ofTeam(team.getKey(), team.getValue().nanoCpus(), team.getValue().memoryBytes(), team.getValue().tasks()))),
         gauge("swarm_team_quota", led.flatMap(Teams::policy).stream().flatMap(policy -> policy.message().getTeamsList().stream())
             .flatMap(team -> ofTeam(team.getName(), team.getQuota().getNanoCpus(), team.getQuota().getMemoryBytes(),
                 team.getQuota().getTasks())).filter(point -> point.getValue() > 0)),
         gauge("swarm_node_info", point(Labels.of("swarm_id", node.organization(), "node_id", node.nodeId()), 1)),
         gauge("swarm_node_manager", point(Labels.EMPTY, now.isPresent() ? 1 : 0)),
-        gauge("swarm_manager_leader", point(Labels.EMPTY, leads ? 1 : 0)),
+        gauge("swarm_manager_leader", point(Labels.EMPTY, isLeader ? 1 : 0)),
         gauge("swarm_manager_nodes", byState(NodeStatus.State.values(), tally.nodes())),
         gauge("swarm_manager_tasks_total", byState(TaskState.values(), tally.tasks())),
         count("swarm_manager_services_total", cluster, Table.SERVICE),
         count("swarm_manager_networks_total", cluster, Table.NETWORK),
         count("swarm_manager_secrets_total", cluster, Table.SECRET),
         count("swarm_manager_configs_total", cluster, Table.CONFIG),
-        gauge("swarm_manager_node_down", (leads ? tally.down() : List.<String>of()).stream().distinct()
+        gauge("swarm_manager_node_down", (isLeader ? tally.down() : List.<String>of()).stream().distinct()
             .map(name -> point(Labels.of("hostname", name), 1))),
-        gauge("swarm_service_tasks_wanted", services.stream().filter(service -> service.wanted().isPresent())
-            .map(service -> point(of(service), (double) service.wanted().getAsLong()))),
+        gauge("swarm_service_tasks_wanted", services.stream().filter(service -> service.desired().isPresent())
+            .map(service -> point(of(service), (double) service.desired().getAsLong()))),
         gauge("swarm_service_tasks_max", services.stream()
-            .flatMap(service -> service.most().stream().map(most -> point(of(service), most.doubleValue())))),
+            .flatMap(service -> service.maxReplicas().stream().map(most -> point(of(service), most.doubleValue())))),
         gauge("swarm_service_tasks_running", services.stream()
             .map(service -> point(of(service), (double) service.running()))),
         gauge("swarm_service_update", services.stream().filter(service -> service.update() != UpdateState.UNKNOWN)

@@ -74,17 +74,17 @@ public final class SwarmTally implements Subscription.Watcher {
           failed.add(Slot.of(old));
         }
         if (!TaskStates.terminal(old) && TaskStates.wanted(old) && hasFailed((Task) updated.object())) {
-          inService(old.getServiceId(), ServiceTally::failed);
+          updateService(old.getServiceId(), ServiceTally::failed);
         }
       } else if (change instanceof Change.Updated<?> updated && updated.old() instanceof Node old) {
         count(old, -1);
       }
-      take(change.object(), change instanceof Change.Deleted<?> ? -1 : 1);
+      countObject(change.object(), change instanceof Change.Deleted<?> ? -1 : 1);
     }
     if (!failed.isEmpty()) {
       committed.changes().stream().filter(Change.Created.class::isInstance).map(Change::object)
           .filter(Task.class::isInstance).map(Task.class::cast).filter(task -> failed.contains(Slot.of(task)))
-          .forEach(task -> inService(task.getServiceId(), ServiceTally::restarted));
+          .forEach(task -> updateService(task.getServiceId(), ServiceTally::restarted));
     }
   }
 
@@ -105,45 +105,46 @@ public final class SwarmTally implements Subscription.Watcher {
     down.clear();
     services.keySet().removeIf(id -> view.get(Table.SERVICE, id).isEmpty());
     services.values().forEach(ServiceTally::recount);
-    view.all(Table.NODE).forEach(node -> take(node, 1));
-    view.all(Table.SERVICE).forEach(service -> take(service, 1));
-    view.all(Table.TASK).forEach(task -> take(task, 1));
+    view.all(Table.NODE).forEach(node -> countObject(node, 1));
+    view.all(Table.SERVICE).forEach(service -> countObject(service, 1));
+    view.all(Table.TASK).forEach(task -> countObject(task, 1));
   }
 
-  private void take(Object object, int by) {
+  private void countObject(Object object, int delta) {
     switch (object) {
-      case Node node -> count(node, by);
-      case Task task -> count(task, by);
-      case Service service -> inService(service.getId(), tally -> tally.is(by > 0 ? service : ServiceTally.GONE));
+      case Node node -> count(node, delta);
+      case Task task -> count(task, delta);
+      case Service service -> updateService(service.getId(), tally -> tally.setService(delta > 0 ? service
+          : ServiceTally.REMOVED));
       default -> { }
     }
   }
 
-  private void count(Node node, int by) {
+  private void count(Node node, int delta) {
     NodeStatus.State state = node.getStatus().getState();
-    nodes.merge(state, by, Integer::sum);
+    nodes.merge(state, delta, Integer::sum);
     if (state != NodeStatus.State.DOWN) {
       return;
     }
-    if (by > 0) {
+    if (delta > 0) {
       down.put(node.getId(), NodeName.of(node));
     } else {
       down.remove(node.getId());
     }
   }
 
-  private void count(Task task, int by) {
-    tasks.merge(task.getStatus().getState(), by, Integer::sum);
+  private void count(Task task, int delta) {
+    tasks.merge(task.getStatus().getState(), delta, Integer::sum);
     if (TaskStates.wanted(task) && !task.getServiceId().isEmpty()) {
-      inService(task.getServiceId(), tally -> tally.count(task, by));
+      updateService(task.getServiceId(), tally -> tally.count(task, delta));
     }
   }
 
   /** A service is removed with the last of its tasks that should run, which may be later than the service itself. */
-  private void inService(String id, Consumer<ServiceTally> change) {
+  private void updateService(String id, Consumer<ServiceTally> change) {
     ServiceTally tally = services.computeIfAbsent(id, added -> new ServiceTally());
     change.accept(tally);
-    if (tally.isOver()) {
+    if (tally.isObsolete()) {
       services.remove(id);
     }
   }

@@ -33,14 +33,14 @@ import java.util.stream.IntStream;
  * Exports the resource usage of the node's tasks as metrics, read at each scrape. Names and labels are cAdvisor's, so that its
  * dashboards work (docs/reference/dispatch/resource-usage.md, 14.1).
  *
- * @param limit how long a scrape waits for the agent; after that it has all other metrics
+ * @param timeout how long a scrape waits for the agent; after that it has all other metrics
  * @param directory the node's state directory
  */
-record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Duration limit, Supplier<Instant> clock,
+record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Duration timeout, Supplier<Instant> clock,
     Path directory) implements MultiCollector {
 
   /** Well within the 10 s that Prometheus waits. */
-  static final Duration LIMIT = Duration.ofSeconds(3);
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
 
   private static final double NANOS_PER_SECOND = 1e9;
   private static final String LABEL = "container_label_com_docker_";
@@ -49,7 +49,7 @@ record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Dur
 
   @Override
   public MetricSnapshots collect() {
-    List<Row> rows = agent.get().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(silent -> List.of()).join()
+    List<Row> rows = agent.get().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionally(silent -> List.of()).join()
         .stream().map(task -> new Row(labels(task), task)).toList();
     long now = clock.get().getEpochSecond();
     return MetricSnapshots.of(
@@ -92,8 +92,8 @@ record UsageCollector(Supplier<CompletableFuture<List<MeasuredTask>>> agent, Dur
   }
 
   private static void forEachRoute(List<Row> rows, BiConsumer<Labels, RouteCounters> action) {
-    rows.stream().map(Row::measured).forEach(door -> door.counters().getDoor().getRoutesList()
-        .forEach(route -> action.accept(Labels.of("door", door.task().getId(), "route", route.getName()), route)));
+    rows.stream().map(Row::measured).forEach(proxy -> proxy.counters().getDoor().getRoutesList()
+        .forEach(route -> action.accept(Labels.of("door", proxy.task().getId(), "route", route.getName()), route)));
   }
 
   /** Dashboards pick containers by {@code id=~"/docker/.*"}, so the id has that form wherever the group really is. */

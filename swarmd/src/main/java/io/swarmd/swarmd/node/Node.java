@@ -5,7 +5,7 @@ import io.grpc.Channel;
 import io.swarmd.agent.Agent;
 import io.swarmd.agent.AgentSettings;
 import io.swarmd.agent.NodeFeatures;
-import io.swarmd.agent.backup.TargetFolder;
+import io.swarmd.agent.backup.TargetDirectory;
 import io.swarmd.agent.database.RocksLibrary;
 import io.swarmd.agent.database.RocksTaskDatabase;
 import io.swarmd.agent.dispatch.ManagerConnections;
@@ -74,7 +74,7 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Node.class);
-  private static final Duration LAST_REPORTS = Duration.ofSeconds(2);
+  private static final Duration FINAL_REPORT_TIMEOUT = Duration.ofSeconds(2);
   private static final int STOP_TASKS_SECONDS = 60;
   /** While this file exists, a stop ends the tasks despite --live-restore. The package creates it when the machine shuts down. */
   private static final Path STOP_TASKS = Path.of("/run/swarmd/stop-tasks");
@@ -92,7 +92,7 @@ public final class Node implements AutoCloseable {
   private final Networks networks;
   private final TaskExecutor executor;
   private final NodeStorage storage;
-  private final AgentEventHandler news;
+  private final AgentEventHandler agentEvents;
   private final Agent agent;
   private final LeaveCoordinator leaveCoordinator;
   private final NodeSocket socket;
@@ -100,21 +100,21 @@ public final class Node implements AutoCloseable {
   private boolean stopped;
   private boolean leaving;
 
-  private Node(Options options, StateDirectory directory, CleanupStack made) throws IOException {
+  private Node(Options options, StateDirectory directory, CleanupStack resources) throws IOException {
     this.directory = directory;
-    this.cleanup = made;
-    made.keep(loop);
+    this.cleanup = resources;
+    resources.keep(loop);
     liveRestore = options.liveRestore;
     // A starting Engine responds to the queries below only after its calls to the network plugin have returned.
-    Optional<StandbyDriver> standby = new PluginMarker(directory.path()).standBy().map(made::keep);
-    ExecutorChoice settled = ExecutorChoice.parse(options.executor).settled(options);
+    Optional<StandbyDriver> standby = new PluginMarker(directory.path()).standBy().map(resources::keep);
+    ExecutorChoice settled = ExecutorChoice.parse(options.executor).resolveChoice(options);
     Recovery recovery = new Recovery(options, directory);
-    recovery.settleAddress();
+    recovery.chooseAddress();
     HostAndPort listen = HostAndPort.parse(options.listenRemoteApi);
     boolean joins = !options.joinAddress.isEmpty() && !directory.certificates().hasNode();
     HostAndPort remote = joins ? ListenAddress.checkHost(listen) : ListenAddress.claim(listen, isWorker(directory));
-    NodeMetrics measuring = NodeMetrics.at(options.listenMetrics, made);
-    boolean alone = options.goesOnAlone();
+    NodeMetrics measuring = NodeMetrics.at(options.listenMetrics, resources);
+    boolean alone = options.forcesNewCluster();
     recovery.prepare(remote, environment.now());
     managers = RememberedManagers.of(environment, directory, options);
     LocalEngine engine = LocalEngine.of(options);
@@ -122,7 +122,7 @@ public final class Node implements AutoCloseable {
     if (choice == ExecutorChoice.BESIDE) {
       log.info("this node takes no tasks: the Docker Engine of this machine is in the same swarm, and runs them");
     }
-    if (!options.takeOver.isAsked()) { // imported data is already locked with the cluster's own key
+    if (!options.takeOver.isRequested()) { // imported data is already locked with the cluster's own key
       options.unlockKey().ifPresent(directory.certificates()::unlockWith);
     }
     if (options.createsCluster()) {
@@ -138,25 +138,25 @@ public final class Node implements AutoCloseable {
       ListenAddress.claim(remote, isWorker(directory));
     }
     ManagerData data = ManagerData.in(directory);
-    manager = made.keep(new ManagerSupervisor(environment, identity, data,
+    manager = resources.keep(new ManagerSupervisor(environment, identity, data,
         new ManagerLauncher(environment, measuring.metrics(), options, remote, directory, identity, managers, this::renew,
             new AtomicBoolean(alone)),
         new ManagerSupervisor.Callbacks(this::renew, this::failed)));
-    measuring.show(identity::current, manager::state);
-    renewer = made.keep(
+    measuring.exportSwarm(identity::current, manager::state);
+    renewer = resources.keep(
         new Renewer(environment, loop, identity, directory.certificates(), managers, manager::controlSocket));
     RocksLibrary.load(); // before the manager's store, which would make RocksDB load it in its own way
     CompletableFuture<Void> managing = manager.begin(!known || data.holdsMember() || managers.all().isEmpty());
     networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity));
     NodeFeatures features = new NodeFeatures(ManagerConnections.of(manager::channel, managers, identity));
     standby.ifPresent(StandbyDriver::close);
-    executor = made.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()
+    executor = resources.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()
         : choice.open(directory.path(), engine, identity.current().nodeId(), networks, features));
-    storage = made.keep(CsiPlugins.find(environment, options, choice));
-    news = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
+    storage = resources.keep(CsiPlugins.find(environment, options, choice));
+    agentEvents = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
         renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
     agent = newAgent(options, features);
-    measuring.showUsage(agent::usage, environment::now, directory.path());
+    measuring.exportUsage(agent::usage, environment::now, directory.path());
     try {
       // Start the agent while the manager starts: tasks that kept running wait for DNS answers.
       startAgent(managing);
@@ -164,7 +164,7 @@ public final class Node implements AutoCloseable {
       Waiting.await(managing);
       renewer.start();
       identity.onChange(renewed -> agent.describeAgain());
-      networks.whenDescriptionChanges(agent::describeAgain);
+      networks.onDescriptionChange(agent::describeAgain);
       leaveCoordinator = new LeaveCoordinator(
           new NodeLeave(identity, manager, agent, this::beginLeave, this::erase, this::ended),
           new LeaveNotifier(managers, address -> NodeChannels.toManager(identity, address).build()));
@@ -187,18 +187,18 @@ public final class Node implements AutoCloseable {
    */
   public static Node start(Options options) {
     StateDirectory directory = StateDirectory.open(options.stateDirectory);
-    CleanupStack made = new CleanupStack();
+    CleanupStack resources = new CleanupStack();
     boolean started = false;
     try {
       CompletableFuture.runAsync(RocksLibrary::load); // takes a while; the first user waits for it
-      Node node = new Node(options, directory, made);
+      Node node = new Node(options, directory, resources);
       started = true;
       return node;
     } catch (IOException unwritten) {
       throw new UncheckedIOException(unwritten);
     } finally {
       if (!started) {
-        made.all();
+        resources.all();
         directory.close();
       }
     }
@@ -219,11 +219,11 @@ public final class Node implements AutoCloseable {
       settings = settings.withHostname(options.hostname);
     }
     features.handle(ToCase.FOLDER, (request, answer) ->
-        answer.write(TargetFolder.answer(request.getFolder(), environment.now()).toByteArray()));
+        answer.write(TargetDirectory.handle(request.getFolder(), environment.now()).toByteArray()));
     features.saveLogsIn(directory.path().resolve("worker").resolve("logs"));
     RocksTaskDatabase tasks = RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks"));
     try {
-      return new Agent(environment, settings, features, executor, storage, tasks, news);
+      return new Agent(environment, settings, features, executor, storage, tasks, agentEvents);
     } catch (RuntimeException | Error failed) {
       tasks.close();
       throw failed;
@@ -239,9 +239,9 @@ public final class Node implements AutoCloseable {
   }
 
   /** Ends the node because an essential part has failed. Parts that a leave interrupts do not count. */
-  private synchronized void failed(String why) {
+  private synchronized void failed(String reason) {
     if (!leaving) {
-      end.complete(Optional.of(why));
+      end.complete(Optional.of(reason));
     }
   }
 
@@ -274,7 +274,7 @@ public final class Node implements AutoCloseable {
   }
 
   /** Whether it knows other managers, or has a leader itself. */
-  public boolean isInTouch() {
+  public boolean hasManagerContact() {
     return !isManager() || manager.channel().isPresent();
   }
 
@@ -283,7 +283,7 @@ public final class Node implements AutoCloseable {
     if (executor instanceof DeferredExecutor late && late.isMissing()) {
       return "this node takes no tasks until its Docker Engine is there";
     }
-    return news.isRemoved() ? "this node was removed from its swarm: use \"docker swarm leave\", then join again" : "";
+    return agentEvents.isRemoved() ? "this node was removed from its swarm: use \"docker swarm leave\", then join again" : "";
   }
 
   /** The managers that this node could connect to. */
@@ -329,17 +329,17 @@ public final class Node implements AutoCloseable {
     if (liveRestore && !Files.exists(STOP_TASKS)) {
       return end("the tasks keep running until the next start", agent::detach, () -> Duration.ZERO);
     }
-    return end("tasks first, then the manager", () -> agent.stop(LAST_REPORTS), () -> NodeLeave.longestGrace(agent));
+    return end("tasks first, then the manager", () -> agent.stop(FINAL_REPORT_TIMEOUT), () -> NodeLeave.longestGrace(agent));
   }
 
-  private boolean end(String how, Supplier<CompletableFuture<Void>> agentsEnd, Supplier<Duration> grace) {
+  private boolean end(String how, Supplier<CompletableFuture<Void>> stopAgent, Supplier<Duration> grace) {
     if (!beginStop()) {
       return false;
     }
     log.info("stopping: {}", how);
     try {
       long seconds = STOP_TASKS_SECONDS + grace.get().toSeconds();
-      agentsEnd.get().get(seconds, TimeUnit.SECONDS);
+      stopAgent.get().get(seconds, TimeUnit.SECONDS);
     } catch (Exception failure) {
       log.warn("tasks did not stop cleanly: {}", FailureMessage.of(failure));
     }
@@ -364,7 +364,7 @@ public final class Node implements AutoCloseable {
   private void erase() {
     // Tasks that did not end in time keep the agent open. Its database would stay locked for the next swarm of this process.
     agent.detach().exceptionally(_ -> null).completeOnTimeout(null, STOP_TASKS_SECONDS, TimeUnit.SECONDS).join();
-    new PluginMarker(directory.path()).cleanEngine(networks.areCarried());
+    new PluginMarker(directory.path()).cleanEngine(networks.areManaged());
     networks.erase();
     cleanup.all();
     directory.erase();

@@ -43,7 +43,7 @@ final class Recovery {
   }
 
   private static Optional<ImportedCluster> origin(Options options) {
-    return options.takeOver.isAsked() ? Optional.of(TakeOver.of(options))
+    return options.takeOver.isRequested() ? Optional.of(TakeOver.of(options))
         : options.recovery.backup().map(backup -> new BackupOrigin(backup.file(), backup.key()));
   }
 
@@ -51,17 +51,17 @@ final class Recovery {
    * Makes a manager that was started without an address listen where the other nodes look for one: at an address of this machine
    * that was its own, or that of another manager before it.
    */
-  void settleAddress() {
+  void chooseAddress() {
     if (options.isAddressGiven()) {
       return;
     }
     origin.ifPresent(cluster -> Restoration.requireUnused(cluster, directory.path()));
-    List<String> known = origin.map(ReadOnce::managers).orElseGet(this::own);
+    List<String> known = origin.map(ReadOnce::managers).orElseGet(this::formerAddresses);
     KnownAddress.firstLocal(known).ifPresent(options::useAddress);
   }
 
   /** This node's own former addresses as a manager. */
-  private List<String> own() {
+  private List<String> formerAddresses() {
     String nodeId = new StoredNode(directory.certificates()).id();
     return new ManagerListFile(directory.managerList()).read().stream()
         .filter(manager -> !nodeId.isEmpty() && manager.nodeId().equals(nodeId)).map(KnownManager::address).toList();
@@ -74,7 +74,7 @@ final class Recovery {
    * @throws InvalidOption when the directory lacks what the flags need
    */
   void prepare(HostAndPort remote, Instant now) {
-    if (options.goesOnAlone() && !ManagerData.in(directory).holdsMember()) {
+    if (options.forcesNewCluster() && !ManagerData.in(directory).holdsMember()) {
       throw new InvalidOption("--force-new-cluster: there is no manager's data in " + directory.path()
           + ": give the state directory of a manager that is left, or leave the flag out to start a new swarm");
     }

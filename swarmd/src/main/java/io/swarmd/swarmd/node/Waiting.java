@@ -18,8 +18,8 @@ final class Waiting {
     } catch (ExecutionException failed) {
       throw FailureCause.of(failed) instanceof RuntimeException unchecked ? unchecked
           : new CompletionException(failed.getCause());
-    } catch (InterruptedException givenUp) {
-      throw new IdentityException("the start of this node was cancelled", givenUp);
+    } catch (InterruptedException cancelled) {
+      throw new IdentityException("the start of this node was cancelled", cancelled);
     }
   }
 }

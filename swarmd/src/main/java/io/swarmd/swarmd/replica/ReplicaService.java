@@ -109,7 +109,7 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
 
     /** In hexadecimal. */
     static String of(StoreView view) {
-      MessageDigest digest = Sha256.begin();
+      MessageDigest digest = Sha256.newDigest();
       CodedOutputStream out =
           CodedOutputStream.newInstance(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
       out.useDeterministicSerialization(); // maps have no defined order

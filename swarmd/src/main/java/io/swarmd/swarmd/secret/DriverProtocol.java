@@ -26,17 +26,17 @@ final class DriverProtocol {
   private static final JsonMapper JSON = JsonMapper.builder().enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
       .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
   private static final int OK = 200;
-  private static final int LONGEST_ERROR = 300;
+  private static final int MAX_ERROR_LENGTH = 300;
 
   /** Go matches field names case-insensitively. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Answer(byte[] value, String err, boolean doNotReuse) {}
+  record DriverResponse(byte[] value, String err, boolean doNotReuse) {}
 
   private DriverProtocol() {}
 
   /** @throws IOException with a message for users that never contains the secret's value */
-  static ProvidedSecret ask(Path socket, Secret secret, Task task) throws IOException {
-    return answer(PluginCall.send(socket, "SecretProvider.GetSecret", body(secret, task).toString()));
+  static ProvidedSecret fetch(Path socket, Secret secret, Task task) throws IOException {
+    return toSecret(PluginCall.send(socket, "SecretProvider.GetSecret", body(secret, task).toString()));
   }
 
   private static ObjectNode body(Secret secret, Task task) {
@@ -66,11 +66,11 @@ final class DriverProtocol {
     return object;
   }
 
-  private static ProvidedSecret answer(PluginCall.Response response) throws IOException {
-    Optional<Answer> answer = parse(response.body().toByteArray());
-    Optional<String> error = answer.map(Answer::err).filter(text -> !text.isBlank()).map(String::strip);
+  private static ProvidedSecret toSecret(PluginCall.Response response) throws IOException {
+    Optional<DriverResponse> answer = parse(response.body().toByteArray());
+    Optional<String> error = answer.map(DriverResponse::err).filter(text -> !text.isBlank()).map(String::strip);
     if (error.isPresent()) {
-      throw new IOException(VisibleText.message(error.get().substring(0, Math.min(error.get().length(), LONGEST_ERROR))));
+      throw new IOException(VisibleText.message(error.get().substring(0, Math.min(error.get().length(), MAX_ERROR_LENGTH))));
     }
     if (response.status() != OK) {
       throw new IOException("it responded with status " + response.status());
@@ -80,9 +80,9 @@ final class DriverProtocol {
         .orElseThrow(() -> new IOException("its response is not a JSON object with a Value in base64"));
   }
 
-  private static Optional<Answer> parse(byte[] body) {
+  private static Optional<DriverResponse> parse(byte[] body) {
     try {
-      return Optional.ofNullable(JSON.readValue(body, Answer.class));
+      return Optional.ofNullable(JSON.readValue(body, DriverResponse.class));
     } catch (IOException unreadable) {
       return Optional.empty();
     }

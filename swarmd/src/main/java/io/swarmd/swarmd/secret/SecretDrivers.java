@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * @param engine the address of this machine's Engine; evaluated each time, as one may be installed later
  */
-public record SecretDrivers(Path folder, Supplier<String> engine) implements SecretProvider {
+public record SecretDrivers(Path directory, Supplier<String> engine) implements SecretProvider {
 
   /** Prevents path traversal. */
   private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
@@ -42,7 +42,7 @@ public record SecretDrivers(Path folder, Supplier<String> engine) implements Sec
     return inThread(() -> {
       Path socket = find(name).orElseThrow(() -> new IllegalStateException("there is no " + driver + " on the leader"));
       try {
-        return DriverProtocol.ask(socket, secret, task);
+        return DriverProtocol.fetch(socket, secret, task);
       } catch (IOException | IllegalArgumentException failure) {
         throw new IllegalStateException(driver + ": " + failure.getMessage());
       }
@@ -71,6 +71,6 @@ public record SecretDrivers(Path folder, Supplier<String> engine) implements Sec
     String name = DriverName.plain(driver);
     // The two locations that Docker uses below /run/docker/plugins.
     return Stream.of(name + ".sock", name + "/" + name + ".sock").filter(_ -> FILE_NAME.matcher(name).matches())
-        .map(folder::resolve).filter(Files::exists).findFirst().or(() -> EnginePlugins.secretDriver(engine.get(), name));
+        .map(directory::resolve).filter(Files::exists).findFirst().or(() -> EnginePlugins.secretDriver(engine.get(), name));
   }
 }

@@ -28,19 +28,19 @@ final class AddressFlags {
   private static final String ANY_IPV4 = "0.0.0.0";
 
   private final RememberedAddresses remembered;
-  private final Map<String, String> daemons;
+  private final Map<String, String> daemonFlags;
   private Map<String, String> chosen;
 
-  /** @param daemons the addresses on the daemon's own command line, by their flags */
-  AddressFlags(Path directory, Map<String, String> daemons) {
+  /** @param daemonFlags the addresses on the daemon's own command line, by their flags */
+  AddressFlags(Path directory, Map<String, String> daemonFlags) {
     this.remembered = new RememberedAddresses(directory);
-    this.daemons = daemons;
-    this.chosen = remembered.inForce(daemons);
+    this.daemonFlags = daemonFlags;
+    this.chosen = remembered.effective(daemonFlags);
   }
 
   /** The addresses as flags of the daemon; they take precedence over its command line. */
   synchronized List<String> flags() {
-    return RememberedAddresses.words(chosen);
+    return RememberedAddresses.toArguments(chosen);
   }
 
   /**
@@ -51,10 +51,10 @@ final class AddressFlags {
    * @throws Failure when an interface has no address
    */
   synchronized List<String> choose(String listen, String advertise, String dataPath) {
-    String asked = withPort(listen.isEmpty() ? ANY_IPV4 : host(PastedText.trimmed(listen)), PORT);
-    String advertised = advertise.isEmpty() ? "" : withPort(host(PastedText.trimmed(advertise)), portOf(asked));
+    String requested = withPort(listen.isEmpty() ? ANY_IPV4 : host(PastedText.trimmed(listen)), PORT);
+    String advertised = advertise.isEmpty() ? "" : withPort(host(PastedText.trimmed(advertise)), portOf(requested));
     // Docker sends this when the user gave no address.
-    String listened = asked.equals(ANY_IPV4 + PORT) ? defaultListenAddress(advertised) : asked;
+    String listened = requested.equals(ANY_IPV4 + PORT) ? defaultListenAddress(advertised) : requested;
     Map<String, String> taken = new LinkedHashMap<>(Map.of(LISTEN, listened));
     if (!advertised.isEmpty()) {
       taken.put(ADVERTISE, advertised);
@@ -68,8 +68,8 @@ final class AddressFlags {
 
   /** The listen address when the client gave none: a daemon started with a single address does not listen on all of them. */
   private String defaultListenAddress(String advertised) {
-    String own = daemons.getOrDefault(LISTEN, ANY_IPV4);
-    if (advertised.isEmpty() && daemons.keySet().containsAll(Set.of(LISTEN, ADVERTISE))) {
+    String own = daemonFlags.getOrDefault(LISTEN, ANY_IPV4);
+    if (advertised.isEmpty() && daemonFlags.keySet().containsAll(Set.of(LISTEN, ADVERTISE))) {
       return own;
     }
     if (ListenAddress.isWildcard(hostOf(own))) {
@@ -84,12 +84,12 @@ final class AddressFlags {
 
   /** Saves them for the next start of the daemon. */
   synchronized void remember() {
-    remembered.write(chosen, daemons);
+    remembered.write(chosen, daemonFlags);
   }
 
   /** Restores the addresses of the previous start, when those of the client did not work. */
   synchronized List<String> restore() {
-    chosen = remembered.inForce(daemons);
+    chosen = remembered.effective(daemonFlags);
     return flags();
   }
 
@@ -101,12 +101,12 @@ final class AddressFlags {
   }
 
   /** Whether the daemon's command line sets the advertised address. */
-  boolean areDaemons() {
-    return daemons.containsKey(ADVERTISE) || !ListenAddress.isWildcard(hostOf(daemons.getOrDefault(LISTEN, ANY_IPV4)));
+  boolean isSetByDaemon() {
+    return daemonFlags.containsKey(ADVERTISE) || !ListenAddress.isWildcard(hostOf(daemonFlags.getOrDefault(LISTEN, ANY_IPV4)));
   }
 
   /** The advertised host of this node, without a port. */
-  synchronized String own() {
+  synchronized String advertisedHost() {
     return hostOf(chosen.getOrDefault(ADVERTISE, chosen.getOrDefault(LISTEN, "")));
   }
 

@@ -9,54 +9,54 @@ import java.util.stream.Stream;
 /**
  * The daemon's command line, for the nodes that it runs one after the other.
  *
- * @param lasting flags for every node
+ * @param common flags for every node
  * @param first flags only for the first node, about how it enters a swarm
  */
-record DaemonArguments(List<String> lasting, List<String> first) {
+record DaemonArguments(List<String> common, List<String> first) {
 
   private static final String FORCED = "--force-new-cluster";
   /** Flags that create a node in an empty directory, and are rejected once there is one. */
-  private static final Set<String> FILLING = Set.of("--restore", "--restore-key", "--take-over");
-  private static final Set<String> OF_FIRST = Set.of("--join-addr", "--join-token", "--restore", "--restore-key",
+  private static final Set<String> IMPORT_FLAGS = Set.of("--restore", "--restore-key", "--take-over");
+  private static final Set<String> FIRST_NODE_FLAGS = Set.of("--join-addr", "--join-token", "--restore", "--restore-key",
       "--take-over", FORCED);
 
   static DaemonArguments of(List<String> arguments) {
-    return without(OF_FIRST, arguments);
+    return without(FIRST_NODE_FLAGS, arguments);
   }
 
   /** Whether a node is created from another one's data. */
-  static boolean fill(List<String> arguments) {
-    return !without(FILLING, arguments).first().isEmpty();
+  static boolean importsData(List<String> arguments) {
+    return !without(IMPORT_FLAGS, arguments).first().isEmpty();
   }
 
   /** The flags for the next try, when the node already has its files. */
-  static List<String> afterFirstTry(List<String> arguments) {
-    return without(FILLING, arguments).lasting();
+  static List<String> forRetry(List<String> arguments) {
+    return without(IMPORT_FLAGS, arguments).common();
   }
 
   /** The flags for starting a node again that has run. */
-  static List<String> afterEnd(List<String> arguments) {
-    return without(Set.of(FORCED), afterFirstTry(arguments)).lasting();
+  static List<String> forRestart(List<String> arguments) {
+    return without(Set.of(FORCED), forRetry(arguments)).common();
   }
 
   private static DaemonArguments without(Set<String> flags, List<String> arguments) {
-    List<String> lasting = new ArrayList<>();
+    List<String> common = new ArrayList<>();
     List<String> first = new ArrayList<>();
     for (int at = 0; at < arguments.size(); at++) {
       String word = arguments.get(at);
       boolean isOfFirst = flags.contains(word) && !word.equals(FORCED);
-      List<String> kept = flags.contains(word.replaceAll("=.*", "")) ? first : lasting;
+      List<String> kept = flags.contains(word.replaceAll("=.*", "")) ? first : common;
       kept.add(word);
       if (isOfFirst && at + 1 < arguments.size()) {
         at++;
         kept.add(arguments.get(at));
       }
     }
-    return new DaemonArguments(List.copyOf(lasting), List.copyOf(first));
+    return new DaemonArguments(List.copyOf(common), List.copyOf(first));
   }
 
   /** The options of a node that starts with these additional flags. */
   Options with(List<String> more) {
-    return Options.read(Stream.concat(lasting.stream(), more.stream()).toList());
+    return Options.read(Stream.concat(common.stream(), more.stream()).toList());
   }
 }

@@ -39,17 +39,17 @@ sealed interface LocalNodeState {
    * A node that is starting, or waits for its next start.
    *
    * @param files show the node's role, once it has a certificate
-   * @param trouble why the last start failed or the node ended; empty at first
+   * @param lastError why the last start failed or the node ended; empty at first
    */
-  record Starting(NodeStart<Running> start, StoredNode files, String trouble) implements LocalNodeState {
+  record Starting(NodeStart<Running> start, StoredNode files, String lastError) implements LocalNodeState {
     @Override
     public Standing standing(String address) {
-      return withoutNode(trouble.isEmpty() ? State.PENDING : State.ERROR, address, files.isManager(), trouble);
+      return withoutNode(lastError.isEmpty() ? State.PENDING : State.ERROR, address, files.isManager(), lastError);
     }
 
     @Override
     public boolean isManagerStarting() {
-      return trouble.isEmpty() && files.isManager();
+      return lastError.isEmpty() && files.isManager();
     }
   }
 
@@ -57,11 +57,11 @@ sealed interface LocalNodeState {
    * A node that serves; it is pending until the managers have admitted it.
    *
    * @param flags it was started with
-   * @param gone completes when it has ended and no longer blocks another node
+   * @param terminated completes when it has ended and no longer blocks another node
    */
-  record Running(Node node, List<String> flags, CompletableFuture<Void> gone) implements LocalNodeState {
+  record Running(Node node, List<String> flags, CompletableFuture<Void> terminated) implements LocalNodeState {
 
-    private static final int LOOK_MILLIS = 50;
+    private static final int POLL_MILLIS = 50;
 
     @Override
     public Standing standing(String address) {
@@ -82,7 +82,7 @@ sealed interface LocalNodeState {
         return node.ownManager().isEmpty();
       }
       // Its socket opens before the first election. A node with a problem, such as a missing Engine, may never become ready.
-      return node.problem().isEmpty() || !node.isInTouch();
+      return node.problem().isEmpty() || !node.hasManagerContact();
     }
 
     /** Waits until the managers have admitted the node and its own manager answers. */
@@ -93,7 +93,7 @@ sealed interface LocalNodeState {
 
     /** As {@link #awaitReady}, but does not wait for a leader when too few managers run: the others may be locked, too. */
     Running awaitReadyOrLeaderless() {
-      await(() -> isReady() || !node.isInTouch());
+      await(() -> isReady() || !node.hasManagerContact());
       return this;
     }
 
@@ -104,8 +104,8 @@ sealed interface LocalNodeState {
 
     private void await(BooleanSupplier condition) {
       try {
-        while (!condition.getAsBoolean() && !gone.isDone()) {
-          TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        while (!condition.getAsBoolean() && !terminated.isDone()) {
+          TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeStart<T> {
 
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+  private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
   /** One try to start the node. */
   interface Attempt<T> {
@@ -23,14 +23,14 @@ final class NodeStart<T> {
     T run();
 
     /** Called before the pause and the next try. Throws the failure when another try would be useless. */
-    void failed(Failure why, Duration pause);
+    void failed(Failure reason, Duration pause);
   }
 
   private final CompletableFuture<T> outcome = new CompletableFuture<>();
   private final Thread thread;
   private Duration delay = Duration.ZERO;
-  private boolean lasting;
-  private boolean over;
+  private boolean retrying;
+  private boolean finished;
 
   NodeStart(Attempt<T> attempt) {
     thread = Thread.ofVirtual().name("node-start").unstarted(() -> {
@@ -44,7 +44,7 @@ final class NodeStart<T> {
   }
 
   private T retry(Attempt<T> attempt) {
-    Duration pause = FIRST_PAUSE;
+    Duration pause = INITIAL_BACKOFF;
     while (true) {
       try {
         return attempt.run();
@@ -55,14 +55,14 @@ final class NodeStart<T> {
         attempt.failed(failure, pause);
         sleep(pause, failure);
         Duration doubled = pause.multipliedBy(2);
-        pause = doubled.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : doubled;
+        pause = doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
       }
     }
   }
 
   private synchronized boolean isLast() {
-    over |= !lasting;
-    return over;
+    finished |= !retrying;
+    return finished;
   }
 
   /** @param before reported as the cause if the start is cancelled during the pause */
@@ -76,8 +76,8 @@ final class NodeStart<T> {
 
   /** No caller waits for it (any more): from now on failures are retried. Returns false when it has already failed. */
   synchronized boolean keepTrying() {
-    lasting = true;
-    return !over;
+    retrying = true;
+    return !finished;
   }
 
   void begin(Duration after) {
@@ -94,9 +94,9 @@ final class NodeStart<T> {
    * Cancels the start while it waits for other machines, and returns a future for its end. A start that is further along
    * completes first.
    */
-  CompletableFuture<Void> giveUp() {
+  CompletableFuture<Void> cancel() {
     synchronized (this) {
-      over = true;
+      finished = true;
     }
     thread.interrupt();
     return outcome.handle((node, failure) -> null);

@@ -28,49 +28,50 @@ final class RememberedAddresses {
 
   private final Path chosen;
   /** The daemon's command line when they were saved. */
-  private final Path daemons;
+  private final Path daemonFlagsFile;
 
   RememberedAddresses(Path directory) {
     this.chosen = directory.resolve("engine-api.flags");
-    this.daemons = directory.resolve("engine-api.daemon-flags");
+    this.daemonFlagsFile = directory.resolve("engine-api.daemon-flags");
   }
 
   /**
    * The addresses by their flags; none when no client ever gave any.
    *
-   * @param today the addresses on the daemon's current command line
+   * @param current the addresses on the daemon's current command line
    */
-  Map<String, String> inForce(Map<String, String> today) {
+  Map<String, String> effective(Map<String, String> current) {
     Map<String, String> remembered = read(chosen);
     if (remembered.isEmpty()) {
       return remembered;
     }
     // The first release did not save the daemon's command line: most likely it is the same, unless the machine has moved.
     String own = hostOf(remembered.getOrDefault(ADVERTISE, remembered.getOrDefault(LISTEN, "")));
-    Map<String, String> before = Files.exists(daemons) ? read(daemons) : KnownAddress.isLocal(own) ? today : Map.of();
-    Map<String, String> inForce = inForce(remembered, before, today, KnownAddress::isLocal);
-    if (!inForce.equals(remembered)) {
-      log.info("this node's addresses change from {} to {}, as set by the flags of swarmd", remembered, inForce);
+    Map<String, String> before = Files.exists(daemonFlagsFile) ? read(daemonFlagsFile) : KnownAddress.isLocal(own) ? current
+        : Map.of();
+    Map<String, String> effective = effective(remembered, before, current, KnownAddress::isLocal);
+    if (!effective.equals(remembered)) {
+      log.info("this node's addresses change from {} to {}, as set by the flags of swarmd", remembered, effective);
     }
-    return inForce;
+    return effective;
   }
 
   /**
    * An address on the current command line overrides the saved one, and values that belong to an old address are dropped with it.
    */
-  static Map<String, String> inForce(Map<String, String> remembered, Map<String, String> before, Map<String, String> today,
+  static Map<String, String> effective(Map<String, String> remembered, Map<String, String> before, Map<String, String> current,
       Predicate<String> isHere) {
-    Map<String, String> inForce = new LinkedHashMap<>(remembered);
-    Map<String, String> typed = new LinkedHashMap<>(today);
+    Map<String, String> effective = new LinkedHashMap<>(remembered);
+    Map<String, String> typed = new LinkedHashMap<>(current);
     typed.entrySet().removeIf(flag -> flag.getValue().equals(before.get(flag.getKey())));
     if (typed.containsKey(LISTEN)) {
-      inForce.remove(ADVERTISE);
+      effective.remove(ADVERTISE);
     }
     if (typed.containsKey(LISTEN) || typed.containsKey(ADVERTISE)) {
-      inForce.computeIfPresent(DATA_PATH, (flag, address) -> isHere.test(address) ? address : null);
+      effective.computeIfPresent(DATA_PATH, (flag, address) -> isHere.test(address) ? address : null);
     }
-    inForce.putAll(typed);
-    return inForce;
+    effective.putAll(typed);
+    return effective;
   }
 
   private static Map<String, String> read(Path file) {
@@ -86,18 +87,18 @@ final class RememberedAddresses {
     }
   }
 
-  /** @param today the addresses on the daemon's current command line */
-  void write(Map<String, String> addresses, Map<String, String> today) {
+  /** @param current the addresses on the daemon's current command line */
+  void write(Map<String, String> addresses, Map<String, String> current) {
     try {
-      Files.write(daemons, words(today));
-      Files.write(chosen, words(addresses));
+      Files.write(daemonFlagsFile, toArguments(current));
+      Files.write(chosen, toArguments(addresses));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
   }
 
   /** As arguments of a command line. */
-  static List<String> words(Map<String, String> flags) {
+  static List<String> toArguments(Map<String, String> flags) {
     return flags.entrySet().stream().flatMap(flag -> Stream.of(flag.getKey(), flag.getValue())).toList();
   }
 

@@ -48,7 +48,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SwarmMode.class);
 
   /** Enough time to free some disk space, and long enough for a readable log. */
-  private static final Duration AFTER_END = Duration.ofSeconds(10);
+  private static final Duration RESTART_DELAY = Duration.ofSeconds(10);
 
   private final DaemonArguments arguments;
   private final Path directory;
@@ -60,7 +60,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   private SwarmMode(List<String> commandLine, Path directory) {
     this.arguments = DaemonArguments.of(commandLine);
     this.directory = directory;
-    this.addresses = new AddressFlags(directory, Options.given(arguments.lasting(), RememberedAddresses.FLAGS));
+    this.addresses = new AddressFlags(directory, Options.given(arguments.common(), RememberedAddresses.FLAGS));
   }
 
   /**
@@ -105,7 +105,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
   @Override
   public Standing standing() {
-    return state.standing(addresses.own());
+    return state.standing(addresses.advertisedHost());
   }
 
   @Override
@@ -131,8 +131,8 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         options.check();
         Running running = new Running(Node.start(options), flags, new CompletableFuture<>());
         state = running;
-        StartUpMemory.giveBackAfter(running.node().ready());
-        Thread.ofVirtual().name("node-end").start(() -> follow(running));
+        StartUpMemory.releaseAfter(running.node().ready());
+        Thread.ofVirtual().name("node-end").start(() -> supervise(running));
         return running;
       } catch (RuntimeException failure) {
         throw notStarted(flags, FailureCause.of(failure));
@@ -140,17 +140,17 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     }
 
     @Override
-    public void failed(Failure why, Duration pause) {
+    public void failed(Failure reason, Duration pause) {
       if (state instanceof Locked) {
-        throw why;
+        throw reason;
       }
-      if (!files.exists() && DaemonArguments.fill(flags)) {
-        restorationFailure.complete(why.getMessage());
-        throw why;
+      if (!files.exists() && DaemonArguments.importsData(flags)) {
+        restorationFailure.complete(reason.getMessage());
+        throw reason;
       }
-      log.warn("the node does not start, next try in {} s: {}", pause.toSeconds(), why.getMessage());
-      state = new Starting(start, files, why.getMessage());
-      flags = files.exists() ? DaemonArguments.afterFirstTry(flags) : flags;
+      log.warn("the node does not start, next try in {} s: {}", pause.toSeconds(), reason.getMessage());
+      state = new Starting(start, files, reason.getMessage());
+      flags = files.exists() ? DaemonArguments.forRetry(flags) : flags;
     }
   }
 
@@ -168,8 +168,8 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     return begin(new Attempt(flags), "", Duration.ZERO);
   }
 
-  private NodeStart<Running> begin(Attempt attempt, String trouble, Duration after) {
-    state = new Starting(attempt.start, attempt.files, trouble);
+  private NodeStart<Running> begin(Attempt attempt, String lastError, Duration after) {
+    state = new Starting(attempt.start, attempt.files, lastError);
     attempt.start.begin(after);
     return attempt.start;
   }
@@ -177,12 +177,12 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   /**
    * Starts a node that nobody waits for, and retries until it runs.
    *
-   * @param trouble why it does not run; empty when nothing has gone wrong
+   * @param lastError why it does not run; empty when nothing has gone wrong
    */
-  private void keepStarting(List<String> flags, String trouble, Duration after) {
+  private void keepStarting(List<String> flags, String lastError, Duration after) {
     Attempt attempt = new Attempt(flags);
     attempt.start.keepTrying();
-    begin(attempt, trouble, after).outcome().thenRun(addresses::rememberAgain);
+    begin(attempt, lastError, after).outcome().thenRun(addresses::rememberAgain);
   }
 
   /** For a start that a client requested: its addresses also apply to later starts, even if the client has gone. */
@@ -194,27 +194,27 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   }
 
   /** Waits for the end of a node. If it ended by itself, starts it again, because the cause may be gone by then. */
-  private void follow(Running running) {
+  private void supervise(Running running) {
     Optional<String> failure = running.node().awaitEnd().filter(_ -> !running.node().isLeaving());
     running.node().close();
     if (state == running) {
-      failure.ifPresentOrElse(why -> {
-        log.error("the node stopped, restarting in {} s: {}", AFTER_END.toSeconds(), why);
-        keepStarting(DaemonArguments.afterEnd(running.flags()), why, AFTER_END);
+      failure.ifPresentOrElse(reason -> {
+        log.error("the node stopped, restarting in {} s: {}", RESTART_DELAY.toSeconds(), reason);
+        keepStarting(DaemonArguments.forRestart(running.flags()), reason, RESTART_DELAY);
       }, () -> state = new Inactive());
     }
-    running.gone().complete(null);
+    running.terminated().complete(null);
   }
 
   @Override
   public String found(Founding founding) {
     // Validate before anything is stopped.
-    String advertised = addresses.areDaemons() ? founding.advertiseAddress() : MachineAddress.toAdvertise(founding);
+    String advertised = addresses.isSetByDaemon() ? founding.advertiseAddress() : MachineAddress.toAdvertise(founding);
     List<String> flags = RequestFlags.of(founding, addresses.choose(
         founding.listenAddress(), advertised, founding.dataPathAddress()));
     // A manager that continues alone restarts from its own data; its tasks keep running.
     end(Node::close);
-    return enter(flags, ClientTimeout.FOUNDING).node().id();
+    return enter(flags, ClientTimeout.INITIALIZING).node().id();
   }
 
   @Override
@@ -244,13 +244,13 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   }
 
   /** Restores the state before a client's request that failed. */
-  private void restorePrevious(boolean isFirst, String trouble) {
-    giveUpStart();
+  private void restorePrevious(boolean isFirst, String lastError) {
+    cancelStart();
     if (isFirst) {
       // Data of a swarm that did not admit the node would block the next one.
       deleteMemberData();
     } else if (StoredNode.in(directory).exists()) {
-      keepStarting(addresses.restore(), trouble, Duration.ZERO);
+      keepStarting(addresses.restore(), lastError, Duration.ZERO);
     } else {
       state = new Inactive();
     }
@@ -263,7 +263,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
       leave(running, force);
       return;
     }
-    giveUpStart();
+    cancelStart();
     if (state == before) {
       deleteMemberData();
     } else {
@@ -281,17 +281,17 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         throw new Failure(503, refused.getMessage());
       }
       // The node has just failed, so its next start must be cancelled.
-      running.gone().join();
+      running.terminated().join();
       leave(force);
       return;
     }
     node.leaveCoordinator().end(Optional.empty());
-    running.gone().join();
+    running.terminated().join();
   }
 
-  private void giveUpStart() {
-    if (state instanceof Starting(NodeStart<Running> start, StoredNode files, String trouble)) {
-      start.giveUp().join();
+  private void cancelStart() {
+    if (state instanceof Starting(NodeStart<Running> start, StoredNode files, String lastError)) {
+      start.cancel().join();
     }
   }
 
@@ -324,7 +324,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         throw SwarmRefusal.WRONG_KEY.failure();
       }
       if (!start.keepTrying()) {
-        keepStarting(unlocked, failure.getMessage(), AFTER_END);
+        keepStarting(unlocked, failure.getMessage(), RESTART_DELAY);
       }
       throw failure;
     }
@@ -355,7 +355,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
   /** Stops the current node, or its start, if there is one. */
   private void end(Consumer<Node> how) {
-    giveUpStart();
+    cancelStart();
     if (state instanceof Running(Node node, List<String> flags, CompletableFuture<Void> gone)) {
       how.accept(node);
       gone.join();
@@ -371,13 +371,13 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   /**
    * How long a client waits for an operation that continues without it.
    *
-   * @param over the error on timeout
+   * @param timeoutError the error on timeout
    */
-  private record ClientTimeout(int seconds, Failure over) {
+  private record ClientTimeout(int seconds, Failure timeoutError) {
 
     /** Docker Engine's value. */
     static final ClientTimeout JOINING = new ClientTimeout(20, SwarmRefusal.STILL_JOINING.failure());
-    static final ClientTimeout FOUNDING =
+    static final ClientTimeout INITIALIZING =
         new ClientTimeout(60, new Failure(503, "the new swarm is not ready yet; \"docker info\" shows when it is"));
     static final ClientTimeout UNLOCKING =
         new ClientTimeout(60, new Failure(503,
@@ -388,7 +388,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
       try {
         return work.get(seconds, TimeUnit.SECONDS);
       } catch (TimeoutException late) {
-        throw over;
+        throw timeoutError;
       } catch (ExecutionException failed) {
         throw FailureCause.of(failed) instanceof Failure known ? known : new Failure(500, FailureMessage.of(failed));
       } catch (InterruptedException interrupted) {

@@ -58,8 +58,8 @@ record Report(Path directory, EngineSwarm swarm) {
     if (swarm.state().unfinished()) {
       faults.add("the last change was only partly written, and is left out");
     }
-    if (swarm.state().unsettled() > 0) {
-      faults.add("the last " + count(swarm.state().unsettled(), "change") + " may not have been accepted, and are left out");
+    if (swarm.state().uncommitted() > 0) {
+      faults.add("the last " + count(swarm.state().uncommitted(), "change") + " may not have been accepted, and are left out");
     }
     return "the manager's log is undamaged" + faults.stream().map(fault -> "; " + fault).collect(Collectors.joining());
   }
@@ -92,7 +92,7 @@ record Report(Path directory, EngineSwarm swarm) {
   }
 
   /** The next steps after a dry run. */
-  List<String> howToGoOn() {
+  List<String> stepsAfterDryRun() {
     List<String> lines = new ArrayList<>(List.of("Nothing was changed. To take the swarm over:"));
     if (!swarm.others().isEmpty()) {
       lines.add("  demote the other managers, one at a time: docker node demote "
@@ -108,7 +108,7 @@ record Report(Path directory, EngineSwarm swarm) {
   }
 
   /** The next steps while the manager starts. */
-  List<String> whatToDoNext() {
+  List<String> stepsAfterStart() {
     return List.of("Before the Docker Engine that has this directory starts again, move the directory away, or that Engine "
         + "manages the old swarm again:", "  mv " + directory + " " + directory + ".before");
   }
@@ -131,7 +131,7 @@ record Report(Path directory, EngineSwarm swarm) {
     return swarm.objects().stream().map(Stored::object).filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  private static String count(long number, String what) {
-    return number + " " + what + (number == 1 ? "" : "s");
+  private static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
   }
 }

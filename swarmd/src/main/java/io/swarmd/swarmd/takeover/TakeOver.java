@@ -41,9 +41,9 @@ public record TakeOver(Path directory, EngineSwarm swarm) implements ImportedClu
    * @throws InvalidOption with one line that names the remedy
    */
   public static TakeOver of(Options options) {
-    refuseAgain(options);
-    TakeOver found = found(options);
-    TakeOverChecks.refuse(found.swarm, options);
+    rejectIfAlreadyDone(options);
+    TakeOver found = load(options);
+    TakeOverChecks.validate(found.swarm, options);
     return found;
   }
 
@@ -55,23 +55,23 @@ public record TakeOver(Path directory, EngineSwarm swarm) implements ImportedClu
    */
   public static boolean announce(Options options, PrintStream out) {
     if (!options.takeOver.dryRun) {
-      refuseAgain(options);
+      rejectIfAlreadyDone(options);
     }
-    TakeOver found = found(options);
+    TakeOver found = load(options);
     Report report = new Report(found.directory, found.swarm);
     if (options.takeOver.dryRun) {
       report.findings().forEach(out::println);
     }
-    TakeOverChecks.refuse(found.swarm, options);
+    TakeOverChecks.validate(found.swarm, options);
     if (Files.isDirectory(options.stateDirectory)) {
       Restoration.requireUnused(found, options.stateDirectory);
     }
     if (options.takeOver.dryRun) {
-      report.howToGoOn().forEach(out::println);
+      report.stepsAfterDryRun().forEach(out::println);
       return false;
     }
     report.findings().forEach(out::println);
-    report.whatToDoNext().forEach(out::println);
+    report.stepsAfterStart().forEach(out::println);
     return true;
   }
 
@@ -79,14 +79,14 @@ public record TakeOver(Path directory, EngineSwarm swarm) implements ImportedClu
    * The Engine's directory may now belong to a worker, or be gone. An error about it would mislead a user who left the flag in
    * place.
    */
-  private static void refuseAgain(Options options) {
+  private static void rejectIfAlreadyDone(Options options) {
     if (StoredNode.in(options.stateDirectory).exists()) {
       throw new InvalidOption(FLAG + ": the swarm was taken over already: leave the flag out. " + options.stateDirectory
           + " holds this node; to start over, empty it with 'swarmd leave --force'");
     }
   }
 
-  private static TakeOver found(Options options) {
+  private static TakeOver load(Options options) {
     try {
       return new TakeOver(options.takeOver.directory, EngineSwarmReader.read(options.takeOver.directory, options.unlockKey()));
     } catch (TakeOverException unusable) {
@@ -101,10 +101,10 @@ public record TakeOver(Path directory, EngineSwarm swarm) implements ImportedClu
 
   @Override
   public BackupContents read() {
-    return ImportedObjects.of(swarm, isSignedElsewhere() ? swarm.self().nodeId() : "");
+    return ImportedObjects.of(swarm, usesExternalCa() ? swarm.self().nodeId() : "");
   }
 
-  private boolean isSignedElsewhere() {
+  private boolean usesExternalCa() {
     return swarm.cluster().getRootCa().getCaKey().isEmpty();
   }
 
@@ -130,7 +130,7 @@ public record TakeOver(Path directory, EngineSwarm swarm) implements ImportedClu
     private TakeOverChecks() {}
 
     /** @throws InvalidOption with the first reason, and the remedy */
-    static void refuse(EngineSwarm swarm, Options options) {
+    static void validate(EngineSwarm swarm, Options options) {
       all(swarm, options).findFirst().ifPresent(obstacle -> {
         throw new InvalidOption("--take-over: " + obstacle);
       });

@@ -71,7 +71,7 @@ class AuditLogTest {
   private final SimulatedGroup group = new SimulatedGroup(environment, 3, LogFaults.NONE);
   private final LocalStore[] stores = new LocalStore[3];
   private final Map<String, Double> figures = new HashMap<>();
-  private long keptBytes = AuditFiles.KEPT_BYTES;
+  private long keptBytes = AuditFiles.MAX_TOTAL_BYTES;
 
   private final Metrics metrics = new Metrics() {
     @Override
@@ -103,7 +103,7 @@ class AuditLogTest {
   }
 
   private AuditFiles files(int member) {
-    return new AuditFiles(base.resolve("audit" + member), keptBytes, Math.min(keptBytes, AuditFiles.DAY_BYTES));
+    return new AuditFiles(base.resolve("audit" + member), keptBytes, Math.min(keptBytes, AuditFiles.MAX_DAILY_BYTES));
   }
 
   private void restart(int member) {
@@ -122,7 +122,7 @@ class AuditLogTest {
   }
 
   private void change(AuditEvent by, Consumer<Transaction> writes) {
-    var done = stores[0].update(AuditNote.signed(tx -> {
+    var done = stores[0].update(AuditNote.withAuthor(tx -> {
       writes.accept(tx);
       return true;
     }, () -> by));
@@ -198,13 +198,14 @@ class AuditLogTest {
 
     AuditFiles reopened = files(0);
     for (Line line : all) {
-      if (!reopened.has(line)) {
+      if (!reopened.isAlreadyWritten(line)) {
         reopened.append(List.of(line));
       }
     }
 
     assertThat(json(0)).hasSize(4).isEqualTo(json(1));
-    assertThat(files(0).has(Line.begin(all.getLast().at().plusSeconds(1), 1))).as("a new swarm's first version").isFalse();
+    assertThat(files(0).isAlreadyWritten(Line.begin(all.getLast().at().plusSeconds(1), 1))).as("a new swarm's first version")
+        .isFalse();
   }
 
   @Test
@@ -213,7 +214,8 @@ class AuditLogTest {
     assertThat(base).isEmptyDirectory();
     StoreFixture store = StoreFixture.leading(environment);
     int changes = store.update(tx -> {
-      var _ = AuditNote.signed(own -> own.create(Table.CONFIG, Config.newBuilder().setId("a").build()), () -> BY_ALICE).apply(tx);
+      var _ = AuditNote.withAuthor(own -> own.create(Table.CONFIG, Config.newBuilder().setId("a").build()), () -> BY_ALICE)
+          .apply(tx);
       return ((StateTransaction) tx).changeCount();
     });
     assertThat(changes).isOne();
@@ -229,7 +231,7 @@ class AuditLogTest {
   }
 
   @Test
-  void anUpdateWithoutAChangeSaysSoAndPortsAreRanges() throws IOException {
+  void noOpUpdateIsMarkedAndPortsAreRanges() throws IOException {
     applyPolicy();
     deploy("shop_web", "web:1");
     change(BY_ALICE.toBuilder().setCall("UpdateService").build(),
@@ -259,7 +261,7 @@ class AuditLogTest {
         tx -> put(tx, Table.RESOURCE, VolumeBackup.resource(state.build(), Optional.empty())));
     change(BY_ALICE.toBuilder().setCall("RemoveBackupTarget").build(), tx -> tx.delete(Table.SECRET, target.getId()));
 
-    assertThat(lines(1)).filteredOn(line -> AuditService.fits(line, ReadAuditRequest.newBuilder().setStack("shop").build(),
+    assertThat(lines(1)).filteredOn(line -> AuditService.matches(line, ReadAuditRequest.newBuilder().setStack("shop").build(),
             POLICY.rightsOf(ALICE)))
         .map(line -> line.text().replace("alice 198.51.100.7 ", "")).containsExactly(
             "create backup-target shop_off  s3:host/shop", "backup volume shop_db  to shop_off",
@@ -304,7 +306,7 @@ class AuditLogTest {
   }
 
   @Test
-  void textOfUsersStaysText() throws IOException {
+  void userInputIsEscaped() throws IOException {
     applyPolicy();
     String image = "a\n{\"user\":\"erin\"}\u001b[2J\u009b" + (char) 0x2028 + (char) 0x202e;
     deploy("shop_web", image, "X".repeat(1000) + "=1");
@@ -335,7 +337,7 @@ class AuditLogTest {
 
   @Test
   @Tag("teams-38")
-  void tenThousandRefusalsAreTenLinesAndACountAndHideNoLogin() throws IOException {
+  void rejectionsAreRateLimitedAndHideNoLogin() throws IOException {
     ReportService reports = new ReportService(environment, stores[0]);
     AuditEvent refusal = AuditEvent.newBuilder().setUser(ALICE).setDetail("no".repeat(5000)).build();
     reports.report(refusal);
@@ -355,7 +357,7 @@ class AuditLogTest {
 
   @Test
   @Tag("teams-39")
-  void changesGoOnWhileFilesCannotBeWritten() throws IOException {
+  void changesContinueWhileFilesAreUnwritable() throws IOException {
     applyPolicy();
     environment.shiftWallClock(Duration.ofDays(1));
     Path blocked = Files.createDirectory(files(0).fileOf(environment.now()));
@@ -363,19 +365,19 @@ class AuditLogTest {
     deploy("shop_a", "a");
     deploy("shop_b", "b");
     assertThat(figures).containsEntry(AuditLog.FAILING, 1.0).containsEntry(AuditLog.LOST, 2.0);
-    assertThat(files(0).incompleteMark()).exists();
+    assertThat(files(0).incompleteMarker()).exists();
 
     Files.delete(blocked);
     deploy("shop_c", "c");
     assertThat(figures).containsEntry(AuditLog.FAILING, 0.0);
-    assertThat(files(0).incompleteMark()).doesNotExist();
+    assertThat(files(0).incompleteMarker()).doesNotExist();
     assertThat(texts(0)).hasSize(3).element(1)
         .isEqualTo("gap  this manager may lack entries of versions 2 to 3: its files could not be written");
     assertThat(json(1)).hasSize(4);
   }
 
   @Test
-  void aManagerThatCatchesUpByASnapshotSaysSo() throws IOException {
+  void snapshotCatchUpRecordsGap() throws IOException {
     applyPolicy();
     group.isolate(2);
     deploy("shop_a", "a");
@@ -389,7 +391,7 @@ class AuditLogTest {
   }
 
   @Test
-  void theOldestDaysGoByAgeAndBySize() throws IOException {
+  void oldestDaysArePrunedByAgeAndSize() throws IOException {
     Instant first = Instant.parse("2026-01-01T00:00:00Z");
     keptBytes = 3 * (Line.begin(first, 1).json().length() + 1L);
     AuditFiles files = files(0);
@@ -418,7 +420,7 @@ class AuditLogTest {
   }
 
   @Test
-  void membersReadOnlyWhatIsTheirs() throws IOException {
+  void membersReadOnlyTheirOwnEntries() throws IOException {
     applyPolicy();
     deploy("shop_web", "a");
     deploy("pay_web", "a");
@@ -434,6 +436,6 @@ class AuditLogTest {
   }
 
   private List<String> read(ReadAuditRequest request, Rights rights) throws IOException {
-    return lines(0).stream().filter(line -> AuditService.fits(line, request, rights)).map(line -> line.get("name")).toList();
+    return lines(0).stream().filter(line -> AuditService.matches(line, request, rights)).map(line -> line.get("name")).toList();
   }
 }

@@ -1,7 +1,7 @@
 package io.swarmd.swarmd.audit;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -68,7 +68,7 @@ class SyslogTest {
         return lines;
       });
       Thread.startVirtualThread(read);
-      environment.runFor(Syslog.RETRY.plusSeconds(1));
+      environment.runFor(Syslog.RETRY_INTERVAL.plusSeconds(1));
       return read.get();
     }
   }
@@ -92,7 +92,7 @@ class SyslogTest {
   void aLineThatWaitsTooLongIsAFailure() {
     Syslog syslog = syslog("unix://" + directory.resolve("log"));
     syslog.send(LINE);
-    environment.shiftWallClock(Syslog.LONGEST_WAIT);
+    environment.shiftWallClock(Syslog.STALL_TIMEOUT);
     syslog.send(LINE);
     assertThat(directory.resolve("behind")).doesNotExist();
     environment.shiftWallClock(Duration.ofSeconds(1));
@@ -114,7 +114,7 @@ class SyslogTest {
   @Test
   void aDatagramIsOneMessage() throws IOException {
     try (DatagramSocket server = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
-      server.setSoTimeout(PATIENCE_SECONDS * 1000);
+      server.setSoTimeout(WAIT_TIMEOUT_SECONDS * 1000);
       send("udp://127.0.0.1:" + server.getLocalPort());
       DatagramPacket packet = new DatagramPacket(new byte[1000], 1000);
       server.receive(packet);
@@ -125,11 +125,11 @@ class SyslogTest {
   @Test
   void tcpCountsOctets() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      server.setSoTimeout(PATIENCE_SECONDS * 1000);
+      server.setSoTimeout(WAIT_TIMEOUT_SECONDS * 1000);
       send("tcp://127.0.0.1:" + server.getLocalPort());
       byte[] expected = (MESSAGE.getBytes(UTF_8).length + " " + MESSAGE).getBytes(UTF_8);
       try (Socket client = server.accept()) {
-        client.setSoTimeout(PATIENCE_SECONDS * 1000);
+        client.setSoTimeout(WAIT_TIMEOUT_SECONDS * 1000);
         assertThat(client.getInputStream().readNBytes(expected.length)).isEqualTo(expected);
       }
     }
@@ -141,7 +141,7 @@ class SyslogTest {
     send("unix://" + socket);
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
-      environment.runFor(Syslog.RETRY.plusSeconds(1));
+      environment.runFor(Syslog.RETRY_INTERVAL.plusSeconds(1));
       String time = String.format(Locale.ENGLISH, "%tb %<2te %<tT", LINE.at().atZone(ZoneId.systemDefault()));
       byte[] expected = ("<110>" + time + " swarmd: " + LINE.json() + "\n").getBytes(UTF_8);
       try (SocketChannel client = server.accept()) {
@@ -152,7 +152,7 @@ class SyslogTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"logs:514", "tls://logs", "udp://", "tcp://logs:0", "tcp://logs:70000", "udp://logs/x", "unix://log"})
-  void otherAddressesAreRefused(String address) {
+  void otherAddressesAreRejected(String address) {
     assertThatIllegalArgumentException().isThrownBy(() -> SyslogAddress.parse(address, "m1")).withMessageContaining("udp://HOST");
   }
 }

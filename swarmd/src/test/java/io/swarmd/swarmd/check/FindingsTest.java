@@ -38,7 +38,7 @@ class FindingsTest {
 
   @ParameterizedTest
   @CsvSource({"4789/udp, OK", "80/tcp 4000-5000/udp, OK", "4789/tcp, FAIL", "'', FAIL"})
-  void onlyZonesOfFirewalldThatOtherNodesComeInByCount(String ports, Level level) {
+  void checksOnlyExternalFirewalldZones(String ports, Level level) {
     assertThat(firewall("firewall-cmd", """
         public (default)
           target: default
@@ -56,7 +56,7 @@ class FindingsTest {
   }
 
   @Test
-  void aTableOfTheAdministratorThatDropsIsNamedWithItsFix() {
+  void reportsDroppingCustomTableWithFix() {
     assertThat(firewall("nft", """
         table ip filter {
           chain FORWARD { type filter hook forward priority filter; policy drop; }
@@ -86,7 +86,7 @@ class FindingsTest {
 
   @ParameterizedTest
   @CsvSource({"ext4, 100, 1, FAIL", "ext4, 1000, 1, WARN", "tmpfs, 9000, 0, WARN", "ext4, 9000, 150, WARN", "ext4, 9000, 5, OK"})
-  void aDiskMustHaveRoomAndLastAndBeQuick(String type, long freeMib, long millis, Level level) {
+  void checksDiskSpacePersistenceAndSpeed(String type, long freeMib, long millis, Level level) {
     assertThat(LocalChecks.disk(Path.of("/state"), type, freeMib << 20, Duration.ofMillis(millis)).level()).isEqualTo(level);
   }
 }

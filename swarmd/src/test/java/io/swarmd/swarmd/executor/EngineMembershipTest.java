@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 
 class EngineMembershipTest {
 
-  private static boolean isWith(String swarm, KnownManager... managers) {
+  private static boolean sharesManagerWith(String swarm, KnownManager... managers) {
     try {
       return EngineMembership.of(new ObjectMapper().readTree("{\"Name\": \"m1\", \"Swarm\": " + swarm + "}"))
-          .isWith(List.of(managers));
+          .sharesManagerWith(List.of(managers));
     } catch (JsonProcessingException impossible) {
       throw new IllegalArgumentException(impossible);
     }
@@ -25,17 +25,17 @@ class EngineMembershipTest {
     String worker = """
         {"NodeID": "w", "LocalNodeState": "active", "RemoteManagers": [
           {"NodeID": "one", "Addr": "127.0.0.1:2377"}, {"NodeID": "two", "Addr": "198.51.100.3:2377"}]}""";
-    assertThat(isWith(worker, new KnownManager("", "198.51.100.3:2377"))).as("the address a node is to join").isTrue();
-    assertThat(isWith(worker, new KnownManager("", "localhost:2377"))).as("by name").isTrue();
-    assertThat(isWith(worker, new KnownManager("two", "198.51.100.9:4242"))).as("a manager that has moved").isTrue();
-    assertThat(isWith(worker, new KnownManager("", "198.51.100.3:4242"))).as("another swarm there").isFalse();
-    assertThat(isWith(worker, new KnownManager("three", "198.51.100.4:2377"))).isFalse();
+    assertThat(sharesManagerWith(worker, new KnownManager("", "198.51.100.3:2377"))).as("the address a node is to join").isTrue();
+    assertThat(sharesManagerWith(worker, new KnownManager("", "localhost:2377"))).as("by name").isTrue();
+    assertThat(sharesManagerWith(worker, new KnownManager("two", "198.51.100.9:4242"))).as("a manager that has moved").isTrue();
+    assertThat(sharesManagerWith(worker, new KnownManager("", "198.51.100.3:4242"))).as("another swarm there").isFalse();
+    assertThat(sharesManagerWith(worker, new KnownManager("three", "198.51.100.4:2377"))).isFalse();
   }
 
   @Test
   void anEngineInNoSwarmRunsTasksForThisNode() {
     KnownManager manager = new KnownManager("", "198.51.100.3:2377");
-    assertThat(isWith("{\"LocalNodeState\": \"inactive\", \"RemoteManagers\": null}", manager)).isFalse();
-    assertThat(isWith("null", manager)).isFalse();
+    assertThat(sharesManagerWith("{\"LocalNodeState\": \"inactive\", \"RemoteManagers\": null}", manager)).isFalse();
+    assertThat(sharesManagerWith("null", manager)).isFalse();
   }
 }

@@ -14,17 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 class EngineSocketTest {
 
   @TempDir
-  private Path folder;
+  private Path directory;
 
   @Test
-  void anEngineIsNearWhenItsSocketWasMadeHere() throws IOException {
-    Path socket = folder.resolve("e.sock");
+  void engineIsLocalIfItsSocketIsInThisNamespace() throws IOException {
+    Path socket = directory.resolve("e.sock");
     try (ServerSocketChannel engine = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       engine.bind(UnixDomainSocketAddress.of(socket));
-      Path link = Files.createSymbolicLink(folder.resolve("link.sock"), socket);
+      Path link = Files.createSymbolicLink(directory.resolve("link.sock"), socket);
 
       assertThat(EngineSocket.isInThisNetwork("unix://" + link)).isTrue();
-      assertThat(EngineSocket.isInThisNetwork("unix://" + folder.resolve("other.sock"))).isFalse();
+      assertThat(EngineSocket.isInThisNetwork("unix://" + directory.resolve("other.sock"))).isFalse();
       assertThat(EngineSocket.isInThisNetwork("tcp://192.0.2.1:2375")).isFalse();
     }
   }

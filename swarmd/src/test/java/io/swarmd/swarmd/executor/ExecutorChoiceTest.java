@@ -31,14 +31,14 @@ class ExecutorChoiceTest {
   private TaskExecutor open(String choice) throws Exception {
     Networks none = new Networks(new RealEnvironment(), new DataPath(DataPath.OFF, List.of()), new TunnelOptions(),
         new KnownManagers(new Random(1), List.of(), managers -> { }), Optional.empty());
-    return ExecutorChoice.parse(choice).settled(named(nowhere()))
+    return ExecutorChoice.parse(choice).resolveChoice(named(nowhere()))
         .open(state, LocalEngine.of(named(nowhere())), "n", none, new NodeFeatures(_ -> {
           throw new IllegalStateException("no manager is known");
         }));
   }
 
   @Test
-  void aNodeOfProcessesSaysWhyItCarriesNoNetworks() throws Exception {
+  void processNodeReportsWhyNetworksAreUnsupported() throws Exception {
     assertThat(open("process").describe().join().getEngine().getLabelsMap())
         .containsEntry("executor", "process").containsEntry(NetworkLabels.CARRIES, NetworkLabels.NONE)
         .containsEntry(NetworkLabels.MISSING, "it was started with --data-path-addr none");
@@ -56,9 +56,9 @@ class ExecutorChoiceTest {
   }
 
   @Test
-  void anEngineThatIsNamedIsWaitedFor() throws Exception {
+  void waitsForConfiguredEngine() throws Exception {
     for (ExecutorChoice asked : List.of(ExecutorChoice.AUTO, ExecutorChoice.DOCKER)) {
-      assertThat(asked.settled(named(nowhere()))).isEqualTo(ExecutorChoice.DOCKER);
+      assertThat(asked.resolveChoice(named(nowhere()))).isEqualTo(ExecutorChoice.DOCKER);
     }
     try (TaskExecutor waiting = open("auto")) {
       assertThat(waiting.describe()).isNotDone();
@@ -66,7 +66,7 @@ class ExecutorChoiceTest {
   }
 
   @Test
-  void whatIsNotThereIsRefused() {
+  void unknownExecutorIsRejected() {
     assertThatThrownBy(() -> ExecutorChoice.parse("podman"))
         .hasMessage("executor \"podman\" is none of auto, process, docker and hollow");
   }

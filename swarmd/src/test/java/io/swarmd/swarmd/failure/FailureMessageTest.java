@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class FailureMessageTest {
 
   @Test
-  void isTheInnermostTextThatSaysSomething() {
+  void usesInnermostMeaningfulMessage() {
     assertThat(FailureMessage.of(new CompletionException(new UncheckedIOException(new IOException("no space")))))
         .isEqualTo("no space");
     assertThat(FailureMessage.of(Status.UNAVAILABLE.withDescription("gone").asRuntimeException())).isEqualTo("gone");
@@ -24,7 +24,7 @@ class FailureMessageTest {
   }
 
   @Test
-  void saysOfABrokenConnectionWhatBrokeIt() {
+  void reportsCauseOfBrokenConnection() {
     assertThat(FailureMessage.of(Status.UNAVAILABLE.withDescription("io exception")
         .withCause(new ConnectException("Connection refused: /127.0.0.1:1")).asRuntimeException()))
         .isEqualTo("connection refused");
@@ -32,7 +32,7 @@ class FailureMessageTest {
 
   /** Java's own message is only the path. */
   @Test
-  void saysWhatIsWrongWithAFile() {
+  void describesFileErrors() {
     assertThat(FailureMessage.of(new NoSuchFileException("/a"))).isEqualTo("no such file or directory: /a");
     assertThat(FailureMessage.of(new UncheckedIOException(new AccessDeniedException("/a")))).isEqualTo("permission denied: /a");
   }

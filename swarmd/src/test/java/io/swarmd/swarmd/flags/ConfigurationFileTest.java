@@ -25,7 +25,7 @@ class ConfigurationFileTest {
   void flagsAreReadHoweverTheFileWasSaved() throws IOException {
     String text = "\ufeff# remarks\r\n\r\n  --hostname \"web\"\r\n--log-level=warn\r\n#--executor hollow\r\n--live-restore\r\n";
     for (byte[] file : List.of(text.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_16LE))) {
-      Options read = Options.read(ConfigurationFile.before(saved(file), List.of()));
+      Options read = Options.read(ConfigurationFile.prependTo(saved(file), List.of()));
       assertThat(read.hostname).isEqualTo("web");
       assertThat(read.logLevel).isEqualTo("warn");
       assertThat(read.executor).isEqualTo("auto");
@@ -37,14 +37,14 @@ class ConfigurationFileTest {
   void commentsMayFollowAFlagAndLinesMayEndWithCarriageReturns() throws IOException {
     String text = "# remarks\r--hostname m#1 # not --autolock\r--live-restore\t# on\r--state-dir \"/srv/a #2\" # big disk\r";
 
-    assertThat(ConfigurationFile.before(saved(text.getBytes(StandardCharsets.UTF_8)), List.of()))
+    assertThat(ConfigurationFile.prependTo(saved(text.getBytes(StandardCharsets.UTF_8)), List.of()))
         .containsExactly("--hostname=m#1", "--live-restore", "--state-dir=/srv/a #2");
   }
 
   @Test
-  void theCommandLineCounts() throws IOException {
+  void commandLineTakesPrecedence() throws IOException {
     Path file = saved("--hostname a\n--excluded-subnets 10.1.0.0/16".getBytes(StandardCharsets.UTF_8));
-    assertThat(Options.read(ConfigurationFile.before(file, List.of("--hostname", "b"))).hostname).isEqualTo("b");
+    assertThat(Options.read(ConfigurationFile.prependTo(file, List.of("--hostname", "b"))).hostname).isEqualTo("b");
   }
 
   @ParameterizedTest
@@ -61,13 +61,13 @@ class ConfigurationFileTest {
       "--log-level info              | : option '--log-level' (LEVEL) should be specified only once"})
   void errorsAreReportedWithTheirLine(String line, String message) throws IOException {
     Path file = saved(("--log-level warn\n" + line).getBytes(StandardCharsets.UTF_8));
-    assertThatThrownBy(() -> ConfigurationFile.before(file, List.of())).isInstanceOf(InvalidOption.class)
+    assertThatThrownBy(() -> ConfigurationFile.prependTo(file, List.of())).isInstanceOf(InvalidOption.class)
         .hasMessage(file + message);
   }
 
   @Test
   void aMissingFileIsNamed() {
-    assertThatThrownBy(() -> ConfigurationFile.before(directory.resolve("none"), List.of()))
+    assertThatThrownBy(() -> ConfigurationFile.prependTo(directory.resolve("none"), List.of()))
         .hasMessage("--config-file: there is no file " + directory.resolve("none"));
   }
 }

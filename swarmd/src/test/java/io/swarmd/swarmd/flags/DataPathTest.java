@@ -30,7 +30,7 @@ class DataPathTest {
   }
 
   @Test
-  void whatTheUserSaysHolds() {
+  void configuredAddressTakesPrecedence() {
     assertThat(found(List.of(), "--data-path-addr", "eth1", "--listen-remote-api", "192.0.2.5:4242"))
         .isEqualTo("198.51.100.5");
     assertThat(found(List.of(), "--data-path-addr", "198.51.100.5")).isEqualTo("198.51.100.5");
@@ -39,7 +39,7 @@ class DataPathTest {
   }
 
   @Test
-  void elseItIsTheAddressOthersKnowOrTheOneTowardsTheManagers() {
+  void defaultsToAdvertisedOrSourceAddress() {
     assertThat(found(List.of(), "--listen-remote-api", "198.51.100.5:4242")).isEqualTo("198.51.100.5");
     assertThat(found(List.of(), "--advertise-remote-api", "198.51.100.5:4242")).isEqualTo("198.51.100.5");
     assertThat(found(List.of("198.51.100.7:4242"), "--advertise-remote-api", "203.0.113.9:4242"))

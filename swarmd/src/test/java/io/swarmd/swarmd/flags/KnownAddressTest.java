@@ -11,7 +11,7 @@ class KnownAddressTest {
   private static final KnownManager HERE = new KnownManager("m1", "127.0.0.1:2377");
 
   @Test
-  void aWorkerIsKnownByItsWayToTheManagers() {
+  void workerIsKnownByItsSourceAddress() {
     assertThat(KnownAddress.of("w1", List.of(new KnownManager("m0", "odd"), HERE)))
         .isEqualTo("127.0.0.1");
     assertThat(KnownAddress.of("w1", List.of())).isEmpty();

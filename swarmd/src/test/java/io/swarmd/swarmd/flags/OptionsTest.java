@@ -100,7 +100,7 @@ class OptionsTest {
     assertThat(options.joinAddress).isEqualTo("10.0.0.1:4242");
     assertThat(options.joinToken).isEqualTo("SWMTKN-1-x");
     assertThat(options.logLevel).isEqualTo("warn");
-    assertThat(options.externals()).singleElement().extracting(ExternalCA::getUrl).isEqualTo("https://ca/sign");
+    assertThat(options.externalCas()).singleElement().extracting(ExternalCA::getUrl).isEqualTo("https://ca/sign");
     assertThatThrownBy(() -> parsed("--join-addr=a\rb").check())
         .hasMessage("--join-addr: invalid address a\\rb: expected host:port");
   }

@@ -27,7 +27,7 @@ class SecretFileTest {
     written.start();
     log.addAppender(written);
     try {
-      ConfigurationFile.before(file, List.of());
+      ConfigurationFile.prependTo(file, List.of());
       return written.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     } finally {
       log.detachAppender(written);
@@ -35,7 +35,7 @@ class SecretFileTest {
   }
 
   @Test
-  void aTokenInAFileOfFlagsIsNoSecretWhereEverybodyCanReadIt() throws IOException {
+  void warnsOfTokenInWorldReadableConfigFile() throws IOException {
     assertThat(warnings("rw-r--r--", "--join-token SWMTKN-1-a\n")).singleElement().asString()
         .startsWith("--config-file: everybody on this machine can read " + directory);
     assertThat(warnings("rw-r-----", "--join-token SWMTKN-1-a\n")).isEmpty();

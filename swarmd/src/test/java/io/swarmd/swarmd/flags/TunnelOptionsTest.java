@@ -18,18 +18,19 @@ class TunnelOptionsTest {
       "example.com, example.com:51820", "example.com:7000, example.com:7000", "203.0.113.5, 203.0.113.5:51820",
       "2001:db8::5, [2001:db8::5]:51820", "[2001:db8::5], [2001:db8::5]:51820", "[2001:db8::5]:7000, [2001:db8::5]:7000"})
   void thePortMayBeLeftOut(String given, String outside) {
-    assertThat(read("--tunnel-addr", given).outside()).hasToString("Optional[" + outside + "]");
+    assertThat(read("--tunnel-addr", given).external()).hasToString("Optional[" + outside + "]");
   }
 
   @Test
-  void anotherPortIsTheUsualOneOutsideToo() {
-    assertThat(read("--tunnel-addr", "example.com", "--tunnel-port", "7000").outside()).hasToString("Optional[example.com:7000]");
+  void externalPortDefaultsToTunnelPort() {
+    assertThat(read("--tunnel-addr", "example.com", "--tunnel-port", "7000").external())
+        .hasToString("Optional[example.com:7000]");
   }
 
   @Test
   void noneTurnsTunnelsOff() {
     assertThat(read("--tunnel-addr", "none").isOff()).isTrue();
-    assertThat(read("--tunnel-addr", "none").outside()).isEmpty();
+    assertThat(read("--tunnel-addr", "none").external()).isEmpty();
     assertThat(read().isOff()).isFalse();
   }
 }

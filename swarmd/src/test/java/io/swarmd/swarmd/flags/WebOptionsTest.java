@@ -30,13 +30,13 @@ class WebOptionsTest {
     return options.web.settings(options.engineApi, "m1");
   }
 
-  private static void refused(String text, String... flags) {
+  private static void assertRejected(String text, String... flags) {
     assertThatThrownBy(() -> settings(flags)).isInstanceOf(InvalidOption.class).hasMessage(text);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"8080", ":8080", "127.0.0.1:8080"})
-  void aPortAloneIsOfThisMachine(String address) {
+  void barePortMeansLoopback(String address) {
     assertThat(settings("--listen-web", address)).isEqualTo(new WebPage.Settings(
         new Listener.Tcp("127.0.0.1", 8080, Optional.empty()), new Access.ThisMachine(), "m1", false));
   }
@@ -44,21 +44,21 @@ class WebOptionsTest {
   @Test
   void theProviderStandsInForAPassword() {
     assertThat(settings("--listen-web", "8080", "--web-login").access()).isEqualTo(new Access.Provider());
-    refused("--listen-web: others can reach 0.0.0.0:8443: add --tlscert and --tlskey", "--listen-web", "0.0.0.0:8443",
+    assertRejected("--listen-web: others can reach 0.0.0.0:8443: add --tlscert and --tlskey", "--listen-web", "0.0.0.0:8443",
         "--web-login");
-    refused("--web-login needs --listen-web, which enables the web UI", "--web-login");
-    refused("--web-login and --web-password-file cannot be combined", "--listen-web", "8080",
+    assertRejected("--web-login needs --listen-web, which enables the web UI", "--web-login");
+    assertRejected("--web-login and --web-password-file cannot be combined", "--listen-web", "8080",
         "--web-login", "--web-password-file", "password");
   }
 
   @Test
-  void whatOthersReachNeedsTlsAndAWayToTellWhoComes() throws IOException {
+  void publicAddressNeedsTlsAndAuthentication() throws IOException {
     Path password = Files.writeString(directory.resolve("password"), "long enough");
     String others = "--listen-web: others can reach 0.0.0.0:8443: add ";
-    refused(others + "--tlscert and --tlskey, and --web-password-file (or --tlsverify with --tlscacert)",
+    assertRejected(others + "--tlscert and --tlskey, and --web-password-file (or --tlsverify with --tlscacert)",
         "--listen-web", "0.0.0.0:8443");
-    refused(others + "--tlscert and --tlskey", "--listen-web", "0.0.0.0:8443", "--web-password-file", password.toString());
-    refused(others + "--web-password-file (or --tlsverify with --tlscacert)",
+    assertRejected(others + "--tlscert and --tlskey", "--listen-web", "0.0.0.0:8443", "--web-password-file", password.toString());
+    assertRejected(others + "--web-password-file (or --tlsverify with --tlscacert)",
         "--listen-web", "0.0.0.0:8443", "--tlscert", "cert.pem", "--tlskey", "key.pem", "--tlsverify");
   }
 
@@ -71,26 +71,26 @@ class WebOptionsTest {
   }
 
   @Test
-  void whatCannotBeMeantIsRefused() throws IOException {
+  void invalidOptionsAreRejected() throws IOException {
     String missing = directory.resolve("missing").toString();
-    refused("--web-password-file: there is no file " + missing, "--listen-web", "8080", "--web-password-file", missing);
+    assertRejected("--web-password-file: there is no file " + missing, "--listen-web", "8080", "--web-password-file", missing);
     String brief = Files.writeString(directory.resolve("brief"), "abc\n").toString();
-    refused("--web-password-file: the password in " + brief + " is shorter than 8 characters",
+    assertRejected("--web-password-file: the password in " + brief + " is shorter than 8 characters",
         "--listen-web", "8080", "--web-password-file", brief);
     String several = Files.writeString(directory.resolve("several"), "one password\nanother one\n").toString();
-    refused("--web-password-file: " + several + " holds several lines: one password is expected",
+    assertRejected("--web-password-file: " + several + " holds several lines: one password is expected",
         "--listen-web", "8080", "--web-password-file", several);
-    refused("--web-changes needs --listen-web, which enables the web UI", "--web-changes");
-    refused("--web-tlscacert needs --listen-web, which enables the web UI", "--web-tlscacert", "ca.pem");
-    refused("--web-tlscacert: the web UI at 127.0.0.1:8080 is for this machine only and uses no client certificates",
+    assertRejected("--web-changes needs --listen-web, which enables the web UI", "--web-changes");
+    assertRejected("--web-tlscacert needs --listen-web, which enables the web UI", "--web-tlscacert", "ca.pem");
+    assertRejected("--web-tlscacert: the web UI at 127.0.0.1:8080 is for this machine only and uses no client certificates",
         "--listen-web", "8080", "--web-tlscacert", "ca.pem");
-    refused("--web-tlscacert and --web-password-file cannot be combined",
+    assertRejected("--web-tlscacert and --web-password-file cannot be combined",
         "--listen-web", "0.0.0.0:8443", "--web-tlscacert", "ca.pem", "--web-password-file", missing);
-    refused("--listen-web: invalid address here: expected host:port or a port", "--listen-web", "here");
+    assertRejected("--listen-web: invalid address here: expected host:port or a port", "--listen-web", "here");
   }
 
   @Test
-  void aPasswordThatEverybodyCanReadIsNamed() throws IOException {
+  void warnsOfWorldReadablePassword() throws IOException {
     Path file = Files.writeString(directory.resolve("password"), "secret phrase");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     assertThat(SecretFile.warning("--web-password-file", file))

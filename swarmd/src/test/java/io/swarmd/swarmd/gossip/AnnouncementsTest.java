@@ -52,7 +52,7 @@ class AnnouncementsTest {
 
   private Map<String, AnnouncedNetwork> after(NetworkChange... changes) {
     current = current.after(NetworksMessage.newBuilder().addAllChanges(Arrays.asList(changes)).build());
-    return announcements.follow(current);
+    return announcements.update(current);
   }
 
   private static IpAddress address(String text) {
@@ -82,7 +82,7 @@ class AnnouncementsTest {
 
   @Test
   @Tag("gossip-16")
-  void whatStopsKeepsItsCallersAndWhatStartsHasNoneYet() {
+  void stoppingTaskKeepsConnectionsAndStartingTaskGetsNone() {
     assertThat(record(after(N1, BACK, WEB, task("t", "n1", false)), "t")).isEmpty();
     assertThat(record(after(task("t", "n1", true)), "t").orElseThrow().disabled()).isFalse();
     assertThat(record(after(task("t", "n1", false)), "t").orElseThrow().disabled()).isTrue();
@@ -90,19 +90,19 @@ class AnnouncementsTest {
   }
 
   @Test
-  void whatEnginesHaveTheyTellThemselves() {
+  void tasksOnEnginesAreNotAnnounced() {
     assertThat(after(N1, node("e1", "192.0.2.3", true, true), BACK, WEB, task("t", "e1", true))).isEmpty();
   }
 
   @Test
-  void aLostNodeTakesItsTasksWithIt() {
+  void tasksOfLostNodeAreWithdrawn() {
     after(N1, BACK, WEB, task("t", "n1", true), task("u", "n2", true), node("n2", "192.0.2.2", true, false));
     assertThat(after(node("n2", "192.0.2.2", false, false)).get("back").endpoints()).containsOnlyKeys("t");
     assertThat(after(node("n2", "192.0.2.2", true, false)).get("back").endpoints()).containsOnlyKeys("t", "u");
   }
 
   @Test
-  void whatDidNotChangeStaysTheSame() {
+  void unchangedEntriesAreReused() {
     AnnouncedNetwork before = after(N1, BACK, WEB, task("t", "n1", true)).get("back");
     assertThat(after(node("n2", "192.0.2.2", true, false), task("u", "e1", true)).get("back")).isSameAs(before);
   }

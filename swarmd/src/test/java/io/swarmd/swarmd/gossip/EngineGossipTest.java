@@ -33,7 +33,7 @@ class EngineGossipTest {
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
   private final StoreFixture store = StoreFixture.leading(environment);
-  private KeepingMember member;
+  private RecordingGossip member;
   private int started;
 
   @BeforeEach
@@ -48,17 +48,17 @@ class EngineGossipTest {
   }
 
   private void start(Store known) {
-    new EngineGossip(environment, known, new NetworkFeed(environment, behindAtFirst(), NetworkLimits.standard()),
+    new EngineGossip(environment, known, new NetworkFeed(environment, initiallyStale(), NetworkLimits.standard()),
         (besideEngine, listener) -> {
           assertThat(besideEngine).isFalse();
           started++;
-          member = new KeepingMember();
+          member = new RecordingGossip();
           return member;
         }).start();
   }
 
   /** The store of a manager that has started and has not heard from the others yet: it cannot know how old its state is. */
-  private Store behindAtFirst() {
+  private Store initiallyStale() {
     AtomicBoolean asked = new AtomicBoolean();
     return (Store) Proxy.newProxyInstance(Store.class.getClassLoader(), new Class<?>[] {Store.class}, (proxy, method, given) ->
         method.getName().equals("readBarrier") && !asked.getAndSet(true)
@@ -81,7 +81,7 @@ class EngineGossipTest {
     return NetworkAttachment.newBuilder().setNetwork(BACK).addAddresses(address).build();
   }
 
-  private void engineIs(State state) {
+  private void setEngineState(State state) {
     store.commit(node("e1", "192.0.2.9", state, true));
     environment.runFor(Duration.ofSeconds(1));
   }
@@ -89,20 +89,20 @@ class EngineGossipTest {
   @Test
   void itBeginsWithTheFirstEngineAndEndsWithTheLast() {
     assertThat(started).isZero();
-    engineIs(State.READY);
+    setEngineState(State.READY);
     assertThat(member.engines).containsExactly(IpAddress.parse("192.0.2.9").orElseThrow());
     assertThat(member.keys.ring()).isNotEmpty();
 
-    engineIs(State.DOWN);
+    setEngineState(State.DOWN);
     assertThat(member.closed).isTrue();
-    engineIs(State.READY);
+    setEngineState(State.READY);
     assertThat(started).isEqualTo(2);
   }
 
   @Test
-  void aManagerThatIsBehindDoesNotSpeakWithKeysOfThePast() {
-    engineIs(State.READY);
-    start(behindAtFirst());
+  void laggingManagerDoesNotUseStaleKeys() {
+    setEngineState(State.READY);
+    start(initiallyStale());
 
     environment.runFor(Duration.ofMillis(900));
     assertThat(started).isEqualTo(1);
@@ -116,7 +116,7 @@ class EngineGossipTest {
         .addNetworks(in("10.0.1.7/24"));
     task.getStatusBuilder().setState(TaskState.RUNNING);
     store.commit(task.build());
-    engineIs(State.READY);
+    setEngineState(State.READY);
     environment.runFor(Duration.ofSeconds(1));
     assertThat(member.networks.get("back").endpoints()).containsOnlyKeys("t");
   }

@@ -22,7 +22,7 @@ class WorkerGossipTest {
       EncryptionKey.newBuilder().setSubsystem("networking:gossip").setLamportTime(1).build();
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
-  private final List<KeepingMember> members = new ArrayList<>();
+  private final List<RecordingGossip> members = new ArrayList<>();
   private final List<Boolean> besideEngine = new ArrayList<>();
   private boolean taken;
   private final WorkerGossip gossip = new WorkerGossip(environment, (beside, listener) -> {
@@ -30,7 +30,7 @@ class WorkerGossipTest {
     if (taken) {
       throw new IOException("taken");
     }
-    members.add(new KeepingMember());
+    members.add(new RecordingGossip());
     return members.getLast();
   });
 
@@ -39,26 +39,26 @@ class WorkerGossipTest {
         .setNode(NetworkNode.newBuilder().setNodeId(engine).setDataAddress(engine).setEngine(true).setReady(true))).build());
   }
 
-  private void told(ClusterNetworks networks) {
+  private void sendUpdate(ClusterNetworks networks) {
     gossip.update(networks);
     environment.runFor(Duration.ofSeconds(1));
   }
 
   @Test
-  void itTakesPartWhileItIsChosen() {
-    told(ClusterNetworks.NOTHING);
+  void participatesWhileSelected() {
+    sendUpdate(ClusterNetworks.NOTHING);
     assertThat(members).isEmpty();
 
-    told(chosenAmong("192.0.2.9"));
+    sendUpdate(chosenAmong("192.0.2.9"));
     assertThat(members.getFirst().engines).containsExactly(IpAddress.parse("192.0.2.9").orElseThrow());
 
-    told(ClusterNetworks.NOTHING);
+    sendUpdate(ClusterNetworks.NOTHING);
     assertThat(members).singleElement().matches(member -> member.closed);
   }
 
   @Test
-  void whoTellsItDoesNotWaitForItsEnd() {
-    told(chosenAmong("192.0.2.9"));
+  void callerDoesNotWaitForShutdown() {
+    sendUpdate(chosenAmong("192.0.2.9"));
 
     gossip.update(ClusterNetworks.NOTHING);
 
@@ -67,8 +67,8 @@ class WorkerGossipTest {
 
   @Test
   void anEngineThatComesToThisMachineFindsItsPortFree() {
-    told(chosenAmong("192.0.2.9"));
-    told(chosenAmong("127.0.0.1"));
+    sendUpdate(chosenAmong("192.0.2.9"));
+    sendUpdate(chosenAmong("127.0.0.1"));
 
     assertThat(besideEngine).containsExactly(false, true);
     assertThat(members).extracting(member -> member.closed).containsExactly(true, false);
@@ -77,7 +77,7 @@ class WorkerGossipTest {
   @Test
   void aPortThatIsTakenIsTriedAgain() {
     taken = true;
-    told(chosenAmong("192.0.2.9"));
+    sendUpdate(chosenAmong("192.0.2.9"));
     taken = false;
     environment.runFor(Duration.ofSeconds(10));
 

@@ -2,7 +2,7 @@ package io.swarmd.swarmd.leave;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.swarmd.leave.LeaveCoordinator.LeaveRefusal;
+import io.swarmd.swarmd.leave.LeaveCoordinator.LeaveErrors;
 import io.swarmd.swarmd.leave.LeaveCoordinator.ManagerCounts;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class LeaveRefusalTest {
       + "`--force-new-cluster`. Use `--force` to suppress this message.";
 
   private static String refusal(long reachable, long unreachable) {
-    return LeaveRefusal.of(true, Optional.of(new ManagerCounts(reachable, unreachable)));
+    return LeaveErrors.of(true, Optional.of(new ManagerCounts(reachable, unreachable)));
   }
 
   @Test
@@ -37,8 +37,8 @@ class LeaveRefusalTest {
 
   @Test
   void whereNobodyCanBeAskedItSaysSo() {
-    assertThat(LeaveRefusal.of(false, Optional.empty()))
+    assertThat(LeaveErrors.of(false, Optional.empty()))
         .isEqualTo(FIRST + "Doing so may lose the consensus of your cluster. " + LAST);
-    assertThat(LeaveRefusal.of(true, Optional.empty())).isEqualTo(FIRST + LAST);
+    assertThat(LeaveErrors.of(true, Optional.empty())).isEqualTo(FIRST + LAST);
   }
 }

@@ -79,7 +79,7 @@ class IdTokenTest {
     return provider.check(token, "").getUser();
   }
 
-  private void assertRefused(String token, String reason) {
+  private void assertRejected(String token, String reason) {
     assertThatThrownBy(() -> user(token)).hasMessageStartingWith("UNAUTHENTICATED: the ID token " + reason);
   }
 
@@ -100,24 +100,24 @@ class IdTokenTest {
   }
 
   @Test
-  void wrongClaimsAreRefused() {
-    assertRefused(with("iss", fake.issuer() + "/"), "is not from the issuer");
-    assertRefused(with("aud", "other"), "is not for the client");
-    assertRefused(with("azp", "other"), "is not for the client");
-    assertRefused(with("exp", Instant.now().getEpochSecond() - 61), "expired");
-    assertRefused(with("aud", List.of("other", FakeProvider.CLIENT_ID)), "is not for the client");
+  void wrongClaimsAreRejected() {
+    assertRejected(with("iss", fake.issuer() + "/"), "is not from the issuer");
+    assertRejected(with("aud", "other"), "is not for the client");
+    assertRejected(with("azp", "other"), "is not for the client");
+    assertRejected(with("exp", Instant.now().getEpochSecond() - 61), "expired");
+    assertRejected(with("aud", List.of("other", FakeProvider.CLIENT_ID)), "is not for the client");
     Map<String, Object> shared = new HashMap<>(fake.claims());
     shared.putAll(Map.of("aud", List.of("other", FakeProvider.CLIENT_ID), "azp", FakeProvider.CLIENT_ID));
     assertThat(user(fake.token(shared)).getName()).isEqualTo("alice@example.org");
-    assertRefused(with("iat", Instant.now().getEpochSecond() - 700), "was issued at");
-    assertRefused(with("iat", null), "has no time");
-    assertRefused(with("exp", null), "has no time");
-    assertRefused(with("exp", 1e300), "has no time");
-    assertRefused(with("nbf", Instant.now().getEpochSecond() + 600), "is not valid before");
-    assertRefused(with("email_verified", false), "has the email address");
-    assertRefused(with("email_verified", null), "has the email address");
-    assertRefused(with("email", null), "has no name");
-    assertRefused(with("email", "a\nb"), "has no name");
+    assertRejected(with("iat", Instant.now().getEpochSecond() - 700), "was issued at");
+    assertRejected(with("iat", null), "has no time");
+    assertRejected(with("exp", null), "has no time");
+    assertRejected(with("exp", 1e300), "has no time");
+    assertRejected(with("nbf", Instant.now().getEpochSecond() + 600), "is not valid before");
+    assertRejected(with("email_verified", false), "has the email address");
+    assertRejected(with("email_verified", null), "has the email address");
+    assertRejected(with("email", null), "has no name");
+    assertRejected(with("email", "a\nb"), "has no name");
     assertThat(provider.check(with("nonce", "n"), "n").hasUser()).isTrue();
     assertThatThrownBy(() -> provider.check(with("nonce", null), "n")).hasMessageContaining("another login");
   }
@@ -125,12 +125,12 @@ class IdTokenTest {
   @Test
   void onlyTheProvidersSignatureCounts() {
     String[] good = fake.token(fake.claims()).split("\\.", -1);
-    assertRefused(good[0] + "." + with("email", "erin@example.org").split("\\.", -1)[1] + "." + good[2], "is not signed by");
-    assertRefused(good[0] + "." + good[1] + "." + "A".repeat(86), "is not signed by");
-    assertRefused(FakeProvider.part(Map.of("alg", "none")) + "." + good[1] + ".", "is not a signed");
-    assertRefused(FakeProvider.part(Map.of("alg", "HS256")) + "." + good[1] + "." + good[2], "is not signed with");
+    assertRejected(good[0] + "." + with("email", "erin@example.org").split("\\.", -1)[1] + "." + good[2], "is not signed by");
+    assertRejected(good[0] + "." + good[1] + "." + "A".repeat(86), "is not signed by");
+    assertRejected(FakeProvider.part(Map.of("alg", "none")) + "." + good[1] + ".", "is not a signed");
+    assertRejected(FakeProvider.part(Map.of("alg", "HS256")) + "." + good[1] + "." + good[2], "is not signed with");
     for (String text : List.of("", "..", "a.b.c", "e30.e30", "x".repeat(70_000))) {
-      assertRefused(text, "is ");
+      assertRejected(text, "is ");
     }
     assertThat(fake.keyRequests()).isEqualTo(1);
   }
@@ -144,31 +144,31 @@ class IdTokenTest {
     passed = Duration.ofSeconds(5);
     String second = fake.token(fake.claims());
     assertThat(user(second).getName()).isEqualTo("alice@example.org");
-    assertRefused(first, "is not signed by");
+    assertRejected(first, "is not signed by");
     assertThat(fake.keyRequests()).isEqualTo(2);
     fake.rotate("EC");
     passed = Duration.ofMinutes(11);
-    assertRefused(second, "is not signed by");
+    assertRejected(second, "is not signed by");
   }
 
   @Test
   void aBadProviderIsNamed() {
-    fake.answer("/keys", "x".repeat(1024 * 1024 + 1));
+    fake.stubResponse("/keys", "x".repeat(1024 * 1024 + 1));
     assertUnusable("1048576");
-    fake.answer("/keys", "<html>");
+    fake.stubResponse("/keys", "<html>");
     assertUnusable("/keys did not return JSON");
-    fake.answer(DISCOVERY, "{\"issuer\": \"other\"}");
+    fake.stubResponse(DISCOVERY, "{\"issuer\": \"other\"}");
     assertUnusable("the provider calls itself other");
-    fake.answer(DISCOVERY, "{\"issuer\": \"%s\", \"jwks_uri\": \"ftp://127.0.0.1/keys\"}".formatted(fake.issuer()));
+    fake.stubResponse(DISCOVERY, "{\"issuer\": \"%s\", \"jwks_uri\": \"ftp://127.0.0.1/keys\"}".formatted(fake.issuer()));
     assertUnusable("is not an https URL");
     assertThatThrownBy(() -> OutboundClient.address("http://example.org")).hasMessageContaining("not an https");
   }
 
   @Test
   void userInfoAddsClaimsOfTheSameUserOnly() {
-    fake.speak(FakeProvider.Dialect.OKTA);
+    fake.setDialect(FakeProvider.Dialect.OKTA);
     String token = fake.token(fake.claims());
-    assertRefused(token, "has the email address alice@example.org, which the provider has not verified: set oidc.trust_email");
+    assertRejected(token, "has the email address alice@example.org, which the provider has not verified: set oidc.trust_email");
     assertThat(provider.check(token, "", fake.accessToken()).getUser().getGroupsList()).containsExactly("oidc:shop-devs");
     assertThatThrownBy(() -> provider.check(with("email", "erin@example.org"), "", fake.accessToken()))
         .hasMessageContaining("has not verified");
@@ -181,7 +181,7 @@ class IdTokenTest {
 
   @Test
   void groupsThatTheProviderLeftOutAreNamed() {
-    fake.speak(FakeProvider.Dialect.ENTRA);
+    fake.setDialect(FakeProvider.Dialect.ENTRA);
     assertThat(provider.check(with("_claim_names", Map.of("groups", "src1")), "", fake.accessToken()).getMissingGroups())
         .contains("left the groups out", "app roles");
     assertThat(provider.check(fake.token(fake.claims()), "", "wrong").getMissingGroups()).contains("/userinfo ");

@@ -34,7 +34,7 @@ class LazyMBeansTest {
   }
 
   @Test
-  void whoLooksFindsAll() throws Exception {
+  void queryFindsAllBeans() throws Exception {
     server.registerMBean(part, name("early"));
     assertThat(server.getAttribute(name("early"), "Size")).isEqualTo(1);
     server.registerMBean(new Part(), name("late"));
@@ -43,7 +43,7 @@ class LazyMBeansTest {
   }
 
   @Test
-  void whatIsTakenBackIsGone() throws Exception {
+  void unregisteredBeanIsRemoved() throws Exception {
     server.registerMBean(part, name("early"));
     server.unregisterMBean(name("early"));
     assertThat(server.isRegistered(name("early"))).isFalse();
@@ -51,7 +51,7 @@ class LazyMBeansTest {
   }
 
   @Test
-  void refusesWhatJavaRefuses() throws Exception {
+  void rejectsSameCallsAsJdk() throws Exception {
     server.registerMBean(part, name("one"));
     assertThatExceptionOfType(InstanceAlreadyExistsException.class).isThrownBy(() -> server.registerMBean(part, name("one")));
     assertThat(server.getAttribute(name("one"), "Size")).isEqualTo(1);

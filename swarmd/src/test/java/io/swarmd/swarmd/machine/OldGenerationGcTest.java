@@ -1,6 +1,6 @@
 package io.swarmd.swarmd.machine;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,13 +26,13 @@ class OldGenerationGcTest {
     for (int i = 0; i < GARBAGE; i++) {
       objects[i % KEPT] = new byte[MIB];
     }
-    await().atMost(PATIENCE)
+    await().atMost(WAIT_TIMEOUT)
         .untilAsserted(() -> assertThat(old.getUsage().getUsed()).isLessThan(700L * MIB));
     assertThat(objects[0]).hasSize(MIB);
   }
 
   @Test
-  void theBoundGrowsWithWhatIsInUse() {
+  void boundGrowsWithLiveData() {
     assertThat(OldGenerationGc.bound(0, 4000L * MIB)).isEqualTo(192L * MIB);
     assertThat(OldGenerationGc.bound(500L * MIB, 4000L * MIB)).isEqualTo(1500L * MIB);
     assertThat(OldGenerationGc.bound(500L * MIB, 1000L * MIB)).isEqualTo(1000L * MIB);

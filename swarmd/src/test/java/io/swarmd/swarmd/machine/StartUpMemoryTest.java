@@ -31,21 +31,21 @@ class StartUpMemoryTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void pagesOfFilesGoAndComeBack() throws IOException {
+  void filePagesAreDroppedAndReloaded() throws IOException {
     byte[] content = new byte[SIZE];
     content[SIZE - 1] = 7;
     Path file = Files.write(directory.resolve("mapped"), content);
     try (FileChannel channel = FileChannel.open(file)) {
       MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_ONLY, 0, SIZE).load();
       assertThat(residentKib(file)).isEqualTo(SIZE / 1024);
-      StartUpMemory.giveBack();
+      StartUpMemory.release();
       assertThat(residentKib(file)).isZero();
       assertThat(mapped).isEqualTo(ByteBuffer.wrap(content));
     }
   }
 
   @Test
-  void onlyWhatIsInItsFileIsDropped() {
+  void onlyCleanFilePagesAreDropped() {
     List<Mapping> all = Mapping.of(List.of(
         "802abd000-805b4f000 r--p 02abc000 fe:00 1234 /usr/lib/swarmd/start/swarmd.aot", "Rss: 48000 kB",
         "Anonymous:             0 kB", "VmFlags: rd mr mw me",
@@ -55,7 +55,7 @@ class StartUpMemoryTest {
         "ffffffffff600000-ffffffffff601000 --xp 00000000 00:00 0   [vsyscall]", "Anonymous:             0 kB"));
     assertThat(all).hasSize(5);
     assertThat(all.get(1).file()).isEqualTo("/lib/a library.so");
-    assertThat(all.stream().filter(Mapping::isOnlyRead)).singleElement()
+    assertThat(all.stream().filter(Mapping::isCleanReadOnly)).singleElement()
         .isEqualTo(new Mapping(0x802abd000L, 0x805b4f000L, "r--p", "/usr/lib/swarmd/start/swarmd.aot", 0))
         .satisfies(cache -> assertThat(cache.length()).isEqualTo(0x3092000));
   }

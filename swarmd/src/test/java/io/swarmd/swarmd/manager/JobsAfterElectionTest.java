@@ -73,7 +73,7 @@ class JobsAfterElectionTest {
 
   @Test
   @Tag("orchestration-42")
-  void onlyTheManagerThatLeadsLooksAfterAJob() {
+  void onlyLeaderReconcilesJob() {
     elect(0);
     managers.get(0).update(tx -> tx.create(Table.SERVICE, JOB));
     settle();

@@ -68,7 +68,7 @@ class ManagerSupervisorTest {
     }
 
     @Override
-    public boolean isInTouch() {
+    public boolean hasRecentLeader() {
       return inTouch;
     }
 

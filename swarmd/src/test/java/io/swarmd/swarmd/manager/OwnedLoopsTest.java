@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class OwnedLoopsTest {
 
   @Test
-  void aLoopThatIsMadeAfterTheCloseIsClosedToo() {
+  void loopCreatedAfterCloseIsClosed() {
     SimulatedEnvironment environment = new SimulatedEnvironment(1);
     OwnedLoops loops = new OwnedLoops(environment);
     List<String> ran = new ArrayList<>();

@@ -32,7 +32,7 @@ class AlertsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yml", "dashboard.json"})
-  void everyFigureTheyUseIsServed(String file) throws IOException {
+  void everyReferencedMetricIsServed(String file) throws IOException {
     List<String> used = Pattern.compile("\\b(swarm|container(?!_label))_[a-z_]+")
         .matcher(Files.readString(EXAMPLES.resolve(file))).results()
         .map(MatchResult::group).map(name -> name.replaceFirst("_(bucket|count|sum)$", "")).distinct().toList();

@@ -61,7 +61,7 @@ class SwarmCollectorTest {
   }
 
   @Test
-  void theLeaderCountsWhatTeamsUse() throws Exception {
+  void leaderReportsTeamUsage() throws Exception {
     AccessPolicy.Builder policy = AccessPolicy.newBuilder();
     policy.addTeamsBuilder().setName("shop").addStacks("shop").getQuotaBuilder().setNanoCpus(8_000_000_000L);
     Task.Builder task = task("4", TaskState.RUNNING).toBuilder().setServiceId("web").setNodeId("a");
@@ -96,7 +96,7 @@ class SwarmCollectorTest {
   }
 
   @Test
-  void aWorkerHasNoneOfIt() throws Exception {
+  void workerReportsNoSwarmCounts() throws Exception {
     assertThat(read(Optional.empty())).contains("swarm_node_manager 0.0", "swarm_manager_leader 0.0",
         "swarm_manager_nodes{state=\"ready\"} 0.0", "swarm_manager_services_total 0.0");
   }

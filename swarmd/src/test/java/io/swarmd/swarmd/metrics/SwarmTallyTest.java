@@ -70,7 +70,7 @@ class SwarmTallyTest {
   }
 
   @Test
-  void aTaskThatIsStoppedAndReplacedIsNone() {
+  void stoppedAndReplacedTaskIsNotARestart() {
     store.commit(web(1, UpdateState.UNKNOWN), task("a", TaskState.RUNNING, TaskState.RUNNING));
     store.commit(task("a", TaskState.SHUTDOWN, TaskState.RUNNING), task("b", TaskState.READY, TaskState.NEW));
     assertThat(read().services().getFirst().restarts()).isZero();

@@ -30,7 +30,7 @@ class EnrolmentTest {
 
   /** Otherwise the key would be sent to all nodes of the cluster. */
   @Test
-  void noClusterIsFoundedWithAKeyAmongItsRootCertificates() throws IOException {
+  void noClusterIsCreatedWithKeyInRootCertificates() throws IOException {
     CertificateAuthority authority = CertificateAuthority.create(environment.now());
     try (StateDirectory directory = StateDirectory.open(root)) {
       directory.certificates().writeAuthorityKey(authority);
@@ -51,7 +51,7 @@ class EnrolmentTest {
 
   /** Creating a new cluster would overwrite the remaining certificates of the old one. */
   @Test
-  void besideAManagersDataNoNewIdentityIsMade() throws IOException {
+  void noIdentityIsCreatedIfManagerDataExists() throws IOException {
     Files.createDirectories(root.resolve("raft"));
     Files.writeString(root.resolve("raft").resolve("member"), "");
     try (StateDirectory directory = StateDirectory.open(root)) {

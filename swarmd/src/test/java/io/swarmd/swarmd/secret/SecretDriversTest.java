@@ -24,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Calls to a program on a socket. */
 class SecretDriversTest {
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private String request = "";
 
   private SecretDrivers drivers() {
-    return new SecretDrivers(folder, () -> "");
+    return new SecretDrivers(directory, () -> "");
   }
 
   private ServerSocketChannel listen(Path socket) throws IOException {
@@ -36,7 +36,7 @@ class SecretDriversTest {
     return ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
   }
 
-  private CompletableFuture<ProvidedSecret> ask() {
+  private CompletableFuture<ProvidedSecret> fetchSecret() {
     Secret.Builder secret = Secret.newBuilder();
     secret.getSpecBuilder().getAnnotationsBuilder().setName("password").putLabels("path", "shop/db");
     secret.getSpecBuilder().getDriverBuilder().setName("vault:latest");
@@ -46,9 +46,9 @@ class SecretDriversTest {
     return drivers().fetch(secret.build(), task.build());
   }
 
-  private ProvidedSecret answered(int status, String body) throws IOException {
-    try (ServerSocketChannel server = listen(folder.resolve("vault.sock"))) {
-      CompletableFuture<ProvidedSecret> answer = ask();
+  private ProvidedSecret fetchWithResponse(int status, String body) throws IOException {
+    try (ServerSocketChannel server = listen(directory.resolve("vault.sock"))) {
+      CompletableFuture<ProvidedSecret> answer = fetchSecret();
       try (SocketChannel call = server.accept()) {
         request = new BufferedReader(Channels.newReader(call, StandardCharsets.UTF_8)).lines()
             .filter(line -> line.startsWith("{")).findFirst().orElseThrow();
@@ -60,8 +60,8 @@ class SecretDriversTest {
   }
 
   @Test
-  void theDriverLearnsWhoAsksAndGivesTheValue() throws IOException {
-    assertThat(answered(200, "{\"value\":\"aHVzaA==\",\"DoNotReuse\":true}"))
+  void driverReceivesTaskAndReturnsValue() throws IOException {
+    assertThat(fetchWithResponse(200, "{\"value\":\"aHVzaA==\",\"DoNotReuse\":true}"))
         .isEqualTo(new ProvidedSecret(ByteString.copyFromUtf8("hush"), true));
     assertThat(request).isEqualTo("""
         {"SecretName":"password","SecretLabels":{"path":"shop/db"},"ServiceName":"db","ServiceID":"s1","TaskID":"t1",\
@@ -69,16 +69,17 @@ class SecretDriversTest {
   }
 
   @Test
-  void failuresSayWhyAndRepeatNoValue() {
-    assertThatThrownBy(() -> answered(500, "{\"Err\":\"sealed\"}")).hasMessageEndingWith("\"vault:latest\": sealed");
-    assertThatThrownBy(() -> answered(503, "hush")).hasMessageEndingWith("it responded with status 503");
-    assertThatThrownBy(() -> answered(200, "hush")).hasMessageEndingWith("is not a JSON object with a Value in base64");
+  void failuresReportReasonWithoutValue() {
+    assertThatThrownBy(() -> fetchWithResponse(500, "{\"Err\":\"sealed\"}")).hasMessageEndingWith("\"vault:latest\": sealed");
+    assertThatThrownBy(() -> fetchWithResponse(503, "hush")).hasMessageEndingWith("it responded with status 503");
+    assertThatThrownBy(() -> fetchWithResponse(200, "hush")).hasMessageEndingWith("is not a JSON object with a Value in base64");
   }
 
   @Test
-  void onlyDriversInTheFolderAreFound() throws IOException {
-    assertThatThrownBy(() -> ask().join()).hasMessageEndingWith("there is no secret driver \"vault:latest\" on the leader");
-    listen(Files.createDirectory(folder.resolve("vault")).resolve("vault.sock")).close();
+  void onlyDriversInTheDirectoryAreFound() throws IOException {
+    assertThatThrownBy(() -> fetchSecret().join())
+        .hasMessageEndingWith("there is no secret driver \"vault:latest\" on the leader");
+    listen(Files.createDirectory(directory.resolve("vault")).resolve("vault.sock")).close();
     assertThat(drivers().has("vault").join()).isTrue();
     assertThat(drivers().has("vault/vault").join()).isFalse();
   }

@@ -18,7 +18,7 @@ class AddressFlagsTest {
   private Path directory;
 
   @Test
-  void whatWasAskedForIsKnownAtTheNextStart() {
+  void requestedAddressesSurviveRestart() {
     AddressFlags asked = new AddressFlags(directory, Map.of());
     asked.choose("192.0.2.5", "198.51.100.5:7000", "eth1");
     asked.remember();
@@ -27,11 +27,11 @@ class AddressFlagsTest {
 
     assertThat(again.flags()).containsExactly("--listen-remote-api", "192.0.2.5:2377", "--advertise-remote-api",
         "198.51.100.5:7000", "--data-path-addr", "eth1");
-    assertThat(again.own()).isEqualTo("198.51.100.5");
+    assertThat(again.advertisedHost()).isEqualTo("198.51.100.5");
   }
 
   @Test
-  void whatIsPastedAlongDoesNotCount() {
+  void strayPastedCharactersAreIgnored() {
     assertThat(AddressFlags.withPort("10.0.0.1:4242\r\n")).isEqualTo("10.0.0.1:4242");
     assertThat(new AddressFlags(directory, Map.of()).choose("10.0.0.1\r", " '10.0.0.2'", ""))
         .containsExactly("--listen-remote-api", "10.0.0.1:2377", "--advertise-remote-api", "10.0.0.2:2377");
@@ -49,13 +49,13 @@ class AddressFlagsTest {
     String[] chosen = flags.split(" ");
     assertThat(addresses.choose(listen, advertise, ""))
         .containsExactly("--listen-remote-api", chosen[0], "--advertise-remote-api", chosen[1]);
-    assertThat(addresses.own()).isEqualTo(own);
+    assertThat(addresses.advertisedHost()).isEqualTo(own);
     assertThat(AddressFlags.withPort("2001:db8::5:7")).isEqualTo("[2001:db8::5:7]:2377");
   }
 
   /** The daemon itself may have been started with one. */
   @Test
-  void anAddressForTrafficThatNobodyAskedForIsNoFlag() {
+  void omittedDataPathAddressAddsNoFlag() {
     assertThat(new AddressFlags(directory, Map.of()).choose("", "", "")).containsExactly("--listen-remote-api", "0.0.0.0:2377");
   }
 
@@ -78,7 +78,7 @@ class AddressFlagsTest {
   }
 
   @Test
-  void anAddressTypedTodayCountsBeforeARememberedOne() {
+  void commandLineOverridesSavedAddress() {
     Map<String, String> service = Map.of("--listen-remote-api", "192.0.2.5:4242");
     AddressFlags asked = new AddressFlags(directory, service);
     asked.choose("0.0.0.0:2377", "192.0.2.5", "192.0.2.5");
@@ -88,7 +88,7 @@ class AddressFlagsTest {
 
     AddressFlags moved = new AddressFlags(directory, Map.of("--listen-remote-api", "192.0.2.6:2377"));
     assertThat(moved.flags()).containsExactly("--listen-remote-api", "192.0.2.6:2377");
-    assertThat(moved.own()).isEqualTo("192.0.2.6");
+    assertThat(moved.advertisedHost()).isEqualTo("192.0.2.6");
     moved.rememberAgain();
     assertThat(new AddressFlags(directory, Map.of()).flags()).isEqualTo(moved.flags());
     assertThat(new AddressFlags(directory, Map.of("--advertise-remote-api", "[2001:db8::6]:2377")).flags())

@@ -9,7 +9,7 @@ class DaemonArgumentsTest {
 
   /** A node that left joins or starts as requested, not as the first one did. */
   @Test
-  void howTheFirstNodeComesIntoASwarmHoldsForItAlone() {
+  void joinFlagsApplyOnlyToFirstNode() {
     DaemonArguments arguments = DaemonArguments.of(List.of("--hostname", "a", "--join-addr", "192.0.2.1:2377",
         "--join-token=t", "--force-new-cluster", "--live-restore"));
     assertThat(arguments.first())

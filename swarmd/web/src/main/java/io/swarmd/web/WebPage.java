@@ -120,20 +120,20 @@ public final class WebPage implements AutoCloseable {
   /** Serves the files of the page. Browsers that have the current version get {@code 304 Not Modified}. */
   private static final class PageFiles {
 
-    private static final Map<String, String> KINDS = Map.of("html", "text/html; charset=utf-8",
+    private static final Map<String, String> CONTENT_TYPES = Map.of("html", "text/html; charset=utf-8",
         "css", "text/css; charset=utf-8", "js", "text/javascript; charset=utf-8", "svg", "image/svg+xml");
     /** Files are also kept compressed, as nearly all browsers accept gzip. */
-    private static final String PACKED = "gzip";
+    private static final String GZIP = "gzip";
 
-    private record PageFile(String kind, String tag, byte[] plain, byte[] packed) {
+    private record PageFile(String contentType, String tag, byte[] plain, byte[] gzipped) {
 
       Reply answer(Call call) {
         if (call.header("If-None-Match").filter(tag::equals).isPresent()) {
           return new Reply.Empty(304);
         }
-        return call.header("Accept-Encoding").filter(kinds -> kinds.contains(PACKED)).isPresent()
-            ? new Reply.File(kind, Map.of("ETag", tag, "Content-Encoding", PACKED, "Vary", "Accept-Encoding"), packed)
-            : new Reply.File(kind, Map.of("ETag", tag, "Vary", "Accept-Encoding"), plain);
+        return call.header("Accept-Encoding").filter(kinds -> kinds.contains(GZIP)).isPresent()
+            ? new Reply.File(contentType, Map.of("ETag", tag, "Content-Encoding", GZIP, "Vary", "Accept-Encoding"), gzipped)
+            : new Reply.File(contentType, Map.of("ETag", tag, "Vary", "Accept-Encoding"), plain);
       }
     }
 
@@ -153,14 +153,14 @@ public final class WebPage implements AutoCloseable {
       byte[] plain = bytes(name);
       CRC32C sum = new CRC32C();
       sum.update(plain);
-      ByteArrayOutputStream packed = new ByteArrayOutputStream();
-      try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+      ByteArrayOutputStream gzipped = new ByteArrayOutputStream();
+      try (GZIPOutputStream out = new GZIPOutputStream(gzipped)) {
         out.write(plain);
       } catch (IOException impossible) {
         throw new UncheckedIOException(impossible);
       }
-      return new PageFile(KINDS.get(name.substring(name.lastIndexOf('.') + 1)),
-          '"' + HexFormat.of().toHexDigits((int) sum.getValue()) + "-" + plain.length + '"', plain, packed.toByteArray());
+      return new PageFile(CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1)),
+          '"' + HexFormat.of().toHexDigits((int) sum.getValue()) + "-" + plain.length + '"', plain, gzipped.toByteArray());
     }
 
     private static byte[] bytes(String name) {

@@ -49,7 +49,7 @@ public final class Browser implements AutoCloseable {
     for (JsonNode one : pages) {
       page = one.path("type").asText().equals("page") ? one.path("webSocketDebuggerUrl").asText() : page;
     }
-    tools = client.newWebSocketBuilder().buildAsync(URI.create(page), new Answers()).join();
+    tools = client.newWebSocketBuilder().buildAsync(URI.create(page), new ResponseListener()).join();
     call("Page.enable", Map.of());
   }
 
@@ -76,7 +76,7 @@ public final class Browser implements AutoCloseable {
     return Files.readAllLines(portFile).getFirst();
   }
 
-  private final class Answers implements WebSocket.Listener {
+  private final class ResponseListener implements WebSocket.Listener {
     private final StringBuilder text = new StringBuilder();
 
     @Override
@@ -150,10 +150,10 @@ public final class Browser implements AutoCloseable {
     call("Input.insertText", Map.of("text", text));
   }
 
-  /** @param isWhole whether to include the parts of the page outside the window */
-  public void picture(Path file, boolean isWhole) throws IOException {
+  /** @param fullPage whether to include the parts of the page outside the window */
+  public void screenshot(Path file, boolean fullPage) throws IOException {
     Files.write(file, Base64.getDecoder().decode(call("Page.captureScreenshot",
-        Map.of("format", "png", "captureBeyondViewport", isWhole)).path("data").asText()));
+        Map.of("format", "png", "captureBeyondViewport", fullPage)).path("data").asText()));
   }
 
   @Override

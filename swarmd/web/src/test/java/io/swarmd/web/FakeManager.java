@@ -62,7 +62,7 @@ public final class FakeManager implements AutoCloseable {
   private final List<StreamObserver<WatchMessage>> policyWatches = new ArrayList<>();
   private final List<UpdateServiceRequest> serviceUpdates = new ArrayList<>();
   private String leader = "m1";
-  private boolean away;
+  private boolean disconnected;
   private int reads;
 
   public FakeManager() throws IOException {
@@ -75,7 +75,7 @@ public final class FakeManager implements AutoCloseable {
 
   /** Returns the channel to this manager; empty while it is stopped. */
   public synchronized Optional<Channel> channel() {
-    return away ? Optional.empty() : Optional.of(channel);
+    return disconnected ? Optional.empty() : Optional.of(channel);
   }
 
   /** Adds or replaces objects by id, in one message to all watchers. */
@@ -109,16 +109,16 @@ public final class FakeManager implements AutoCloseable {
     leader = nodeId;
   }
 
-  /** Ends all watches, and refuses connections until {@link #comeBack}. */
-  public synchronized void goAway() {
-    away = true;
+  /** Ends all watches, and refuses connections until {@link #reconnect}. */
+  public synchronized void disconnect() {
+    disconnected = true;
     watches.forEach(watch -> watch.onError(Status.UNAVAILABLE.withDescription("it stops").asRuntimeException()));
     watches.clear();
     policyWatches.clear();
   }
 
-  public synchronized void comeBack() {
-    away = false;
+  public synchronized void reconnect() {
+    disconnected = false;
   }
 
   public synchronized List<UpdateServiceRequest> serviceUpdates() {
@@ -179,7 +179,7 @@ public final class FakeManager implements AutoCloseable {
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchMessage> client) {
       synchronized (FakeManager.this) {
-        if (away) { // the caller got its channel just before
+        if (disconnected) { // the caller got its channel just before
           client.onError(Status.UNAVAILABLE.withDescription("it stops").asRuntimeException());
           return;
         }

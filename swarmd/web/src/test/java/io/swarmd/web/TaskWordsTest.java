@@ -19,23 +19,23 @@ class TaskWordsTest {
 
   private static final Path PAGE = Path.of("src/main/resources/io/swarmd/web/page");
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private String printed(String script) throws IOException {
     try (Stream<Path> files = Files.list(PAGE)) {
       for (Path file : files.toList()) {
-        Files.copy(file, folder.resolve(file.getFileName()));
+        Files.copy(file, directory.resolve(file.getFileName()));
       }
     }
     // Without it, Node.js does not take the scripts for modules.
-    Files.writeString(folder.resolve("package.json"), "{\"type\": \"module\"}");
-    Path main = Files.writeString(folder.resolve("test.js"), script);
+    Files.writeString(directory.resolve("package.json"), "{\"type\": \"module\"}");
+    Path main = Files.writeString(directory.resolve("test.js"), script);
     Process node = new ProcessBuilder("node", main.toString()).redirectErrorStream(true).start();
     return new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test
-  void nobodyKnowsWhatATaskDoesOnANodeThatIsDown() throws IOException {
+  void taskStateIsUnknownOnDownNode() throws IOException {
     assertThat(printed("""
         globalThis.matchMedia = () => ({addEventListener() {}});
         const {message, state} = await import('./facts.js');

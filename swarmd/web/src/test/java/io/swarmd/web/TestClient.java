@@ -46,7 +46,7 @@ final class TestClient {
   }
 
   /** Returns the response head for a request with any {@code Host} header. */
-  static String asking(int port, String path, String host) throws IOException {
+  static String requestWithHost(int port, String path, String host) throws IOException {
     try (Socket socket = new Socket("127.0.0.1", port)) {
       socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n")
           .getBytes(StandardCharsets.UTF_8));

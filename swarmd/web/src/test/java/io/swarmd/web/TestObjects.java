@@ -72,15 +72,15 @@ public final class TestObjects {
   }
 
   /** Creates a task that failed and was replaced. */
-  public static Task failed(String id, Service service, int slot, String nodeId, String why, long secondsAgo) {
+  public static Task failed(String id, Service service, int slot, String nodeId, String reason, long secondsAgo) {
     Task.Builder task = task(id, service, slot, nodeId, TaskState.FAILED).toBuilder().setDesiredState(TaskState.SHUTDOWN);
-    task.getStatusBuilder().setErr(why).setTimestamp(ago(secondsAgo));
+    task.getStatusBuilder().setErr(reason).setTimestamp(ago(secondsAgo));
     return task.build();
   }
 
-  public static Task waiting(String id, Service service, int slot, String why) {
+  public static Task waiting(String id, Service service, int slot, String reason) {
     Task.Builder task = task(id, service, slot, "", TaskState.PENDING).toBuilder();
-    task.getStatusBuilder().setErr(why);
+    task.getStatusBuilder().setErr(reason);
     return task.build();
   }
 
@@ -99,13 +99,13 @@ public final class TestObjects {
     return secret.build();
   }
 
-  /** @param why the pending reason; empty for a created volume */
-  public static Volume volume(String id, String name, String why) {
-    Volume.Builder volume = Volume.newBuilder().setId(id).setMessage(why);
+  /** @param reason the pending reason; empty for a created volume */
+  public static Volume volume(String id, String name, String reason) {
+    Volume.Builder volume = Volume.newBuilder().setId(id).setMessage(reason);
     volume.getMetaBuilder().setCreatedAt(ago(90_000));
     volume.getSpecBuilder().getDriverBuilder().setName("folders");
     volume.getSpecBuilder().getAnnotationsBuilder().setName(name);
-    if (why.isEmpty()) {
+    if (reason.isEmpty()) {
       volume.getVolumeInfoBuilder().setVolumeId("storage-" + id).setCapacityBytes(GIB);
     }
     return volume.build();

@@ -119,15 +119,15 @@ class WebPageTest {
     for (String path : new String[] {"live", "services/s1/past", "addresses/s1", "services/s1/logs", "usage"}) {
       assertThat(visitor.get("/api/" + path).body()).contains("this page must know its users");
     }
-    manager.goAway();
+    manager.disconnect();
     assertThat(visitor.get("/api/services/s1/past").statusCode()).isEqualTo(503);
-    manager.comeBack();
+    manager.reconnect();
     manager.remove(Policy.ID);
     assertThat(visitor.get("/api/admitted").statusCode()).isEqualTo(200);
   }
 
   @Test
-  void underAPolicyThePasswordOpensNothing() throws Exception {
+  void policyDisablesPasswordLogin() throws Exception {
     page.close();
     serve(false, new Access.Login("long enough"));
     String password = "{\"password\":\"long enough\"}";
@@ -240,13 +240,13 @@ class WebPageTest {
   void lostManagerIsReportedAndReconnected() throws Exception {
     try (Events events = visitor.follow("")) {
       until(events, "t1");
-      manager.goAway();
+      manager.disconnect();
       Event lost = events.next("swarm");
       while (!lost.data().at("/swarm/link").has("trouble")) {
         lost = events.next("swarm");
       }
       manager.put(TestObjects.task("t2", web, 2, "m2", TaskState.RUNNING));
-      manager.comeBack();
+      manager.reconnect();
       assertThat(until(events, "t2").data().path("tasks").size()).isEqualTo(1);
     }
   }
@@ -301,14 +301,14 @@ class WebPageTest {
   }
 
   @Test
-  void otherSitesAndHostNamesAreRefused() throws Exception {
+  void otherSitesAndHostNamesAreRejected() throws Exception {
     assertThat(visitor.get("/api/admitted", "Sec-Fetch-Site", "cross-site").statusCode()).isEqualTo(403);
     assertThat(visitor.get("/api/admitted", "Sec-Fetch-Site", "same-origin").statusCode()).isEqualTo(200);
-    assertThat(TestClient.asking(page.port(), "/api/admitted", "evil.example:80")).startsWith("HTTP/1.1 403")
+    assertThat(TestClient.requestWithHost(page.port(), "/api/admitted", "evil.example:80")).startsWith("HTTP/1.1 403")
         .contains("open it as localhost");
-    assertThat(TestClient.asking(page.port(), "/api/admitted", "localhost.evil.example")).startsWith("HTTP/1.1 403");
+    assertThat(TestClient.requestWithHost(page.port(), "/api/admitted", "localhost.evil.example")).startsWith("HTTP/1.1 403");
     for (String own : List.of("localhost:1", "127.0.0.1", "[::1]:80")) {
-      assertThat(TestClient.asking(page.port(), "/api/admitted", own)).as(own).startsWith("HTTP/1.1 200");
+      assertThat(TestClient.requestWithHost(page.port(), "/api/admitted", own)).as(own).startsWith("HTTP/1.1 200");
     }
   }
 
@@ -330,7 +330,7 @@ class WebPageTest {
   }
 
   @Test
-  void boundsAndAimsOfScalingAreChanged() throws Exception {
+  void autoscalingBoundsAndTargetsAreChanged() throws Exception {
     String settings = "{\"cpu\":70,\"max\":9}";
     assertThat(visitor.post("/api/services/s1/scaling", settings).statusCode()).isEqualTo(404);
     page.close();
@@ -364,7 +364,7 @@ class WebPageTest {
   }
 
   @Test
-  void onlyTheVersionThatTheUserSawIsPromotedOrTakenBack() throws Exception {
+  void onlyDisplayedVersionIsPromotedOrRolledBack() throws Exception {
     Service.Builder waiting = web.toBuilder();
     waiting.getSpecVersionBuilder().setIndex(7);
     manager.put(waiting.build());

@@ -25,7 +25,7 @@ class JavaOfManualTest {
     "docs/reference/embed.md, docs/examples/embed/src",
     "docs/internals/architecture.md, core/store/src/test/java/io/swarmd/store/control",
   })
-  void whatThePageShowsIsRun(String page, String tested) throws IOException {
+  void snippetsAreTested(String page, String tested) throws IOException {
     List<String> shown = JAVA.matcher(Files.readString(ROOT.resolve(page))).results()
         .map(block -> withoutIndentation(block.group(1))).toList();
     assertThat(shown).isNotEmpty();

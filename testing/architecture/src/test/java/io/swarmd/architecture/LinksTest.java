@@ -22,12 +22,12 @@ class LinksTest {
   private static final Pattern ADDRESS = Pattern.compile("[a-z]+:.*");
 
   @Test
-  void everyLinkLeadsSomewhere() throws IOException {
+  void everyLinkResolves() throws IOException {
     List<String> lost = new ArrayList<>();
     for (Path page : pages()) {
       String text = CODE.matcher(Files.readString(page)).replaceAll("");
       LINK.matcher(text).results().filter(link -> !ADDRESS.matcher(link.group(1)).matches())
-          .filter(link -> !leads(page, link.group(1), link.group(2)))
+          .filter(link -> !resolves(page, link.group(1), link.group(2)))
           .forEach(link -> lost.add(page + ": " + link.group()));
     }
     assertThat(lost).isEmpty();
@@ -40,7 +40,7 @@ class LinksTest {
     }
   }
 
-  private static boolean leads(Path page, String file, String heading) {
+  private static boolean resolves(Path page, String file, String heading) {
     Path target = file.isEmpty() ? page : page.resolveSibling(file);
     return Files.exists(target) && (heading == null || anchors(target).contains(heading));
   }

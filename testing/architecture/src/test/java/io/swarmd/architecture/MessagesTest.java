@@ -19,7 +19,7 @@ class MessagesTest {
 
   private static final Path ROOT = Checkout.ROOT;
   /** Benchmarks, test libraries, and the CLI, whose errors are self-explanatory. */
-  private static final Set<String> OTHERS =
+  private static final Set<String> EXCLUDED_MODULES =
       Set.of("testing/bench", "swarmd/embed", "swarmd/junit", "swarmd/simulation", "swarmctl", "core/test-tools");
   /** An argument before the text, which may call something itself. */
   private static final String ARGUMENT = "(?:[^,()]|\\([^()]*\\))*, ";
@@ -47,7 +47,8 @@ class MessagesTest {
 
   private static List<String> modules() {
     return Checkout.modules().stream()
-        .filter(module -> !OTHERS.contains(module) && Files.exists(ROOT.resolve(module).resolve("src/main/java"))).toList();
+        .filter(module -> !EXCLUDED_MODULES.contains(module) && Files.exists(ROOT.resolve(module).resolve("src/main/java")))
+        .toList();
   }
 
   private static Stream<String> in(String place, Pattern call) {

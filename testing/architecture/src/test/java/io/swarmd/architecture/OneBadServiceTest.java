@@ -58,7 +58,7 @@ class OneBadServiceTest {
   }
 
   @Test
-  void theOrchestratorMakesTheOtherTasks() {
+  void orchestratorCreatesTheOtherTasks() {
     assertThat(afterARestart(new TaskOrchestrator(new SimulatedEnvironment(1)), service("bad"), service("good")))
         .singleElement().extracting(Unit::key).asString().contains("good");
   }

@@ -26,16 +26,16 @@ class PromisedApiTest {
 
   /** The packages intended for other programs, stable or not. */
   static final String[] PROGRAMS = {"io.swarmd.embed..", "io.swarmd.junit..", "io.swarmd.simulation.."};
-  private static final String[] PROMISED = {"io.swarmd.embed", "io.swarmd.junit", "io.swarmd.simulation"};
+  private static final String[] STABLE = {"io.swarmd.embed", "io.swarmd.junit", "io.swarmd.simulation"};
   /** The wire messages and services are stable too. */
-  private static final String[] SHOWN =
+  private static final String[] EXPOSABLE =
       {"java..", "io.swarmd.api", "io.grpc..", "com.github.dockerjava.api..", "org.junit.jupiter.api.."};
 
-  private static boolean isSeen(JavaMember member) {
+  private static boolean isVisible(JavaMember member) {
     return member.getModifiers().contains(JavaModifier.PUBLIC) || member.getModifiers().contains(JavaModifier.PROTECTED);
   }
 
-  private static Stream<JavaClass> shown(JavaMember member) {
+  private static Stream<JavaClass> exposedTypes(JavaMember member) {
     return switch (member) {
       case JavaField field -> field.getType().getAllInvolvedRawTypes().stream();
       case JavaCodeUnit called -> Stream.concat(Stream.concat(Stream.of(called.getReturnType()),
@@ -45,33 +45,33 @@ class PromisedApiTest {
     };
   }
 
-  private static boolean isPromised(JavaClass type) {
+  private static boolean isStable(JavaClass type) {
     JavaClass element = type.getBaseComponentType();
-    return element.isPrimitive() || Stream.concat(Stream.of(SHOWN), Stream.of(PROMISED)).anyMatch(allowed ->
+    return element.isPrimitive() || Stream.concat(Stream.of(EXPOSABLE), Stream.of(STABLE)).anyMatch(allowed ->
         allowed.endsWith("..") ? element.getPackageName().startsWith(allowed.substring(0, allowed.length() - 2))
             : element.getPackageName().equals(allowed));
   }
 
-  private static final ArchCondition<JavaMember> SHOW_PROMISED_TYPES_ONLY =
+  private static final ArchCondition<JavaMember> EXPOSE_STABLE_TYPES_ONLY =
       new ArchCondition<>("show only types that are promised, too") {
         @Override
         public void check(JavaMember member, ConditionEvents events) {
-          shown(member).filter(type -> isSeen(member) && !isPromised(type)).forEach(type ->
+          exposedTypes(member).filter(type -> isVisible(member) && !isStable(type)).forEach(type ->
               events.add(SimpleConditionEvent.violated(member, member.getFullName() + " shows " + type.getName())));
         }
       };
 
   @ArchTest static final ArchRule membersShowNoInternalType =
-      members().that().areDeclaredInClassesThat().resideInAnyPackage(PROMISED)
-          .and().areDeclaredInClassesThat().arePublic().should(SHOW_PROMISED_TYPES_ONLY);
+      members().that().areDeclaredInClassesThat().resideInAnyPackage(STABLE)
+          .and().areDeclaredInClassesThat().arePublic().should(EXPOSE_STABLE_TYPES_ONLY);
 
   @ArchTest static final ArchRule publicClassesExtendNoInternalType =
-      classes().that().resideInAnyPackage(PROMISED).and().arePublic()
+      classes().that().resideInAnyPackage(STABLE).and().arePublic()
           .should(new ArchCondition<>("extend only types that are promised, too") {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
               Stream.concat(type.getRawSuperclass().stream(), type.getRawInterfaces().stream())
-                  .filter(parent -> !isPromised(parent)).forEach(parent -> events.add(
+                  .filter(parent -> !isStable(parent)).forEach(parent -> events.add(
                       SimpleConditionEvent.violated(type, type.getName() + " is a " + parent.getName())));
             }
           });

@@ -105,7 +105,7 @@ class ReferenceTest {
 
   /** They have pages of their own, so that the others hold rules only. */
   @Test
-  void scenariosStandApart() {
+  void scenariosHaveSeparatePages() {
     assertThat(TEXTS).allSatisfy((file, text) -> {
       if (file.toString().contains("/docs/") && !file.toString().contains("/scenarios/")) {
         assertThat(text).doesNotContainPattern("(?m)^\\d+\\. Given ");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(architectures = "amd64")
 class OldProcessorTest {
 
-  private static final Duration EMULATED = Duration.ofMinutes(5);
+  private static final Duration EMULATION_TIMEOUT = Duration.ofMinutes(5);
 
   @TempDir private Path base;
 
@@ -48,12 +48,12 @@ class OldProcessorTest {
         "--listen-remote-api", "127.0.0.1:" + Ports.free(), "--executor", "hollow", "--election-tick", "100");
     try {
       // Emulated commands are slow, so the waiting is done on the real processor.
-      await("a ready node").atMost(EMULATED).pollInterval(Duration.ofSeconds(1))
+      await("a ready node").atMost(EMULATION_TIMEOUT).pollInterval(Duration.ofSeconds(1))
           .failFast(() -> assertThat(manager.isAlive()).as(output("swarmd")).isTrue())
           .until(() -> isReady(socket));
 
       Process create = start("swarmctl", "--socket", socket, "service", "create", "--name", "web", "--image", "host");
-      assertThat(create.waitFor(EMULATED.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(create.waitFor(EMULATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(create.exitValue()).as(output("swarmctl")).isZero();
     } finally {
       manager.destroyForcibly().waitFor();

@@ -46,9 +46,9 @@ class UpgradeSoakTest {
       Set<String> excused = new HashSet<>();
       List<ManagerProcess> old = new ArrayList<>(run.managers().all());
       while (!old.isEmpty()) {
-        happens(run, upgradeOf(next(run, old)), old, excused);
+        injectFault(run, upgradeOf(next(run, old)), old, excused);
         for (Fault fault : old.isEmpty() ? List.<Fault>of() : BETWEEN) {
-          happens(run, fault, old, excused);
+          injectFault(run, fault, old, excused);
         }
       }
       History history = run.check(violation -> excused.contains(violation.text()));
@@ -57,7 +57,7 @@ class UpgradeSoakTest {
   }
 
   /** A leader of an earlier release that was replaced, and does not know it yet, says that new objects are not found. */
-  private static void happens(FaultRun run, Fault fault, List<ManagerProcess> old, Set<String> excused) {
+  private static void injectFault(FaultRun run, Fault fault, List<ManagerProcess> old, Set<String> excused) {
     boolean leaderIsOld = old.contains(run.managers().leader());
     Duration outage = run.inject(fault);
     System.out.printf(Locale.ROOT, "%s: no write accepted for %.2f s%n", fault, outage.toMillis() / 1000.0);

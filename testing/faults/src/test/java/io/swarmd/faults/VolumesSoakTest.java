@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 @Needs({Tools.ROOT, "ip", "nft", "nsenter", "unshare", "bash", "mount", "python3"})
 class VolumesSoakTest {
 
-  private static final List<Fault> OF_MANAGERS = List.of(
+  private static final List<Fault> MANAGER_FAULTS = List.of(
       ProcessFaults.LEADER_KILLED, ProcessFaults.FOLLOWER_KILLED, ProcessFaults.ALL_KILLED, ProcessFaults.LEADER_PAUSED,
       NetworkFaults.LEADER_UNPLUGGED, NetworkFaults.LEADER_DEAF, NetworkFaults.LEADER_MUTE, NetworkFaults.LINK_CUT);
   /** Managers declare a node lost within this time. */
@@ -68,7 +68,7 @@ class VolumesSoakTest {
       run.replaceTasks();
     }
     if (random.nextBoolean()) {
-      Fault another = OF_MANAGERS.get(random.nextInt(OF_MANAGERS.size()));
+      Fault another = MANAGER_FAULTS.get(random.nextInt(MANAGER_FAULTS.size()));
       what += ", " + another;
       another.course().run(run.managers(), random);
     }

@@ -39,7 +39,7 @@ final class GuideMachines implements AutoCloseable {
   /** Scripts that replace programs of real machines, or that some pages need. Each explains its purpose. */
   private static final Path PROGRAMS = Path.of("src", "test", "machine").toAbsolutePath();
   /** A deploy may build images. */
-  private static final Duration LONGEST_COMMAND = Duration.ofMinutes(3);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
   private static final String RUNTIME = "privileged-runtime";
   /** Where the CSI plugin {@code folders-driver} listens, on the machine that starts it. */
   private static final Path DRIVER = Path.of("/run/swarmd-csi/folders/csi.sock");
@@ -75,11 +75,11 @@ final class GuideMachines implements AutoCloseable {
 
   private void add(String name) {
     Machine machine = lan.machine(name);
-    machine.run("sh", "-c", OWN_FILES, "sh", make(name + ".run").toString(), make("shared").toString()).orFail();
+    machine.run("sh", "-c", OWN_FILES, "sh", create(name + ".run").toString(), create("shared").toString()).orFail();
     machines.put(name, machine);
   }
 
-  private Path make(String directory) {
+  private Path create(String directory) {
     try {
       return Files.createDirectories(folder.path().resolve(directory));
     } catch (IOException failure) {
@@ -105,7 +105,7 @@ final class GuideMachines implements AutoCloseable {
       throw new IllegalArgumentException("there is no machine " + machine + ", only " + machines.keySet());
     }
     String line = "cd /run/work; export HOME=/run/home PATH=" + folder.path() + ":" + PROGRAMS + ":$PATH; " + command;
-    return Output.of(its.command(List.of("bash", "-c", line)), new byte[0], LONGEST_COMMAND).text();
+    return Output.of(its.command(List.of("bash", "-c", line)), new byte[0], COMMAND_TIMEOUT).text();
   }
 
   String address(String machine) {

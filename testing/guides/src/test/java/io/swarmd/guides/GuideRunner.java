@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class GuideRunner {
 
   /** Five daemons that start at once on a busy machine take more than a minute. */
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   /** Output that is written into a page must have been the same for this long. */
   private static final Duration SETTLED = Duration.ofSeconds(15);
   /** The swarm itself changed the object between the read and the write of a command. The reader has to repeat it. */
@@ -77,7 +77,7 @@ final class GuideRunner {
     }
     // A network can be removed only after its last task.
     repeat("m1", "for name in $(swarmctl network ls --format '{{.Name}}' | grep -Ev '^(bridge|host|ingress)$'); "
-        + "do swarmctl network rm $name; done", List::isEmpty, PATIENCE);
+        + "do swarmctl network rm $name; done", List::isEmpty, TIMEOUT);
   }
 
   private void start(String name, String joining) throws IOException {
@@ -87,7 +87,7 @@ final class GuideRunner {
 
   private void awaitNodes(List<String> names, String state) throws IOException {
     repeat("m1", "swarmctl node ls", lines -> names.stream().allMatch(name -> lines.stream()
-        .anyMatch(line -> line.contains(" " + name + " ") && line.contains(" " + state))), PATIENCE);
+        .anyMatch(line -> line.contains(" " + name + " ") && line.contains(" " + state))), TIMEOUT);
   }
 
   /** Runs a page and returns the differences. */
@@ -136,24 +136,24 @@ final class GuideRunner {
 
   private List<String> run(Step step) throws IOException {
     if (!step.reads()) {
-      return repeat(step.machine(), step.command(), lines -> lines.stream().noneMatch(COLLISION.asPredicate()), PATIENCE);
+      return repeat(step.machine(), step.command(), lines -> lines.stream().noneMatch(COLLISION.asPredicate()), TIMEOUT);
     }
     if (!writes) {
-      return repeat(step.machine(), step.command(), lines -> OutputComparison.alike(step.shown(), lines), PATIENCE);
+      return repeat(step.machine(), step.command(), lines -> OutputComparison.alike(step.shown(), lines), TIMEOUT);
     }
     // A temporary error of a starting manager must not be written into the page.
-    boolean refusal = !step.shown().isEmpty() && step.shown().getFirst().startsWith("Error: ");
-    repeat(step.machine(), step.command(), lines -> refusal || lines.isEmpty() || !lines.getFirst().startsWith("Error: "),
-        PATIENCE);
+    boolean expectsError = !step.shown().isEmpty() && step.shown().getFirst().startsWith("Error: ");
+    repeat(step.machine(), step.command(), lines -> expectsError || lines.isEmpty() || !lines.getFirst().startsWith("Error: "),
+        TIMEOUT);
     return repeat(step.machine(), step.command(), lines -> OutputComparison.alike(step.shown(), lines), SETTLED);
   }
 
   /** Repeats a command until its output is as expected or the time is over. Returns the last output. */
-  private List<String> repeat(String machine, String command, Predicate<List<String>> awaited, Duration patience)
+  private List<String> repeat(String machine, String command, Predicate<List<String>> awaited, Duration timeout)
       throws IOException {
     long begun = System.nanoTime();
     List<String> lines = lines(machines.run(machine, command));
-    for (int attempts = 1; !awaited.test(lines) && System.nanoTime() - begun < patience.toNanos(); attempts++) {
+    for (int attempts = 1; !awaited.test(lines) && System.nanoTime() - begun < timeout.toNanos(); attempts++) {
       LockSupport.parkNanos(Waits.backOff(attempts).toNanos());
       lines = lines(machines.run(machine, command));
     }

@@ -14,7 +14,7 @@ class OutputComparisonTest {
       "4ufiz67tb4f8vip7tpkd4bfoi  db    RUNNING now");
 
   @Test
-  void idsTimesWidthsAndTheOrderOfAListAreChance() {
+  void ignoresIdsTimesWidthsAndListOrder() {
     assertThat(OutputComparison.alike(SHOWN, List.of(
         "ID                         Name    Last State",
         "--                         ----    ----------",
@@ -30,7 +30,7 @@ class OutputComparisonTest {
   }
 
   @Test
-  void progressOnTheWayIsChanceAndItsEndIsNot() {
+  void ignoresIntermediateButNotFinalProgress() {
     List<String> ended = List.of("overall progress: 2 out of 2 tasks", "verify: service web converged");
     assertThat(OutputComparison.alike(ended, List.of("overall progress: 0 out of 2 tasks", "overall progress: 2 out of 2 tasks",
         "verify: service web converged"))).isTrue();
@@ -46,7 +46,7 @@ class OutputComparisonTest {
   }
 
   @Test
-  void gapsStandForWhatIsLeftOut() {
+  void gapsMatchOmittedText() {
     assertThat(OutputComparison.alike(List.of("ID : x", "..."), List.of("ID : x", "Name : y", "Slot : 1"))).isTrue();
     assertThat(OutputComparison.alike(List.of("...", "Slot : 1"), List.of("ID : x", "Name : y"))).isFalse();
     assertThat(OutputComparison.alike(List.of("  Worker: SWMTKN-1-..."), List.of("  Worker: SWMTKN-1-3abc-9xyz"))).isTrue();

@@ -77,7 +77,7 @@ class QuickstartTest {
   }
 
   @Test
-  void saysWhyANodeCannotStart() {
+  void reportsWhyNodeCannotStart() {
     ProcessBuilder command = machine.command(commandLine());
     command.environment().put("SWARMD_JAVA_OPTS", "-XX:+NoSuchOption");
     Output output = Output.of(command);

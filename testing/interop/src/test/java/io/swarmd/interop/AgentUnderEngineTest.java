@@ -116,7 +116,7 @@ class AgentUnderEngineTest {
     create("lasting", "host", "sleep", "1000");
     Task task = swarm.awaitRunning("lasting", 1).getFirst();
     X509Certificate before = certificate();
-    Commands.inSequence(() -> engine.docker("swarm", "ca", "--rotate")).orFail();
+    Commands.retryOnConflict(() -> engine.docker("swarm", "ca", "--rotate")).orFail();
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
       assertThat(certificate().getSerialNumber()).isNotEqualTo(before.getSerialNumber());
       assertThat(Files.readString(worker.state().resolve("certificates/swarm-root-ca.crt")).strip())

@@ -47,17 +47,17 @@ class BesideComposeTest {
       .flatMap(fields -> fields).map(field -> "{{with index " + field + "}}" + field + " {{json .}}{{end}}\n")
       .collect(Collectors.joining()) + "{{range $k, $v := .Config.Labels}}label {{$k}}={{$v}}\n{{end}}";
 
-  private Folder folder;
+  private Folder directory;
   private Lan lan;
   private Engine engine;
   private Swarmd manager;
 
   @BeforeEach
   void startSwarm() throws IOException {
-    folder = Folder.create();
-    lan = new Lan(folder.path());
-    engine = new Engine(lan.machine("m1"), folder.path().resolve("engine"));
-    Path home = folder.path().resolve("manager");
+    directory = Folder.create();
+    lan = new Lan(directory.path());
+    engine = new Engine(lan.machine("m1"), directory.path().resolve("engine"));
+    Path home = directory.path().resolve("manager");
     manager = new Swarmd(engine.machine(), lan.address(engine.machine()), home, "--executor", "docker", "--engine-addr",
         engine.address(), "--listen-engine-api", "unix://" + home.resolve("docker.sock"));
     EngineImage.importInto(engine);
@@ -73,7 +73,7 @@ class BesideComposeTest {
       manager.close();
     }
     lan.close();
-    folder.close();
+    directory.close();
   }
 
   @Test
@@ -84,7 +84,8 @@ class BesideComposeTest {
     sides.parallelStream().forEach(side -> side.up("1"));
     compare(sides, "store 1\nmigrate 1\napp 1");
     for (Side side : sides) {
-      assertThat(side.answers()).as(side.name).containsExactly("store", "database", "with.dots", "nickname", "fixed", "port");
+      assertThat(side.reachability()).as(side.name).containsExactly("store", "database", "with.dots", "nickname", "fixed",
+          "port");
       engine.in(side.containers().get("files").getFirst(), "echo kept > /files/uploads/picture").orFail();
       Files.writeString(side.directory().resolve("site/css/site.css"), "body {color: red}");
       Files.writeString(side.directory().resolve("token"), "changed");
@@ -141,12 +142,12 @@ class BesideComposeTest {
     abstract String serviceLabel();
 
     Path directory() {
-      return folder.path().resolve(name);
+      return directory.path().resolve(name);
     }
 
     void run(String version, List<String> program, String... words) {
       List<String> line = new ArrayList<>(List.of("env", "-C", directory().toString(), "VERSION=" + version, "PORT=" + port,
-          "DOCKER_HOST=" + engine.address(), "DOCKER_CONFIG=" + folder.path(), "COMPOSE_PROFILES=extra"));
+          "DOCKER_HOST=" + engine.address(), "DOCKER_CONFIG=" + directory.path(), "COMPOSE_PROFILES=extra"));
       line.addAll(program);
       line.addAll(List.of(words));
       Output printed = Output.of(engine.machine().command(line), new byte[0], Duration.ofMinutes(5));
@@ -165,7 +166,7 @@ class BesideComposeTest {
       Map<String, List<String>> seen = new TreeMap<>();
       containers().forEach((service, ids) -> {
         List<String> lines = new ArrayList<>(List.of(ids.size() + " containers"));
-        List<String> printed = engine.in(ids.getFirst(), look()).orFail().lines().toList();
+        List<String> printed = engine.in(ids.getFirst(), probe()).orFail().lines().toList();
         lines.add(printed.stream().filter(line -> line.startsWith("argument ")).collect(Collectors.joining(", ")));
         // The manual names this difference.
         printed.stream().filter(line -> !line.equals("resolver options attempts:5")).forEach(lines::add);
@@ -177,7 +178,7 @@ class BesideComposeTest {
     }
 
     /** The names by which a container reaches others, and whether the published port answers. */
-    List<String> answers() {
+    List<String> reachability() {
       String asker = containers().get("names").getFirst();
       Stream<String> names = Stream.of("store 5432", "database 5432", "with.dots 81", "nickname 81", name + "-fixed 81")
           .filter(target -> engine.in(asker, "ask " + target).succeeded())
@@ -188,7 +189,7 @@ class BesideComposeTest {
   }
 
   /** The shell of the image is bash, which lacks some syntax when it is called sh. */
-  private static String look() {
+  private static String probe() {
     try {
       return "bash <<'LOOK'\n" + Files.readString(FILES.resolve("look")) + "LOOK";
     } catch (IOException unreadable) {

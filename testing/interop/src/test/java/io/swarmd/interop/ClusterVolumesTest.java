@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Needs({Tools.ROOT, "ip", "nsenter", "unshare", "bash", "mount"})
 class ClusterVolumesTest {
 
-  private Folder folder;
+  private Folder directory;
   private Lan lan;
   private Machine machine;
   private Swarmd node;
@@ -37,36 +37,36 @@ class ClusterVolumesTest {
 
   @BeforeEach
   void startNode() throws IOException {
-    folder = Folder.create();
-    lan = new Lan(folder.path());
+    directory = Folder.create();
+    lan = new Lan(directory.path());
     machine = lan.machine("only");
-    store = FolderStore.in(folder.path().resolve("store"));
+    store = FolderStore.in(directory.path().resolve("store"));
     startDriver("folders", store);
     node = newNode();
   }
 
   private Swarmd newNode() {
-    return new Swarmd(machine, lan.address(machine), folder.path().resolve("node"), "--executor", "process",
-        "--data-path-addr", "none", "--csi-dir", folder.path().resolve("csi").toString());
+    return new Swarmd(machine, lan.address(machine), directory.path().resolve("node"), "--executor", "process",
+        "--data-path-addr", "none", "--csi-dir", directory.path().resolve("csi").toString());
   }
 
   private Daemon startDriver(String name, FolderStore files) throws IOException {
-    Path socket = Files.createDirectories(folder.path().resolve("csi").resolve(name)).resolve("csi.sock");
-    return machine.daemon(folder.path().resolve(name + ".log"), FolderDriver.command(socket, files, Settings.of("here")));
+    Path socket = Files.createDirectories(directory.path().resolve("csi").resolve(name)).resolve("csi.sock");
+    return machine.daemon(directory.path().resolve(name + ".log"), FolderDriver.command(socket, files, Settings.of("here")));
   }
 
   @AfterEach
   void remove() throws IOException {
     node.close();
     lan.close();
-    folder.close();
+    directory.close();
   }
 
   private Path target(String volume) {
-    return folder.path().resolve("seen").resolve(volume);
+    return directory.path().resolve("seen").resolve(volume);
   }
 
-  private void makeVolume(String name, String driver) {
+  private void createVolume(String name, String driver) {
     await().atMost(Swarm.PATIENCE).until(() -> node.swarm().swarmctl()
         .run("volume", "create", name, "--driver", driver, "--sharing", "all").succeeded());
   }
@@ -86,7 +86,7 @@ class ClusterVolumesTest {
   @Tag("cluster-volumes-12")
   @Tag("cluster-volumes-34")
   void aVolumeOutlivesItsMachinesRestart() throws IOException {
-    makeVolume("data", "folders");
+    createVolume("data", "folders");
     createWriter("writer", "data");
     String before = node.swarm().awaitRunning("writer", 1).getFirst().getId();
     assertThat(calls()).containsExactly("CreateVolume", "ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume");
@@ -111,12 +111,12 @@ class ClusterVolumesTest {
 
   @Test
   @Tag("cluster-volumes-36")
-  void aDriverThatHangsHoldsUpItsOwnTasksOnly() throws IOException {
-    FolderStore stuck = FolderStore.in(folder.path().resolve("stuck"));
+  void hungDriverBlocksOnlyItsOwnTasks() throws IOException {
+    FolderStore stuck = FolderStore.in(directory.path().resolve("stuck"));
     stuck.hang("NodeStageVolume");
     startDriver("stuck", stuck);
-    makeVolume("slow", "stuck");
-    makeVolume("data", "folders");
+    createVolume("slow", "stuck");
+    createVolume("data", "folders");
     createWriter("waiting", "slow");
     createWriter("writer", "data");
 
@@ -127,9 +127,9 @@ class ClusterVolumesTest {
   }
 
   @Test
-  void aTaskWhoseVolumeCannotBeMountedSaysWhy() throws IOException {
+  void taskReportsMountFailure() throws IOException {
     store.fail("NodePublishVolume", Status.Code.INVALID_ARGUMENT);
-    makeVolume("data", "folders");
+    createVolume("data", "folders");
     createWriter("writer", "data");
 
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(

@@ -6,14 +6,14 @@ import java.util.function.Supplier;
 /** Handles transient command errors on a busy machine as a user would. */
 public final class Commands {
 
-  private static final int MOST_ATTEMPTS = 20;
+  private static final int MAX_ATTEMPTS = 20;
 
   private Commands() {}
 
   /** Retries a command while it is rejected because the swarm updated its object between the read and the write. */
-  public static Output inSequence(Supplier<Output> command) {
+  public static Output retryOnConflict(Supplier<Output> command) {
     Output output = command.get();
-    for (int attempt = 1; attempt < MOST_ATTEMPTS && isOutOfSequence(output); attempt++) {
+    for (int attempt = 1; attempt < MAX_ATTEMPTS && isOutOfSequence(output); attempt++) {
       output = command.get();
     }
     return output;

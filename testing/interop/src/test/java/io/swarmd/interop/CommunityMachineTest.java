@@ -44,7 +44,7 @@ class CommunityMachineTest {
                 .isEqualTo("m1/Active/Leader/true"));
         assertThat(manager.swarm().nodes("m1")).as("to gRPC").hasSize(2);
         isManagedByItsName();
-        runsWhatIsForManagers();
+        runsManagerOnlyServices();
       }
     }
   }
@@ -56,7 +56,7 @@ class CommunityMachineTest {
     assertThat(manager.docker("node", "demote", "m1").text()).contains("attempting to demote the last manager of the swarm");
   }
 
-  private void runsWhatIsForManagers() {
+  private void runsManagerOnlyServices() {
     docker("service create --detach --no-resolve-image --name watch --constraint node.role==manager --constraint "
         + "node.labels.disk==ssd " + EngineImage.NAME + " sleep 1000");
     manager.swarm().awaitRunning("watch", 1);

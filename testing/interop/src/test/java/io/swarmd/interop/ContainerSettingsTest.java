@@ -37,22 +37,22 @@ class ContainerSettingsTest {
   private static final boolean HAS_CDI = System.getenv("OTHER_ENGINE") != null;
 
   private ToyDevices toys;
-  private Folder folder;
+  private Folder directory;
   private Lan lan;
   private Engine beside;
   private Swarmd manager;
 
   @BeforeAll
   void startSwarm() throws IOException {
-    folder = Folder.create();
-    lan = new Lan(folder.path());
-    Path cdi = Files.createDirectories(folder.path().resolve("cdi"));
+    directory = Folder.create();
+    lan = new Lan(directory.path());
+    Path cdi = Files.createDirectories(directory.path().resolve("cdi"));
     Files.writeString(cdi.resolve("toy.json"), ToyDevices.TOY);
     beside = HAS_CDI ? engine("able", "--cdi-spec-dir", cdi.toString()) : engine("able");
     // A directory of devices like /dev/dri, which only this machine sees.
     beside.machine().run("bash", "-c", "[ ! -d /dev/net ] || { mount -t tmpfs tmpfs /dev/net && mknod /dev/net/toy c 1 5; }")
         .orFail();
-    Path home = folder.path().resolve("manager");
+    Path home = directory.path().resolve("manager");
     manager = new Swarmd(beside.machine(), lan.address(beside.machine()), home, "--executor", "docker", "--engine-addr",
         beside.address(), "--data-path-addr", "none", "--listen-engine-api", "unix://" + home.resolve("docker.sock"));
     manager.enter("init");
@@ -65,7 +65,7 @@ class ContainerSettingsTest {
   }
 
   private Engine engine(String name, String... flags) {
-    Engine engine = new Engine(lan.machine(name), folder.path().resolve(name), Engine.program(flags));
+    Engine engine = new Engine(lan.machine(name), directory.path().resolve(name), Engine.program(flags));
     EngineImage.importInto(engine);
     return engine;
   }
@@ -81,11 +81,11 @@ class ContainerSettingsTest {
       manager.close();
     }
     lan.close();
-    folder.close();
+    directory.close();
   }
 
   private String file(String attributes) throws IOException {
-    return Files.writeString(folder.path().resolve("compose.yml"), """
+    return Files.writeString(directory.path().resolve("compose.yml"), """
         version: "3.8"
         services:
           web:
@@ -107,7 +107,7 @@ class ContainerSettingsTest {
     return beside.container("shop_web").orElseThrow();
   }
 
-  private void hasAll(String container) {
+  private void assertAllSettings(String container) {
     assertThat(beside.docker("inspect", "-f", "{{.HostConfig.ShmSize}} {{.HostConfig.PidMode}} {{.HostConfig.CpusetCpus}}",
         container).orFail()).isEqualTo("33554432 host 0");
     assertThat(beside.in(container, "ls /dev/toy && cat /proc/mounts").orFail()).contains("/dev/toy")
@@ -116,7 +116,7 @@ class ContainerSettingsTest {
 
   @Test
   @Tag("compose-files-20")
-  void aContainerHasWhatItsComposeFileSays() throws IOException {
+  void containerHasComposeFileSettings() throws IOException {
     String file = file("""
         devices: [/dev/null:/dev/toy]
             shm_size: 32m
@@ -125,19 +125,19 @@ class ContainerSettingsTest {
             volumes: [./new:/new]""");
     manager.swarm().swarmctl().shows("stack", "deploy", "--resolve-image", "never", "-c", file, "shop");
     String container = container();
-    hasAll(container);
+    assertAllSettings(container);
     beside.in(container, "touch /new/file").orFail();
-    assertThat(folder.path().resolve("new/file")).as("the node made the folder").exists();
+    assertThat(directory.path().resolve("new/file")).as("the node made the folder").exists();
   }
 
   @Test
   @Tag("compose-files-21")
   @Tag("compose-files-22")
-  void soItHasByLabelsWhoseChangeReplacesIt() throws IOException {
+  void labelsApplySettingsAndChangesReplaceContainer() throws IOException {
     String labels = "swarmd.devices: '/dev/null:/dev/toy', swarmd.pid: host, swarmd.cpuset: '0'";
     deployByDocker(labels + ", swarmd.shm-size: 32m");
     String container = container();
-    hasAll(container);
+    assertAllSettings(container);
 
     deployByDocker(labels + ", swarmd.shm-size: 32768k, swarmd.avoid: spot, com.example.team: blue");
     deployByDocker(labels + ", swarmd.shm-size: 16m");
@@ -163,7 +163,7 @@ class ContainerSettingsTest {
   void anEngineWithCdiGivesItsDevices() throws IOException {
     assumeTrue(HAS_CDI, "needs OTHER_ENGINE with Docker Engine 28.2 or later");
     toys.checkToy();
-    Path gpus = Files.writeString(folder.path().resolve("cdi/gpus.yaml"), ToyDevices.GPUS);
+    Path gpus = Files.writeString(directory.path().resolve("cdi/gpus.yaml"), ToyDevices.GPUS);
     try {
       toys.checkGpus("able");
       manager.swarm().remove("chat");
@@ -184,7 +184,7 @@ class ContainerSettingsTest {
   @Tag("looks-after-itself-43")
   @Tag("looks-after-itself-44")
   void onlyANodeWithTheDeviceGetsTheTask() {
-    assumeTrue(DeviceFiles.areOfTheMachine() && Files.isDirectory(Path.of("/dev/net")), "needs the /dev of a machine");
+    assumeTrue(DeviceFiles.isHostDev() && Files.isDirectory(Path.of("/dev/net")), "needs the /dev of a machine");
     toys.create("has", "swarmd.devices=/dev/net", 2);
     assertThat(manager.swarm().awaitRunning("has", 2)).map(task -> toys.in(task, ": < /dev/net/toy && ls /dev/net"))
         .containsOnly("toy");
@@ -196,7 +196,7 @@ class ContainerSettingsTest {
 
   @Test
   @Tag("compose-files-23")
-  void aTaskWaitsForANodeThatCanDoIt() throws IOException {
+  void taskWaitsForCapableNode() throws IOException {
     String able = manager.swarm().awaitReady("able").getId();
     manager.swarm().swarmctl().shows("node", "drain", able);
     deployByDocker("swarmd.shm-size: 32m");

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class GossipRelayFailoverTest {
 
-  private static final Duration NOTICED = Duration.ofSeconds(60);
-  private static final List<String> OURS = List.of("s1", "s2");
+  private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(60);
+  private static final List<String> SWARMD_NODES = List.of("s1", "s2");
   private static final Duration LAST_PACKET = Duration.ofSeconds(2);
   private static final Pattern DELETING =
       Pattern.compile("time=\"([^\"]+)\".*peerDbDelete transient condition - Key:(\\S+) (\\S+) cardinality:1");
@@ -36,7 +36,7 @@ class GossipRelayFailoverTest {
   @BeforeEach
   void start() throws IOException {
     Machine.needPrograms();
-    mixed = MixedSwarm.start(1, OURS.size(), 1);
+    mixed = MixedSwarm.start(1, SWARMD_NODES.size(), 1);
     mixed.swarm().create(MixedSwarm.serving("web", mixed.network("back", "10.9.0.0/24")).build());
     mixed.awaitEverywhere("web");
   }
@@ -55,7 +55,7 @@ class GossipRelayFailoverTest {
   }
 
   /** The addresses to which a name resolves in the Engine's container, with duplicates. */
-  private List<String> found() {
+  private List<String> resolvedAddresses() {
     return mixed.in("web", "e1", "getent ahostsv4 tasks.web").text().lines().filter(line -> line.contains("STREAM"))
         .map(line -> line.split(" ")[0]).toList();
   }
@@ -83,7 +83,7 @@ class GossipRelayFailoverTest {
    * less than a millisecond on an idle machine, much longer while other processes add and remove interfaces. Its log contains
    * both steps.
    */
-  private Duration withoutWay(String address) throws IOException {
+  private Duration timeWithoutRoute(String address) throws IOException {
     List<String> log = Files.readAllLines(mixed.engine("e1").log());
     Duration longest = Duration.ZERO;
     for (int line = 0; line < log.size(); line++) {
@@ -109,7 +109,7 @@ class GossipRelayFailoverTest {
 
   private void awaitLost(String name) {
     String address = mixed.lan().address(mixed.machine(name));
-    await("the Engine misses " + name).atMost(NOTICED).until(() -> Files.readString(mixed.engine("e1").log())
+    await("the Engine misses " + name).atMost(DETECTION_TIMEOUT).until(() -> Files.readString(mixed.engine("e1").log())
         .contains("/" + address + ", left gossip cluster"));
   }
 
@@ -117,32 +117,33 @@ class GossipRelayFailoverTest {
   @Tag("gossip-14")
   @Tag("gossip-15")
   void relaysMayFailAndReturn() throws IOException {
-    await("all are known").atMost(NOTICED).until(() -> new TreeSet<>(found()).equals(addresses()));
+    await("all are known").atMost(DETECTION_TIMEOUT).until(() -> new TreeSet<>(resolvedAddresses()).equals(addresses()));
     String address = MixedSwarm.address(mixed.task("web", "s1"));
     // A name resolves as soon as one relay has announced it, and before its task listens or has a route back.
-    await("both relays announce s1").atMost(NOTICED).until(() -> isAnnouncedTwice(address));
-    await("the task on s1 answers").atMost(NOTICED).until(() -> mixed.replies("web", "e1", "", List.of(address)).size() == 1);
+    await("both relays announce s1").atMost(DETECTION_TIMEOUT).until(() -> isAnnouncedTwice(address));
+    await("the task on s1 answers").atMost(DETECTION_TIMEOUT).until(() -> mixed.replies("web", "e1", "", List.of(address))
+        .size() == 1);
     CompletableFuture<String> calling =
         CompletableFuture.supplyAsync(() -> keepCalling(address), Thread::startVirtualThread);
-    await("the calls begin").atMost(NOTICED).until(() -> mixed.in("web", "e1", "ls /tmp").text().contains("calling"));
+    await("the calls begin").atMost(DETECTION_TIMEOUT).until(() -> mixed.in("web", "e1", "ls /tmp").text().contains("calling"));
 
     mixed.node("s2").kill();
     awaitLost("s2");
     mixed.in("web", "e1", "touch /tmp/enough").orFail();
     String calls = calling.join();
-    Duration without = withoutWay(address);
+    Duration without = timeWithoutRoute(address);
     assertThat(calls).as("the Engine had no way for %s", without)
         .matches(without.compareTo(LAST_PACKET) < 0 ? "\\d+ calls, 0 lost" : "\\d+ calls, [01] lost");
 
     mixed.node("s1").kill();
     awaitLost("s1");
-    await().atMost(NOTICED).untilAsserted(() -> assertThat(found()).as("tasks without a relay").hasSize(1));
-    for (String name : OURS) {
+    await().atMost(DETECTION_TIMEOUT).untilAsserted(() -> assertThat(resolvedAddresses()).as("tasks without a relay").hasSize(1));
+    for (String name : SWARMD_NODES) {
       mixed.node(name).start();
       mixed.swarm().awaitReady(name);
     }
     // After a long outage a node gets a new task with another address.
-    await("all are known again").atMost(NOTICED).ignoreExceptions()
-        .untilAsserted(() -> assertThat(found()).containsExactlyInAnyOrderElementsOf(addresses()));
+    await("all are known again").atMost(DETECTION_TIMEOUT).ignoreExceptions()
+        .untilAsserted(() -> assertThat(resolvedAddresses()).containsExactlyInAnyOrderElementsOf(addresses()));
   }
 }

@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(400)
 class MixedNetworksTest {
 
-  private static final List<String> OURS = List.of("s1", "s2");
+  private static final List<String> SWARMD_NODES = List.of("s1", "s2");
   private static final List<String> ENGINES = List.of("e1", "e2");
   /** Not the default port for overlay traffic, which {@link GossipRelayFailoverTest} uses. */
   private static final int PORT = 4790;
-  private static final String USUAL_PORT = ":12B5 ";
+  private static final String DEFAULT_PORT = ":12B5 ";
   /** Has room for three tasks, the gateway and the addresses of two Engines. */
   private static final String SMALL = "10.12.0.0/29";
 
@@ -42,7 +42,7 @@ class MixedNetworksTest {
   @BeforeAll
   static void start() throws IOException {
     Machine.needPrograms();
-    mixed = MixedSwarm.start(new BuiltProgram("swarmd"), 1, OURS.size(), ENGINES.size(),
+    mixed = MixedSwarm.start(new BuiltProgram("swarmd"), 1, SWARMD_NODES.size(), ENGINES.size(),
         "--data-path-port", Integer.toString(PORT));
   }
 
@@ -70,7 +70,7 @@ class MixedNetworksTest {
       for (String to : mixed.names()) {
         String address = MixedSwarm.address(mixed.task("web", to));
         await(from + " reaches " + to).atMost(Swarm.PATIENCE).untilAsserted(() -> {
-          assertThat(mixed.ask("web", from, address)).isEqualTo(to);
+          assertThat(mixed.query("web", from, address)).isEqualTo(to);
           for (String name : List.of("tasks.web", "web", "web-alias")) {
             assertThat(mixed.in("web", from, "getent ahostsv4 " + name).text()).contains(address);
           }
@@ -98,7 +98,7 @@ class MixedNetworksTest {
     mixed.awaitEverywhere("web");
     for (String engine : ENGINES) {
       String balancer = mixed.engine(engine).namespaces().resolve("lb_" + network.substring(0, 9)).toString();
-      for (String to : OURS) {
+      for (String to : SWARMD_NODES) {
         await(engine + " reaches " + to).atMost(Swarm.PATIENCE).untilAsserted(() ->
             assertThat(mixed.machine(engine).run("nsenter", "--net=" + balancer, "bash", "-c",
                 MixedSwarm.call(MixedSwarm.address(mixed.task("web", to)), 80)).text().strip()).isEqualTo(to));
@@ -114,7 +114,7 @@ class MixedNetworksTest {
         .setPublishMode(PublishMode.INGRESS).setPublishedPort(8080).setTargetPort(80));
     mixed.swarm().create(shop.build());
     mixed.awaitEverywhere("shop");
-    for (String entry : OURS) {
+    for (String entry : SWARMD_NODES) {
       Set<String> answered = new TreeSet<>();
       await(entry + " leads to all").atMost(Swarm.PATIENCE).until(() -> {
         // The port opens a moment after the tasks start.
@@ -152,7 +152,7 @@ class MixedNetworksTest {
     }
     for (String name : mixed.names()) {
       assertThat(mixed.machine(name).run("cat", "/proc/net/udp").text())
-          .contains(":%04X ".formatted(PORT)).doesNotContain(USUAL_PORT);
+          .contains(":%04X ".formatted(PORT)).doesNotContain(DEFAULT_PORT);
     }
   }
 

@@ -32,7 +32,7 @@ class MixedSoakTest {
 
   private static final int EACH = Integer.getInteger("mixed.each", 10);
   private static final int MANAGERS = Math.clamp(EACH - 1, 1, 3);
-  private static final Duration WITHIN = Duration.ofSeconds(15);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(15);
   /** Longer than Engines and managers need to declare a machine lost. */
   private static final int OUTAGE_SECONDS = 30;
   /** Longer than an outage with its consequences: an Engine that misses two rotations needs a third one or a restart. */
@@ -80,12 +80,12 @@ class MixedSoakTest {
     }
 
     List<Swarmd> managers = IntStream.rangeClosed(1, MANAGERS).mapToObj(number -> mixed.node("s" + number)).toList();
-    Map<String, String> places = places();
+    Map<String, String> nodesByAddress = nodesByAddress();
     List<String> others = mixed.names().stream().filter(name -> managers.stream()
         .noneMatch(manager -> manager.machine().name().equals(name))).toList();
     managers.forEach(Swarmd::kill);
     pause(OUTAGE_SECONDS);
-    talk("no manager runs", others, places);
+    checkTraffic("no manager runs", others, nodesByAddress);
     managers.forEach(Swarmd::start);
     settled("all managers were killed and started");
 
@@ -117,17 +117,17 @@ class MixedSoakTest {
   private void settled(String event) {
     mixed.names().forEach(name -> mixed.swarm().awaitReady(name));
     mixed.awaitEverywhere("web");
-    talk(event, mixed.names(), places());
+    checkTraffic(event, mixed.names(), nodesByAddress());
   }
 
   /** The nodes by the addresses of their tasks. */
-  private Map<String, String> places() {
+  private Map<String, String> nodesByAddress() {
     return mixed.names().stream()
         .collect(Collectors.toMap(name -> MixedSwarm.address(mixed.task("web", name)), name -> name));
   }
 
-  private void talk(String event, List<String> names, Map<String, String> places) {
-    Duration took = new MixedTraffic(mixed, "web", names, places).await(event, WITHIN.multipliedBy(4));
-    assertThat(took).as("how long after '%s' all could talk", event).isLessThanOrEqualTo(WITHIN);
+  private void checkTraffic(String event, List<String> names, Map<String, String> nodesByAddress) {
+    Duration took = new MixedTraffic(mixed, "web", names, nodesByAddress).await(event, RECOVERY_TIMEOUT.multipliedBy(4));
+    assertThat(took).as("how long after '%s' all could talk", event).isLessThanOrEqualTo(RECOVERY_TIMEOUT);
   }
 }

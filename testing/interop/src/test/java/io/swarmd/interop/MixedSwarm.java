@@ -48,14 +48,14 @@ final class MixedSwarm implements AutoCloseable {
       exec nsenter --target $(ip netns pids $place | head -1) --net --mount -- "$@"
       """;
 
-  private static final String ASK_ALL = """
+  private static final String QUERY_ALL = """
       for my $host (@ARGV) {
         my $answer = IO::Socket::INET->new(PeerAddr => $host, PeerPort => 80, Timeout => 2) or next;
         print "$host is ", join("", <$answer>) =~ s/\\s+$//r, " at ", time, "\\n";
       }
       """;
 
-  private static final Pattern HEARD = Pattern.compile("(\\S+) is (\\S+) at (\\d+)");
+  private static final Pattern REPLY_LINE = Pattern.compile("(\\S+) is (\\S+) at (\\d+)");
 
   /**
    * The answer from an address.
@@ -81,11 +81,11 @@ final class MixedSwarm implements AutoCloseable {
     return start(new BuiltProgram("swarmd"), managers, nodes, engines);
   }
 
-  /** @param founding additional options of {@code docker swarm init} */
-  static MixedSwarm start(BuiltProgram program, int managers, int nodes, int engines, String... founding) throws IOException {
+  /** @param initOptions additional options of {@code docker swarm init} */
+  static MixedSwarm start(BuiltProgram program, int managers, int nodes, int engines, String... initOptions) throws IOException {
     MixedSwarm swarm = new MixedSwarm(program, Folder.create());
     try {
-      swarm.startAll(managers, nodes, engines, founding);
+      swarm.startAll(managers, nodes, engines, initOptions);
       return swarm;
     } catch (RuntimeException | Error failure) {
       swarm.close();
@@ -93,13 +93,13 @@ final class MixedSwarm implements AutoCloseable {
     }
   }
 
-  private void startAll(int managers, int nodeCount, int engineCount, String... founding) {
+  private void startAll(int managers, int nodeCount, int engineCount, String... initOptions) {
     List<Machine> machines = IntStream.rangeClosed(1, engineCount).mapToObj(number -> lan.machine("e" + number)).toList();
     List<CompletableFuture<Engine>> starting = machines.stream()
         .map(machine -> CompletableFuture.supplyAsync(() -> engine(machine), Thread::startVirtualThread)).toList();
     IntStream.rangeClosed(1, nodeCount).forEach(number -> nodes.put("s" + number, node(lan.machine("s" + number))));
     Swarmd first = nodes.get("s1");
-    first.enter("init", founding);
+    first.enter("init", initOptions);
     for (int number = 2; number <= nodeCount; number++) {
       nodes.get("s" + number).enter("join", "--token", token(number <= managers ? "manager" : "worker"), first.address());
     }
@@ -207,7 +207,7 @@ final class MixedSwarm implements AutoCloseable {
   }
 
   /** Calls a host from a task. Returns the name of the node that answers. */
-  String ask(String service, String node, String host) {
+  String query(String service, String node, String host) {
     return in(service, node, call(host, 80)).text().strip();
   }
 
@@ -218,7 +218,7 @@ final class MixedSwarm implements AutoCloseable {
    * @param taskId may be empty if the node has only one task
    */
   Map<String, Reply> replies(String service, String node, String taskId, List<String> addresses) {
-    List<String> asking = new ArrayList<>(List.of("perl", "-MIO::Socket::INET", "-e", ASK_ALL));
+    List<String> asking = new ArrayList<>(List.of("perl", "-MIO::Socket::INET", "-e", QUERY_ALL));
     asking.addAll(addresses);
     Output output;
     if (engines.containsKey(node)) {
@@ -231,7 +231,7 @@ final class MixedSwarm implements AutoCloseable {
     } else {
       output = inProcess(node, taskId, asking);
     }
-    return HEARD.matcher(output.text()).results().collect(Collectors.toMap(match -> match.group(1),
+    return REPLY_LINE.matcher(output.text()).results().collect(Collectors.toMap(match -> match.group(1),
         match -> new Reply(match.group(2), Instant.ofEpochSecond(Long.parseLong(match.group(3)))), (one, other) -> other));
   }
 

@@ -25,19 +25,19 @@ final class MixedTraffic {
   private final MixedSwarm mixed;
   private final String service;
   private final List<String> names;
-  private final Map<String, String> places;
+  private final Map<String, String> nodesByAddress;
   /** Since when the calls of each pair have succeeded without a failure. */
   private final Map<Pair, Instant> since = new ConcurrentHashMap<>();
 
   /**
    * @param names of the running nodes
-   * @param places the nodes by the addresses of their tasks
+   * @param nodesByAddress the nodes by the addresses of their tasks
    */
-  MixedTraffic(MixedSwarm mixed, String service, List<String> names, Map<String, String> places) {
+  MixedTraffic(MixedSwarm mixed, String service, List<String> names, Map<String, String> nodesByAddress) {
     this.mixed = mixed;
     this.service = service;
     this.names = names;
-    this.places = places.entrySet().stream().filter(place -> names.contains(place.getValue()))
+    this.nodesByAddress = nodesByAddress.entrySet().stream().filter(place -> names.contains(place.getValue()))
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
@@ -46,11 +46,11 @@ final class MixedTraffic {
     Instant begun = Instant.now();
     Awaitility.await(event).atMost(most).pollInterval(Duration.ofMillis(200)).until(() -> {
       List<CompletableFuture<Void>> asking = names.stream()
-          .map(name -> CompletableFuture.runAsync(() -> ask(name), Thread::startVirtualThread)).toList();
+          .map(name -> CompletableFuture.runAsync(() -> probe(name), Thread::startVirtualThread)).toList();
       asking.forEach(CompletableFuture::join);
-      Map<String, List<String>> silent = silent();
-      log.info("{}: {} s later these do not hear: {}", event, Duration.between(begun, Instant.now()).toSeconds(), silent);
-      return silent.isEmpty();
+      Map<String, List<String>> unreachable = unreachable();
+      log.info("{}: {} s later these do not hear: {}", event, Duration.between(begun, Instant.now()).toSeconds(), unreachable);
+      return unreachable.isEmpty();
     });
     Duration took = since.values().stream().max(Comparator.naturalOrder()).map(last -> Duration.between(begun, last))
         .filter(Duration::isPositive).orElse(Duration.ZERO);
@@ -58,9 +58,9 @@ final class MixedTraffic {
     return took;
   }
 
-  private void ask(String name) {
-    Map<String, Reply> replies = mixed.replies(service, name, "", List.copyOf(places.keySet()));
-    places.forEach((address, there) -> {
+  private void probe(String name) {
+    Map<String, Reply> replies = mixed.replies(service, name, "", List.copyOf(nodesByAddress.keySet()));
+    nodesByAddress.forEach((address, there) -> {
       Reply answer = replies.get(address);
       if (answer != null && answer.name().equals(there)) {
         since.putIfAbsent(new Pair(name, address), answer.at());
@@ -70,15 +70,16 @@ final class MixedTraffic {
     });
   }
 
-  private Map<String, List<String>> silent() {
-    Map<String, List<String>> silent = new TreeMap<>();
+  private Map<String, List<String>> unreachable() {
+    Map<String, List<String>> unreachable = new TreeMap<>();
     for (String name : names) {
-      List<String> missing = places.entrySet().stream().filter(place -> !since.containsKey(new Pair(name, place.getKey())))
+      List<String> missing = nodesByAddress.entrySet().stream()
+          .filter(place -> !since.containsKey(new Pair(name, place.getKey())))
           .map(place -> place.getValue() + " at " + place.getKey()).toList();
       if (!missing.isEmpty()) {
-        silent.put(name, missing);
+        unreachable.put(name, missing);
       }
     }
-    return silent;
+    return unreachable;
   }
 }

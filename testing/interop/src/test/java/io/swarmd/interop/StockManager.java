@@ -46,7 +46,7 @@ public final class StockManager implements AutoCloseable {
 
   /** Sets the heartbeat period. A node gets it with its next heartbeat or session. */
   void heartbeat(String period) {
-    Commands.inSequence(() -> engine.docker("swarm", "update", "--dispatcher-heartbeat", period)).orFail();
+    Commands.retryOnConflict(() -> engine.docker("swarm", "update", "--dispatcher-heartbeat", period)).orFail();
   }
 
   /** The swarm as seen through the Engine's control socket. */

@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 public record Swarm(Channel channel) {
 
   public static final Duration PATIENCE = Duration.ofSeconds(120);
-  private static final int CALL_SECONDS = Waits.PATIENCE_SECONDS;
+  private static final int CALL_SECONDS = Waits.WAIT_TIMEOUT_SECONDS;
 
   public ControlGrpc.ControlBlockingStub api() {
     return ControlGrpc.newBlockingStub(channel).withInterceptors(new CallDeadline(CALL_SECONDS));

@@ -14,7 +14,7 @@ import java.time.Instant;
 public record Swarmctl(Channel channel) {
 
   public Output run(String... line) {
-    return Commands.inSequence(() -> runOnce(line));
+    return Commands.retryOnConflict(() -> runOnce(line));
   }
 
   private Output runOnce(String... line) {

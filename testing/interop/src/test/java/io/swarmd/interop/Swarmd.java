@@ -111,7 +111,7 @@ public final class Swarmd implements AutoCloseable {
   public Output docker(Path program, String... words) {
     List<String> line = new ArrayList<>(List.of(program.toString(), "-H", dockerHost()));
     line.addAll(List.of(words));
-    return Commands.inSequence(() -> machine.run(line.toArray(String[]::new)));
+    return Commands.retryOnConflict(() -> machine.run(line.toArray(String[]::new)));
   }
 
   /**

@@ -36,7 +36,7 @@ class VolumesOnEngineTest {
 
   private static final double FIRST_API = 1.42;
 
-  private Folder folder;
+  private Folder directory;
   private Lan lan;
   private Swarmd manager;
   private Engine engine;
@@ -44,24 +44,24 @@ class VolumesOnEngineTest {
 
   @BeforeEach
   void startSwarm() throws IOException {
-    folder = Folder.create();
-    lan = new Lan(folder.path());
-    store = FolderStore.in(folder.path().resolve("store"));
-    engine = new Engine(lan.machine("engine"), folder.path().resolve("docker"));
+    directory = Folder.create();
+    lan = new Lan(directory.path());
+    store = FolderStore.in(directory.path().resolve("store"));
+    engine = new Engine(lan.machine("engine"), directory.path().resolve("docker"));
     assumeTrue(Double.parseDouble(engine.docker("version", "-f", "{{.Server.APIVersion}}").orFail()) >= FIRST_API,
         "this Engine has no cluster volumes: OTHER_ENGINE names a later one");
     EngineImage.importInto(engine);
     // Engines neither create a volume's staging directory nor unstage it.
-    FolderPlugin.write(folder.path().resolve("plugin"), store, Settings.of("engine").withoutStaging());
-    engine.docker("plugin", "create", "folders", folder.path().resolve("plugin").toString()).orFail();
+    FolderPlugin.write(directory.path().resolve("plugin"), store, Settings.of("engine").withoutStaging());
+    engine.docker("plugin", "create", "folders", directory.path().resolve("plugin").toString()).orFail();
     engine.docker("plugin", "enable", "folders").orFail();
 
     Machine machine = lan.machine("manager");
-    Path socket = Files.createDirectories(folder.path().resolve("csi").resolve("folders")).resolve("csi.sock");
-    machine.daemon(folder.path().resolve("driver.log"), FolderDriver.command(socket, store, Settings.of("manager")));
-    Path home = folder.path().resolve("manager");
+    Path socket = Files.createDirectories(directory.path().resolve("csi").resolve("folders")).resolve("csi.sock");
+    machine.daemon(directory.path().resolve("driver.log"), FolderDriver.command(socket, store, Settings.of("manager")));
+    Path home = directory.path().resolve("manager");
     manager = new Swarmd(machine, lan.address(machine), home, "--executor", "process", "--data-path-addr", "none",
-        "--csi-dir", folder.path().resolve("csi").toString(), "--listen-engine-api", "unix://" + home.resolve("docker.sock"));
+        "--csi-dir", directory.path().resolve("csi").toString(), "--listen-engine-api", "unix://" + home.resolve("docker.sock"));
     manager.enter("init");
     manager.swarm().awaitReady("manager");
     engine.join(manager.docker("swarm", "join-token", "-q", "worker").orFail(), lan.address(engine.machine()),
@@ -74,12 +74,12 @@ class VolumesOnEngineTest {
       manager.close();
     }
     lan.close();
-    folder.close();
+    directory.close();
   }
 
   @Test
   @Tag("cluster-volumes-38")
-  void anEngineMountsAVolumeBeforeItsContainerStartsAndLetsGoOfItAfterwards() throws IOException {
+  void engineMountsVolumeBeforeStartAndReleasesItAfterwards() throws IOException {
     await().atMost(Swarm.PATIENCE).until(() -> manager.swarm().nodes().stream()
         .filter(node -> node.getDescription().getCsiInfoCount() == 1).map(Node::getId).count() == 2);
     manager.swarm().swarmctl().shows("volume", "create", "data", "--driver", "folders");

@@ -44,7 +44,7 @@ class VolumesUnderEngineTest {
   private final StockManager stock;
   private final Engine engine;
   private final Swarm swarm;
-  private Folder folder;
+  private Folder directory;
   private FolderStore store;
 
   VolumesUnderEngineTest(StockManager stock) {
@@ -58,21 +58,21 @@ class VolumesUnderEngineTest {
   void installDriver() throws IOException {
     assumeTrue(Double.parseDouble(engine.docker("version", "-f", "{{.Server.APIVersion}}").orFail()) >= FIRST_API,
         "this Engine has no cluster volumes: OTHER_ENGINE names a later one");
-    folder = Folder.create();
-    store = FolderStore.in(folder.path().resolve("store"));
+    directory = Folder.create();
+    store = FolderStore.in(directory.path().resolve("store"));
     install(engine, "manager");
   }
 
   @BeforeEach
-  void makeVolume() throws IOException {
-    store.forgetCalls();
+  void createVolume() throws IOException {
+    store.clearCalls();
     engine.docker("volume", "create", "-d", DRIVER, "--type", "mount", "--sharing", "all", "data").orFail();
     await().atMost(Swarm.PATIENCE).until(() -> store.methods().contains("CreateVolume"));
   }
 
   private void install(Engine on, String node) throws IOException {
-    FolderPlugin.write(folder.path().resolve(node), store, Settings.of(node));
-    on.docker("plugin", "create", "folders", folder.path().resolve(node).toString()).orFail();
+    FolderPlugin.write(directory.path().resolve(node), store, Settings.of(node));
+    on.docker("plugin", "create", "folders", directory.path().resolve(node).toString()).orFail();
     on.docker("plugin", "enable", "folders").orFail();
   }
 
@@ -85,9 +85,9 @@ class VolumesUnderEngineTest {
 
   @AfterAll
   void removeDriver() throws IOException {
-    if (folder != null) {
+    if (directory != null) {
       engine.docker("plugin", "rm", "--force", "folders").orFail();
-      folder.close();
+      directory.close();
     }
   }
 
@@ -114,12 +114,12 @@ class VolumesUnderEngineTest {
   @Tag("cluster-volumes-12")
   @Tag("cluster-volumes-33")
   void aProcessHasItsVolumeAlsoWhileSwarmdRestarts() throws IOException {
-    Path drivers = folder.path().resolve("csi");
-    Path target = folder.path().resolve("seen");
+    Path drivers = directory.path().resolve("csi");
+    Path target = directory.path().resolve("seen");
     try (Swarmd worker = stock.worker(NODE, "process", "--csi-dir", drivers.toString())) {
       Path socket = Files.createDirectories(drivers.resolve(DRIVER)).resolve("csi.sock");
       Daemon driver = worker.machine().daemon(
-          folder.path().resolve("driver.log"), FolderDriver.command(socket, store, Settings.of(NODE)));
+          directory.path().resolve("driver.log"), FolderDriver.command(socket, store, Settings.of(NODE)));
       Task task = run("--mount", "type=cluster,source=data,target=" + target, "host", "sh", "-c",
           "while sleep 0.1; do date +%N > " + target + "/now; done");
       Path now = store.volume("id-data").resolve("now");

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
  */
 record ContainerProbe(ContainerAccess access, List<String> command) implements HealthProbe {
 
-  private static final int SHOWN_BYTES = 200;
+  private static final int MAX_OUTPUT_BYTES = 200;
   private static final Duration NEVER = Duration.ofDays(365 * 100);
 
   /**
@@ -37,11 +37,11 @@ record ContainerProbe(ContainerAccess access, List<String> command) implements H
    * @param image image id or name
    */
   static Optional<HealthCheck> check(Engine podman, HealthConfig spec, String image) {
-    return HealthCheck.of(merged(spec, ofImage(podman, image)));
+    return HealthCheck.of(merged(spec, imageHealthCheck(podman, image)));
   }
 
   /** Only Podman's native API exposes this. */
-  private static JsonNode ofImage(Engine podman, String image) {
+  private static JsonNode imageHealthCheck(Engine podman, String image) {
     return podman.json("/v4.0.0/libpod/images/" + image + "/json").path("Healthcheck");
   }
 
@@ -67,9 +67,9 @@ record ContainerProbe(ContainerAccess access, List<String> command) implements H
   }
 
   /** Disables Podman's own health check. Podman sets up a timer even if the image's check is overridden with NONE. */
-  static void disablePodmans(Engine podman, ObjectNode request, String image) {
+  static void disablePodmanCheck(Engine podman, ObjectNode request, String image) {
     request.remove("Healthcheck");
-    if (!ofImage(podman, image).path("Test").isEmpty()) {
+    if (!imageHealthCheck(podman, image).path("Test").isEmpty()) {
       request.putObject("Healthcheck").put("Interval", NEVER.toNanos()).putArray("Test").add("NONE");
     }
   }
@@ -112,7 +112,7 @@ record ContainerProbe(ContainerAccess access, List<String> command) implements H
 
     @Override
     public void output(byte[] bytes, int length) {
-      kept.write(bytes, 0, Math.min(length, SHOWN_BYTES - kept.size()));
+      kept.write(bytes, 0, Math.min(length, MAX_OUTPUT_BYTES - kept.size()));
     }
 
     @Override

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class DeferredExecutor implements TaskExecutor {
 
   private static final Logger log = LoggerFactory.getLogger(DeferredExecutor.class);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final Supplier<String> address;
   private final Optional<TaskExecutor> fallback;
@@ -70,7 +70,7 @@ public final class DeferredExecutor implements TaskExecutor {
           log.info("{}: {}", fallback.isPresent() ? "tasks run without an Engine until one is available"
               : "this node takes no tasks until its Engine is available", reason);
         }
-        LockSupport.parkNanos(PAUSE.toNanos());
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     }
   }

@@ -169,7 +169,7 @@ final class DockerController implements TaskController {
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
       context.files().ifPresent(this::fill);
-      context.preparedFor(wanted).ifPresent(networks -> networks.nameHost(wanted.task(), container.hostname()));
+      context.preparedFor(wanted).ifPresent(networks -> networks.writeHostname(wanted.task(), container.hostname()));
       try {
         startContainer();
       } catch (EngineRefusal refused) {
@@ -275,7 +275,7 @@ final class DockerController implements TaskController {
   }
 
   private boolean isUnhealthy(Container container) {
-    return health.flatMap(HealthWatch::verdict).isPresent() || container.isUnhealthy();
+    return health.flatMap(HealthWatch::unhealthyReason).isPresent() || container.isUnhealthy();
   }
 
   private CompletableFuture<Void> awaitHealth() {
@@ -314,7 +314,7 @@ final class DockerController implements TaskController {
 
   /** Fails a task whose mounted Docker socket no longer answers and never will, so that it is replaced. */
   private void requireSocket(Container running) {
-    if (!startedHere && context.socket().filter(socket -> socket.isLostTo(running.inspected())).isPresent()) {
+    if (!startedHere && context.socket().filter(socket -> socket.isStaleIn(running.inspected())).isPresent()) {
       stop();
       Container stopped = find().orElse(running);
       recordStatus(stopped);
@@ -338,7 +338,7 @@ final class DockerController implements TaskController {
       stop();
       Container stopped = find().orElse(container);
       recordStatus(stopped);
-      throw health.flatMap(HealthWatch::verdict).map(verdict -> new ExitFailure(stopped.status(), verdict))
+      throw health.flatMap(HealthWatch::unhealthyReason).map(verdict -> new ExitFailure(stopped.status(), verdict))
           .orElseGet(() -> container.unhealthyEnd(stopped));
     }
     recordStatus(container);
@@ -521,7 +521,7 @@ final class DockerController implements TaskController {
         addSecretVariables(request);
         context.preparedFor(wanted).ifPresent(networks -> networks.prepare(wanted.task()).addTo(request));
         if (context.probing()) {
-          ContainerProbe.disablePodmans(context.engine(), request, image.name());
+          ContainerProbe.disablePodmanCheck(context.engine(), request, image.name());
           resolveHostGateway(request);
           allowScripts(request, files);
           wanted.useTmpfsText(request);

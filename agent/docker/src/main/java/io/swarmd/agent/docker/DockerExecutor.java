@@ -90,9 +90,9 @@ public final class DockerExecutor implements TaskExecutor {
         EngineInfo.isPodman(engine), socket,
         files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new VolumeMoves(engine), known);
     plugin.ifPresent(serving -> serving.listen(events::wakeUp));
-    plugin.ifPresent(serving -> events.onLost(serving::engineIsGone));
+    plugin.ifPresent(serving -> events.onLost(serving::onEngineUnavailable));
     networkEvents = plugin.map(serving -> new NetworkEvents(
-        engine, threads, container -> serving.moved(container).ifPresent(events::wakeUp)));
+        engine, threads, container -> serving.onNetworksChanged(container).ifPresent(events::wakeUp)));
     events.listen();
   }
 
@@ -124,7 +124,7 @@ public final class DockerExecutor implements TaskExecutor {
    * @throws IllegalStateException if there is no Engine or the network plugin cannot be opened, with the reason
    */
   public static DockerExecutor open(String address, String nodeId, TaskNetworks networks) {
-    return open(address, nodeId, networks, NetworkPlugin.FOLDER);
+    return open(address, nodeId, networks, NetworkPlugin.DIRECTORY);
   }
 
   /**
@@ -146,7 +146,7 @@ public final class DockerExecutor implements TaskExecutor {
   public static DockerExecutor open(String address, String nodeId, Optional<TaskNetworks> networks,
       Optional<DockerSocket> socket, Optional<Path> images) {
     return networks.isEmpty() ? open(new Engine(address), nodeId, Optional.empty(), Optional.empty(), socket, images)
-        : open(address, nodeId, networks.get(), NetworkPlugin.FOLDER, socket, images);
+        : open(address, nodeId, networks.get(), NetworkPlugin.DIRECTORY, socket, images);
   }
 
   /** @param plugins the directory in which this Engine looks for its plugins, if it is not the default */
@@ -188,7 +188,7 @@ public final class DockerExecutor implements TaskExecutor {
   /** Waits for an Engine that is still starting. Fails if an Engine that has answered before does not answer in time. */
   @Override
   public CompletableFuture<NodeDescription> describe() {
-    return engineInfo.ask().thenApply(this::withCopying).thenApply(described -> {
+    return engineInfo.query().thenApply(this::withCopying).thenApply(described -> {
       names = context.plugin().isPresent() ? EngineNames.of(engine.address()) : names;
       if (description.equals(NodeDescription.getDefaultInstance())) {
         description = described;
@@ -225,13 +225,13 @@ public final class DockerExecutor implements TaskExecutor {
     setImages(networks.images(new ManagersImages(features.managers())));
     setVolumes(new ManagersVolumes(features.managers()));
     images().map(networks::images).ifPresent(
-        images -> features.handle(ToCase.IMAGE, (request, answer) -> images.answer(request.getImage(), answer)));
+        images -> features.handle(ToCase.IMAGE, (request, answer) -> images.handle(request.getImage(), answer)));
     volumes().ifPresent(
         volumes -> features.handle(ToCase.VOLUME, (request, answer) -> volumes.send(request.getVolume(), answer)));
     LocalVolumeCalls local = new LocalVolumeCalls(engine, context.moves());
-    features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> local.answer(request.getLocalVolumes()).writeTo(answer));
+    features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> local.handle(request.getLocalVolumes()).writeTo(answer));
     VolumeSteps steps = new VolumeSteps(engine, context.moves(), features.managers());
-    features.handle(ToCase.VOLUME_STEP, (request, answer) -> steps.answer(request.getVolumeStep()).writeTo(answer));
+    features.handle(ToCase.VOLUME_STEP, (request, answer) -> steps.handle(request.getVolumeStep()).writeTo(answer));
     return this;
   }
 
@@ -254,7 +254,7 @@ public final class DockerExecutor implements TaskExecutor {
   }
 
   void setVolumes(RemoteVolumes volumes) {
-    context.moves().setOthers(volumes);
+    context.moves().setRemoteVolumes(volumes);
   }
 
   Optional<OfferedVolumes> volumes() {
@@ -280,7 +280,7 @@ public final class DockerExecutor implements TaskExecutor {
       known.add(task.getId());
       return new PreparedAttachment(task, context.prepared().get(), context, () -> Optional.ofNullable(attachments));
     }
-    Task expanded = EngineNames.given(TaskTemplates.expand(task, description), names);
+    Task expanded = EngineNames.withDefaultDns(TaskTemplates.expand(task, description), names);
     TaskContainer wanted = context.networked(TaskContainer.of(
         context.socket().map(socket -> socket.mountedBy(expanded)).orElse(expanded), context.plugin().isPresent()));
     if (!wanted.files().isEmpty()) {
@@ -324,7 +324,7 @@ public final class DockerExecutor implements TaskExecutor {
 
   private void engineIsBack() {
     threads.execute(this::sweep);
-    context.plugin().ifPresent(NetworkPlugin::engineIsBack);
+    context.plugin().ifPresent(NetworkPlugin::onEngineAvailable);
   }
 
   /**
@@ -345,8 +345,8 @@ public final class DockerExecutor implements TaskExecutor {
         }
       }
       context.files().ifPresent(files -> files.sweep(known::contains));
-      context.images().ifPresent(ImageExchange::removeRemains);
-      context.moves().removeRemains();
+      context.images().ifPresent(ImageExchange::removeLeftovers);
+      context.moves().removeLeftovers();
       if (context.plugin().isPresent()) {
         context.networks().sweep();
       }

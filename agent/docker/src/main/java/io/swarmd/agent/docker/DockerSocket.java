@@ -12,9 +12,9 @@ import java.util.Objects;
  * the Engine next to swarmd is not in a swarm and such tasks want to manage one.
  *
  * @param path of the unix socket
- * @param lasting whether the socket remains the same when swarmd restarts
+ * @param persistent whether the socket remains the same when swarmd restarts
  */
-public record DockerSocket(Path path, boolean lasting) {
+public record DockerSocket(Path path, boolean persistent) {
 
   /** Replaces Docker's socket by this one in the task's mounts. */
   Task mountedBy(Task task) {
@@ -22,9 +22,9 @@ public record DockerSocket(Path path, boolean lasting) {
   }
 
   /** Whether a container started before swarmd restarted has mounted a stale socket. */
-  boolean isLostTo(InspectContainerResponse container) {
+  boolean isStaleIn(InspectContainerResponse container) {
     List<InspectContainerResponse.Mount> mounts = container.getMounts();
-    return !lasting && mounts != null
+    return !persistent && mounts != null
         && mounts.stream().anyMatch(mount -> Objects.equals(mount.getSource(), path.toString()));
   }
 }

@@ -8,7 +8,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.csi.DriverEndpoint;
-import io.swarmd.csi.DriverEndpoint.SharedFolder;
+import io.swarmd.csi.DriverEndpoint.SharedDirectory;
 import io.swarmd.csi.DriverSource;
 import io.swarmd.model.volume.DriverName;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class EnginePlugins implements DriverSource {
 
   private static final Logger log = LoggerFactory.getLogger(EnginePlugins.class);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Engine engine;
   private final Thread search;
@@ -69,7 +69,7 @@ public final class EnginePlugins implements DriverSource {
       Events events = new Events();
       current = events;
       try {
-        look();
+        refresh();
         reported = true;
         events.untilTheyEnd(read);
       } catch (EngineRefusal without) {
@@ -82,11 +82,11 @@ public final class EnginePlugins implements DriverSource {
           reported = true;
         }
       }
-      LockSupport.parkNanos(PAUSE.toNanos());
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
     }
   }
 
-  private void look() {
+  private void refresh() {
     found.accept(Plugins.drivers(engine.json("/plugins"), Path.of(engine.json("/info").path("DockerRootDir").asText())));
   }
 
@@ -103,7 +103,7 @@ public final class EnginePlugins implements DriverSource {
     @Override
     public void onNext(Event event) {
       try {
-        look();
+        refresh();
       } catch (RuntimeException away) {
         log.debug("cannot list plugins; will retry when the Engine is back", away);
       }
@@ -135,7 +135,7 @@ public final class EnginePlugins implements DriverSource {
       List<DriverEndpoint> drivers = new ArrayList<>();
       for (JsonNode plugin : plugins) {
         if (runsAs(DRIVER, plugin)) {
-          drivers.add(place(plugin, root.resolve("plugins").resolve(plugin.path("Id").asText())));
+          drivers.add(toEndpoint(plugin, root.resolve("plugins").resolve(plugin.path("Id").asText())));
         }
       }
       return drivers;
@@ -151,15 +151,15 @@ public final class EnginePlugins implements DriverSource {
     }
 
     /** @param files the plugin's directory on the host */
-    private static DriverEndpoint place(JsonNode plugin, Path files) {
+    private static DriverEndpoint toEndpoint(JsonNode plugin, Path files) {
       String name = plugin.path("Name").asText();
       String shared = plugin.path("Config").path("PropagatedMount").asText();
       if (shared.isEmpty()) {
         log.info("the plug-in {} has no propagatedMount: volumes it mounts cannot be used by tasks", name);
       }
       return new DriverEndpoint(name, socket(plugin),
-          new SharedFolder(STAGING, files.resolve("rootfs").resolve(STAGING.toString().substring(1))),
-          new SharedFolder(Path.of(shared.isEmpty() ? "/data/published" : shared), files.resolve("propagated-mount")));
+          new SharedDirectory(STAGING, files.resolve("rootfs").resolve(STAGING.toString().substring(1))),
+          new SharedDirectory(Path.of(shared.isEmpty() ? "/data/published" : shared), files.resolve("propagated-mount")));
     }
   }
 }

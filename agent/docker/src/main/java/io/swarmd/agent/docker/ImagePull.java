@@ -155,7 +155,7 @@ final class ImagePull {
 
   /** Does what the managers say until the image is here. */
   private LocalImage find(ImageExchange images) {
-    Optional<String> known = image.isPinned() ? images.idHere(image.text()) : resolvedId.flatMap(images::idHere);
+    Optional<String> known = image.isPinned() ? images.localId(image.text()) : resolvedId.flatMap(images::localId);
     if (known.isPresent()) {
       return named(images, known.get(), Optional.empty());
     }
@@ -246,14 +246,14 @@ final class ImagePull {
   private LocalImage transfer(ImageExchange images, ImageSource source) {
     // A source without a manifest is this node itself, and the names that it once had say nothing new.
     Optional<ImageDescription> offered = Optional.of(source.getImage()).filter(other -> !other.getManifest().isEmpty());
-    Optional<String> known = images.idHere(source.getImage());
+    Optional<String> known = images.localId(source.getImage());
     if (known.isPresent()) {
       return named(images, known.get(), offered);
     }
     ImageTransfer transfer = new ImageTransfer(images, taskId, shown(), source, progress);
     begin(transfer::cancel);
     LocalImage named = arrived(images, transfer.run(), offered);
-    transfer.removePassingName();
+    transfer.removeTemporaryName();
     return named;
   }
 
@@ -267,13 +267,13 @@ final class ImagePull {
   }
 
   private LocalImage arrived(ImageExchange images, String id, Optional<ImageDescription> offered) {
-    return new LocalImage(images.nameArrived(id, image, offered), Optional.of(id));
+    return new LocalImage(images.nameReceived(id, image, offered), Optional.of(id));
   }
 
   /** A pull by digest sets no tag. Other services need that while the registry is down. */
   private Optional<LocalImage> tagPulled(ImageExchange images) {
     ImageDescription atRegistry = ImageDescription.newBuilder().addNames(shown()).build();
-    return images.idHere(image.text()).map(id -> arrived(images, id, Optional.of(atRegistry)));
+    return images.localId(image.text()).map(id -> arrived(images, id, Optional.of(atRegistry)));
   }
 
   /** Has the next {@link #await} look for the image again. */

@@ -26,8 +26,8 @@ public final class PreparedAttachment implements TaskController {
   /** A link to the namespace, among the task's files. */
   private static final String NAMESPACE = "namespace";
   /** The user's container is created right after the namespace. */
-  private static final Duration CREATION = Duration.ofSeconds(60);
-  private static final Duration PAUSE = Duration.ofSeconds(5);
+  private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private final Task task;
   private final PreparedNetworks networks;
@@ -68,10 +68,11 @@ public final class PreparedAttachment implements TaskController {
   @Override
   public CompletableFuture<Void> awaitEnd() {
     return prepare().thenCompose(opened -> context.events().until(task.getId(), () -> {
-      if (System.nanoTime() - openedNanos > CREATION.toNanos() && !hasContainer()) {
+      if (System.nanoTime() - openedNanos > CREATION_TIMEOUT.toNanos() && !hasContainer()) {
         detach();
       }
-      CompletableFuture.delayedExecutor(PAUSE.toSeconds(), TimeUnit.SECONDS).execute(() -> context.events().wakeUp(task.getId()));
+      CompletableFuture.delayedExecutor(POLL_INTERVAL.toSeconds(), TimeUnit.SECONDS)
+          .execute(() -> context.events().wakeUp(task.getId()));
       return false;
     }));
   }
@@ -85,7 +86,7 @@ public final class PreparedAttachment implements TaskController {
   private void detach() {
     try {
       managers.get().orElseThrow(() -> new TemporaryFailure("this node has no connection to the managers yet"))
-          .detach(task.getId()).orTimeout(PAUSE.toSeconds(), TimeUnit.SECONDS).join();
+          .detach(task.getId()).orTimeout(POLL_INTERVAL.toSeconds(), TimeUnit.SECONDS).join();
     } catch (CompletionException failure) {
       if (Status.fromThrowable(failure).getCode() != Status.Code.NOT_FOUND) {
         throw new TemporaryFailure("cannot release an address yet: " + failure.getMessage(), failure);

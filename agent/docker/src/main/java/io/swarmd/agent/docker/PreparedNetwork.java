@@ -15,13 +15,14 @@ import java.util.List;
 public record PreparedNetwork(Path namespace, List<Path> files) {
 
   /** Settings that Podman applies only to its own networks. */
-  private static final List<String> OF_PODMAN = List.of("PortBindings", "Dns", "DnsOptions", "DnsSearch", "ExtraHosts");
+  private static final List<String> PODMAN_NETWORK_FIELDS = List.of("PortBindings", "Dns", "DnsOptions", "DnsSearch",
+      "ExtraHosts");
 
   /** @param request the container create request; modified in place */
   public void addTo(ObjectNode request) {
     request.remove(List.of("NetworkingConfig", "ExposedPorts"));
     ObjectNode host = request.withObject("/HostConfig");
-    host.remove(OF_PODMAN);
+    host.remove(PODMAN_NETWORK_FIELDS);
     host.put("NetworkMode", "ns:" + namespace);
     ArrayNode binds = list(host, "Binds");
     // Z relabels the file so that this container can read it under SELinux.

@@ -44,7 +44,7 @@ record PreparedNetworks(TaskNetworks networks, TaskFiles files) {
   }
 
   /** Writes the container's host name into its hosts file, which is known once it is created. */
-  void nameHost(Task task, String hostname) {
+  void writeHostname(Task task, String hostname) {
     String standIn = "\t" + hostname(task);
     files.write(task.getId(), HOSTS, open(task).hosts().stream()
         .map(line -> line.endsWith(standIn) ? line.replace(standIn, "\t" + hostname) : line).toList());

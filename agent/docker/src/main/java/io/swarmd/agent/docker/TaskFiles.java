@@ -128,7 +128,7 @@ final class TaskFiles {
       throw new IllegalArgumentException("the volume at " + file.path() + " cannot be filled with a single file");
     }
     try {
-      Unpacking.fillVolume(folder, data);
+      Unpacking.populateVolume(folder, data);
     } catch (IOException failure) {
       throw new UncheckedIOException("the volume at " + file.path() + " cannot be filled: " + failure, failure);
     }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class Unpacking {
 
   /** Staging directory next to the volume's data. Kept when empty, so that a volume is populated only once. */
-  private static final String FIRST_CONTENT = "swarmd-first-content";
+  private static final String INITIAL_CONTENT = "swarmd-first-content";
 
   private Unpacking() {}
 
@@ -56,18 +56,18 @@ final class Unpacking {
    *
    * @param data the Engine's data directory for the volume
    */
-  static void fillVolume(PackedFile folder, Path data) throws IOException {
-    Path first = data.resolveSibling(FIRST_CONTENT);
+  static void populateVolume(PackedFile directory, Path data) throws IOException {
+    Path first = data.resolveSibling(INITIAL_CONTENT);
     if (Files.notExists(first)) {
       if (!list(data, 1).isEmpty()) {
         return;
       }
-      Path unfinished = data.resolveSibling(FIRST_CONTENT + ".unfinished");
-      write(folder, unfinished);
-      setOwnerAndMode(folder, data);
+      Path unfinished = data.resolveSibling(INITIAL_CONTENT + ".unfinished");
+      write(directory, unfinished);
+      setOwnerAndMode(directory, data);
       Files.move(unfinished, first);
     }
-    for (Path file : list(first, PackedFiles.MOST_FILES)) {
+    for (Path file : list(first, PackedFiles.MAX_FILES)) {
       Path target = data.resolve(file.getFileName());
       if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
         deleteTree(file);
@@ -77,9 +77,9 @@ final class Unpacking {
     }
   }
 
-  private static List<Path> list(Path folder, int most) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.limit(most).toList();
+  private static List<Path> list(Path directory, int maxEntries) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.limit(maxEntries).toList();
     }
   }
 

@@ -19,25 +19,26 @@ final class BuildxImage {
   private static final String INDEX = "application/vnd.oci.image.index.v1+json";
   private static final String MANIFEST = "application/vnd.oci.image.manifest.v1+json";
 
-  private final Path folder;
+  private final Path directory;
 
-  private BuildxImage(Path folder) {
-    this.folder = folder;
+  private BuildxImage(Path directory) {
+    this.directory = directory;
   }
 
   /** @param engine with the containerd image store, which has the image {@code from} */
-  static void load(Engine engine, String from, String name, Path folder) throws IOException {
-    Files.createDirectories(folder);
-    engine.docker("save", "-o", folder + ".tar", from).orFail();
-    engine.machine().run("tar", "-C", folder.toString(), "-xf", folder + ".tar").orFail();
-    new BuildxImage(folder).rename(name);
-    engine.machine().run("tar", "-C", folder.toString(), "-cf", folder + ".tar", "blobs", "index.json", "oci-layout").orFail();
+  static void load(Engine engine, String from, String name, Path directory) throws IOException {
+    Files.createDirectories(directory);
+    engine.docker("save", "-o", directory + ".tar", from).orFail();
+    engine.machine().run("tar", "-C", directory.toString(), "-xf", directory + ".tar").orFail();
+    new BuildxImage(directory).rename(name);
+    engine.machine().run("tar", "-C", directory.toString(), "-cf", directory + ".tar", "blobs", "index.json", "oci-layout")
+        .orFail();
     engine.docker("rmi", from).orFail();
-    engine.docker("load", "-i", folder + ".tar").orFail();
+    engine.docker("load", "-i", directory + ".tar").orFail();
   }
 
   private void rename(String name) throws IOException {
-    Path file = folder.resolve("index.json");
+    Path file = directory.resolve("index.json");
     ObjectNode platform = (ObjectNode) JSON.readTree(file.toFile()).path("manifests").path(0);
     platform.remove("annotations");
     platform.putObject("platform").put("architecture", "amd64").put("os", "linux");
@@ -63,7 +64,7 @@ final class BuildxImage {
     byte[] bytes = contents.toString().getBytes(StandardCharsets.UTF_8);
     try {
       String hex = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-      Files.write(folder.resolve("blobs/sha256").resolve(hex), bytes);
+      Files.write(directory.resolve("blobs/sha256").resolve(hex), bytes);
       return JSON.createObjectNode().put("mediaType", mediaType).put("digest", "sha256:" + hex).put("size", bytes.length);
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException(impossible);

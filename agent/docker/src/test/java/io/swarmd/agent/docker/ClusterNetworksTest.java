@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 class ClusterNetworksTest extends NetworkedEngine {
 
   /** A task runs before its program listens. */
-  private static final String ASK_SERVER = "until ask 10.9.0.7 80; do sleep 0.1; done";
+  private static final String QUERY_SERVER = "until ask 10.9.0.7 80; do sleep 0.1; done";
 
   @Test
   @Tag("containers-19")
-  void tasksMeetAtTheirAddresses() {
+  void tasksReachEachOtherByAddress() {
     Task.Builder server = tools(spec -> spec.addCommand("serve").addArgs("80").setStopGracePeriod(seconds(0)))
         .addNetworks(overlay("ingress", "10.0.0.5/24"))
         .addNetworks(overlay("back", "10.9.0.7/24", "fd00:9::7/64").addAliases("db"));
@@ -33,7 +33,7 @@ class ClusterNetworksTest extends NetworkedEngine {
         .setPublishMode(PortConfig.PublishMode.HOST));
     node.assign(server);
     node.await(server, TaskState.RUNNING);
-    Task.Builder client = shell(ASK_SERVER + "; cat /proc/net/if_inet6", QUICK_END)
+    Task.Builder client = shell(QUERY_SERVER + "; cat /proc/net/if_inet6", QUICK_END)
         .addNetworks(overlay("back", "10.9.0.8/24", "fd00:9::8/64"));
     node.assign(client);
     node.await(client, TaskState.COMPLETE);
@@ -59,7 +59,7 @@ class ClusterNetworksTest extends NetworkedEngine {
 
   @Test
   @Tag("containers-16")
-  void whatKeepsAContainerFromANetworkIsToldAndNothingIsLeft() {
+  void reportsAttachFailureAndCleansUp() {
     engine.docker("network", "create", "taken").orFail();
     Task.Builder clashing = shell("sleep 600", QUICK_END).addNetworks(overlay("taken", "10.9.0.7/24"));
     Task.Builder refused = shell("sleep 600", QUICK_END)
@@ -77,7 +77,7 @@ class ClusterNetworksTest extends NetworkedEngine {
 
   /** A network with a gateway replaces the Engine's default bridge. */
   @Test
-  void aTaskThatSomebodyConnectsElsewhereIsReachedThere() {
+  void taskIsReachableInManuallyConnectedNetwork() {
     Task.Builder task = shell("sleep 600", QUICK_END).addNetworks(overlay("back", "10.9.0.7/24"));
     node.assign(task);
     node.await(task, TaskState.RUNNING);
@@ -96,7 +96,7 @@ class ClusterNetworksTest extends NetworkedEngine {
     node.assign(server);
     node.await(server, TaskState.RUNNING);
     assertThat(engine.docker("network", "rm", "back").text()).contains("has active endpoints");
-    Task.Builder client = shell(ASK_SERVER, QUICK_END).addNetworks(overlay("back", "10.9.0.8/24"));
+    Task.Builder client = shell(QUERY_SERVER, QUICK_END).addNetworks(overlay("back", "10.9.0.8/24"));
     node.assign(client);
     node.await(client, TaskState.COMPLETE);
     node.remove(client, server);
@@ -105,7 +105,7 @@ class ClusterNetworksTest extends NetworkedEngine {
 
   @Test
   @Tag("containers-4")
-  void containersStartedByHandAreGivenAnAddressAndGiveItBack() {
+  void manualContainersAcquireAndReleaseAddresses() {
     String forNobody = managers.attach("", "id-front", List.of(), List.of()).join();
     await().atMost(TIMEOUT).until(() -> engineNetworks().contains("front"));
     managers.detach(forNobody);

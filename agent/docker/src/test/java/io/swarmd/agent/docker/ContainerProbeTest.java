@@ -21,7 +21,7 @@ class ContainerProbeTest {
 
   @Test
   @Tag("podman-4")
-  void whatTheServiceLeavesOutComesFromItsImage() throws IOException {
+  void unsetFieldsComeFromImage() throws IOException {
     HealthCheck ofImage = check(HealthConfig.newBuilder(), IMAGE).orElseThrow();
     assertThat(ofImage.command()).containsExactly("check", "a b");
     assertThat(ofImage.interval()).hasSeconds(7);
@@ -35,7 +35,7 @@ class ContainerProbeTest {
   }
 
   @Test
-  void thereMayBeNone() throws IOException {
+  void healthCheckIsOptional() throws IOException {
     assertThat(check(HealthConfig.newBuilder(), "{}")).isEmpty();
     assertThat(check(HealthConfig.newBuilder().addTest("NONE"), IMAGE)).isEmpty();
   }

@@ -10,26 +10,26 @@ import org.junit.jupiter.api.Test;
 
 class ContainerTest {
 
-  private static Container shown(String state) throws JsonProcessingException {
+  private static Container inspected(String state) throws JsonProcessingException {
     return new Container(DockerClientConfig.getDefaultObjectMapper().readValue(
         ("{'Id':'c1','State':" + state + "}").replace('\'', '"'), InspectContainerResponse.class));
   }
 
   @Test
-  void podmansWordsAreUnderstood() throws Exception {
-    Container stopped = shown("{'Status':'stopped','ExitCode':3,'Health':{'Status':''}}");
+  void parsesPodmanStates() throws Exception {
+    Container stopped = inspected("{'Status':'stopped','ExitCode':3,'Health':{'Status':''}}");
     assertThat(stopped.hasEnded()).isTrue();
     assertThat(stopped.isChecked()).isFalse();
   }
 
   @Test
   void containerThatPodmanResetWithItsMachineHasFailed() throws Exception {
-    Container reset = shown("{'Status':'created','ExitCode':0,'StartedAt':'2026-03-01T10:00:00.5Z'}");
+    Container reset = inspected("{'Status':'created','ExitCode':0,'StartedAt':'2026-03-01T10:00:00.5Z'}");
     assertThat(reset.isNew()).isFalse();
     assertThat(reset.hasEnded()).isTrue();
     assertThatThrownBy(reset::requireGoodEnd).hasMessage("task: non-zero exit (255)");
 
-    Container fresh = shown("{'Status':'created','ExitCode':0,'StartedAt':'0001-01-01T00:00:00Z'}");
+    Container fresh = inspected("{'Status':'created','ExitCode':0,'StartedAt':'0001-01-01T00:00:00Z'}");
     assertThat(fresh.isNew()).isTrue();
     assertThat(fresh.hasEnded()).isFalse();
   }

@@ -1,7 +1,7 @@
 package io.swarmd.agent.docker;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -53,28 +53,28 @@ class DeferredExecutorTest {
   }
 
   @Test
-  void aNodeWithoutAnythingElseIsDescribedWhenItsEngineIsThere() throws IOException {
+  void nodeWithoutFallbackWaitsForEngine() throws IOException {
     try (DeferredExecutor late = start(Optional.empty())) {
       CompletableFuture<String> host = late.describe().thenApply(description -> description.getHostname());
-      await().atMost(PATIENCE).until(late::isMissing);
+      await().atMost(WAIT_TIMEOUT).until(late::isMissing);
       assertThat(host).isNotDone();
       assertThatThrownBy(() -> late.controller(Task.getDefaultInstance(), null)).hasMessageEndingWith("is not available yet");
       HttpServer engine = engine();
-      await().atMost(PATIENCE).until(host::isDone);
+      await().atMost(WAIT_TIMEOUT).until(host::isDone);
       assertThat(host).isCompletedWithValue("containers");
       assertThat(late.isMissing()).isFalse();
-      await().atMost(PATIENCE).until(() -> !late.isSearching());
+      await().atMost(WAIT_TIMEOUT).until(() -> !late.isSearching());
       engine.stop(0);
     }
   }
 
   @Test
-  void aNodeOfProcessesFollowsAnEngineThatComes() throws IOException {
+  void processNodeSwitchesToNewEngine() throws IOException {
     try (DeferredExecutor late = start(Optional.of(new HollowExecutor("processes", 1, 1)))) {
-      await().atMost(PATIENCE).until(late::isMissing);
+      await().atMost(WAIT_TIMEOUT).until(late::isMissing);
       assertThat(host(late)).isEqualTo("processes");
       HttpServer engine = engine();
-      await().atMost(PATIENCE).until(() -> host(late).equals("containers"));
+      await().atMost(WAIT_TIMEOUT).until(() -> host(late).equals("containers"));
       engine.stop(0);
     }
   }
@@ -82,21 +82,21 @@ class DeferredExecutorTest {
   /** Podman may be installed where Docker was expected. */
   @Test
   @Tag("podman-1")
-  void theEngineMayComeAtAnotherAddress() throws IOException {
+  void findsEngineAtChangedAddress() throws IOException {
     try (DeferredExecutor late = start(Optional.of(new HollowExecutor("processes", 1, 1)))) {
-      await().atMost(PATIENCE).until(late::isMissing);
+      await().atMost(WAIT_TIMEOUT).until(late::isMissing);
       choosePort();
       HttpServer engine = engine();
-      await().atMost(PATIENCE).until(() -> host(late).equals("containers"));
+      await().atMost(WAIT_TIMEOUT).until(() -> host(late).equals("containers"));
       engine.stop(0);
     }
   }
 
   @Test
-  void nobodyLooksForAnEngineOnceItIsClosed() {
+  void stopsPollingAfterClose() {
     DeferredExecutor late = start(Optional.empty());
-    await().atMost(PATIENCE).until(late::isMissing);
+    await().atMost(WAIT_TIMEOUT).until(late::isMissing);
     late.close();
-    await().atMost(PATIENCE).until(() -> !late.isSearching());
+    await().atMost(WAIT_TIMEOUT).until(() -> !late.isSearching());
   }
 }

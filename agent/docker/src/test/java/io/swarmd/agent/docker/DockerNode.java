@@ -1,6 +1,6 @@
 package io.swarmd.agent.docker;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 
 import io.swarmd.agent.database.MemoryTaskDatabase;
 import io.swarmd.agent.exec.LogLine;
@@ -35,7 +35,7 @@ import org.awaitility.Awaitility;
 /** An agent's worker with a Docker executor. The test acts as its manager. */
 final class DockerNode implements AutoCloseable {
 
-  private static final Duration TIMEOUT = PATIENCE;
+  private static final Duration TIMEOUT = WAIT_TIMEOUT;
   private static final Duration RETRY = Duration.ofMillis(200);
 
   private final Map<String, TaskStatus> statuses = new ConcurrentHashMap<>();

@@ -35,7 +35,7 @@ class DockerSocketTest {
   }
 
   @Test
-  void otherMountsStayAsTheyAre() {
+  void otherMountsAreUnchanged() {
     for (Task task : List.of(mounting(Mount.Type.BIND, "/run/docker-engine.sock"), mounting(Mount.Type.BIND, "/var/run"),
         mounting(Mount.Type.VOLUME, "data"), mounting(Mount.Type.TMPFS, ""))) {
       assertThat(OWN.mountedBy(task)).isSameAs(task);
@@ -43,12 +43,12 @@ class DockerSocketTest {
   }
 
   @Test
-  void aSocketIsLostUnlessSomebodyElseKeepsIt() throws JsonProcessingException {
+  void socketIsStaleUnlessPersistent() throws JsonProcessingException {
     InspectContainerResponse container = new ObjectMapper().readValue(
         "{\"Mounts\": [{\"Source\": \"/run/swarmd-docker.sock\", \"Destination\": \"/var/run/docker.sock\"}]}",
         InspectContainerResponse.class);
-    assertThat(OWN.isLostTo(container)).isTrue();
-    assertThat(new DockerSocket(OWN.path(), true).isLostTo(container)).isFalse();
-    assertThat(new DockerSocket(Path.of("/run/other.sock"), false).isLostTo(container)).isFalse();
+    assertThat(OWN.isStaleIn(container)).isTrue();
+    assertThat(new DockerSocket(OWN.path(), true).isStaleIn(container)).isFalse();
+    assertThat(new DockerSocket(Path.of("/run/other.sock"), false).isStaleIn(container)).isFalse();
   }
 }

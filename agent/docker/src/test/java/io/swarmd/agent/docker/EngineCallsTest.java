@@ -39,7 +39,7 @@ class EngineCallsTest {
   @BeforeEach
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::respond);
     server.start();
     engine = new Engine("tcp://127.0.0.1:" + server.getAddress().getPort());
     Task.Builder task = TestTasks.task("t1", spec -> spec.setImage("sha256:" + "a".repeat(64)).getInitBuilder().setValue(false))
@@ -51,7 +51,7 @@ class EngineCallsTest {
     controller = new DockerController(TaskContainer.of(task.build(), true), null, null, null, context);
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void respond(HttpExchange exchange) throws IOException {
     String call = exchange.getRequestURI().getPath().replaceAll(".*/", "");
     calls.add(call);
     state = call.equals("start") ? "running" : call.equals("stop") ? "exited" : state;
@@ -71,7 +71,7 @@ class EngineCallsTest {
   }
 
   @Test
-  void aNetworkThatIsThereTakesOneCallAndAnOldOptionNone() {
+  void existingNetworkCostsOneCallAndOldOptionNone() {
     controller.prepare().join();
 
     assertThat(calls).containsExactly("net", "json");
@@ -86,7 +86,7 @@ class EngineCallsTest {
   }
 
   @Test
-  void aContainerThatHasEndedIsNotStopped() {
+  void exitedContainerIsNotStopped() {
     state = "exited";
 
     controller.shutdown().join();

@@ -25,7 +25,7 @@ class EngineFirstTest extends NetworkedEngine {
 
   @Test
   @Tag("containers-14")
-  void whatIsToRunAlwaysRunsOnceItsNetworksAreServed() {
+  void restartAlwaysContainerStartsOncePluginIsReady() {
     managers.attach("", "id-front", List.of(), List.of()).join();
     await().atMost(TIMEOUT).until(() -> engineNetworks().contains("front"));
     engine.docker("run", "-d", "--name", "always", "--restart", "always", "--network", "front", EngineImage.NAME, "sleep",
@@ -52,7 +52,7 @@ class EngineFirstTest extends NetworkedEngine {
   }
 
   @Test
-  void anEngineThatOnlyStartsIsWaitedFor() {
+  void waitsForStartingEngine() {
     Task.Builder before = shell("sleep 600", QUICK_END).addNetworks(overlay("back", "10.9.0.8/24"));
     node.assign(before);
     node.await(before, TaskState.RUNNING);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.swarmd.csi.DriverEndpoint;
-import io.swarmd.csi.DriverEndpoint.SharedFolder;
+import io.swarmd.csi.DriverEndpoint.SharedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class EnginePluginsTest {
   void enabledPluginsOfTheRightTypeAreDrivers() throws IOException {
     assertThat(EnginePlugins.Plugins.drivers(new ObjectMapper().readTree(PLUGINS), Path.of("/var/lib/docker")))
         .containsExactly(new DriverEndpoint("folders:latest", Path.of("/run/docker/plugins/1a/csi.sock"),
-            new SharedFolder(Path.of("/data/staged"), Path.of("/var/lib/docker/plugins/1a/rootfs/data/staged")),
-            new SharedFolder(Path.of("/data/published"), Path.of("/var/lib/docker/plugins/1a/propagated-mount"))));
+            new SharedDirectory(Path.of("/data/staged"), Path.of("/var/lib/docker/plugins/1a/rootfs/data/staged")),
+            new SharedDirectory(Path.of("/data/published"), Path.of("/var/lib/docker/plugins/1a/propagated-mount"))));
   }
 }

@@ -16,7 +16,7 @@ class HostsFileTest {
 
   @TempDir Path directory;
 
-  private static void mend(Path file) {
+  private static void fix(Path file) {
     HostsFile.fix(new ObjectMapper().convertValue(Map.of("HostsPath", file.toString()), InspectContainerResponse.class));
   }
 
@@ -29,7 +29,7 @@ class HostsFileTest {
         fd00::ffff:3 web-1
         """);
     Object same = Files.getAttribute(file, "unix:ino");
-    mend(file);
+    fix(file);
     assertThat(file).hasContent("""
         127.0.0.1 localhost
         ::1 localhost
@@ -40,8 +40,8 @@ class HostsFileTest {
   }
 
   @Test
-  void whereThereIsNoFileNothingIsDone() {
-    mend(directory.resolve("none"));
+  void ignoresMissingFile() {
+    fix(directory.resolve("none"));
     assertThat(directory).isEmptyDirectory();
   }
 }

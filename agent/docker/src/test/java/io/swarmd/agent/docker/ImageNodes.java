@@ -67,10 +67,10 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
     return node;
   }
 
-  byte[] ask(String node, ImageCall call) {
+  byte[] query(String node, ImageCall call) {
     ByteArrayOutputStream answered = new ByteArrayOutputStream();
     try {
-      executors.get(node).images().orElseThrow().answer(call, answered);
+      executors.get(node).images().orElseThrow().handle(call, answered);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
@@ -79,7 +79,7 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
 
   ImageDescription describe(String node, String reference, boolean brief) {
     try {
-      return ImageDescription.parseFrom(ask(node, ImageCall.newBuilder()
+      return ImageDescription.parseFrom(query(node, ImageCall.newBuilder()
           .setDescribe(DescribeImageRequest.newBuilder().setReference(reference).setBrief(brief)).build()));
     } catch (InvalidProtocolBufferException unreadable) {
       throw new IllegalStateException(unreadable);
@@ -88,7 +88,7 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
 
   NodeImages list(String node) {
     try {
-      return NodeImages.parseFrom(ask(node, ImageCall.newBuilder()
+      return NodeImages.parseFrom(query(node, ImageCall.newBuilder()
           .setList(ListImagesRequest.getDefaultInstance()).build()));
     } catch (InvalidProtocolBufferException unreadable) {
       throw new IllegalStateException(unreadable);
@@ -97,7 +97,7 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
 
   NodeImages remove(String node, List<String> ids) {
     try {
-      return NodeImages.parseFrom(ask(node, ImageCall.newBuilder()
+      return NodeImages.parseFrom(query(node, ImageCall.newBuilder()
           .setRemove(RemoveImages.newBuilder().addAllIds(ids)).build()));
     } catch (InvalidProtocolBufferException unreadable) {
       throw new IllegalStateException(unreadable);
@@ -116,7 +116,7 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
         ImageDescription image = describe(node, images.get(request.getTaskId()), false);
         if (!image.getId().isEmpty()) {
           ByteString permit = ByteString.copyFromUtf8(request.getTaskId());
-          ask(node, ImageCall.newBuilder().setPermit(
+          query(node, ImageCall.newBuilder().setPermit(
               ImagePermit.newBuilder().setImageDigest(image.getDigest()).setPermit(permit)).build());
           found.getSourceBuilder().setNodeId(node).setNodeName(node).setImage(image).setPermit(permit);
           return Optional.of(found.build());
@@ -136,7 +136,7 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
     Thread.ofVirtual().start(() -> {
       try (OutputStream output = fault.on(new Counted(pipe), request)) {
         executors.get(request.getNodeId()).images().orElseThrow()
-            .answer(ImageCall.newBuilder().setRead(request).build(), output);
+            .handle(ImageCall.newBuilder().setRead(request).build(), output);
       } catch (IOException | RuntimeException ended) {
         // The reader sees a stream that ends early.
       }

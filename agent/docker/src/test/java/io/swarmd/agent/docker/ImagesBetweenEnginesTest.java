@@ -60,7 +60,7 @@ class ImagesBetweenEnginesTest {
 
   private static final Map<String, Engine> ENGINES = new LinkedHashMap<>();
   private static final List<Machine> MACHINES = new ArrayList<>();
-  private static Folder folder;
+  private static Folder directory;
   private static int tasks;
   private static int images;
 
@@ -69,7 +69,7 @@ class ImagesBetweenEnginesTest {
   @BeforeAll
   static void startEngines() throws IOException {
     Machine.needPrograms();
-    folder = Folder.create();
+    directory = Folder.create();
     start("a", List.of("dockerd"));
     start("b", List.of("dockerd"));
     if (System.getenv("OTHER_ENGINE") != null) {
@@ -79,17 +79,17 @@ class ImagesBetweenEnginesTest {
   }
 
   private static void start(String name, List<String> program) {
-    Machine machine = Machine.start(name, folder.path());
+    Machine machine = Machine.start(name, directory.path());
     MACHINES.add(machine);
-    ENGINES.put(name, new Engine(machine, folder.path().resolve(name), program));
+    ENGINES.put(name, new Engine(machine, directory.path().resolve(name), program));
   }
 
   @AfterAll
   static void stopEngines() throws IOException {
-    if (folder != null) {
+    if (directory != null) {
       ENGINES.values().forEach(Engine::close);
       MACHINES.forEach(Machine::close);
-      folder.close();
+      directory.close();
     }
   }
 
@@ -100,7 +100,7 @@ class ImagesBetweenEnginesTest {
   }
 
   private static Path files(String node) {
-    return folder.path().resolve("images").resolve(node);
+    return directory.path().resolve("images").resolve(node);
   }
 
   @AfterEach
@@ -152,7 +152,7 @@ class ImagesBetweenEnginesTest {
   @Tag("images-between-nodes-3")
   @Tag("images-between-nodes-5")
   @Tag("images-between-nodes-16")
-  void whatOneEngineBuiltAnotherRuns(String from, String to) {
+  void runsImageBuiltOnAnotherEngine(String from, String to) {
     EngineImage.importInto(ENGINES.get(from));
     build(from, EngineImage.NAME, "myapp:1", BIG);
     Task.Builder task = run(to, "myapp:1");
@@ -183,7 +183,7 @@ class ImagesBetweenEnginesTest {
 
   /** Other services follow these names, and a name without a registry's digest wins over the registry. */
   @Test
-  void aSpecGivesNoImageANameAndMovesNoTagBack() {
+  void specNeitherTagsImageNorRevertsTag() {
     EngineImage.importInto(ENGINES.get("a"));
     ImageDescription old = nodes.describe("a", build("a", EngineImage.NAME, "shop:1", 10), false);
     String hex = old.getId().replace("sha256:", "");
@@ -206,17 +206,17 @@ class ImagesBetweenEnginesTest {
 
   /** Concurrent requesters form a chain, and a node may learn its source before that source learns its own. */
   @Test
-  void aNodeServesAReaderThatCameBeforeItBeganToReceive() throws Exception {
+  void servesReaderThatArrivesBeforeTransferStarts() throws Exception {
     EngineImage.importInto(ENGINES.get("a"));
     build("a", EngineImage.NAME, "chained:1", BIG);
     ImageDescription image = nodes.describe("a", "chained:1", false);
     Blob layer = new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).blobs().getLast();
     ImagePermit.Builder permit =
         ImagePermit.newBuilder().setImageDigest(image.getDigest()).setPermit(ByteString.copyFromUtf8("c"));
-    assertThatThrownBy(() -> nodes.ask("b", ImageCall.newBuilder().setPermit(permit).build()))
+    assertThatThrownBy(() -> nodes.query("b", ImageCall.newBuilder().setPermit(permit).build()))
         .hasMessageContaining("on this node");
-    nodes.ask("b", ImageCall.newBuilder().setPermit(permit.setStillReceives(true)).build());
-    FutureTask<byte[]> read = new FutureTask<>(() -> nodes.ask("b", ImageCall.newBuilder().setRead(ReadImageRequest.newBuilder()
+    nodes.query("b", ImageCall.newBuilder().setPermit(permit.setStillReceives(true)).build());
+    FutureTask<byte[]> read = new FutureTask<>(() -> nodes.query("b", ImageCall.newBuilder().setRead(ReadImageRequest.newBuilder()
         .setImageDigest(image.getDigest()).setDigest(layer.digest()).setPermit(permit.getPermit())).build()));
     Thread reader = Thread.startVirtualThread(read);
     await().atMost(TIMEOUT).until(() -> Arrays.toString(reader.getStackTrace()).contains("ReceivedBlobs.await"));
@@ -227,11 +227,11 @@ class ImagesBetweenEnginesTest {
 
     ReadImageRequest.Builder base = nodes.reads.getFirst().toBuilder().setOffset(0)
         .setDigest(new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()).blobs().get(1).digest());
-    checkCompressedAnswers("a", base.build());
-    checkCompressedAnswers("b", base.setPermit(permit.getPermit()).build());
+    checkCompressedResponses("a", base.build());
+    checkCompressedResponses("b", base.setPermit(permit.getPermit()).build());
   }
 
-  private void checkCompressedAnswers(String node, ReadImageRequest request) {
+  private void checkCompressedResponses(String node, ReadImageRequest request) {
     assertThat(read(node, request.toBuilder()).length)
         .isLessThan(read(node, request.toBuilder().clearCompressedFrom()).length * 2 / 3);
     ReadImageRequest.Builder later = request.toBuilder().setCompressedFrom(1 << 20).setOffset(1 << 20);
@@ -242,14 +242,14 @@ class ImagesBetweenEnginesTest {
   }
 
   private byte[] read(String node, ReadImageRequest.Builder request) {
-    return nodes.ask(node, ImageCall.newBuilder().setRead(request).build());
+    return nodes.query(node, ImageCall.newBuilder().setRead(request).build());
   }
 
   /** Neither Engine knows the base by the digest of its layer, as after a pull from a registry. */
   @Test
   @Tag("images-between-nodes-6")
   @Tag("images-between-nodes-11")
-  void aBaseThatBothHaveIsNotSentAndWrongBytesAreRefused() {
+  void skipsSharedBaseAndRejectsCorruptData() {
     EngineImage.importInto(ENGINES.get("a"));
     EngineImage.importInto(ENGINES.get("b"));
     build("a", EngineImage.NAME, "based:1", BIG);
@@ -273,7 +273,7 @@ class ImagesBetweenEnginesTest {
   @Test
   @Tag("images-between-nodes-10")
   @Tag("images-between-nodes-30")
-  void aTaskWaitsForASourceAndGoesOnAfterARestart() throws IOException {
+  void taskWaitsForSourceAndResumesAfterRestart() throws IOException {
     EngineImage.importInto(ENGINES.get("a"));
     build("a", EngineImage.NAME, "late:1", BIG);
     nodes.sources = List.of();
@@ -307,7 +307,7 @@ class ImagesBetweenEnginesTest {
 
   @Test
   @Tag("images-between-nodes-22")
-  void anOwnerMayForbidToHandAnImageOn() {
+  void ownerCanDisableImageSharing() {
     EngineImage.importInto(ENGINES.get("a"));
     Task.Builder task = TestTasks.task("image" + ++tasks, container -> container.setImage(EngineImage.NAME));
     task.getServiceAnnotationsBuilder().putLabels("swarmd.registry-only", "true");
@@ -352,7 +352,7 @@ class ImagesBetweenEnginesTest {
   void anImageOfBuildxRunsOnAnOlderEngine() throws IOException {
     EngineImage.importInto(containerd());
     build("containerd", EngineImage.NAME, "plain:1", BIG);
-    BuildxImage.load(containerd(), "plain:1", "buildx:1", folder.path().resolve("buildx"));
+    BuildxImage.load(containerd(), "plain:1", "buildx:1", directory.path().resolve("buildx"));
     Task.Builder task = run("a", "buildx:1");
     nodes.nodes.get("a").await(task, TaskState.RUNNING);
     assertThat(inspect("a", task, "{{.Config.Image}}")).isEqualTo("buildx:1");
@@ -370,7 +370,7 @@ class ImagesBetweenEnginesTest {
     ImageDescription whole = nodes.describe("containerd", "broken:1", false);
     String layer = whole.getManifest().toStringUtf8().replaceAll("(?s).*\"layers\".*\"digest\" ?: ?\"(sha256:\\w+)\".*", "$1");
     containerd().machine().run(System.getenv("OTHER_ENGINE") + "/usr/bin/ctr", "-a",
-        folder.path().resolve("containerd/exec/containerd/containerd.sock").toString(), "-n", "moby", "content", "rm", layer)
+        directory.path().resolve("containerd/exec/containerd/containerd.sock").toString(), "-n", "moby", "content", "rm", layer)
         .orFail();
     assertThat(nodes.describe("containerd", "broken:1", false)).isEqualTo(ImageDescription.getDefaultInstance());
   }

@@ -32,7 +32,7 @@ class LocalNetworksTest {
 
   private HttpServer played;
   /** The last network create request. */
-  private volatile String asked = "";
+  private volatile String requested = "";
   private Engine engine;
 
   @BeforeEach
@@ -41,15 +41,15 @@ class LocalNetworksTest {
     played.createContext("/", exchange -> {
       boolean makes = exchange.getRequestMethod().equals("POST");
       String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-      asked = makes ? body : asked;
-      answer(exchange, makes ? 403 : 200, makes ? "{\"message\":\"Pool overlaps with other one on this address space\"}"
+      requested = makes ? body : requested;
+      respond(exchange, makes ? 403 : 200, makes ? "{\"message\":\"Pool overlaps with other one on this address space\"}"
           : exchange.getRequestURI().getPath().endsWith("/settings") ? SETTINGS : "[{\"Name\":\"there\",\"Id\":\"1\"}]");
     });
     played.start();
     engine = new Engine("tcp://127.0.0.1:" + played.getAddress().getPort());
   }
 
-  private static void answer(HttpExchange exchange, int status, String json) throws IOException {
+  private static void respond(HttpExchange exchange, int status, String json) throws IOException {
     exchange.getResponseHeaders().add("Content-Type", "application/json");
     byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
     exchange.sendResponseHeaders(status, bytes.length);
@@ -79,20 +79,20 @@ class LocalNetworksTest {
   }
 
   @Test
-  void aSubnetInUseIsToldInTheEnginesWords() {
+  void reportsEngineErrorForSubnetInUse() {
     assertThatThrownBy(() -> new LocalNetworks(engine).make(bridge("new"))).isInstanceOf(EngineRefusal.class)
         .hasMessageContaining("Pool overlaps with other one on this address space");
   }
 
   @Test
-  void aNetworkOfThatNameWillDo() {
+  void reusesNetworkWithSameName() {
     assertThatCode(() -> new LocalNetworks(engine).make(bridge("there"))).doesNotThrowAnyException();
   }
 
   /** As created on each node with {@code docker network create --config-only}. */
   @Test
-  void theNodeMayHaveTheSettings() {
+  void usesConfigOnlyNetworkOfNode() {
     assertThatThrownBy(() -> new LocalNetworks(engine).make(bridge("new", "settings"))).isInstanceOf(EngineRefusal.class);
-    assertThat(asked).contains("\"Subnet\":\"192.0.2.0/24\"", "\"parent\":\"eth0\"", "\"Driver\":\"bridge\"");
+    assertThat(requested).contains("\"Subnet\":\"192.0.2.0/24\"", "\"parent\":\"eth0\"", "\"Driver\":\"bridge\"");
   }
 }

@@ -58,7 +58,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
       find . -printf '%p %y %U:%G %m %n %l %Ts\\n' | LC_ALL=C sort | cat -v
       find . -type f -exec sha256sum {} + | LC_ALL=C sort | cat -v""";
   private static final Map<String, Engine> ENGINES = new ConcurrentHashMap<>();
-  private static Folder folder;
+  private static Folder directory;
   private static int made;
 
   private final Map<String, DockerExecutor> executors = new ConcurrentHashMap<>();
@@ -74,10 +74,10 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   @BeforeAll
   static void startEngines() throws IOException {
     Machine.needPrograms();
-    folder = Folder.create();
+    directory = Folder.create();
     Map.of("a", List.of("dockerd"), "b", Engine.program()).entrySet().parallelStream().forEach(each -> {
-      Machine machine = Machine.start(each.getKey(), folder.path());
-      Engine engine = new Engine(machine, folder.path().resolve(each.getKey()), each.getValue());
+      Machine machine = Machine.start(each.getKey(), directory.path());
+      Engine engine = new Engine(machine, directory.path().resolve(each.getKey()), each.getValue());
       ENGINES.put(each.getKey(), engine);
       EngineImage.importInto(engine);
     });
@@ -85,10 +85,10 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
 
   @AfterAll
   static void stopEngines() throws IOException {
-    if (folder != null) {
+    if (directory != null) {
       ENGINES.values().forEach(Engine::close);
       ENGINES.values().forEach(engine -> engine.machine().close());
-      folder.close();
+      directory.close();
     }
   }
 
@@ -119,7 +119,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   private Path records(String node) {
-    return folder.path().resolve("records").resolve(node + volume);
+    return directory.path().resolve("records").resolve(node + volume);
   }
 
   @Override
@@ -164,7 +164,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   private Path volumes(String node) {
-    return folder.path().resolve(node).resolve("root/volumes");
+    return directory.path().resolve(node).resolve("root/volumes");
   }
 
   private String in(String node, String lines) {
@@ -183,7 +183,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
 
   @Test
   @Tag("looks-after-itself-38")
-  void volumeArrivesAsItWasAndReturnsOverItsOldCopy() {
+  void volumeMovesIntactAndReplacesOldCopyOnReturn() {
     String before = filled("a");
     Task.Builder first = assign("a", "", "sleep 1000");
     nodes.get("a").await(first, TaskState.RUNNING);
@@ -257,7 +257,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   @Test
-  void fullDiskIsNamed() {
+  void reportsFullDisk() {
     filled("a");
     Machine machine = ENGINES.get("b").machine();
     machine.run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", volumes("b").toString()).orFail();
@@ -309,7 +309,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   @Test
-  void volumeThatWasNeverMadeBeginsAsANewOne() {
+  void missingSourceVolumeStartsFresh() {
     completes("b", assign("b", "a"));
     assertThat(in("b", "cat passwd")).contains("plain");
     assertThat(has("a")).isFalse();
@@ -322,7 +322,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     completes("b", assign("b", "a"));
     try (var engine = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("a").address());
         VolumeMoves afterADay = new VolumeMoves(engine, java.time.Duration.ofMillis(50))) {
-      afterADay.setOthers(this);
+      afterADay.setRemoteVolumes(this);
       afterADay.open(records("a"));
       await().atMost(RealEngine.TIMEOUT).until(() -> questions.get() > 1);
       assertThat(in("a", LIST)).isEqualTo(before);

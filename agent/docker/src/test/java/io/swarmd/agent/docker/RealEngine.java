@@ -1,7 +1,7 @@
 package io.swarmd.agent.docker;
 
 import static io.swarmd.agent.docker.TestTasks.task;
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Duration;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 abstract class RealEngine {
 
-  static final java.time.Duration TIMEOUT = PATIENCE;
+  static final java.time.Duration TIMEOUT = WAIT_TIMEOUT;
   static final LogOptions ALL_LINES = new LogOptions(
       Set.of(LogStream.LOG_STREAM_STDOUT, LogStream.LOG_STREAM_STDERR), false, OptionalLong.empty(), Optional.empty());
 

@@ -15,7 +15,7 @@ class StuckNetworkTest extends NetworkedEngine {
 
   @Test
   @Tag("containers-15")
-  void aNetworkThatIsStuckFailsItsTaskInTimeAndHoldsUpNoOther() {
+  void stuckNetworkTimesOutWithoutBlockingOtherTasks() {
     Task.Builder stuck = shell("sleep 60", QUICK_END).addNetworks(overlay("stuck", "10.9.0.7/24"));
     Task.Builder other = shell("sleep 60", QUICK_END).addNetworks(overlay("back", "10.9.0.8/24"));
     node.assign(stuck);

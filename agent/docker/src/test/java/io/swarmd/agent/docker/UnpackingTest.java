@@ -16,14 +16,14 @@ class UnpackingTest {
 
   @TempDir private Path volume;
   private Path data;
-  private PackedFile folder;
+  private PackedFile directory;
 
   @BeforeEach
   void pack() throws IOException {
     data = Files.createDirectory(volume.resolve("_data"));
     PackedFile own = PackedFile.newBuilder().setUid((Integer) Files.getAttribute(volume, "unix:uid"))
         .setGid((Integer) Files.getAttribute(volume, "unix:gid")).build();
-    folder = own.toBuilder().setMode(0750).setFolder(PackedFolder.newBuilder()
+    directory = own.toBuilder().setMode(0750).setFolder(PackedFolder.newBuilder()
         .addFiles(own.toBuilder().setName("run").setMode(04755).setContent(ByteString.copyFromUtf8("first")))
         .addFiles(own.toBuilder().setName("up").setLink(".."))).build();
   }
@@ -35,8 +35,8 @@ class UnpackingTest {
   @Test
   void modesAreKeptWithoutSetuidAndLinksAreNotFollowed() throws IOException {
     Path mounted = Files.createFile(volume.resolve("0"));
-    Unpacking.write(folder, mounted);
-    Unpacking.write(folder, mounted);
+    Unpacking.write(directory, mounted);
+    Unpacking.write(directory, mounted);
 
     assertThat(mode(mounted)).isEqualTo(0750);
     assertThat(mode(mounted.resolve("run"))).isEqualTo(0755);
@@ -46,29 +46,29 @@ class UnpackingTest {
 
   @Test
   void aVolumeIsFilledOnlyOnce() throws IOException {
-    Unpacking.fillVolume(folder, data);
+    Unpacking.populateVolume(directory, data);
     assertThat(data.resolve("run")).hasContent("first");
     assertThat(mode(data)).isEqualTo(0750);
 
     Files.delete(data.resolve("run"));
     Files.delete(data.resolve("up"));
-    Unpacking.fillVolume(folder, data);
+    Unpacking.populateVolume(directory, data);
     assertThat(data).isEmptyDirectory();
   }
 
   @Test
-  void aVolumeWithFilesStaysAsItIs() throws IOException {
+  void nonEmptyVolumeIsUnchanged() throws IOException {
     Files.writeString(data.resolve("rows"), "kept");
-    Unpacking.fillVolume(folder, data);
+    Unpacking.populateVolume(directory, data);
 
     assertThat(data.toFile().list()).containsExactly("rows");
   }
 
   @Test
-  void afterACrashTheRestArrives() throws IOException {
-    Unpacking.fillVolume(folder, data);
+  void resumesAfterCrash() throws IOException {
+    Unpacking.populateVolume(directory, data);
     Files.move(data.resolve("run"), volume.resolve("swarmd-first-content/run"));
-    Unpacking.fillVolume(folder, data);
+    Unpacking.populateVolume(directory, data);
 
     assertThat(data.resolve("run")).hasContent("first");
   }

@@ -15,33 +15,33 @@ import java.util.TreeSet;
  */
 public final class Broadcasts {
 
-  private static final int MOST = 1024;
-  private static final int TIMES = 4;
+  private static final int MAX_QUEUED = 1024;
+  private static final int RETRANSMIT_MULTIPLIER = 4;
 
   /** A message with retransmissions left. */
-  private record Waiting(String subject, byte[] message, int sent, long number) {}
+  private record QueuedMessage(String subject, byte[] message, int sent, long number) {}
 
-  private final TreeSet<Waiting> queue = new TreeSet<>(
-      Comparator.comparingInt(Waiting::sent).thenComparing(Comparator.comparingLong(Waiting::number).reversed()));
-  private final Map<String, Waiting> bySubject = new HashMap<>();
+  private final TreeSet<QueuedMessage> queue = new TreeSet<>(
+      Comparator.comparingInt(QueuedMessage::sent).thenComparing(Comparator.comparingLong(QueuedMessage::number).reversed()));
+  private final Map<String, QueuedMessage> bySubject = new HashMap<>();
   private long added;
 
   public void add(String subject, byte[] message) {
-    put(new Waiting(subject, message, 0, added++));
-    if (queue.size() > MOST) {
+    put(new QueuedMessage(subject, message, 0, added++));
+    if (queue.size() > MAX_QUEUED) {
       remove(queue.last());
     }
   }
 
-  private void put(Waiting waiting) {
-    Waiting former = bySubject.put(waiting.subject, waiting);
+  private void put(QueuedMessage waiting) {
+    QueuedMessage former = bySubject.put(waiting.subject, waiting);
     if (former != null) {
       queue.remove(former);
     }
     queue.add(waiting);
   }
 
-  private void remove(Waiting waiting) {
+  private void remove(QueuedMessage waiting) {
     queue.remove(waiting);
     bySubject.remove(waiting.subject);
   }
@@ -57,27 +57,27 @@ public final class Broadcasts {
   /**
    * Returns the messages for one member, and counts them as sent.
    *
-   * @param room space in bytes
+   * @param availableBytes space in bytes
    * @param overhead additional bytes for each message
    * @param members the size of the cluster, which decides how often a message is sent
    */
-  public List<byte[]> next(int room, int overhead, int members) {
-    int times = TIMES * (int) Math.ceil(Math.log10(members + 1.0));
-    List<Waiting> chosen = new ArrayList<>();
-    int left = room;
-    for (Iterator<Waiting> all = queue.iterator(); all.hasNext() && left > overhead;) {
-      Waiting waiting = all.next();
+  public List<byte[]> next(int availableBytes, int overhead, int members) {
+    int times = RETRANSMIT_MULTIPLIER * (int) Math.ceil(Math.log10(members + 1.0));
+    List<QueuedMessage> chosen = new ArrayList<>();
+    int left = availableBytes;
+    for (Iterator<QueuedMessage> all = queue.iterator(); all.hasNext() && left > overhead;) {
+      QueuedMessage waiting = all.next();
       if (waiting.message.length + overhead <= left) {
         left -= waiting.message.length + overhead;
         chosen.add(waiting);
       }
     }
-    for (Waiting waiting : chosen) {
+    for (QueuedMessage waiting : chosen) {
       remove(waiting);
       if (waiting.sent + 1 < times) {
-        put(new Waiting(waiting.subject, waiting.message, waiting.sent + 1, waiting.number));
+        put(new QueuedMessage(waiting.subject, waiting.message, waiting.sent + 1, waiting.number));
       }
     }
-    return chosen.stream().map(Waiting::message).toList();
+    return chosen.stream().map(QueuedMessage::message).toList();
   }
 }

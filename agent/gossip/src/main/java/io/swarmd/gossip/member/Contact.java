@@ -3,7 +3,7 @@ package io.swarmd.gossip.member;
 import io.swarmd.gossip.wire.Address;
 import io.swarmd.gossip.wire.Message.Alive;
 import io.swarmd.gossip.wire.Message.Health;
-import io.swarmd.gossip.wire.Message.Known;
+import io.swarmd.gossip.wire.Message.KnownMember;
 
 /**
  * The last known state of another member.
@@ -29,7 +29,7 @@ record Contact(Alive alive, Health health, long sinceNanos) {
     return health == Health.ALIVE || health == Health.SUSPECT;
   }
 
-  Known known() {
-    return new Known(alive, health);
+  KnownMember known() {
+    return new KnownMember(alive, health);
   }
 }

@@ -42,8 +42,8 @@ final class GossipQueue {
   /** Includes members that failed recently, so that they can refute it. */
   private void round() {
     long now = environment.monotonicNanos();
-    for (Contact listener : roster.some(FANOUT, contact -> !MemberStates.isLongGone(contact, now))) {
-      List<byte[]> messages = waiting.next(Envelopes.PACKET, Envelopes.OVERHEAD, roster.size());
+    for (Contact listener : roster.sample(FANOUT, contact -> !MemberStates.isExpired(contact, now))) {
+      List<byte[]> messages = waiting.next(Envelopes.MAX_PACKET_BYTES, Envelopes.OVERHEAD, roster.size());
       if (!messages.isEmpty()) {
         transport.send(listener.address(), Envelopes.compound(messages));
       }

@@ -4,7 +4,7 @@ import io.swarmd.gossip.wire.Address;
 import io.swarmd.gossip.wire.Message.Alive;
 import io.swarmd.gossip.wire.Message.Dead;
 import io.swarmd.gossip.wire.Message.Health;
-import io.swarmd.gossip.wire.Message.Known;
+import io.swarmd.gossip.wire.Message.KnownMember;
 import io.swarmd.gossip.wire.Message.Suspect;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
@@ -66,31 +66,31 @@ final class MemberStates {
     this.onAddressConflict = onAddressConflict;
   }
 
-  static boolean isLongGone(Contact contact, long nowNanos) {
+  static boolean isExpired(Contact contact, long nowNanos) {
     return !contact.present() && nowNanos - contact.sinceNanos() > GOSSIP_TO_DEAD.toNanos();
   }
 
-  void alive(Alive news) {
-    if (news.name().equals(ownState.name())) {
-      if (mustRefute(news.incarnation()) && !news.equals(ownState.alive())) {
-        refute(news.incarnation());
+  void alive(Alive update) {
+    if (update.name().equals(ownState.name())) {
+      if (mustRefute(update.incarnation()) && !update.equals(ownState.alive())) {
+        refute(update.incarnation());
       }
       return;
     }
-    Optional<Contact> known = roster.find(news.name());
-    boolean moved = known.isPresent() && !known.get().address().equals(news.address());
+    Optional<Contact> known = roster.find(update.name());
+    boolean moved = known.isPresent() && !known.get().address().equals(update.address());
     if (moved && known.get().health() != Health.LEFT) {
-      log.warn("{} is reported at {} but known at {}: another cluster's member, or a wrong --advertise-addr", news.name(),
-          news.address(), known.get().address());
-    } else if (known.isEmpty() || moved || news.incarnation() > known.get().incarnation()) {
-      Optional<Contact> former = roster.present(news.address()).filter(other -> !other.name().equals(news.name()));
-      end(news.name());
-      set(news, Health.ALIVE);
-      gossipQueue.add(news.name(), news);
+      log.warn("{} is reported at {} but known at {}: another cluster's member, or a wrong --advertise-addr", update.name(),
+          update.address(), known.get().address());
+    } else if (known.isEmpty() || moved || update.incarnation() > known.get().incarnation()) {
+      Optional<Contact> former = roster.present(update.address()).filter(other -> !other.name().equals(update.name()));
+      cancelSuspicion(update.name());
+      set(update, Health.ALIVE);
+      gossipQueue.add(update.name(), update);
       if (known.isEmpty() || !known.get().present()) {
-        log.info("{} at {} joined", news.name(), news.address());
-        delegate.joined(news.name(), news.address());
-        known.ifPresent(lost -> onReturn.accept(news.address()));
+        log.info("{} at {} joined", update.name(), update.address());
+        delegate.joined(update.name(), update.address());
+        known.ifPresent(lost -> onReturn.accept(update.address()));
       }
       former.ifPresent(onAddressConflict);
     }
@@ -99,60 +99,60 @@ final class MemberStates {
   /** Marks a member as left. A restarted process has a new name, so the old one never responds again. */
   void replaced(Contact former) {
     if (roster.find(former.name()).filter(Contact::present).isPresent()) {
-      end(former.name());
+      cancelSuspicion(former.name());
       set(former.alive(), Health.LEFT);
       delegate.left(former.name());
     }
   }
 
-  void suspect(Suspect news) {
-    if (news.name().equals(ownState.name())) {
-      if (mustRefute(news.incarnation())) {
-        refute(news.incarnation());
+  void suspect(Suspect update) {
+    if (update.name().equals(ownState.name())) {
+      if (mustRefute(update.incarnation())) {
+        refute(update.incarnation());
       }
       return;
     }
-    Contact contact = roster.find(news.name()).orElse(null);
-    if (contact == null || !contact.present() || news.incarnation() < contact.incarnation()) {
+    Contact contact = roster.find(update.name()).orElse(null);
+    if (contact == null || !contact.present() || update.incarnation() < contact.incarnation()) {
       return;
     }
-    SuspectedMember suspected = suspects.get(news.name());
+    SuspectedMember suspected = suspects.get(update.name());
     if (suspected == null) {
-      suspected = new SuspectedMember(new Suspicion(news.from(), roster.size()), environment.monotonicNanos());
-      suspects.put(news.name(), suspected);
+      suspected = new SuspectedMember(new Suspicion(update.from(), roster.size()), environment.monotonicNanos());
+      suspects.put(update.name(), suspected);
       set(contact.alive(), Health.SUSPECT);
-    } else if (!suspected.suspicion.confirm(news.from())) {
+    } else if (!suspected.suspicion.confirm(update.from())) {
       return;
     }
-    gossipQueue.add(news.name(), news);
+    gossipQueue.add(update.name(), update);
     suspected.deathTimer.cancel();
     Duration passed = Duration.ofNanos(environment.monotonicNanos() - suspected.beganNanos);
     suspected.deathTimer = loop.schedule(suspected.suspicion.timeout().minus(passed),
-        () -> dead(new Dead(news.name(), contact.incarnation(), ownState.name())));
+        () -> dead(new Dead(update.name(), contact.incarnation(), ownState.name())));
   }
 
-  void dead(Dead news) {
-    if (news.name().equals(ownState.name())) {
-      if (mustRefute(news.incarnation())) {
-        refute(news.incarnation());
+  void dead(Dead update) {
+    if (update.name().equals(ownState.name())) {
+      if (mustRefute(update.incarnation())) {
+        refute(update.incarnation());
         delegate.declaredDead();
       }
       return;
     }
-    Contact contact = roster.find(news.name()).orElse(null);
-    if (contact == null || !contact.present() || news.incarnation() < contact.incarnation()) {
+    Contact contact = roster.find(update.name()).orElse(null);
+    if (contact == null || !contact.present() || update.incarnation() < contact.incarnation()) {
       return;
     }
-    end(news.name());
-    set(new Alive(news.name(), contact.address(), news.incarnation(), contact.alive().meta(), contact.alive().versions()),
-        news.left() ? Health.LEFT : Health.DEAD);
-    gossipQueue.add(news.name(), news);
-    if (news.left()) {
-      log.info("{} at {} left", news.name(), contact.address());
-      delegate.left(news.name());
+    cancelSuspicion(update.name());
+    set(new Alive(update.name(), contact.address(), update.incarnation(), contact.alive().meta(), contact.alive().versions()),
+        update.left() ? Health.LEFT : Health.DEAD);
+    gossipQueue.add(update.name(), update);
+    if (update.left()) {
+      log.info("{} at {} left", update.name(), contact.address());
+      delegate.left(update.name());
     } else {
-      log.warn("{} at {} does not respond", news.name(), contact.address());
-      delegate.failed(news.name());
+      log.warn("{} at {} does not respond", update.name(), contact.address());
+      delegate.failed(update.name());
     }
   }
 
@@ -165,8 +165,8 @@ final class MemberStates {
    * Merges the member list of another member. Members that it declares dead are only suspected here, so that they can refute
    * it.
    */
-  void merge(List<Known> all) {
-    for (Known known : all) {
+  void merge(List<KnownMember> all) {
+    for (KnownMember known : all) {
       Alive member = known.member();
       switch (known.health()) {
         case ALIVE -> alive(member);
@@ -188,7 +188,7 @@ final class MemberStates {
     gossipQueue.add(ownState.name(), ownState.alive());
   }
 
-  private void end(String name) {
+  private void cancelSuspicion(String name) {
     SuspectedMember suspected = suspects.remove(name);
     if (suspected != null) {
       suspected.deathTimer.cancel();
@@ -205,34 +205,34 @@ final class MemberStates {
    */
   static final class Suspicion {
 
-    private static final Duration SHORTEST = Duration.ofSeconds(4);
-    private static final int LONGEST = 6;
-    private static final int WANTED = 2;
-    private static final int ENOUGH_MEMBERS = WANTED + 2;
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(4);
+    private static final int MAX_TIMEOUT_MULTIPLIER = 6;
+    private static final int EXPECTED_CONFIRMATIONS = 2;
+    private static final int MIN_MEMBERS = EXPECTED_CONFIRMATIONS + 2;
 
     private final Set<String> reporters = new HashSet<>();
-    private final int wanted;
-    private final Duration shortest;
+    private final int expectedConfirmations;
+    private final Duration minTimeout;
 
     /** @param members the size of the cluster, including this member */
     Suspicion(String accuser, int members) {
       reporters.add(accuser);
-      wanted = members < ENOUGH_MEMBERS ? 0 : WANTED;
-      shortest = Duration.ofMillis((long) (SHORTEST.toMillis() * Math.max(1, Math.log10(members))));
+      expectedConfirmations = members < MIN_MEMBERS ? 0 : EXPECTED_CONFIRMATIONS;
+      minTimeout = Duration.ofMillis((long) (MIN_TIMEOUT.toMillis() * Math.max(1, Math.log10(members))));
     }
 
     /** Adds a report. Returns whether it is new and counts. */
     boolean confirm(String accuser) {
-      return reporters.size() <= wanted && reporters.add(accuser);
+      return reporters.size() <= expectedConfirmations && reporters.add(accuser);
     }
 
     /** The time to refute the suspicion, from its beginning. */
     Duration timeout() {
-      if (wanted == 0) {
-        return shortest;
+      if (expectedConfirmations == 0) {
+        return minTimeout;
       }
-      double doubt = 1 - Math.log(reporters.size()) / Math.log(wanted + 1.0);
-      return shortest.plusMillis((long) (shortest.toMillis() * (LONGEST - 1) * doubt));
+      double doubt = 1 - Math.log(reporters.size()) / Math.log(expectedConfirmations + 1.0);
+      return minTimeout.plusMillis((long) (minTimeout.toMillis() * (MAX_TIMEOUT_MULTIPLIER - 1) * doubt));
     }
   }
 }

@@ -7,13 +7,13 @@ import io.swarmd.gossip.wire.Message;
 import io.swarmd.gossip.wire.Message.Ack;
 import io.swarmd.gossip.wire.Message.Alive;
 import io.swarmd.gossip.wire.Message.Dead;
+import io.swarmd.gossip.wire.Message.ErrorResponse;
 import io.swarmd.gossip.wire.Message.Health;
 import io.swarmd.gossip.wire.Message.IndirectPing;
-import io.swarmd.gossip.wire.Message.Known;
+import io.swarmd.gossip.wire.Message.KnownMember;
 import io.swarmd.gossip.wire.Message.Nack;
 import io.swarmd.gossip.wire.Message.Ping;
 import io.swarmd.gossip.wire.Message.PushPull;
-import io.swarmd.gossip.wire.Message.Refusal;
 import io.swarmd.gossip.wire.Message.Suspect;
 import io.swarmd.gossip.wire.Message.User;
 import io.swarmd.gossip.wire.MessageWriter;
@@ -37,9 +37,9 @@ import java.util.stream.Stream;
  */
 public final class Membership {
 
-  private static final Duration EXCHANGE = Duration.ofSeconds(30);
+  private static final Duration PUSH_PULL_INTERVAL = Duration.ofSeconds(30);
   /** In clusters larger than this, full exchanges are less frequent because they are larger. */
-  private static final int MANY = 32;
+  private static final int PUSH_PULL_SCALE_THRESHOLD = 32;
 
   private final EventLoop loop;
   private final Transport transport;
@@ -70,11 +70,11 @@ public final class Membership {
 
   public void start() {
     prober.start();
-    loop.schedule(EXCHANGE, this::exchangeWithSomebody);
+    loop.schedule(PUSH_PULL_INTERVAL, this::exchangeWithRandomMember);
   }
 
   private void checkFormer(Contact former) {
-    prober.ask(former, () -> memberStates.replaced(former));
+    prober.probe(former, () -> memberStates.replaced(former));
   }
 
   /** Sets the addresses of the members to join. */
@@ -124,7 +124,7 @@ public final class Membership {
           }
         }
         case IndirectPing ping -> pingFor(ping, ping.source().orElse(from));
-        case Ack ack -> pings.answered(ack.number());
+        case Ack ack -> pings.acknowledged(ack.number());
         case Alive alive -> memberStates.alive(alive);
         case Suspect suspect -> memberStates.suspect(suspect);
         case Dead dead -> memberStates.dead(dead);
@@ -132,7 +132,7 @@ public final class Membership {
         // Only Engines use NACKs, to check their own health. The other types come by TCP.
         case Nack nack -> { }
         case PushPull state -> { }
-        case Refusal refusal -> { }
+        case ErrorResponse refusal -> { }
       }
     }
   }
@@ -141,19 +141,19 @@ public final class Membership {
     transport.send(to, MessageWriter.datagram(message));
   }
 
-  private void pingFor(IndirectPing question, Address asker) {
+  private void pingFor(IndirectPing request, Address requester) {
     long number = pings.expect(Prober.TIMEOUT, answered -> {
       if (answered) {
-        send(asker, new Ack(question.number()));
-      } else if (question.nack()) {
-        send(asker, new Nack(question.number()));
+        send(requester, new Ack(request.number()));
+      } else if (request.nack()) {
+        send(requester, new Nack(request.number()));
       }
     });
-    send(question.targetAddress(), new Ping(number, question.target(), ownState.name(), Optional.of(ownState.address())));
+    send(request.targetAddress(), new Ping(number, request.target(), ownState.name(), Optional.of(ownState.address())));
   }
 
   /** Handles a TCP message. Returns the response for the same connection. */
-  public Optional<Message> answer(Message message) {
+  public Optional<Message> respond(Message message) {
     return switch (message) {
       case Ping ping when ping.target().equals(ownState.name()) -> Optional.of(new Ack(ping.number()));
       case PushPull theirs -> {
@@ -170,7 +170,7 @@ public final class Membership {
   }
 
   private PushPull state(boolean join) {
-    Stream<Known> members = Stream.concat(Stream.of(new Known(ownState.alive(), Health.ALIVE)),
+    Stream<KnownMember> members = Stream.concat(Stream.of(new KnownMember(ownState.alive(), Health.ALIVE)),
         roster.all().stream().map(Contact::known));
     return new PushPull(join, members.toList(), delegate.state(join));
   }
@@ -181,14 +181,14 @@ public final class Membership {
     return delegate.merge(theirs.networks()).orElse("");
   }
 
-  private void exchangeWithSomebody() {
-    int doublings = (int) Math.ceil(Math.log((double) roster.size() / MANY) / Math.log(2));
-    loop.schedule(EXCHANGE.multipliedBy(1 + Math.max(0, doublings)), this::exchangeWithSomebody);
-    roster.some(1, contact -> contact.health() == Health.ALIVE).forEach(contact -> exchange(contact.address(), false));
+  private void exchangeWithRandomMember() {
+    int doublings = (int) Math.ceil(Math.log((double) roster.size() / PUSH_PULL_SCALE_THRESHOLD) / Math.log(2));
+    loop.schedule(PUSH_PULL_INTERVAL.multipliedBy(1 + Math.max(0, doublings)), this::exchangeWithRandomMember);
+    roster.sample(1, contact -> contact.health() == Health.ALIVE).forEach(contact -> exchange(contact.address(), false));
   }
 
   private CompletableFuture<String> exchange(Address other, boolean join) {
-    return transport.ask(other, state(join)).thenApply(answer -> {
+    return transport.request(other, state(join)).thenApply(answer -> {
       if (answer instanceof PushPull theirs) {
         return merge(theirs);
       }
@@ -201,7 +201,7 @@ public final class Membership {
 
     static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final int HELPERS = 3;
+    private static final int INDIRECT_PROBES = 3;
     /** If the timeout fires later than this, this process was stalled, and the missing ack is ignored. */
     private static final Duration MAX_TIMER_DELAY = Duration.ofMillis(250);
 
@@ -232,13 +232,13 @@ public final class Membership {
     private void round() {
       loop.schedule(INTERVAL, this::round);
       long now = environment.monotonicNanos();
-      roster.next(contact -> MemberStates.isLongGone(contact, now)).ifPresent(contact -> ask(contact,
+      roster.next(contact -> MemberStates.isExpired(contact, now)).ifPresent(contact -> probe(contact,
           () -> memberStates.suspect(new Suspect(contact.name(), contact.incarnation(), ownState.name()))));
     }
 
-    /** @param silent runs if all probes fail */
-    void ask(Contact contact, Runnable silent) {
-      byte[] ping = MessageWriter.datagram(ping(expect(() -> askOthers(contact, silent)), contact));
+    /** @param onFailure runs if all probes fail */
+    void probe(Contact contact, Runnable onFailure) {
+      byte[] ping = MessageWriter.datagram(ping(expect(() -> probeIndirectly(contact, onFailure)), contact));
       if (contact.health() == Health.SUSPECT) {
         Message suspicion = new Suspect(contact.name(), contact.incarnation(), ownState.name());
         transport.send(contact.address(), Envelopes.compound(List.of(ping, MessageWriter.datagram(suspicion))));
@@ -247,15 +247,15 @@ public final class Membership {
       }
     }
 
-    private void askOthers(Contact contact, Runnable silent) {
-      long number = expect(silent);
-      Message question = new IndirectPing(number, contact.name(), contact.address(), false, ownState.name(),
+    private void probeIndirectly(Contact contact, Runnable onFailure) {
+      long number = expect(onFailure);
+      Message request = new IndirectPing(number, contact.name(), contact.address(), false, ownState.name(),
           Optional.of(ownState.address()));
-      roster.some(HELPERS, helper -> helper.health() == Health.ALIVE && !helper.name().equals(contact.name()))
-          .forEach(helper -> transport.send(helper.address(), MessageWriter.datagram(question)));
-      transport.ask(contact.address(), ping(number, contact)).thenAccept(answer -> {
+      roster.sample(INDIRECT_PROBES, helper -> helper.health() == Health.ALIVE && !helper.name().equals(contact.name()))
+          .forEach(helper -> transport.send(helper.address(), MessageWriter.datagram(request)));
+      transport.request(contact.address(), ping(number, contact)).thenAccept(answer -> {
         if (answer instanceof Ack) {
-          pings.answered(number);
+          pings.acknowledged(number);
         }
       });
     }
@@ -264,12 +264,12 @@ public final class Membership {
       return new Ping(number, contact.name(), ownState.name(), Optional.of(ownState.address()));
     }
 
-    private long expect(Runnable otherwise) {
+    private long expect(Runnable onTimeout) {
       long asked = environment.monotonicNanos();
       return pings.expect(TIMEOUT, answered -> {
         boolean inTime = environment.monotonicNanos() - asked < TIMEOUT.plus(MAX_TIMER_DELAY).toNanos();
         if (!answered && inTime) {
-          otherwise.run();
+          onTimeout.run();
         }
       });
     }
@@ -281,38 +281,38 @@ public final class Membership {
    */
   private static final class Joins {
 
-    private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
-    private static final Duration CHECK = Duration.ofSeconds(5);
-    private static final int AT_A_TIME = 8;
+    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+    private static final int MAX_CONCURRENT_JOINS = 8;
 
     /** A member to join. Its name identifies it if it advertises another address. */
-    private static final class Wanted {
+    private static final class JoinTarget {
 
       String name = "";
       boolean asked;
       long notBeforeNanos = Long.MIN_VALUE;
-      Duration pause = SHORTEST_PAUSE;
+      Duration pause = MIN_BACKOFF;
     }
 
     private final Environment environment;
     private final EventLoop loop;
     private final Roster roster;
-    private final Function<Address, CompletableFuture<String>> meet;
-    private final Map<Address, Wanted> all = new HashMap<>();
+    private final Function<Address, CompletableFuture<String>> exchangeState;
+    private final Map<Address, JoinTarget> all = new HashMap<>();
     private Timer next = () -> {};
 
-    /** @param meet exchanges the full state and returns the other's name; completes on the event loop */
-    Joins(Environment environment, EventLoop loop, Roster roster, Function<Address, CompletableFuture<String>> meet) {
+    /** @param exchangeState exchanges the full state and returns the other's name; completes on the event loop */
+    Joins(Environment environment, EventLoop loop, Roster roster, Function<Address, CompletableFuture<String>> exchangeState) {
       this.environment = environment;
       this.loop = loop;
       this.roster = roster;
-      this.meet = meet;
+      this.exchangeState = exchangeState;
     }
 
     void want(Set<Address> addresses) {
       all.keySet().retainAll(addresses);
-      addresses.forEach(address -> all.computeIfAbsent(address, added -> new Wanted()));
+      addresses.forEach(address -> all.computeIfAbsent(address, added -> new JoinTarget()));
       check();
     }
 
@@ -322,32 +322,32 @@ public final class Membership {
       long now = environment.monotonicNanos();
       long asked = all.values().stream().filter(wanted -> wanted.asked).count();
       boolean missing = false;
-      for (Map.Entry<Address, Wanted> entry : all.entrySet()) {
-        Wanted wanted = entry.getValue();
+      for (Map.Entry<Address, JoinTarget> entry : all.entrySet()) {
+        JoinTarget wanted = entry.getValue();
         if (present.contains(entry.getKey()) || roster.find(wanted.name).filter(Contact::present).isPresent()) {
-          wanted.pause = SHORTEST_PAUSE;
+          wanted.pause = MIN_BACKOFF;
           continue;
         }
         missing = true;
-        if (!wanted.asked && asked < AT_A_TIME && wanted.notBeforeNanos <= now) {
+        if (!wanted.asked && asked < MAX_CONCURRENT_JOINS && wanted.notBeforeNanos <= now) {
           asked++;
           wanted.asked = true;
-          meet.apply(entry.getKey()).whenComplete((name, failure) -> exchanged(wanted, name));
+          exchangeState.apply(entry.getKey()).whenComplete((name, failure) -> exchanged(wanted, name));
         }
       }
       if (!all.isEmpty()) {
-        next = loop.schedule(missing ? SHORTEST_PAUSE : CHECK, this::check);
+        next = loop.schedule(missing ? MIN_BACKOFF : CHECK_INTERVAL, this::check);
       }
     }
 
-    private void exchanged(Wanted wanted, String name) {
+    private void exchanged(JoinTarget wanted, String name) {
       wanted.asked = false;
       if (name != null) {
         wanted.name = name;
       }
       long pause = wanted.pause.toNanos();
       wanted.notBeforeNanos = environment.monotonicNanos() + pause + environment.random().nextLong(pause / 2);
-      wanted.pause = Duration.ofNanos(Math.min(2 * pause, LONGEST_PAUSE.toNanos()));
+      wanted.pause = Duration.ofNanos(Math.min(2 * pause, MAX_BACKOFF.toNanos()));
     }
   }
 }

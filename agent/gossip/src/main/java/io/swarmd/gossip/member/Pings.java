@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 final class Pings {
 
   /** A ping with its timeout. */
-  private record Waiting(Timer end, Consumer<Boolean> outcome) {}
+  private record PendingPing(Timer complete, Consumer<Boolean> outcome) {}
 
-  private static final long NUMBERS = 0xFFFF_FFFFL;
+  private static final long SEQUENCE_MASK = 0xFFFF_FFFFL;
 
   private final EventLoop loop;
-  private final Map<Long, Waiting> byNumber = new HashMap<>();
+  private final Map<Long, PendingPing> byNumber = new HashMap<>();
   private long last;
 
   Pings(EventLoop loop) {
@@ -29,21 +29,21 @@ final class Pings {
    * @param outcome called once with whether the ack arrived in time
    */
   long expect(Duration timeout, Consumer<Boolean> outcome) {
-    last = last + 1 & NUMBERS;
+    last = last + 1 & SEQUENCE_MASK;
     long number = last;
-    byNumber.put(number, new Waiting(loop.schedule(timeout, () -> end(number, false)), outcome));
+    byNumber.put(number, new PendingPing(loop.schedule(timeout, () -> complete(number, false)), outcome));
     return number;
   }
 
-  void answered(long number) {
-    end(number, true);
+  void acknowledged(long number) {
+    complete(number, true);
   }
 
-  private void end(long number, boolean answered) {
-    Waiting waiting = byNumber.remove(number);
+  private void complete(long number, boolean acknowledged) {
+    PendingPing waiting = byNumber.remove(number);
     if (waiting != null) {
-      waiting.end.cancel();
-      waiting.outcome.accept(answered);
+      waiting.complete.cancel();
+      waiting.outcome.accept(acknowledged);
     }
   }
 }

@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 final class Roster {
 
   private final Map<String, Contact> byName = new HashMap<>();
-  private final List<String> turns = new ArrayList<>();
+  private final List<String> probeOrder = new ArrayList<>();
   private final RandomGenerator random;
-  private int turn;
+  private int probeIndex;
 
   Roster(RandomGenerator random) {
     this.random = random;
@@ -35,7 +35,7 @@ final class Roster {
 
   void put(Contact contact) {
     if (byName.put(contact.name(), contact) == null) {
-      turns.add(random.nextInt(turns.size() + 1), contact.name());
+      probeOrder.add(random.nextInt(probeOrder.size() + 1), contact.name());
     }
   }
 
@@ -49,23 +49,23 @@ final class Roster {
   }
 
   /** Returns some random members. */
-  List<Contact> some(int count, Predicate<Contact> fit) {
-    List<Contact> fitting = new ArrayList<>(byName.values().stream().filter(fit).toList());
+  List<Contact> sample(int count, Predicate<Contact> eligible) {
+    List<Contact> fitting = new ArrayList<>(byName.values().stream().filter(eligible).toList());
     Collections.shuffle(fitting, Random.from(random));
     return fitting.subList(0, Math.min(count, fitting.size()));
   }
 
   /** Returns the next member to ping. After each round, members that are long gone are removed and the order is shuffled. */
-  Optional<Contact> next(Predicate<Contact> longGone) {
+  Optional<Contact> next(Predicate<Contact> expired) {
     for (int looked = 0; looked <= byName.size(); looked++) {
-      if (turn >= turns.size()) {
-        turn = 0;
-        byName.values().removeIf(longGone);
-        turns.retainAll(byName.keySet());
-        Collections.shuffle(turns, Random.from(random));
+      if (probeIndex >= probeOrder.size()) {
+        probeIndex = 0;
+        byName.values().removeIf(expired);
+        probeOrder.retainAll(byName.keySet());
+        Collections.shuffle(probeOrder, Random.from(random));
       }
-      if (turn < turns.size()) {
-        Contact contact = byName.get(turns.get(turn++));
+      if (probeIndex < probeOrder.size()) {
+        Contact contact = byName.get(probeOrder.get(probeIndex++));
         if (contact.present()) {
           return Optional.of(contact);
         }

@@ -11,7 +11,7 @@ public interface Transport {
   void send(Address to, byte[] datagram);
 
   /** Sends a request over a new TCP connection. Completes with the response, or fails. */
-  CompletableFuture<Message> ask(Address to, Message question);
+  CompletableFuture<Message> request(Address to, Message query);
 
   /** Opens a TCP connection and sends the message. Completes when it is sent, or fails. */
   CompletableFuture<Void> sendByTcp(Address to, Message message);

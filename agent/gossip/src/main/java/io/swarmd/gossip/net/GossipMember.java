@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
 /** Assembles a gossip member and owns its event loop. */
 public final class GossipMember implements Gossip {
 
-  private static final Duration LEAVING = Duration.ofMillis(500);
+  private static final Duration LEAVE_DELAY = Duration.ofMillis(500);
   /** The limit avoids a deadlock if the caller shares a thread with what it waits for. */
-  private static final Duration LONGEST_LEAVING = Duration.ofSeconds(2);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
 
   private final SecureRandom nonces = new SecureRandom();
   private final EventLoop loop;
@@ -46,7 +46,7 @@ public final class GossipMember implements Gossip {
         loop.execute(() -> listener.unreadable(from)));
     this.sockets = new Sockets(settings, loop, environment::monotonicNanos, Keyring.of(new GossipKeys(List.of()), nonces),
         unknownSenders);
-    this.member = new NetworkDb(environment, loop, Names.fresh(environment.random()),
+    this.member = new NetworkDb(environment, loop, Names.generate(environment.random()),
         new Address(settings.advertised(), settings.port()), sockets, listener);
   }
 
@@ -105,21 +105,21 @@ public final class GossipMember implements Gossip {
     loop.execute(() -> {
       if (started) {
         member.leave();
-        loop.schedule(LEAVING, this::end);
+        loop.schedule(LEAVE_DELAY, this::shutdown);
       } else {
-        end();
+        shutdown();
       }
     });
     try {
-      if (closed.await(LONGEST_LEAVING.toMillis(), TimeUnit.MILLISECONDS)) {
-        sockets.awaitFreePort(LONGEST_LEAVING);
+      if (closed.await(LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        sockets.awaitFreePort(LEAVE_TIMEOUT);
       }
     } catch (InterruptedException hurry) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void end() {
+  private void shutdown() {
     try {
       sockets.close();
     } catch (IOException failure) {

@@ -41,13 +41,13 @@ import org.slf4j.LoggerFactory;
 final class Sockets implements Transport, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Sockets.class);
-  private static final int LARGEST_DATAGRAM = 1 << 16;
+  private static final int MAX_DATAGRAM_BYTES = 1 << 16;
   /**
    * The maximum number of connections at a time. Further ones wait and are not refused, because containers on Engines may
    * depend on them.
    */
-  private static final int CONNECTIONS = 256;
-  private static final int WAITING = 1024;
+  private static final int MAX_CONNECTIONS = 256;
+  private static final int BACKLOG = 1024;
   /** Large enough for many members that send at the same time. */
   private static final int RECEIVE_BUFFER = 2 << 20;
 
@@ -56,7 +56,7 @@ final class Sockets implements Transport, AutoCloseable {
   private final UnknownSenders unknownSenders;
   private final DatagramChannel datagrams;
   private final ServerSocket connections;
-  private final Semaphore room = new Semaphore(CONNECTIONS);
+  private final Semaphore connectionPermits = new Semaphore(MAX_CONNECTIONS);
   private volatile Keyring keyring;
   private volatile List<Thread> receivers = List.of();
 
@@ -73,7 +73,7 @@ final class Sockets implements Transport, AutoCloseable {
     try {
       datagrams.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER);
       datagrams.bind(listen);
-      connections.bind(listen, WAITING);
+      connections.bind(listen, BACKLOG);
     } catch (IOException taken) {
       close();
       throw new IOException("cannot listen on " + listen.getAddress().getHostAddress() + ":" + listen.getPort()
@@ -96,7 +96,7 @@ final class Sockets implements Transport, AutoCloseable {
   }
 
   private void receive(Membership member) {
-    ByteBuffer buffer = ByteBuffer.allocateDirect(LARGEST_DATAGRAM);
+    ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_DATAGRAM_BYTES);
     while (datagrams.isOpen()) {
       try {
         InetSocketAddress from = (InetSocketAddress) datagrams.receive(buffer.clear());
@@ -134,10 +134,10 @@ final class Sockets implements Transport, AutoCloseable {
     while (!connections.isClosed()) {
       try {
         Socket socket = connections.accept();
-        room.acquireUninterruptibly();
+        connectionPermits.acquireUninterruptibly();
         Thread.ofVirtual().name("gossip-connection").start(() -> {
           serve(member, socket);
-          room.release();
+          connectionPermits.release();
         });
       } catch (IOException failure) {
         log.trace("a connection is lost", failure);
@@ -148,13 +148,13 @@ final class Sockets implements Transport, AutoCloseable {
   private void serve(Membership member, Socket socket) {
     try (socket) {
       Frames frames = new Frames(socket, nanos);
-      Optional<Message> question = frames.read(keyring);
-      if (question.isEmpty()) {
+      Optional<Message> query = frames.read(keyring);
+      if (query.isEmpty()) {
         reportUnknown(ip(socket.getInetAddress()));
         return;
       }
       CompletableFuture<Optional<Message>> answer = new CompletableFuture<>();
-      loop.execute(() -> answer.complete(member.answer(question.get())));
+      loop.execute(() -> answer.complete(member.respond(query.get())));
       Optional<Message> reply = answer.orTimeout(Frames.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
       if (reply.isPresent()) {
         frames.write(keyring, reply.get());
@@ -174,9 +174,9 @@ final class Sockets implements Transport, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Message> ask(Address to, Message question) {
+  public CompletableFuture<Message> request(Address to, Message query) {
     return connect(to, frames -> {
-      frames.write(keyring, question);
+      frames.write(keyring, query);
       return frames.read(keyring).orElseThrow(() -> new IOException("no key decrypts the response"));
     });
   }
@@ -219,9 +219,9 @@ final class Sockets implements Transport, AutoCloseable {
   }
 
   /** After {@link #close}, waits until the receiving threads have ended, which frees the port. */
-  void awaitFreePort(Duration most) throws InterruptedException {
+  void awaitFreePort(Duration timeout) throws InterruptedException {
     for (Thread receiver : receivers) {
-      receiver.join(most);
+      receiver.join(timeout);
     }
   }
 
@@ -232,9 +232,9 @@ final class Sockets implements Transport, AutoCloseable {
   private static final class Frames {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int SHORT = 1 << 18;
+    private static final int MAX_SMALL_MESSAGE_BYTES = 1 << 18;
     private static final int FIRST_READ = 1 << 12;
-    private static final Semaphore LONG_ONES = new Semaphore(8);
+    private static final Semaphore LARGE_MESSAGE_PERMITS = new Semaphore(8);
 
     private final Socket socket;
     private final LongSupplier nanos;
@@ -255,23 +255,23 @@ final class Sockets implements Transport, AutoCloseable {
     Optional<Message> read(Keyring keyring) throws IOException, Malformed {
       byte[] header = bytes(Keyring.STREAM_HEADER);
       int length = Keyring.streamLength(header);
-      boolean isLong = length > SHORT;
+      boolean isLong = length > MAX_SMALL_MESSAGE_BYTES;
       if (isLong) {
-        awaitRoom();
+        acquirePermit();
       }
       try {
         Optional<byte[]> plain = keyring.openStream(header, bytes(length));
         return plain.isEmpty() ? Optional.empty() : Optional.of(Envelopes.stream(plain.get()));
       } finally {
         if (isLong) {
-          LONG_ONES.release();
+          LARGE_MESSAGE_PERMITS.release();
         }
       }
     }
 
-    private void awaitRoom() throws IOException {
+    private void acquirePermit() throws IOException {
       try {
-        if (!LONG_ONES.tryAcquire(leftMillis(), TimeUnit.MILLISECONDS)) {
+        if (!LARGE_MESSAGE_PERMITS.tryAcquire(remainingMillis(), TimeUnit.MILLISECONDS)) {
           throw new SocketTimeoutException("too many long messages at once");
         }
       } catch (InterruptedException ended) {
@@ -279,7 +279,7 @@ final class Sockets implements Transport, AutoCloseable {
       }
     }
 
-    private int leftMillis() throws IOException {
+    private int remainingMillis() throws IOException {
       long left = Duration.ofNanos(endNanos - nanos.getAsLong()).toMillis();
       if (left <= 0) {
         throw new SocketTimeoutException("timed out reading a message");
@@ -295,7 +295,7 @@ final class Sockets implements Transport, AutoCloseable {
         if (size == bytes.length) {
           bytes = Arrays.copyOf(bytes, Math.min(count, 2 * size));
         }
-        socket.setSoTimeout(leftMillis());
+        socket.setSoTimeout(remainingMillis());
         int read = in.read(bytes, size, bytes.length - size);
         if (read < 0) {
           throw new EOFException("truncated message");

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 final class UnknownSenders {
 
   private static final Logger log = LoggerFactory.getLogger(UnknownSenders.class);
-  private static final Duration PAUSE = Duration.ofMinutes(1);
-  private static final int MOST = 1000;
+  private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+  private static final int MAX_SENDERS = 1000;
 
   private final Map<IpAddress, Long> reportedNanos = new ConcurrentHashMap<>();
   private final LongSupplier nanos;
@@ -29,11 +29,11 @@ final class UnknownSenders {
   void sent(IpAddress from) {
     long now = nanos.getAsLong();
     Long reported = reportedNanos.get(from);
-    if (reported == null || now - reported > PAUSE.toNanos()) {
-      if (reportedNanos.size() >= MOST) {
-        reportedNanos.values().removeIf(time -> now - time > PAUSE.toNanos());
+    if (reported == null || now - reported > REPORT_INTERVAL.toNanos()) {
+      if (reportedNanos.size() >= MAX_SENDERS) {
+        reportedNanos.values().removeIf(time -> now - time > REPORT_INTERVAL.toNanos());
       }
-      if (reportedNanos.size() < MOST) {
+      if (reportedNanos.size() < MAX_SENDERS) {
         reportedNanos.put(from, now);
         log.debug("no cluster key decrypts messages from {}", from);
         listener.accept(from);

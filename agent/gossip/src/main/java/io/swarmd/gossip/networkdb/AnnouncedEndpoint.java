@@ -14,7 +14,7 @@ import java.util.Optional;
 record AnnouncedEndpoint(String key, Endpoint endpoint, long disabledNanos) {
 
   /** How long an endpoint stays disabled before it is removed, so that Engines can stop using it. */
-  static final Duration DRAINING = Duration.ofSeconds(2);
+  static final Duration DRAIN_PERIOD = Duration.ofSeconds(2);
 
   /** The next step for an endpoint. */
   enum Step {
@@ -56,6 +56,6 @@ record AnnouncedEndpoint(String key, Endpoint endpoint, long disabledNanos) {
     if (!isDisabled()) {
       return Step.DISABLE;
     }
-    return nowNanos - disabledNanos < DRAINING.toNanos() ? Step.WAIT : Step.DELETE;
+    return nowNanos - disabledNanos < DRAIN_PERIOD.toNanos() ? Step.WAIT : Step.DELETE;
   }
 }

@@ -50,7 +50,7 @@ final class Announcements {
   }
 
   /** Sets the endpoints to announce. Returns at once if the instance is the same as before. */
-  void want(AnnouncedNetwork all) {
+  void setDesired(AnnouncedNetwork all) {
     leaving = false;
     if (all != wanted) {
       change(all);
@@ -85,7 +85,7 @@ final class Announcements {
       disabled.get(false).forEach(this::end);
       List<String> added = ids.stream().filter(id -> wanted.endpoints().containsKey(id) && !known.containsKey(id)).sorted()
           .toList();
-      makeRoom(added);
+      removeConflicting(added);
       added.forEach(id -> known.put(id, rows.create(network, id, wanted.endpoints().get(id))));
       disabled.get(true).forEach(this::end);
     }
@@ -115,7 +115,7 @@ final class Announcements {
       case DELETE, REPLACE -> delete(id);
     }
     if (next.isEmpty() && step != Step.DELETE && draining.add(id)) {
-      loop.schedule(AnnouncedEndpoint.DRAINING, () -> {
+      loop.schedule(AnnouncedEndpoint.DRAIN_PERIOD, () -> {
         draining.remove(id);
         update(Set.of(id));
       });
@@ -127,7 +127,7 @@ final class Announcements {
   }
 
   /** Removes disabled endpoints at once if a new one has the same address, so that it does not lead to the old node. */
-  private void makeRoom(List<String> added) {
+  private void removeConflicting(List<String> added) {
     if (!draining.isEmpty() && !added.isEmpty()) {
       Set<IpAddress> taken = added.stream().map(id -> wanted.endpoints().get(id).peer().address()).collect(Collectors.toSet());
       List.copyOf(draining).stream().filter(known::containsKey).filter(id -> !wanted.endpoints().containsKey(id))

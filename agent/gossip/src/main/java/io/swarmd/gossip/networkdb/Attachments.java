@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class Attachments {
 
   /** Longer than for deleted rows, so that no such row comes back with its owner. */
-  private static final Duration REMEMBERED = Row.REMEMBERED.plusSeconds(25);
+  private static final Duration RETENTION = Row.TOMBSTONE_RETENTION.plusSeconds(25);
 
   /** The last message of a member about a network. */
   private record Attachment(long time, boolean left, long sinceNanos) {}
@@ -25,7 +25,7 @@ final class Attachments {
    *
    * @param left whether the member left the network
    */
-  boolean take(String network, String member, long time, boolean left, long nowNanos) {
+  boolean apply(String network, String member, long time, boolean left, long nowNanos) {
     Attachment known = byNetwork.getOrDefault(network, Map.of()).get(member);
     if (known == null ? left : known.time >= time) {
       return false;
@@ -50,7 +50,7 @@ final class Attachments {
   }
 
   /** The members of a network. */
-  Set<String> on(String network) {
+  Set<String> membersOf(String network) {
     return byNetwork.getOrDefault(network, Map.of()).entrySet().stream().filter(entry -> !entry.getValue().left)
         .map(Map.Entry::getKey).collect(Collectors.toSet());
   }
@@ -66,7 +66,7 @@ final class Attachments {
 
   void expire(long nowNanos) {
     byNetwork.values().forEach(members -> members.values()
-        .removeIf(known -> known.left && nowNanos - known.sinceNanos > REMEMBERED.toNanos()));
+        .removeIf(known -> known.left && nowNanos - known.sinceNanos > RETENTION.toNanos()));
     byNetwork.values().removeIf(Map::isEmpty);
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class BulkSyncs {
 
   /** Members accept at most 20 MiB. */
-  private static final int PART = 4 << 20;
+  private static final int MAX_PART_BYTES = 4 << 20;
 
   private final Environment environment;
   private final NetworkView view;
@@ -30,26 +30,26 @@ final class BulkSyncs {
   }
 
   /** Sends a member all rows of the common networks, and requests its own. */
-  void ask(String member) {
-    all(member, view.attachments().of(member), true);
+  void request(String member) {
+    sendAll(member, view.attachments().of(member), true);
   }
 
   /** Sends a member all rows of the networks it named. */
-  void answer(String member, Collection<String> networks) {
-    all(member, networks, false);
+  void respond(String member, Collection<String> networks) {
+    sendAll(member, networks, false);
   }
 
-  private void all(String member, Collection<String> networks, boolean question) {
-    List<String> common = networks.stream().filter(view::isMine).sorted().toList();
+  private void sendAll(String member, Collection<String> networks, boolean expectsResponse) {
+    List<String> common = networks.stream().filter(view::hasJoined).sorted().toList();
     List<ByteString> events = new ArrayList<>();
     for (String network : common) {
       // Members drop rows if they do not know that the owner is on the network.
-      view.attachments().on(network).forEach(owner -> events.add(view.attachment(network, owner)));
+      view.attachments().membersOf(network).forEach(owner -> events.add(view.attachment(network, owner)));
       view.rows().in(network).stream().filter(row -> !row.owner().equals(member)).filter(BulkSyncs::isSentInBulk)
-          .sorted(Comparator.comparing((Row row) -> !row.owner().equals(view.me())).thenComparing(Row::time))
+          .sorted(Comparator.comparing((Row row) -> !row.owner().equals(view.localName())).thenComparing(Row::time))
           .forEach(row -> events.add(event(network, row, row.isDeleted() ? TableEvent.Type.DELETE : TableEvent.Type.CREATE)));
     }
-    send(member, messages(common, events, question));
+    send(member, messages(common, events, expectsResponse));
   }
 
   /**
@@ -63,7 +63,7 @@ final class BulkSyncs {
   /** Creates the messages that report changed rows to the members of a network. */
   List<ByteString> changed(String network, Collection<Row> rows) {
     List<ByteString> events = new ArrayList<>();
-    Stream.concat(Stream.of(view.me()), rows.stream().map(Row::owner)).distinct()
+    Stream.concat(Stream.of(view.localName()), rows.stream().map(Row::owner)).distinct()
         .filter(owner -> view.attachments().knows(network, owner))
         .forEach(owner -> events.add(view.attachment(network, owner)));
     rows.stream().sorted(Comparator.comparing(Row::time)).forEach(row -> events.add(event(network, row, row.change())));
@@ -84,25 +84,25 @@ final class BulkSyncs {
   }
 
   /** Only the last part requests a response, which confirms that all parts arrived. */
-  private List<ByteString> messages(List<String> networks, List<ByteString> events, boolean question) {
+  private List<ByteString> messages(List<String> networks, List<ByteString> events, boolean expectsResponse) {
     List<ByteString> messages = new ArrayList<>();
     int from = 0;
     int bytes = 0;
     for (int to = 0; to < events.size(); to++) {
       bytes += events.get(to).size();
-      if (bytes > PART && to > from) {
+      if (bytes > MAX_PART_BYTES && to > from) {
         messages.add(message(networks, events.subList(from, to), false));
         from = to;
         bytes = events.get(to).size();
       }
     }
-    messages.add(message(networks, events.subList(from, events.size()), question));
+    messages.add(message(networks, events.subList(from, events.size()), expectsResponse));
     return messages;
   }
 
-  private ByteString message(List<String> networks, List<ByteString> events, boolean question) {
+  private ByteString message(List<String> networks, List<ByteString> events, boolean expectsResponse) {
     return Envelope.of(GossipMessage.Type.BULK_SYNC, BulkSyncMessage.newBuilder().setLTime(view.tableClock().time())
-        .setUnsolicited(question).setNodeName(view.me()).addAllNetworks(networks)
-        .setPayload(Envelope.several(events)).build());
+        .setUnsolicited(expectsResponse).setNodeName(view.localName()).addAllNetworks(networks)
+        .setPayload(Envelope.compoundOf(events)).build());
   }
 }

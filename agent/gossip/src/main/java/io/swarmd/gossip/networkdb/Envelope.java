@@ -17,7 +17,7 @@ final class Envelope {
   }
 
   /** @param messages each already wrapped with its type */
-  static ByteString several(List<ByteString> messages) {
+  static ByteString compoundOf(List<ByteString> messages) {
     CompoundMessage.Builder compound = CompoundMessage.newBuilder();
     messages.forEach(message -> compound.addMessages(SimpleMessage.newBuilder().setPayload(message)));
     return of(GossipMessage.Type.COMPOUND, compound.build());

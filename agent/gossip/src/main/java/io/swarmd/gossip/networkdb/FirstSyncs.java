@@ -24,22 +24,22 @@ final class FirstSyncs {
 
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(3);
   /** A member does not respond if it does not know this one yet. */
-  private static final Duration ANSWER = Duration.ofMillis(500);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(500);
   /** How long to wait for further new members before the first exchange. */
   private static final Duration COLLECT_TIME = Duration.ofSeconds(1);
   /**
    * A joining member syncs with all others itself, one at a time. An Engine that gets a request while awaiting the same member's
    * response misses that response, and its container starts half a minute late.
    */
-  private static final Duration FOR_NEWCOMERS = Duration.ofSeconds(15);
+  private static final Duration NEWCOMER_DELAY = Duration.ofSeconds(15);
 
   /** How many members to sync with after joining a network. Each has all rows except the latest. */
-  private static final int FIRST_ASKED = 5;
+  private static final int MAX_INITIAL_SYNCS = 5;
 
   private final EventLoop loop;
   private final RandomGenerator random;
   private final NetworkView view;
-  private final Consumer<String> ask;
+  private final Consumer<String> requestSync;
   private final Consumer<String> ready;
   /** The members whose rows have been requested, by network. */
   private final Map<String, Set<String>> done = new HashMap<>();
@@ -49,22 +49,22 @@ final class FirstSyncs {
   private Optional<Timer> pause = Optional.empty();
 
   /**
-   * @param ask sends all rows to a member and requests its own
+   * @param requestSync sends all rows to a member and requests its own
    * @param ready called with each network in which announcements may start
    */
-  FirstSyncs(EventLoop loop, RandomGenerator random, NetworkView view, Consumer<String> ask, Consumer<String> ready) {
+  FirstSyncs(EventLoop loop, RandomGenerator random, NetworkView view, Consumer<String> requestSync, Consumer<String> ready) {
     this.loop = loop;
     this.random = random;
     this.view = view;
-    this.ask = ask;
+    this.requestSync = requestSync;
     this.ready = ready;
   }
 
   /** This member joined a network. It waits even if no other member is known there, because some may still be found. */
   void joined(String network) {
-    List<String> members = new ArrayList<>(view.attachments().on(network));
+    List<String> members = new ArrayList<>(view.attachments().membersOf(network));
     Collections.shuffle(members, Random.from(random));
-    done.put(network, new HashSet<>(members.subList(Math.min(FIRST_ASKED, members.size()), members.size())));
+    done.put(network, new HashSet<>(members.subList(Math.min(MAX_INITIAL_SYNCS, members.size()), members.size())));
     notReady.add(network);
     loop.schedule(READY_TIMEOUT, () -> release(network));
     next();
@@ -82,7 +82,7 @@ final class FirstSyncs {
   /** A member has just joined a network that this one was already on. */
   void newcomer(String member) {
     if (newcomers.add(member)) {
-      loop.schedule(FOR_NEWCOMERS, () -> {
+      loop.schedule(NEWCOMER_DELAY, () -> {
         newcomers.remove(member);
         membersChanged();
       });
@@ -108,7 +108,7 @@ final class FirstSyncs {
   }
 
   /** A member sent its rows. */
-  void answered(String member, Collection<String> networks) {
+  void onResponse(String member, Collection<String> networks) {
     for (String network : networks) {
       if (done.containsKey(network)) {
         done.get(network).add(member);
@@ -136,8 +136,8 @@ final class FirstSyncs {
           members.add(member);
         }
       });
-      pause(ANSWER);
-      ask.accept(member);
+      pause(RESPONSE_TIMEOUT);
+      requestSync.accept(member);
     });
   }
 
@@ -146,8 +146,9 @@ final class FirstSyncs {
   }
 
   private Optional<String> missing() {
-    return done.entrySet().stream().flatMap(network -> view.attachments().on(network.getKey()).stream()
-        .filter(member -> !member.equals(view.me()) && !network.getValue().contains(member) && !newcomers.contains(member)))
+    return done.entrySet().stream().flatMap(network -> view.attachments().membersOf(network.getKey()).stream()
+        .filter(member -> !member.equals(view.localName()) && !network.getValue().contains(member)
+            && !newcomers.contains(member)))
         .findFirst();
   }
 }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class Inbox {
 
   private static final Logger log = LoggerFactory.getLogger(Inbox.class);
-  private static final int LEAVERS = 1000;
+  private static final int MAX_LEAVERS = 1000;
 
   private final Environment environment;
   private final NetworkView view;
@@ -36,7 +36,7 @@ final class Inbox {
 
     @Override
     protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
-      return size() > LEAVERS;
+      return size() > MAX_LEAVERS;
     }
   };
 
@@ -52,7 +52,7 @@ final class Inbox {
     this.report = report;
   }
 
-  void take(ByteString message) {
+  void handle(ByteString message) {
     read(message, envelope -> {
       if (envelope.getType() == GossipMessage.Type.BULK_SYNC) {
         bulkSync(BulkSyncMessage.parseFrom(envelope.getData()));
@@ -103,8 +103,8 @@ final class Inbox {
 
   private void node(NodeEvent event, ByteString message) {
     String name = event.getNodeName();
-    view.networkClock().see(event.getLTime());
-    boolean news = event.getLTime() > leavers.getOrDefault(name, 0L) && !name.equals(view.me());
+    view.networkClock().witness(event.getLTime());
+    boolean news = event.getLTime() > leavers.getOrDefault(name, 0L) && !name.equals(view.localName());
     if (event.getType() == NodeEvent.Type.LEAVE && news) {
       forget(name);
       leavers.put(name, event.getLTime());
@@ -114,9 +114,9 @@ final class Inbox {
   }
 
   private void network(NetworkEvent event, ByteString message, boolean bulk) {
-    if (take(event)) {
+    if (handle(event)) {
       membership.broadcast("network/" + event.getNodeName() + "/" + event.getNetworkId(), message);
-      if (!bulk && view.isMine(event.getNetworkId())) {
+      if (!bulk && view.hasJoined(event.getNetworkId())) {
         firstSyncs.newcomer(event.getNodeName());
       } else {
         firstSyncs.membersChanged();
@@ -124,13 +124,13 @@ final class Inbox {
     }
   }
 
-  private boolean take(NetworkEvent event) {
+  private boolean handle(NetworkEvent event) {
     String member = event.getNodeName();
     String network = event.getNetworkId();
     boolean left = event.getType() == NetworkEvent.Type.LEAVE;
-    view.networkClock().see(event.getLTime());
-    if (member.equals(view.me()) || membership.find(member).isEmpty() || leavers.containsKey(member)
-        || !view.attachments().take(network, member, event.getLTime(), left, environment.monotonicNanos())) {
+    view.networkClock().witness(event.getLTime());
+    if (member.equals(view.localName()) || membership.find(member).isEmpty() || leavers.containsKey(member)
+        || !view.attachments().apply(network, member, event.getLTime(), left, environment.monotonicNanos())) {
       return false;
     }
     if (left) {
@@ -142,15 +142,15 @@ final class Inbox {
 
   private void table(TableEvent event, ByteString message, boolean bulk) {
     String network = event.getNetworkId();
-    view.tableClock().see(event.getLTime());
-    boolean counts = !event.getNodeName().equals(view.me()) && view.isMine(network)
+    view.tableClock().witness(event.getLTime());
+    boolean counts = !event.getNodeName().equals(view.localName()) && view.hasJoined(network)
         && view.attachments().has(network, event.getNodeName());
-    if (counts && view.rows().take(event, bulk, environment.monotonicNanos())) {
+    if (counts && view.rows().apply(event, bulk, environment.monotonicNanos())) {
       if (Names.isEngine(event.getNodeName())) {
         report.changed(network);
       }
       if (firstSyncs.isReady(network)) {
-        relay.pass(event, message, bulk);
+        relay.enqueue(event, message, bulk);
       }
     }
   }
@@ -158,22 +158,22 @@ final class Inbox {
   /** Responds at once, because containers may be waiting. */
   private void bulkSync(BulkSyncMessage sync) {
     String member = sync.getNodeName();
-    view.tableClock().see(sync.getLTime());
+    view.tableClock().witness(sync.getLTime());
     read(sync.getPayload(), rows -> events(rows, sync.getPayload(), true));
     if (sync.getUnsolicited()) {
-      syncs.answer(member, sync.getNetworksList());
+      syncs.respond(member, sync.getNetworksList());
     }
-    firstSyncs.answered(member, sync.getNetworksList());
+    firstSyncs.onResponse(member, sync.getNetworksList());
     report.synced(member, sync.getNetworksList());
   }
 
   /** Merges the networks of other members. Returns the name of the sender. */
   String merge(NetworkPushPull state) {
-    view.networkClock().see(state.getLTime());
+    view.networkClock().witness(state.getLTime());
     boolean news = false;
     for (NetworkEntry entry : state.getNetworksList()) {
       NetworkEvent.Type type = entry.getLeaving() ? NetworkEvent.Type.LEAVE : NetworkEvent.Type.JOIN;
-      news |= take(NetworkEvent.newBuilder().setType(type).setLTime(entry.getLTime()).setNodeName(entry.getNodeName())
+      news |= handle(NetworkEvent.newBuilder().setType(type).setLTime(entry.getLTime()).setNodeName(entry.getNodeName())
           .setNetworkId(entry.getNetworkId()).build());
     }
     if (news) {

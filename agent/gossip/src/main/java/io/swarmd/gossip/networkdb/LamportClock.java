@@ -11,7 +11,7 @@ final class LamportClock {
   }
 
   /** Advances the clock past the time of another member. */
-  void see(long seen) {
+  void witness(long seen) {
     if (seen >= time) {
       time = seen + 1;
     }

@@ -24,9 +24,9 @@ import java.util.Set;
  */
 final class ListenerUpdates {
 
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
   /** The pause is at least this many times as long as the last report took, so that large networks are read less often. */
-  private static final int SHARE_OF_TIME = 20;
+  private static final int INTERVAL_FACTOR = 20;
 
   private final Environment environment;
   private final EventLoop loop;
@@ -34,7 +34,7 @@ final class ListenerUpdates {
   private final GossipListener listener;
   private final Map<String, Member> members = new HashMap<>();
   /** Addresses by name. One machine may have an Engine and a {@code swarmd} member on two ports. */
-  private final Map<String, Address> places = new HashMap<>();
+  private final Map<String, Address> addresses = new HashMap<>();
   /** The endpoints of failed members, by name and network. */
   private final Map<String, Map<String, List<Endpoint>>> lost = new HashMap<>();
   private final Map<String, Set<EngineEndpoint>> reported = new HashMap<>();
@@ -51,9 +51,9 @@ final class ListenerUpdates {
 
   /** Removes a failed member that had the same address: it has been replaced. */
   void joined(String name, Address address) {
-    members.values().stream().filter(member -> member.state() == State.FAILED && places.get(member.name()).equals(address))
+    members.values().stream().filter(member -> member.state() == State.FAILED && addresses.get(member.name()).equals(address))
         .map(Member::name).filter(former -> !former.equals(name)).toList().forEach(this::left);
-    places.put(name, address);
+    addresses.put(name, address);
     set(name, new Member(name, address.ip(), Names.isEngine(name), State.ALIVE));
   }
 
@@ -63,7 +63,7 @@ final class ListenerUpdates {
     if (member != null) {
       if (member.engine()) {
         Map<String, List<Endpoint>> own = lost.computeIfAbsent(name, added -> new HashMap<>());
-        view.mine().forEach(network -> own.putIfAbsent(network, view.rows().in(network).stream()
+        view.joinedNetworks().forEach(network -> own.putIfAbsent(network, view.rows().in(network).stream()
             .filter(row -> row.owner().equals(name)).flatMap(row -> endpoint(network, row).stream()).toList()));
       }
       set(name, new Member(name, member.address(), member.engine(), State.FAILED));
@@ -75,7 +75,7 @@ final class ListenerUpdates {
     if (own != null) {
       own.keySet().forEach(this::changed);
     }
-    places.remove(name);
+    addresses.remove(name);
     if (members.remove(name) != null) {
       membersChanged = true;
       schedule();
@@ -116,11 +116,11 @@ final class ListenerUpdates {
       membersChanged = false;
       listener.members(List.copyOf(members.values()));
     }
-    reported.keySet().removeIf(network -> !view.isMine(network));
+    reported.keySet().removeIf(network -> !view.hasJoined(network));
     Set<String> networks = Set.copyOf(changed);
     changed.clear();
-    networks.stream().filter(view::isMine).forEach(this::report);
-    long pause = Math.max(PAUSE.toNanos(), SHARE_OF_TIME * (environment.monotonicNanos() - began));
+    networks.stream().filter(view::hasJoined).forEach(this::report);
+    long pause = Math.max(MIN_INTERVAL.toNanos(), INTERVAL_FACTOR * (environment.monotonicNanos() - began));
     loop.schedule(Duration.ofNanos(pause), () -> {
       pausing = false;
       if (membersChanged || !changed.isEmpty()) {

@@ -7,16 +7,16 @@ import java.util.random.RandomGenerator;
 public final class Names {
 
   /** Engine names have only the digits. */
-  private static final String OURS = "swarmd-";
+  private static final String PREFIX = "swarmd-";
   private static final int DIGITS = 12;
 
   private Names() {}
 
-  public static String fresh(RandomGenerator random) {
-    return OURS + HexFormat.of().toHexDigits(random.nextLong(), DIGITS);
+  public static String generate(RandomGenerator random) {
+    return PREFIX + HexFormat.of().toHexDigits(random.nextLong(), DIGITS);
   }
 
   static boolean isEngine(String name) {
-    return !name.startsWith(OURS);
+    return !name.startsWith(PREFIX);
   }
 }

@@ -24,11 +24,11 @@ import java.util.Set;
 /** A gossip member with Docker's network tables. All methods must be called on the event loop. */
 public final class NetworkDb implements Delegate {
 
-  private static final Duration SYNC = Duration.ofSeconds(30);
+  private static final Duration SYNC_INTERVAL = Duration.ofSeconds(30);
   /**
    * How long to wait between the two leave messages. Members that have received the first no longer request rows from this one.
    */
-  private static final Duration LEAVING = Duration.ofMillis(200);
+  private static final Duration LEAVE_DELAY = Duration.ofMillis(200);
 
   private final Environment environment;
   private final EventLoop loop;
@@ -55,7 +55,7 @@ public final class NetworkDb implements Delegate {
     this.reintroductions = new Reintroductions(loop, view, syncs, pushes);
     this.ownRows = new OwnRows(environment, view, pushes::changed);
     this.report = new ListenerUpdates(environment, loop, view, listener);
-    this.firstSyncs = new FirstSyncs(loop, environment.random(), view, syncs::ask,
+    this.firstSyncs = new FirstSyncs(loop, environment.random(), view, syncs::request,
         network -> announcements.get(network).ready());
     this.inbox = new Inbox(environment, view, membership, new Relay(environment, loop, view, membership), syncs,
         firstSyncs, report);
@@ -71,16 +71,16 @@ public final class NetworkDb implements Delegate {
 
   public void start() {
     membership.start();
-    loop.schedule(SYNC, this::syncWithSomebody);
+    loop.schedule(SYNC_INTERVAL, this::syncWithRandomMembers);
   }
 
   /** See {@link io.swarmd.gossip.Gossip#announce}. */
   public void announce(Map<String, AnnouncedNetwork> networks) {
     networks.forEach((network, wanted) -> {
-      if (!view.isMine(network)) {
+      if (!view.hasJoined(network)) {
         join(network);
       }
-      announcements.get(network).want(wanted);
+      announcements.get(network).setDesired(wanted);
     });
     List.copyOf(announcements.keySet()).stream().filter(network -> !networks.containsKey(network))
         .forEach(network -> announcements.get(network).leave());
@@ -97,28 +97,29 @@ public final class NetworkDb implements Delegate {
     announcements.remove(network);
     firstSyncs.left(network);
     attach(network, true);
-    view.rows().forgetOthers(network, view.me());
+    view.rows().forgetOthers(network, view.localName());
   }
 
   private void attach(String network, boolean left) {
-    view.attachments().take(network, view.me(), view.networkClock().next(), left, environment.monotonicNanos());
-    membership.broadcast("network/" + view.me() + "/" + network, view.attachment(network, view.me()));
+    view.attachments().apply(network, view.localName(), view.networkClock().next(), left, environment.monotonicNanos());
+    membership.broadcast("network/" + view.localName() + "/" + network, view.attachment(network, view.localName()));
   }
 
   /** Exchanges rows with one random member of each network. One exchange can cover several networks. */
-  private void syncWithSomebody() {
-    loop.schedule(SYNC, this::syncWithSomebody);
+  private void syncWithRandomMembers() {
+    loop.schedule(SYNC_INTERVAL, this::syncWithRandomMembers);
     long now = environment.monotonicNanos();
     view.rows().expire(now);
     view.attachments().expire(now);
-    Set<String> left = new HashSet<>(view.mine());
+    Set<String> left = new HashSet<>(view.joinedNetworks());
     while (!left.isEmpty()) {
       String network = left.iterator().next();
-      List<String> members = view.attachments().on(network).stream().filter(name -> !name.equals(view.me())).toList();
+      List<String> members = view.attachments().membersOf(network).stream().filter(name -> !name.equals(view.localName()))
+          .toList();
       left.remove(network);
       if (!members.isEmpty()) {
         String member = members.get(environment.random().nextInt(members.size()));
-        syncs.ask(member);
+        syncs.request(member);
         left.removeAll(view.attachments().of(member));
       }
     }
@@ -126,9 +127,9 @@ public final class NetworkDb implements Delegate {
 
   /** Announces that this member leaves. It must keep running for another half second. */
   public void leave() {
-    membership.broadcast("node/" + view.me(), Envelope.of(GossipMessage.Type.NODE_EVENT, NodeEvent.newBuilder()
-        .setType(NodeEvent.Type.LEAVE).setLTime(view.networkClock().next()).setNodeName(view.me()).build()));
-    loop.schedule(LEAVING, membership::leave);
+    membership.broadcast("node/" + view.localName(), Envelope.of(GossipMessage.Type.NODE_EVENT, NodeEvent.newBuilder()
+        .setType(NodeEvent.Type.LEAVE).setLTime(view.networkClock().next()).setNodeName(view.localName()).build()));
+    loop.schedule(LEAVE_DELAY, membership::leave);
   }
 
   @Override
@@ -156,23 +157,23 @@ public final class NetworkDb implements Delegate {
 
   @Override
   public void declaredDead() {
-    view.mine().forEach(network -> attach(network, false));
+    view.joinedNetworks().forEach(network -> attach(network, false));
     firstSyncs.restart();
   }
 
   @Override
   public void received(ByteString content) {
-    inbox.take(content);
+    inbox.handle(content);
   }
 
   @Override
   public ByteString state(boolean join) {
     if (join) {
-      view.mine().forEach(network -> view.attachments().take(network, view.me(),
+      view.joinedNetworks().forEach(network -> view.attachments().apply(network, view.localName(),
           view.networkClock().next(), false, environment.monotonicNanos()));
     }
     NetworkPushPull state = NetworkPushPull.newBuilder().setLTime(view.networkClock().time())
-        .addAllNetworks(view.attachments().all()).setNodeName(view.me()).build();
+        .addAllNetworks(view.attachments().all()).setNodeName(view.localName()).build();
     return Envelope.of(GossipMessage.Type.PUSH_PULL, state);
   }
 
@@ -195,7 +196,7 @@ public final class NetworkDb implements Delegate {
      * When to send the rows: once all members know that the lost one is back, and again for late ones. Before that, they would
      * drop the rows.
      */
-    private static final List<Duration> AFTER = List.of(Duration.ofSeconds(2), Duration.ofSeconds(6));
+    private static final List<Duration> RESEND_DELAYS = List.of(Duration.ofSeconds(2), Duration.ofSeconds(6));
 
     private final EventLoop loop;
     private final NetworkView view;
@@ -220,14 +221,14 @@ public final class NetworkDb implements Delegate {
 
     void joined(String member) {
       if (lost.remove(member)) {
-        AFTER.forEach(delay -> loop.schedule(delay, () -> resendRows(member)));
+        RESEND_DELAYS.forEach(delay -> loop.schedule(delay, () -> resendRows(member)));
       }
     }
 
     private void resendRows(String member) {
-      List<String> common = view.attachments().of(member).stream().filter(view::isMine).toList();
+      List<String> common = view.attachments().of(member).stream().filter(view::hasJoined).toList();
       if (!common.isEmpty()) {
-        syncs.answer(member, common);
+        syncs.respond(member, common);
       }
       common.forEach(network -> view.rows().in(network).stream()
           .filter(row -> row.owner().equals(member) && BulkSyncs.isSentInBulk(row))

@@ -8,23 +8,23 @@ import java.util.Set;
 /**
  * A member's view of the networks.
  *
- * @param me its name
+ * @param localName its name
  * @param networkClock for joins and leaves
  * @param tableClock for rows
  */
-record NetworkView(String me, LamportClock networkClock, LamportClock tableClock, Attachments attachments, Rows rows) {
+record NetworkView(String localName, LamportClock networkClock, LamportClock tableClock, Attachments attachments, Rows rows) {
 
-  NetworkView(String me) {
-    this(me, new LamportClock(), new LamportClock(), new Attachments(), new Rows());
+  NetworkView(String localName) {
+    this(localName, new LamportClock(), new LamportClock(), new Attachments(), new Rows());
   }
 
-  boolean isMine(String network) {
-    return attachments.has(network, me);
+  boolean hasJoined(String network) {
+    return attachments.has(network, localName);
   }
 
   /** The networks this member takes part in. */
-  Set<String> mine() {
-    return attachments.of(me);
+  Set<String> joinedNetworks() {
+    return attachments.of(localName);
   }
 
   /** Creates the message that a member is on a network, or has left it. */

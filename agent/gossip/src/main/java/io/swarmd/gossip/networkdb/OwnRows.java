@@ -63,12 +63,12 @@ final class OwnRows {
   }
 
   private void write(String network, RowId id, TableEvent.Type change, ByteString value) {
-    view.rows().put(network, new Row(id, view.me(), view.tableClock().next(), change, value, 0));
+    view.rows().put(network, new Row(id, view.localName(), view.tableClock().next(), change, value, 0));
     changed.accept(network, id);
   }
 
   /** Creates a key like those of Engines. It differs between members that announce the same endpoint. */
   private String key(String network, String id) {
-    return Sha256.hex(String.join("/", view.me(), network, id, Long.toString(keys++)));
+    return Sha256.hex(String.join("/", view.localName(), network, id, Long.toString(keys++)));
   }
 }

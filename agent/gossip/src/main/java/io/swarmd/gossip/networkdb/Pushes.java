@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 final class Pushes {
 
   private static final Duration COLLECT_TIME = Duration.ofMillis(10);
-  private static final Duration RETRY = Duration.ofSeconds(1);
-  private static final int AT_A_TIME = 32;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final int MAX_CONCURRENT_PUSHES = 32;
 
   /** A member and network that need changed rows. */
   private record Target(String member, String network) {}
@@ -35,7 +35,7 @@ final class Pushes {
   /** Changed rows by network that are not assigned to members yet. */
   private final Map<String, Set<RowId>> changed = new HashMap<>();
   private final Map<Target, List<Set<RowId>>> waiting = new HashMap<>();
-  private final Set<Target> underWay = new HashSet<>();
+  private final Set<Target> inFlight = new HashSet<>();
   private boolean scheduled;
 
   Pushes(EventLoop loop, NetworkView view, BulkSyncs syncs) {
@@ -63,13 +63,13 @@ final class Pushes {
 
   private void send() {
     scheduled = false;
-    changed.forEach((network, rows) -> view.attachments().on(network).stream()
-        .filter(member -> !member.equals(view.me()))
+    changed.forEach((network, rows) -> view.attachments().membersOf(network).stream()
+        .filter(member -> !member.equals(view.localName()))
         .forEach(member -> waiting.computeIfAbsent(new Target(member, network), added -> new ArrayList<>()).add(rows)));
     changed.clear();
     waiting.keySet().removeIf(target -> !view.attachments().has(target.network, target.member));
-    List<Target> next = waiting.keySet().stream().filter(target -> !underWay.contains(target))
-        .limit(AT_A_TIME - underWay.size()).toList();
+    List<Target> next = waiting.keySet().stream().filter(target -> !inFlight.contains(target))
+        .limit(MAX_CONCURRENT_PUSHES - inFlight.size()).toList();
     Map<Batch, List<ByteString>> messages = new HashMap<>();
     for (Target target : next) {
       Batch batch = new Batch(target.network, waiting.remove(target));
@@ -84,14 +84,14 @@ final class Pushes {
   }
 
   private void send(Target target, Batch batch, List<ByteString> messages) {
-    underWay.add(target);
+    inFlight.add(target);
     syncs.send(target.member, messages).whenComplete((sent, failure) -> {
-      underWay.remove(target);
+      inFlight.remove(target);
       if (failure != null) {
         waiting.computeIfAbsent(target, added -> new ArrayList<>()).addAll(0, batch.rows);
       }
       if (!waiting.isEmpty()) {
-        schedule(failure == null ? Duration.ZERO : RETRY);
+        schedule(failure == null ? Duration.ZERO : RETRY_DELAY);
       }
     });
   }

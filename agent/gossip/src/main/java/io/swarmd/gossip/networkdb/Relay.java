@@ -24,7 +24,7 @@ final class Relay {
   /** The maximum overhead in bytes of each event, and of the whole message. */
   private static final int OVERHEAD = 8;
   /** If more events than this wait, rows from a bulk sync are not gossiped. The next bulk sync delivers them. */
-  private static final int ENOUGH = 500;
+  private static final int MAX_BACKLOG = 500;
 
   private final Environment environment;
   private final EventLoop loop;
@@ -41,9 +41,9 @@ final class Relay {
   }
 
   /** @param message the event wrapped with its type */
-  void pass(TableEvent event, ByteString message, boolean bulk) {
+  void enqueue(TableEvent event, ByteString message, boolean bulk) {
     Broadcasts waiting = byNetwork.computeIfAbsent(event.getNetworkId(), added -> new Broadcasts());
-    if ((bulk && waiting.size() >= ENOUGH) || message.size() > Envelopes.PACKET - 2 * OVERHEAD) {
+    if ((bulk && waiting.size() >= MAX_BACKLOG) || message.size() > Envelopes.MAX_PACKET_BYTES - 2 * OVERHEAD) {
       return;
     }
     waiting.add(event.getTableName() + "/" + event.getKey(), message.toByteArray());
@@ -63,16 +63,16 @@ final class Relay {
   }
 
   private void send(String network, Broadcasts waiting) {
-    List<String> members = new ArrayList<>(view.attachments().on(network));
-    members.remove(view.me());
+    List<String> members = new ArrayList<>(view.attachments().membersOf(network));
+    members.remove(view.localName());
     Collections.shuffle(members, Random.from(environment.random()));
     // Without other members the events are dropped.
     int listeners = Math.max(1, Math.min(FANOUT, members.size()));
     for (int i = 0; i < listeners && !waiting.isEmpty(); i++) {
-      List<ByteString> events = waiting.next(Envelopes.PACKET - OVERHEAD, OVERHEAD, members.size() + 1).stream()
+      List<ByteString> events = waiting.next(Envelopes.MAX_PACKET_BYTES - OVERHEAD, OVERHEAD, members.size() + 1).stream()
           .map(ByteString::copyFrom).toList();
       if (!events.isEmpty() && i < members.size()) {
-        membership.sendTo(members.get(i), Envelope.several(events));
+        membership.sendTo(members.get(i), Envelope.compoundOf(events));
       }
     }
   }

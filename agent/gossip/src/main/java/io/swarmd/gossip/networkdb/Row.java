@@ -15,14 +15,14 @@ import java.time.Duration;
  */
 record Row(RowId id, String owner, long time, TableEvent.Type change, ByteString value, long expiresNanos) {
 
-  static final Duration REMEMBERED = Duration.ofMinutes(30);
+  static final Duration TOMBSTONE_RETENTION = Duration.ofMinutes(30);
 
   boolean isDeleted() {
     return change == TableEvent.Type.DELETE;
   }
 
   Row delete(long newTime, long nowNanos) {
-    return new Row(id, owner, newTime, TableEvent.Type.DELETE, value, nowNanos + REMEMBERED.toNanos());
+    return new Row(id, owner, newTime, TableEvent.Type.DELETE, value, nowNanos + TOMBSTONE_RETENTION.toNanos());
   }
 
   /** Creates the event that reports this row. */

@@ -32,7 +32,7 @@ final class Rows {
    *
    * @param bulk whether the event is part of a bulk sync
    */
-  boolean take(TableEvent event, boolean bulk, long nowNanos) {
+  boolean apply(TableEvent event, boolean bulk, long nowNanos) {
     RowId id = new RowId(event.getTableName(), event.getKey());
     Row known = find(event.getNetworkId(), id).orElse(null);
     boolean deletion = event.getType() == TableEvent.Type.DELETE;
@@ -40,9 +40,9 @@ final class Rows {
       return false;
     }
     long left = event.getResidualReapTime() > 0 ? Duration.ofSeconds(event.getResidualReapTime()).toNanos()
-        : Row.REMEMBERED.toNanos();
+        : Row.TOMBSTONE_RETENTION.toNanos();
     put(event.getNetworkId(), new Row(id, event.getNodeName(), event.getLTime(), event.getType(), event.getValue(),
-        nowNanos + Math.min(left, Row.REMEMBERED.toNanos())));
+        nowNanos + Math.min(left, Row.TOMBSTONE_RETENTION.toNanos())));
     return true;
   }
 

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.swarmd.gossip.wire.Message.Ack;
 import io.swarmd.gossip.wire.Message.Alive;
 import io.swarmd.gossip.wire.Message.Dead;
+import io.swarmd.gossip.wire.Message.ErrorResponse;
 import io.swarmd.gossip.wire.Message.Health;
 import io.swarmd.gossip.wire.Message.IndirectPing;
-import io.swarmd.gossip.wire.Message.Known;
+import io.swarmd.gossip.wire.Message.KnownMember;
 import io.swarmd.gossip.wire.Message.Nack;
 import io.swarmd.gossip.wire.Message.Ping;
 import io.swarmd.gossip.wire.Message.PushPull;
-import io.swarmd.gossip.wire.Message.Refusal;
 import io.swarmd.gossip.wire.Message.Suspect;
 import io.swarmd.gossip.wire.Message.User;
 import java.io.ByteArrayOutputStream;
@@ -25,16 +25,16 @@ import java.util.zip.CRC32;
 public final class Envelopes {
 
   /** The maximum size in bytes of a datagram before encryption. */
-  public static final int PACKET = 1400 - Keyring.DATAGRAM_OVERHEAD;
+  public static final int MAX_PACKET_BYTES = 1400 - Keyring.DATAGRAM_OVERHEAD;
   /** The maximum size in bytes of a TCP message; Engines have the same limit. */
-  public static final int LARGEST_STREAM = 20 << 20;
+  public static final int MAX_STREAM_BYTES = 20 << 20;
   /** Additional bytes for each message of a compound. */
   public static final int OVERHEAD = 2;
-  private static final int MOST_IN_ONE = 255;
-  private static final int LARGEST_DATAGRAM = 1 << 17;
-  private static final int DEEPEST = 5;
+  private static final int MAX_COMPOUND_MESSAGES = 255;
+  private static final int MAX_DATAGRAM_BYTES = 1 << 17;
+  private static final int MAX_DEPTH = 5;
 
-  private int expandable = LARGEST_DATAGRAM;
+  private int decompressionBudget = MAX_DATAGRAM_BYTES;
 
   private Envelopes() {}
 
@@ -43,7 +43,7 @@ public final class Envelopes {
     if (messages.size() == 1) {
       return messages.getFirst();
     }
-    if (messages.size() > MOST_IN_ONE) {
+    if (messages.size() > MAX_COMPOUND_MESSAGES) {
       throw new IllegalArgumentException(messages.size() + " messages in one");
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -69,22 +69,22 @@ public final class Envelopes {
     ByteBuffer in = ByteBuffer.wrap(plain);
     int type = type(in);
     if (type == Type.COMPRESSED) {
-      in = ByteBuffer.wrap(expand(in, LARGEST_STREAM));
+      in = ByteBuffer.wrap(decompress(in, MAX_STREAM_BYTES));
       type = type(in);
     }
     return MessageReader.stream(type, in);
   }
 
   private void open(ByteBuffer in, int depth, List<Message> messages) throws Malformed {
-    if (depth == DEEPEST) {
+    if (depth == MAX_DEPTH) {
       throw new Malformed("envelopes are nested too deeply");
     }
     int type = type(in);
     switch (type) {
       case Type.CHECKED -> open(checked(in), depth + 1, messages);
       case Type.COMPRESSED -> {
-        byte[] expanded = expand(in, expandable);
-        expandable -= expanded.length;
+        byte[] expanded = decompress(in, decompressionBudget);
+        decompressionBudget -= expanded.length;
         open(ByteBuffer.wrap(expanded), depth + 1, messages);
       }
       case Type.COMPOUND -> {
@@ -97,12 +97,12 @@ public final class Envelopes {
   }
 
   private static int type(ByteBuffer in) throws Malformed {
-    need(in, 1);
+    require(in, 1);
     return in.get() & 0xFF;
   }
 
   private static ByteBuffer checked(ByteBuffer in) throws Malformed {
-    need(in, Integer.BYTES);
+    require(in, Integer.BYTES);
     int expected = in.getInt();
     CRC32 sum = new CRC32();
     sum.update(in.duplicate());
@@ -112,30 +112,30 @@ public final class Envelopes {
     return in;
   }
 
-  private static byte[] expand(ByteBuffer in, int most) throws Malformed {
+  private static byte[] decompress(ByteBuffer in, int maxBytes) throws Malformed {
     Fields fields = new Unpacker(in).map();
     if (fields.number("Algo") != 0) {
       throw new Malformed("compressed by an unknown method");
     }
-    return Lzw.expand(fields.bytes("Buf"), most);
+    return Lzw.decompress(fields.bytes("Buf"), maxBytes);
   }
 
   private static List<ByteBuffer> parts(ByteBuffer in) throws Malformed {
     int[] lengths = new int[type(in)];
-    need(in, (long) OVERHEAD * lengths.length);
+    require(in, (long) OVERHEAD * lengths.length);
     for (int i = 0; i < lengths.length; i++) {
       lengths[i] = Short.toUnsignedInt(in.getShort());
     }
     List<ByteBuffer> parts = new ArrayList<>();
     for (int length : lengths) {
-      need(in, length);
+      require(in, length);
       parts.add(in.slice(in.position(), length));
       in.position(in.position() + length);
     }
     return parts;
   }
 
-  private static void need(ByteBuffer in, long bytes) throws Malformed {
+  private static void require(ByteBuffer in, long bytes) throws Malformed {
     if (in.remaining() < bytes) {
       throw new Malformed("truncated");
     }
@@ -170,7 +170,7 @@ public final class Envelopes {
         case Type.SUSPECT -> new Suspect(fields.text("Node"), fields.number("Incarnation"), fields.text("From"));
         case Type.DEAD -> new Dead(fields.text("Node"), fields.number("Incarnation"), fields.text("From"));
         case Type.PUSH_PULL -> pushPull(fields, unpacker);
-        case Type.ERROR -> new Refusal(fields.text("Error"));
+        case Type.ERROR -> new ErrorResponse(fields.text("Error"));
         default -> throw new Malformed("of an unknown type");
       };
     }
@@ -180,16 +180,16 @@ public final class Envelopes {
       return ip.length == 0 ? Optional.empty() : Optional.of(new Address(Address.ip(ip), fields.port("SourcePort")));
     }
 
-    private static Alive member(Fields fields, String nameOfName) throws Malformed {
-      return new Alive(fields.text(nameOfName), new Address(Address.ip(fields.bytes("Addr")), fields.port("Port")),
+    private static Alive member(Fields fields, String nameField) throws Malformed {
+      return new Alive(fields.text(nameField), new Address(Address.ip(fields.bytes("Addr")), fields.port("Port")),
           fields.number("Incarnation"), ByteString.copyFrom(fields.bytes("Meta")), ByteString.copyFrom(fields.bytes("Vsn")));
     }
 
     private static PushPull pushPull(Fields header, Unpacker unpacker) throws Malformed {
-      List<Known> members = new ArrayList<>();
+      List<KnownMember> members = new ArrayList<>();
       for (long i = header.number("Nodes"); i > 0; i--) {
         Fields fields = unpacker.map();
-        members.add(new Known(member(fields, "Name"), health(fields.number("State"))));
+        members.add(new KnownMember(member(fields, "Name"), health(fields.number("State"))));
       }
       return new PushPull(header.flag("Join"), members, rest(unpacker, header.number("UserStateLen")));
     }
@@ -235,22 +235,22 @@ public final class Envelopes {
     private int last = END;
     private int width = FIRST_WIDTH;
 
-    private final int most;
+    private final int maxBytes;
     private byte[] text;
     private int size;
 
-    private Lzw(byte[] in, int most) {
+    private Lzw(byte[] in, int maxBytes) {
       this.in = in;
-      this.most = most;
-      this.text = new byte[Math.min(most, 4 * in.length)];
+      this.maxBytes = maxBytes;
+      this.text = new byte[Math.min(maxBytes, 4 * in.length)];
     }
 
-    /** @param most maximum output size; larger data is rejected before it is written */
-    static byte[] expand(byte[] compressed, int most) throws Malformed {
-      return new Lzw(compressed, most).expand();
+    /** @param maxBytes maximum output size; larger data is rejected before it is written */
+    static byte[] decompress(byte[] compressed, int maxBytes) throws Malformed {
+      return new Lzw(compressed, maxBytes).decompress();
     }
 
-    private byte[] expand() throws Malformed {
+    private byte[] decompress() throws Malformed {
       for (int code = next(); code != END; code = next()) {
         if (code == CLEAR) {
           last = END;
@@ -265,11 +265,11 @@ public final class Envelopes {
     }
 
     private void append(int code) throws Malformed {
-      need(code <= last || code < CLEAR);
+      require(code <= last || code < CLEAR);
       int length = code < CLEAR ? 1 : lengths[code];
-      need(length <= most - size);
+      require(length <= maxBytes - size);
       if (size + length > text.length) {
-        text = Arrays.copyOf(text, Math.min(most, 2 * (size + length)));
+        text = Arrays.copyOf(text, Math.min(maxBytes, 2 * (size + length)));
       }
       if (code < CLEAR) {
         text[size++] = (byte) code;
@@ -293,7 +293,7 @@ public final class Envelopes {
 
     private int next() throws Malformed {
       while (bitCount < width) {
-        need(position < in.length);
+        require(position < in.length);
         bits |= (in[position++] & 0xFF) << bitCount;
         bitCount += Byte.SIZE;
       }
@@ -303,8 +303,8 @@ public final class Envelopes {
       return code;
     }
 
-    private static void need(boolean right) throws Malformed {
-      if (!right) {
+    private static void require(boolean condition) throws Malformed {
+      if (!condition) {
         throw new Malformed("cannot be decompressed");
       }
     }

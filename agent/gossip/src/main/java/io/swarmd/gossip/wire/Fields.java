@@ -46,9 +46,9 @@ record Fields(Map<String, Object> byName) {
 
   /** Rejects a field of the wrong type. */
   @SuppressWarnings("unchecked")
-  private <T> T get(String name, T otherwise) throws Malformed {
-    Object value = byName.getOrDefault(name, otherwise);
-    if (!otherwise.getClass().isInstance(value)) {
+  private <T> T get(String name, T defaultValue) throws Malformed {
+    Object value = byName.getOrDefault(name, defaultValue);
+    if (!defaultValue.getClass().isInstance(value)) {
       throw new Malformed(name + " has the wrong type");
     }
     return (T) value;

@@ -62,7 +62,7 @@ public record Keyring(List<SecretKeySpec> keys, RandomGenerator nonces) {
       throw new Malformed("not encrypted");
     }
     int length = in.getInt();
-    if (length < DATAGRAM_OVERHEAD || length > Envelopes.LARGEST_STREAM) {
+    if (length < DATAGRAM_OVERHEAD || length > Envelopes.MAX_STREAM_BYTES) {
       throw new Malformed("too long or too short");
     }
     return length;

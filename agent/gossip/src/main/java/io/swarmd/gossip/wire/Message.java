@@ -52,13 +52,13 @@ public sealed interface Message {
    * @param join whether the members are joining each other
    * @param networks the members of each network
    */
-  record PushPull(boolean join, List<Known> members, ByteString networks) implements Message {}
+  record PushPull(boolean join, List<KnownMember> members, ByteString networks) implements Message {}
 
   /** The other member could not process a TCP message. */
-  record Refusal(String reason) implements Message {}
+  record ErrorResponse(String reason) implements Message {}
 
   /** The state of a member as another one knows it. */
-  record Known(Alive member, Health health) {}
+  record KnownMember(Alive member, Health health) {}
 
   /** The health of a member. */
   enum Health {

@@ -3,12 +3,12 @@ package io.swarmd.gossip.wire;
 import io.swarmd.gossip.wire.Message.Ack;
 import io.swarmd.gossip.wire.Message.Alive;
 import io.swarmd.gossip.wire.Message.Dead;
+import io.swarmd.gossip.wire.Message.ErrorResponse;
 import io.swarmd.gossip.wire.Message.IndirectPing;
-import io.swarmd.gossip.wire.Message.Known;
+import io.swarmd.gossip.wire.Message.KnownMember;
 import io.swarmd.gossip.wire.Message.Nack;
 import io.swarmd.gossip.wire.Message.Ping;
 import io.swarmd.gossip.wire.Message.PushPull;
-import io.swarmd.gossip.wire.Message.Refusal;
 import io.swarmd.gossip.wire.Message.Suspect;
 import io.swarmd.gossip.wire.Message.User;
 import java.io.ByteArrayOutputStream;
@@ -44,7 +44,7 @@ public final class MessageWriter {
       case Suspect suspect -> accusation(Type.SUSPECT, suspect.from(), suspect.incarnation(), suspect.name());
       case Dead dead -> accusation(Type.DEAD, dead.from(), dead.incarnation(), dead.name());
       case PushPull state -> pushPull(state);
-      case Refusal refusal -> new Packer(Type.ERROR).map(1).put("Error", refusal.reason());
+      case ErrorResponse refusal -> new Packer(Type.ERROR).map(1).put("Error", refusal.reason());
       case User user -> throw new IllegalArgumentException("user messages are encoded per transport");
     }).toBytes();
   }
@@ -58,9 +58,9 @@ public final class MessageWriter {
     return new Packer(type).map(3).put("From", from).put("Incarnation", incarnation).put("Node", name);
   }
 
-  private static Packer member(Packer packer, String nameOfName, Alive member, Optional<Message.Health> health) {
+  private static Packer member(Packer packer, String nameField, Alive member, Optional<Message.Health> health) {
     packer.put("Addr", member.address().ip().bytes()).put("Incarnation", member.incarnation())
-        .put("Meta", member.meta().toByteArray()).put(nameOfName, member.name()).put("Port", member.address().port());
+        .put("Meta", member.meta().toByteArray()).put(nameField, member.name()).put("Port", member.address().port());
     health.ifPresent(state -> packer.put("State", state.number));
     return packer.put("Vsn", member.versions().toByteArray());
   }
@@ -68,7 +68,7 @@ public final class MessageWriter {
   private static Packer pushPull(PushPull state) {
     Packer packer = new Packer(Type.PUSH_PULL).map(3).put("Join", state.join()).put("Nodes", state.members().size())
         .put("UserStateLen", state.networks().size());
-    for (Known known : state.members()) {
+    for (KnownMember known : state.members()) {
       member(packer.map(7), "Name", known.member(), Optional.of(known.health()));
     }
     return packer.raw(state.networks().toByteArray());
@@ -77,10 +77,10 @@ public final class MessageWriter {
   /** Writes MessagePack as specified before 2013, when strings and bytes had the same format (docs/reference/gossip.md, 2.3). */
   static final class Packer {
 
-    private static final int SMALL_MAP = 0x80;
-    private static final int SHORT_STRING = 0xA0;
-    private static final int LONGEST_SHORT_STRING = 31;
-    private static final int LARGEST_SMALL_NUMBER = 0x7F;
+    private static final int FIXMAP = 0x80;
+    private static final int FIXSTR = 0xA0;
+    private static final int MAX_FIXSTR_LENGTH = 31;
+    private static final int MAX_FIXINT = 0x7F;
     private static final int NIL = 0xC0;
     private static final int FALSE = 0xC2;
 
@@ -93,7 +93,7 @@ public final class MessageWriter {
 
     /** @param entries at most 15 */
     Packer map(int entries) {
-      out.write(SMALL_MAP | entries);
+      out.write(FIXMAP | entries);
       return this;
     }
 
@@ -120,7 +120,7 @@ public final class MessageWriter {
     /** @param value from 0 to 2^32 - 1 */
     Packer put(String key, long value) {
       bytes(key.getBytes(StandardCharsets.US_ASCII));
-      if (value <= LARGEST_SMALL_NUMBER) {
+      if (value <= MAX_FIXINT) {
         out.write((int) value);
       } else {
         sized(0xCC, value);
@@ -129,8 +129,8 @@ public final class MessageWriter {
     }
 
     private Packer bytes(byte[] value) {
-      if (value.length <= LONGEST_SHORT_STRING) {
-        out.write(SHORT_STRING | value.length);
+      if (value.length <= MAX_FIXSTR_LENGTH) {
+        out.write(FIXSTR | value.length);
       } else if (value.length <= 0xFFFF) {
         number(0xDA, value.length, 2);
       } else {

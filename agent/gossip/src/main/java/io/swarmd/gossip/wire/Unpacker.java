@@ -10,7 +10,7 @@ import java.util.Map;
  */
 final class Unpacker {
 
-  private static final int DEEPEST = 8;
+  private static final int MAX_DEPTH = 8;
 
   private final ByteBuffer in;
 
@@ -67,7 +67,7 @@ final class Unpacker {
 
   /** Skips types that current messages do not use but later ones may. */
   private Object skipped(int form, int depth) throws Malformed {
-    if (depth == DEEPEST) {
+    if (depth == MAX_DEPTH) {
       throw new Malformed("values are nested too deeply");
     }
     if (form >= 0x90 && form <= 0x9F || form == 0xDC || form == 0xDD) {
@@ -101,7 +101,7 @@ final class Unpacker {
   }
 
   private long number(int bytes) throws Malformed {
-    need(bytes);
+    require(bytes);
     long value = 0;
     for (int i = 0; i < bytes; i++) {
       value = value << 8 | in.get() & 0xFF;
@@ -110,13 +110,13 @@ final class Unpacker {
   }
 
   private byte[] bytes(long count) throws Malformed {
-    need(count);
+    require(count);
     byte[] value = new byte[(int) count];
     in.get(value);
     return value;
   }
 
-  private void need(long count) throws Malformed {
+  private void require(long count) throws Malformed {
     if (count > in.remaining()) {
       throw new Malformed("truncated");
     }

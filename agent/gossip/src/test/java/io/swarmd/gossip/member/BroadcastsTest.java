@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class BroadcastsTest {
 
-  private static final int ROOM = 100;
+  private static final int AVAILABLE_BYTES = 100;
 
   private final Broadcasts broadcasts = new Broadcasts();
 
@@ -18,7 +18,7 @@ class BroadcastsTest {
   }
 
   private List<Integer> next() {
-    return broadcasts.next(ROOM, 2, 9).stream().map(message -> (int) message[0]).toList();
+    return broadcasts.next(AVAILABLE_BYTES, 2, 9).stream().map(message -> (int) message[0]).toList();
   }
 
   @Test

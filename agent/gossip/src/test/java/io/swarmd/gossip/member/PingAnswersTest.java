@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class PingAnswersTest {
 
   private static final String ME = "swarmd-1";
-  private static final Address ASKER = address(2);
+  private static final Address REQUESTER = address(2);
   private static final Address TARGET = address(3);
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
@@ -65,37 +65,37 @@ class PingAnswersTest {
   }
 
   @Test
-  void anAnswerGoesToTheRequestedAddress() {
-    receive(ASKER, new Ping(7, ME, "engine", Optional.of(TARGET)));
-    receive(ASKER, new Ping(8, ME, "engine", Optional.empty()));
+  void sendsAckToRequestedAddress() {
+    receive(REQUESTER, new Ping(7, ME, "engine", Optional.of(TARGET)));
+    receive(REQUESTER, new Ping(8, ME, "engine", Optional.empty()));
 
-    assertThat(wire.datagrams).containsExactly(new Sent(TARGET, new Ack(7)), new Sent(ASKER, new Ack(8)));
+    assertThat(wire.datagrams).containsExactly(new Sent(TARGET, new Ack(7)), new Sent(REQUESTER, new Ack(8)));
   }
 
   @Test
   @Tag("gossip-5")
-  void aPingForAnotherIsNotAnswered() {
-    receive(ASKER, new Ping(7, "former", "engine", Optional.empty()));
+  void ignoresPingForAnotherMember() {
+    receive(REQUESTER, new Ping(7, "former", "engine", Optional.empty()));
 
     assertThat(wire.datagrams).isEmpty();
-    assertThat(member.answer(new Ping(7, "former", "engine", Optional.empty()))).isEmpty();
-    assertThat(member.answer(new Ping(7, ME, "engine", Optional.empty()))).hasValue(new Ack(7));
+    assertThat(member.respond(new Ping(7, "former", "engine", Optional.empty()))).isEmpty();
+    assertThat(member.respond(new Ping(7, ME, "engine", Optional.empty()))).hasValue(new Ack(7));
   }
 
   @Test
   @Tag("gossip-6")
   void othersArePingedOnRequest() {
-    receive(ASKER, new IndirectPing(7, "alive", TARGET, true, "engine", Optional.empty()));
+    receive(REQUESTER, new IndirectPing(7, "alive", TARGET, true, "engine", Optional.empty()));
     Ping ping = (Ping) wire.datagrams.getFirst().message();
     assertThat(ping.target()).isEqualTo("alive");
     assertThat(wire.datagrams.removeFirst().to()).isEqualTo(TARGET);
     receive(TARGET, new Ack(ping.number()));
 
-    receive(ASKER, new IndirectPing(8, "dead", TARGET, true, "engine", Optional.empty()));
-    receive(ASKER, new IndirectPing(9, "dead", TARGET, false, "engine", Optional.empty()));
+    receive(REQUESTER, new IndirectPing(8, "dead", TARGET, true, "engine", Optional.empty()));
+    receive(REQUESTER, new IndirectPing(9, "dead", TARGET, false, "engine", Optional.empty()));
     environment.runFor(Duration.ofMillis(500));
 
-    assertThat(wire.datagrams).filteredOn(sent -> sent.to().equals(ASKER))
-        .containsExactly(new Sent(ASKER, new Ack(7)), new Sent(ASKER, new Nack(8)));
+    assertThat(wire.datagrams).filteredOn(sent -> sent.to().equals(REQUESTER))
+        .containsExactly(new Sent(REQUESTER, new Ack(7)), new Sent(REQUESTER, new Nack(8)));
   }
 }

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 class GossipMemberTest {
 
   private static final String KEY = "0123456789abcdef";
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private static void awaitThatTheyMeet(LoopbackMember one, LoopbackMember other) {
+  private static void awaitJoin(LoopbackMember one, LoopbackMember other) {
     one.gossip.engines(Set.of(other.address));
-    await().atMost(PATIENCE).untilAsserted(() -> {
+    await().atMost(TIMEOUT).untilAsserted(() -> {
       assertThat(one.members).extracting(Member::address).containsExactly(other.address);
       assertThat(other.members).extracting(Member::address).containsExactly(one.address);
     });
@@ -36,9 +36,9 @@ class GossipMemberTest {
   void membersJoinAndLeave() throws IOException {
     try (LoopbackMember one = new LoopbackMember(KEY)) {
       try (LoopbackMember other = new LoopbackMember(KEY)) {
-        awaitThatTheyMeet(one, other);
+        awaitJoin(one, other);
       }
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(one.members).isEmpty());
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(one.members).isEmpty());
     }
   }
 
@@ -48,7 +48,7 @@ class GossipMemberTest {
     try (LoopbackMember one = new LoopbackMember(KEY); LoopbackMember other = new LoopbackMember("fedcba9876543210")) {
       one.gossip.engines(Set.of(other.address));
 
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(other.unreadable).containsExactly(one.address));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(other.unreadable).containsExactly(one.address));
       assertThat(one.members).isEmpty();
     }
   }
@@ -74,7 +74,7 @@ class GossipMemberTest {
         }
       }
 
-      awaitThatTheyMeet(one, other);
+      awaitJoin(one, other);
     }
   }
 
@@ -83,7 +83,7 @@ class GossipMemberTest {
     try (LoopbackMember other = new LoopbackMember(KEY)) {
       LoopbackMember one = new LoopbackMember(KEY);
       for (int time = 0; time < 3; time++) {
-        awaitThatTheyMeet(one, other);
+        awaitJoin(one, other);
         one.close();
         one = new LoopbackMember(one.address, KEY);
       }
@@ -92,7 +92,7 @@ class GossipMemberTest {
   }
 
   @Test
-  void aTakenPortIsNamed() throws IOException {
+  void reportsPortInUse() throws IOException {
     try (LoopbackMember one = new LoopbackMember(KEY)) {
       assertThatThrownBy(() -> new LoopbackMember(one.address, KEY)).isInstanceOf(IOException.class)
           .hasMessageContaining(one.address + ":7946");

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class LoopbackMember implements GossipListener, AutoCloseable {
 
   private static final long NETWORK = 0x7F4D0000L + (ProcessHandle.current().pid() & 0xFF) * 256;
-  private static final AtomicInteger MADE = new AtomicInteger();
+  private static final AtomicInteger CREATED = new AtomicInteger();
 
   final IpAddress address;
   final Gossip gossip;
@@ -27,7 +27,7 @@ final class LoopbackMember implements GossipListener, AutoCloseable {
   volatile List<Member> members = List.of();
 
   LoopbackMember(String key) throws IOException {
-    this(IpAddress.ofIpv4(NETWORK + MADE.incrementAndGet()), key);
+    this(IpAddress.ofIpv4(NETWORK + CREATED.incrementAndGet()), key);
   }
 
   LoopbackMember(IpAddress address, String key) throws IOException {

@@ -39,22 +39,22 @@ class BulkSyncTest implements GossipListener {
     }
   }
 
-  private void ask(String name, long time) {
+  private void requestSync(String name, long time) {
     BulkSyncMessage question = BulkSyncMessage.newBuilder().setLTime(time).setUnsolicited(true).setNodeName(name)
-        .addNetworks(NETWORK).setPayload(Envelope.several(List.of())).build();
-    member.membership().answer(new User(Envelope.of(GossipMessage.Type.BULK_SYNC, question)));
+        .addNetworks(NETWORK).setPayload(Envelope.compoundOf(List.of())).build();
+    member.membership().respond(new User(Envelope.of(GossipMessage.Type.BULK_SYNC, question)));
   }
 
   @Test
   @Tag("gossip-21")
   @Tag("gossip-36")
-  void anAnswerGoesOutAtOnceWithALaterTime() {
+  void respondsImmediatelyWithLaterTime() {
     member.announce(Map.of(NETWORK, new AnnouncedNetwork(Map.of())));
     environment.runFor(Duration.ofSeconds(5));
     member.membership().received(address(2), List.of(new Alive(ENGINE, address(2), 1, ByteString.EMPTY, ByteString.EMPTY)));
     wire.streams.clear();
 
-    ask(ENGINE, 41);
+    requestSync(ENGINE, 41);
 
     assertThat(wire.streams).singleElement().satisfies(sent -> {
       assertThat(sent.to()).isEqualTo(address(2));
@@ -65,10 +65,10 @@ class BulkSyncTest implements GossipListener {
   }
 
   @Test
-  void unknownMembersGetNoAnswer() {
+  void ignoresUnknownMembers() {
     member.announce(Map.of(NETWORK, new AnnouncedNetwork(Map.of())));
 
-    ask("stranger", 41);
+    requestSync("stranger", 41);
 
     assertThat(wire.streams).isEmpty();
   }

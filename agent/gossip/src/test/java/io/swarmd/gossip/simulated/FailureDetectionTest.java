@@ -52,7 +52,7 @@ class FailureDetectionTest {
 
   @Test
   @Tag("gossip-4")
-  void membersThatAnswerAreNeverSuspected() {
+  void responsiveMembersAreNeverSuspected() {
     SimulatedMember manager = lan.node(1);
     List<SimulatedMember> engines = IntStream.range(2, 8).mapToObj(lan::engine).toList();
     engines.forEach(engine -> engine.join(manager));

@@ -142,16 +142,16 @@ class NetworkStateTest {
 
   /** An Engine stalls for half a minute if it gets a sync request from the member it is syncing with. */
   @Test
-  void aMemberThatJoinsANetworkIsNotAskedMeanwhile() {
+  void joiningMemberGetsNoSyncRequest() {
     manager.announce(NETWORK, tasks(3));
     other.announce(NETWORK, Map.of());
     lan.run(JOINING);
-    lan.questions.clear();
+    lan.syncRequests.clear();
 
     engine.announce(NETWORK, Map.of());
     lan.run(JOINING);
 
-    assertThat(lan.questions).contains(engine.name + " " + manager.name).doesNotContain(manager.name + " " + engine.name);
+    assertThat(lan.syncRequests).contains(engine.name + " " + manager.name).doesNotContain(manager.name + " " + engine.name);
   }
 
   @Test

@@ -37,18 +37,18 @@ final class SimulatedNetwork {
   private static final Duration CONNECTING = Duration.ofSeconds(10);
 
   /** Two machines that cannot reach each other. */
-  private record Cut(Address one, Address other) {}
+  private record Partition(Address one, Address other) {}
 
   final SimulatedEnvironment environment;
   private final EventLoop wire;
   private final Map<Address, SimulatedMember> parties = new LinkedHashMap<>();
-  private final Set<Cut> cuts = new HashSet<>();
+  private final Set<Partition> cuts = new HashSet<>();
   private final Set<Address> withoutUdp = new HashSet<>();
   /** One of this many datagrams is lost; 0 for none. */
   int loseOneOf;
   long datagrams;
   /** The sender and receiver of each request for all rows. */
-  final List<String> questions = new ArrayList<>();
+  final List<String> syncRequests = new ArrayList<>();
 
   SimulatedNetwork(long seed) {
     environment = new SimulatedEnvironment(seed);
@@ -80,13 +80,13 @@ final class SimulatedNetwork {
   }
 
   void cut(SimulatedMember one, SimulatedMember other) {
-    cuts.add(new Cut(one.address, other.address));
-    cuts.add(new Cut(other.address, one.address));
+    cuts.add(new Partition(one.address, other.address));
+    cuts.add(new Partition(other.address, one.address));
   }
 
   void heal(SimulatedMember one, SimulatedMember other) {
-    cuts.remove(new Cut(one.address, other.address));
-    cuts.remove(new Cut(other.address, one.address));
+    cuts.remove(new Partition(one.address, other.address));
+    cuts.remove(new Partition(other.address, one.address));
   }
 
   void heal() {
@@ -115,7 +115,7 @@ final class SimulatedNetwork {
   }
 
   private Optional<SimulatedMember> reach(SimulatedMember from, Address to) {
-    return cuts.contains(new Cut(from.address, to)) ? Optional.empty() : Optional.ofNullable(parties.get(to));
+    return cuts.contains(new Partition(from.address, to)) ? Optional.empty() : Optional.ofNullable(parties.get(to));
   }
 
   private void deliver(SimulatedMember from, Address to, byte[] sealed) {
@@ -149,7 +149,7 @@ final class SimulatedNetwork {
     }
   }
 
-  private static boolean asksForRows(ByteString content) {
+  private static boolean isSyncRequest(ByteString content) {
     try {
       GossipMessage message = GossipMessage.parseFrom(content);
       return message.getType() == GossipMessage.Type.BULK_SYNC && BulkSyncMessage.parseFrom(message.getData()).getUnsolicited();
@@ -158,12 +158,12 @@ final class SimulatedNetwork {
     }
   }
 
-  /** @param answer receives the response, or null for one-way messages */
+  /** @param response receives the response, or null for one-way messages */
   private <T> CompletableFuture<T> connect(SimulatedMember from, Address to, Message message,
-      java.util.function.Function<Optional<Message>, Optional<T>> answer) {
+      java.util.function.Function<Optional<Message>, Optional<T>> response) {
     CompletableFuture<T> outcome = new CompletableFuture<>();
-    if (message instanceof Message.User user && asksForRows(user.content())) {
-      questions.add(from.name + " " + Optional.ofNullable(parties.get(to)).map(party -> party.name).orElse(""));
+    if (message instanceof Message.User user && isSyncRequest(user.content())) {
+      syncRequests.add(from.name + " " + Optional.ofNullable(parties.get(to)).map(party -> party.name).orElse(""));
     }
     byte[] sealed = from.keyring.sealStream(MessageWriter.stream(message));
     Consumer<Duration> fail = after -> from.loop.schedule(after, () -> outcome.completeExceptionally(new IOException("lost")));
@@ -176,7 +176,7 @@ final class SimulatedNetwork {
       }
       SimulatedMember party = reached.get();
       party.loop.execute(() -> {
-        Optional<T> result = answer.apply(party.member.membership().answer(read.get())
+        Optional<T> result = response.apply(party.member.membership().respond(read.get())
             .flatMap(reply -> read(from.keyring, party.keyring.sealStream(MessageWriter.stream(reply)))));
         from.loop.schedule(LATENCY, () -> result.ifPresentOrElse(outcome::complete,
             () -> outcome.completeExceptionally(new IOException("no answer"))));
@@ -193,13 +193,13 @@ final class SimulatedNetwork {
       }
 
       @Override
-      public CompletableFuture<Message> ask(Address to, Message question) {
-        return connect(party, to, question, answer -> answer);
+      public CompletableFuture<Message> request(Address to, Message question) {
+        return connect(party, to, question, response -> response);
       }
 
       @Override
       public CompletableFuture<Void> sendByTcp(Address to, Message message) {
-        return connect(party, to, message, answer -> Optional.of(message)).thenApply(done -> null);
+        return connect(party, to, message, response -> Optional.of(message)).thenApply(done -> null);
       }
     };
   }

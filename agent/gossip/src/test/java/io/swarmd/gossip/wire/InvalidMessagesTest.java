@@ -1,9 +1,9 @@
 package io.swarmd.gossip.wire;
 
 import static io.swarmd.gossip.wire.Samples.A;
+import static io.swarmd.gossip.wire.Samples.ADDRESS;
 import static io.swarmd.gossip.wire.Samples.ALIVE;
 import static io.swarmd.gossip.wire.Samples.B;
-import static io.swarmd.gossip.wire.Samples.PLACE;
 import static io.swarmd.gossip.wire.Samples.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +13,7 @@ import io.swarmd.gossip.wire.Message.Ack;
 import io.swarmd.gossip.wire.Message.Dead;
 import io.swarmd.gossip.wire.Message.Health;
 import io.swarmd.gossip.wire.Message.IndirectPing;
-import io.swarmd.gossip.wire.Message.Known;
+import io.swarmd.gossip.wire.Message.KnownMember;
 import io.swarmd.gossip.wire.Message.Nack;
 import io.swarmd.gossip.wire.Message.Ping;
 import io.swarmd.gossip.wire.Message.PushPull;
@@ -42,8 +42,8 @@ class InvalidMessagesTest {
 
   @Provide
   Arbitrary<Message> messages() {
-    return Arbitraries.of(ALIVE, new Ping(7, A, B, Optional.of(PLACE)), new Ping(1L << 31, A, B, Optional.empty()),
-        new IndirectPing(70_000, A, PLACE, true, B, Optional.of(PLACE)), new Ack(200), new Nack(0), new Suspect(A, 3, B),
+    return Arbitraries.of(ALIVE, new Ping(7, A, B, Optional.of(ADDRESS)), new Ping(1L << 31, A, B, Optional.empty()),
+        new IndirectPing(70_000, A, ADDRESS, true, B, Optional.of(ADDRESS)), new Ack(200), new Nack(0), new Suspect(A, 3, B),
         new Dead(A, 4, A), new User(ByteString.copyFrom(new byte[300])));
   }
 
@@ -60,7 +60,7 @@ class InvalidMessagesTest {
   }
 
   @Property(tries = 1000)
-  void randomBytesAreParsedOrRefused(@ForAll @IntRange(max = 13) int type, @ForAll @Size(max = 60) byte[] rest) {
+  void randomBytesAreParsedOrRejected(@ForAll @IntRange(max = 13) int type, @ForAll @Size(max = 60) byte[] rest) {
     byte[] bytes = ByteBuffer.allocate(1 + rest.length).put((byte) type).put(rest).array();
     try {
       assertThat(Envelopes.datagram(bytes)).isNotNull();
@@ -82,7 +82,7 @@ class InvalidMessagesTest {
   }
 
   @Test
-  void manyCompressionBombsInOnePacketAreRefused() {
+  void rejectsManyCompressionBombsInOnePacket() {
     byte[] bomb = new Packer(Type.COMPRESSED).map(2).put("Algo", 0).put("Buf", LzwWriter.compress(new byte[50_000], false))
         .toBytes();
 
@@ -91,7 +91,7 @@ class InvalidMessagesTest {
   }
 
   @Test
-  void lengthsBeyondWhatArrivedTakeNoMemory() {
+  void oversizedLengthsAllocateNoMemory() {
     assertThatThrownBy(() -> Keyring.streamLength(hex("0a7fffffff"))).isInstanceOf(Malformed.class);
     assertThatThrownBy(() -> Keyring.streamLength(hex("0affffffff"))).isInstanceOf(Malformed.class);
     assertThatThrownBy(() -> Envelopes.stream(hex("0881aa557365724d73674c656ece7fffffff"))).isInstanceOf(Malformed.class);
@@ -102,7 +102,7 @@ class InvalidMessagesTest {
   @Test
   @Tag("gossip-35")
   void lengthsMayHaveASign() throws Malformed {
-    PushPull state = new PushPull(false, List.of(new Known(ALIVE, Health.LEFT)), ByteString.copyFrom(new byte[200]));
+    PushPull state = new PushPull(false, List.of(new KnownMember(ALIVE, Health.LEFT)), ByteString.copyFrom(new byte[200]));
     String unsigned = HexFormat.of().formatHex(MessageWriter.stream(state));
     String signed = unsigned.replace(name("UserStateLen") + "ccc8", name("UserStateLen") + "d100c8")
         .replace(name("Nodes") + "01", name("Nodes") + "d200000001");

@@ -15,20 +15,20 @@ import org.junit.jupiter.api.Test;
 
 class LzwTest {
 
-  private static final int MOST = 1 << 16;
+  private static final int MAX_BYTES = 1 << 16;
 
   @Test
   void expandsAKnownText() throws Malformed {
     byte[] compressed = hex("68cab061f3068440820611163c38b06040");
 
-    assertThat(Lzw.expand(compressed, MOST)).asString(UTF_8).isEqualTo("hello hello hello hello");
+    assertThat(Lzw.decompress(compressed, MAX_BYTES)).asString(UTF_8).isEqualTo("hello hello hello hello");
     assertThat(LzwWriter.compress("hello hello hello hello".getBytes(UTF_8), false)).isEqualTo(compressed);
   }
 
   @Property(tries = 200)
   @net.jqwik.api.Tag("gossip-37")
-  void expandsWhatWasCompressed(@ForAll @Size(max = 400) byte[] text, @ForAll boolean clearFirst) throws Malformed {
-    assertThat(Lzw.expand(LzwWriter.compress(text, clearFirst), MOST)).isEqualTo(text);
+  void roundTrips(@ForAll @Size(max = 400) byte[] text, @ForAll boolean clearFirst) throws Malformed {
+    assertThat(Lzw.decompress(LzwWriter.compress(text, clearFirst), MAX_BYTES)).isEqualTo(text);
   }
 
   @Property(tries = 20)
@@ -39,15 +39,15 @@ class LzwTest {
       text[i] = (byte) random.nextInt(5);
     }
 
-    assertThat(Lzw.expand(LzwWriter.compress(text, clearFirst), MOST)).isEqualTo(text);
+    assertThat(Lzw.decompress(LzwWriter.compress(text, clearFirst), MAX_BYTES)).isEqualTo(text);
   }
 
   @Test
   @Tag("gossip-34")
-  void refusesTextsThatGetTooLong() {
-    byte[] bomb = LzwWriter.compress(new byte[MOST + 1], false);
+  void rejectsOversizedOutput() {
+    byte[] bomb = LzwWriter.compress(new byte[MAX_BYTES + 1], false);
 
-    assertThat(bomb).hasSizeLessThan(MOST / 100);
-    assertThatThrownBy(() -> Lzw.expand(bomb, MOST)).isInstanceOf(Malformed.class);
+    assertThat(bomb).hasSizeLessThan(MAX_BYTES / 100);
+    assertThatThrownBy(() -> Lzw.decompress(bomb, MAX_BYTES)).isInstanceOf(Malformed.class);
   }
 }

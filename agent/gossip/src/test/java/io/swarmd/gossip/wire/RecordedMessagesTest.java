@@ -1,10 +1,10 @@
 package io.swarmd.gossip.wire;
 
 import static io.swarmd.gossip.wire.Samples.A;
+import static io.swarmd.gossip.wire.Samples.ADDRESS;
 import static io.swarmd.gossip.wire.Samples.ALIVE;
 import static io.swarmd.gossip.wire.Samples.B;
 import static io.swarmd.gossip.wire.Samples.NODE_JOINS;
-import static io.swarmd.gossip.wire.Samples.PLACE;
 import static io.swarmd.gossip.wire.Samples.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import com.google.protobuf.ByteString;
 import io.swarmd.gossip.wire.Message.Ack;
 import io.swarmd.gossip.wire.Message.Alive;
 import io.swarmd.gossip.wire.Message.Health;
-import io.swarmd.gossip.wire.Message.Known;
+import io.swarmd.gossip.wire.Message.KnownMember;
 import io.swarmd.gossip.wire.Message.Ping;
 import io.swarmd.gossip.wire.Message.PushPull;
 import io.swarmd.gossip.wire.Message.User;
@@ -34,7 +34,7 @@ class RecordedMessagesTest {
   void ping() throws Malformed {
     byte[] bytes = hex("0085a44e6f6465ac616161616161616161616161a55365714e6fcd012caa536f7572636541646472a40a000001aa536f"
         + "757263654e6f6465ac626262626262626262626262aa536f75726365506f7274cd1f0a");
-    Ping ping = new Ping(300, A, B, Optional.of(PLACE));
+    Ping ping = new Ping(300, A, B, Optional.of(ADDRESS));
 
     assertThat(MessageWriter.datagram(ping)).isEqualTo(bytes);
     assertThat(Envelopes.datagram(bytes)).containsExactly(ping);
@@ -52,7 +52,7 @@ class RecordedMessagesTest {
   }
 
   @Test
-  void severalInOne() throws Malformed {
+  void compoundMessage() throws Malformed {
     byte[] sealed = hex("01a0a1a2a3a4a5a6a7a8a9aaaba69ac9efed8e310ace78a204c0b6f104379c870283173c046c7e12fa30e3eedcf3cc2b"
         + "30aba789191e7e468ac0bf6c7cde362e2b51e3f48fe054eca841356b0f85fcacd8c820e2ac76128ab05929458844bf483c77e09ba40b174b"
         + "5ac81a6e2264891c7e5301d4cb000ee2346cf58337f71684af5198");
@@ -83,7 +83,7 @@ class RecordedMessagesTest {
         + "74696f6e01a44d657461a0a44e616d65ac626262626262626262626262a4506f7274cd1f0aa5537461746500a356736ea601050200000008"
         + "03123d0807122b0a193068716b63786f65706a357270706d696a3965397731786d3010061a0c6262626262626262626262621a0c62626262"
         + "6262626262626262");
-    PushPull state = new PushPull(true, List.of(new Known(ALIVE, Health.ALIVE)),
+    PushPull state = new PushPull(true, List.of(new KnownMember(ALIVE, Health.ALIVE)),
         ByteString.copyFrom(bytes, bytes.length - 65, 65));
 
     assertThat(Envelopes.stream(bytes)).isEqualTo(state);

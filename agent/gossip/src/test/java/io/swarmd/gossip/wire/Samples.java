@@ -11,11 +11,11 @@ import java.util.random.RandomGenerator;
 /** Messages with known encodings. */
 final class Samples {
 
-  static final Address PLACE = new Address(IpAddress.parse("10.0.0.1").orElseThrow(), 7946);
+  static final Address ADDRESS = new Address(IpAddress.parse("10.0.0.1").orElseThrow(), 7946);
   static final String A = "a".repeat(12);
   static final String B = "b".repeat(12);
   static final ByteString VERSIONS = ByteString.copyFrom(hex("010502000000"));
-  static final Alive ALIVE = new Alive(B, PLACE, 1, ByteString.EMPTY, VERSIONS);
+  static final Alive ALIVE = new Alive(B, ADDRESS, 1, ByteString.EMPTY, VERSIONS);
   /** A NODE_EVENT: B joins at time 5. */
   static final Message.User NODE_JOINS = new Message.User(ByteString.copyFrom(hex("08061212080110051a0c" + "62".repeat(12))));
 

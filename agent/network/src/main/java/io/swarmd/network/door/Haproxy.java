@@ -2,8 +2,8 @@ package io.swarmd.network.door;
 
 import io.swarmd.api.v1.DoorCertificate;
 import io.swarmd.model.digest.Sha256;
-import io.swarmd.model.route.Door;
-import io.swarmd.network.door.DoorPlan.Server;
+import io.swarmd.model.route.RouteProxy;
+import io.swarmd.network.door.ProxyPlan.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ final class Haproxy {
    * Marks a task down from a refused connection until its port opens. Otherwise HAProxy would try such tasks back to back and
    * exhaust a request's retries at once. A task that accepts connections is checked only once an hour.
    */
-  private static final String WHILE_REFUSING =
+  private static final String HEALTH_CHECK_OPTIONS =
       " observe layer4 error-limit 1 on-error mark-down check inter 1h fastinter 200ms downinter 200ms rise 1 fall 1";
 
   /** Key suffix of the option that stores the digest of a host's certificate, which HAProxy cannot return. */
@@ -43,7 +43,7 @@ final class Haproxy {
   private final Map<String, Map<String, Boolean>> servers = new HashMap<>();
   /** The certificate that HAProxy accepted or rejected, by host. Digests are computed only for others. */
   private final Map<String, DoorCertificate> offered = new HashMap<>();
-  private final Map<String, String> refused = new HashMap<>();
+  private final Map<String, String> rejected = new HashMap<>();
   private int lastBackend;
 
   /** One of HAProxy's maps. */
@@ -53,10 +53,10 @@ final class Haproxy {
 
     Entries(String name) throws IOException {
       this.file = directory.resolve(name).toString();
-      for (String line : socket.ask("show map " + file).lines().toList()) {
+      for (String line : socket.query("show map " + file).lines().toList()) {
         String[] words = line.split(" ", -1);
         if (words.length != 3 || !words[0].startsWith("0x")) {
-          throw new HaproxySocket.Refusal(line);
+          throw new HaproxySocket.CommandException(line);
         }
         held.put(words[1], words[2]);
       }
@@ -101,8 +101,8 @@ final class Haproxy {
   }
 
   /** HAProxy's reasons for rejecting certificates, by host. */
-  Map<String, String> refusedCertificates() {
-    return Map.copyOf(refused);
+  Map<String, String> rejectedCertificates() {
+    return Map.copyOf(rejected);
   }
 
   /**
@@ -110,10 +110,10 @@ final class Haproxy {
    *
    * @return false if something has to wait for open connections, so that this has to be called again soon
    */
-  boolean write(DoorPlan plan) throws IOException {
+  boolean write(ProxyPlan plan) throws IOException {
     Map<String, String> backends = chooseBackends(plan);
     Map<String, String> wanted = plan.commonOptions();
-    backends.forEach((name, backend) -> wanted.putAll(DoorPlan.options(plan.table().routes().get(name), backend)));
+    backends.forEach((name, backend) -> wanted.putAll(ProxyPlan.options(plan.table().routes().get(name), backend)));
     options.putAll(wanted);
     Map<String, String> trusted = new HashMap<>();
     plan.table().config().orElseThrow().getTrustedProxiesList().forEach(subnet -> trusted.put(subnet, "on"));
@@ -136,7 +136,7 @@ final class Haproxy {
   }
 
   /** A route keeps its backend. */
-  private Map<String, String> chooseBackends(DoorPlan plan) throws IOException {
+  private Map<String, String> chooseBackends(ProxyPlan plan) throws IOException {
     Map<String, String> chosen = backends();
     Set<String> used = new HashSet<>(chosen.values());
     used.addAll(servers.keySet());
@@ -151,8 +151,8 @@ final class Haproxy {
 
   /** Requests that still wait in the backend of a removed route must not reach the tasks of another. */
   private Optional<String> freeBackend(Set<String> used) throws IOException {
-    for (int tries = 0; tries < Door.MOST_ROUTES; tries++) {
-      lastBackend = lastBackend % Door.MOST_ROUTES + 1;
+    for (int tries = 0; tries < RouteProxy.MAX_ROUTES; tries++) {
+      lastBackend = lastBackend % RouteProxy.MAX_ROUTES + 1;
       String backend = "r" + lastBackend;
       if (used.add(backend)
           && socket.table("show stat " + backend + " 2 -1", ",").stream().allMatch(row -> row.get("scur").equals("0"))) {
@@ -172,7 +172,7 @@ final class Haproxy {
       if (enabled == null) {
         // Without both settings of the pool, a server that is added here keeps no connections.
         socket.run("add server " + backend + "/" + name + " " + server.address() + ":" + server.port()
-            + " pool-max-conn -1 pool-purge-delay 1s" + WHILE_REFUSING + (server.h2c() ? " proto h2" : ""),
+            + " pool-max-conn -1 pool-purge-delay 1s" + HEALTH_CHECK_OPTIONS + (server.h2c() ? " proto h2" : ""),
             "New server registered");
       }
       if (enabled == null || !enabled) {
@@ -193,7 +193,7 @@ final class Haproxy {
           // Only the change into maintenance closes idle connections, and more fall idle while requests end.
           socket.run("set " + server + " state drain; set " + server + " state maint"
               + (lost.contains(Server.taskOf(name)) ? "; shutdown sessions " + server : ""));
-          if (socket.ask("del " + server).contains("Server deleted")) {
+          if (socket.query("del " + server).contains("Server deleted")) {
             backend.getValue().remove(name);
           } else {
             allGone = false;
@@ -208,21 +208,21 @@ final class Haproxy {
   private void writeCertificates(Map<String, DoorCertificate> wanted) throws IOException {
     for (DoorCertificate certificate : new TreeMap<>(wanted).values()) {
       if (!certificate.equals(offered.put(certificate.getHost(), certificate))) {
-        refused.remove(certificate.getHost());
+        rejected.remove(certificate.getHost());
         try {
           put(certificate.getHost(), certificate.getPem());
-        } catch (HaproxySocket.Refusal refusal) {
-          socket.ask("abort ssl cert /" + certificate.getHost());
-          refused.put(certificate.getHost(), refusal.getMessage());
+        } catch (HaproxySocket.CommandException refusal) {
+          socket.query("abort ssl cert /" + certificate.getHost());
+          rejected.put(certificate.getHost(), refusal.getMessage());
         }
       }
     }
     offered.keySet().retainAll(wanted.keySet());
-    refused.keySet().retainAll(wanted.keySet());
+    rejected.keySet().retainAll(wanted.keySet());
     for (String key : options.held.keySet()) {
       String host = key.substring(0, Math.max(0, key.length() - DIGEST.length()));
       if (key.endsWith(DIGEST) && !wanted.containsKey(host)) {
-        socket.ask("del ssl crt-list " + directory.resolve("certs") + " /" + host + "; del ssl cert /" + host);
+        socket.query("del ssl crt-list " + directory.resolve("certs") + " /" + host + "; del ssl cert /" + host);
       }
     }
   }
@@ -237,7 +237,7 @@ final class Haproxy {
     String list = directory.resolve("certs").toString();
     if (before == null) {
       // An earlier daemon may have ended halfway.
-      socket.ask("del ssl crt-list " + list + " /" + host + "; new ssl cert /" + host);
+      socket.query("del ssl crt-list " + list + " /" + host + "; new ssl cert /" + host);
     }
     socket.run("set ssl cert /" + host + " <<\n" + pem.strip() + "\n", "Transaction ");
     socket.run("commit ssl cert /" + host, "Success!");

@@ -18,22 +18,22 @@ import java.util.Map;
 /** The command socket of one HAProxy. Each command has a connection of its own, so any thread may call. Methods block. */
 record HaproxySocket(Path path) {
 
-  private static final int SILENCE_MILLIS = 5000;
-  private static final int PART_BYTES = 16 << 10;
+  private static final int IDLE_TIMEOUT_MILLIS = 5000;
+  private static final int CHUNK_BYTES = 16 << 10;
 
   /** HAProxy rejected a command. The message omits the command, which may contain a key. */
-  static final class Refusal extends IOException {
+  static final class CommandException extends IOException {
     private static final long serialVersionUID = 1;
 
-    Refusal(String answer) {
-      super("HAProxy says: " + answer.replaceAll("\\s+", " "));
+    CommandException(String response) {
+      super("HAProxy says: " + response.replaceAll("\\s+", " "));
     }
   }
 
   /** Returns the trimmed response. */
-  String ask(String command) throws IOException {
+  String query(String command) throws IOException {
     ByteBuffer request = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.US_ASCII));
-    ByteArrayOutputStream answer = new ByteArrayOutputStream();
+    ByteArrayOutputStream response = new ByteArrayOutputStream();
     try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX); Selector selector = Selector.open()) {
       channel.configureBlocking(false);
       channel.connect(UnixDomainSocketAddress.of(path));
@@ -42,34 +42,34 @@ record HaproxySocket(Path path) {
         await(selector);
       }
       key.interestOps(SelectionKey.OP_READ);
-      ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+      ByteBuffer part = ByteBuffer.allocate(CHUNK_BYTES);
       for (int length = 0; length >= 0; length = channel.read(part.clear())) {
-        answer.write(part.array(), 0, length);
+        response.write(part.array(), 0, length);
         await(selector);
       }
     }
-    return answer.toString(StandardCharsets.UTF_8).strip();
+    return response.toString(StandardCharsets.UTF_8).strip();
   }
 
   private static void await(Selector selector) throws IOException {
-    if (selector.select(_ -> { }, SILENCE_MILLIS) == 0) {
+    if (selector.select(_ -> { }, IDLE_TIMEOUT_MILLIS) == 0) {
       throw new IOException("HAProxy does not respond");
     }
   }
 
   /** For commands with an empty response on success. */
   void run(String command) throws IOException {
-    String answer = ask(command);
-    if (!answer.isEmpty()) {
-      throw new Refusal(answer);
+    String response = query(command);
+    if (!response.isEmpty()) {
+      throw new CommandException(response);
     }
   }
 
   /** @param success a substring of a successful response */
   void run(String command, String success) throws IOException {
-    String answer = ask(command);
-    if (!answer.contains(success)) {
-      throw new Refusal(answer);
+    String response = query(command);
+    if (!response.contains(success)) {
+      throw new CommandException(response);
     }
   }
 
@@ -77,7 +77,7 @@ record HaproxySocket(Path path) {
   List<Map<String, String>> table(String command, String separator) throws IOException {
     List<Map<String, String>> rows = new ArrayList<>();
     String[] names = {};
-    for (String line : ask(command).lines().toList()) {
+    for (String line : query(command).lines().toList()) {
       if (line.startsWith("# ")) {
         names = line.substring(2).split(separator, -1);
       } else if (names.length > 0 && !line.isEmpty()) {

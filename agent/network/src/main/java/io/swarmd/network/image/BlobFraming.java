@@ -49,14 +49,14 @@ final class BlobFraming {
   static final class Input extends InputStream {
 
     private final DataInputStream connection;
-    private final Closeable whole;
+    private final Closeable transport;
     private int left;
-    private boolean over;
+    private boolean finished;
 
-    /** @param whole closed with this stream, without notifying the peer */
-    Input(InputStream connection, Closeable whole) {
+    /** @param transport closed with this stream, without notifying the peer */
+    Input(InputStream connection, Closeable transport) {
       this.connection = new DataInputStream(connection);
-      this.whole = whole;
+      this.transport = transport;
     }
 
     @Override
@@ -70,14 +70,14 @@ final class BlobFraming {
       if (length == 0) {
         return 0;
       }
-      if (left == 0 && !over) {
+      if (left == 0 && !finished) {
         left = connection.readInt();
-        over = left == 0;
+        finished = left == 0;
         if (left < 0 || left > MAX_BYTES) {
           throw new IOException("the other node sent invalid image data");
         }
       }
-      if (over) {
+      if (finished) {
         return -1;
       }
       int taken = connection.read(target, offset, Math.min(length, left));
@@ -90,7 +90,7 @@ final class BlobFraming {
 
     @Override
     public void close() throws IOException {
-      whole.close();
+      transport.close();
     }
   }
 }

@@ -37,15 +37,15 @@ public final class DirectImages {
   private static final Logger log = LoggerFactory.getLogger(DirectImages.class);
 
   /** A node sends its request at once. */
-  private static final int REQUEST_MILLIS = 10_000;
+  private static final int REQUEST_TIMEOUT_MILLIS = 10_000;
   private static final int MAX_CONNECTIONS = 100;
   private static final int MAX_PERMITS = 10_000;
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final NodeSockets sockets;
   private final NodeIdentity identity;
   private final Map<ByteString, Permitted> permits = new LruCache<>(MAX_PERMITS);
-  private final Semaphore room = new Semaphore(MAX_CONNECTIONS);
+  private final Semaphore connectionSlots = new Semaphore(MAX_CONNECTIONS);
   private Optional<ServerSocketChannel> listener = Optional.empty();
 
   private record Permitted(ImagePermit permit, OfferedImages images) {}
@@ -64,9 +64,9 @@ public final class DirectImages {
   public OfferedImages offering(OfferedImages images) {
     return (call, answer) -> {
       if (call.hasRead()) {
-        requireWhole(images, call.getRead().getImageDigest());
+        requireComplete(images, call.getRead().getImageDigest());
       }
-      images.answer(call, answer);
+      images.handle(call, answer);
       if (call.hasPermit()) {
         ImageServer.newBuilder().setAddress(admit(new Permitted(call.getPermit(), images))).build().writeTo(answer);
       }
@@ -77,9 +77,9 @@ public final class DirectImages {
    * Managers relay only a few images at a time. Relaying one that is still downloading, perhaps through managers too, could
    * deadlock.
    */
-  private static void requireWhole(OfferedImages images, String digest) throws IOException {
+  private static void requireComplete(OfferedImages images, String digest) throws IOException {
     ByteArrayOutputStream described = new ByteArrayOutputStream();
-    images.answer(ImageCall.newBuilder()
+    images.handle(ImageCall.newBuilder()
         .setDescribe(DescribeImageRequest.newBuilder().setReference(digest).setBrief(true)).build(), described);
     if (ImageDescription.parseFrom(described.toByteArray()).getId().isEmpty()) {
       throw new IllegalStateException(
@@ -116,7 +116,7 @@ public final class DirectImages {
     while (from.isOpen()) {
       try {
         SocketChannel connection = from.accept();
-        if (room.tryAcquire()) {
+        if (connectionSlots.tryAcquire()) {
           Thread.ofVirtual().name("image-to-node").start(() -> serve(connection));
         } else {
           connection.close();
@@ -125,7 +125,7 @@ public final class DirectImages {
         return;
       } catch (IOException failure) {
         log.warn("cannot accept an image connection from another node: {}", failure.getMessage());
-        LockSupport.parkNanos(PAUSE.toNanos());
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
       }
     }
   }
@@ -135,18 +135,18 @@ public final class DirectImages {
         SSLSocket tls = (SSLSocket) identity.socketContext().getSocketFactory().createSocket(plain, "", 0, true)) {
       tls.setUseClientMode(false);
       tls.setNeedClientAuth(true);
-      tls.setSoTimeout(REQUEST_MILLIS);
+      tls.setSoTimeout(REQUEST_TIMEOUT_MILLIS);
       tls.startHandshake();
       String reader = nodeId(tls);
       ReadImageRequest wanted = ReadImageRequest.parseDelimitedFrom(tls.getInputStream());
       BlobFraming.Output answer = new BlobFraming.Output(tls.getOutputStream());
-      require(reader, wanted).answer(ImageCall.newBuilder().setRead(wanted).build(), answer);
+      require(reader, wanted).handle(ImageCall.newBuilder().setRead(wanted).build(), answer);
       answer.end();
     } catch (IOException | RuntimeException failure) {
       // The peer falls back to a manager and gets the error there.
       log.debug("image transfer to another node failed: {}", failure.getMessage());
     } finally {
-      room.release();
+      connectionSlots.release();
     }
   }
 

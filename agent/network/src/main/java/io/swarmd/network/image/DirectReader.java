@@ -29,7 +29,7 @@ final class DirectReader implements ClusterImages {
   /** Longer, as the connection proves reachability, and a node busy with images responds slowly. */
   private static final int HANDSHAKE_MILLIS = 10_000;
   /** A node that has the image may have to save it first. One that is gone is noticed by {@link #PROBE_SECONDS}. */
-  private static final int SILENCE_MILLIS = 120_000;
+  private static final int READ_TIMEOUT_MILLIS = 120_000;
   private static final int PROBE_SECONDS = 2;
   private static final int PROBES = 3;
   private static final int MAX_SOURCES = 1_000;
@@ -65,7 +65,7 @@ final class DirectReader implements ClusterImages {
     }
   }
 
-  private void giveUp(ReadImageRequest request, IOException reason) {
+  private void fallBack(ReadImageRequest request, IOException reason) {
     synchronized (sources) {
       sources.remove(request.getPermit());
     }
@@ -75,7 +75,7 @@ final class DirectReader implements ClusterImages {
 
   @Override
   public InputStream read(ReadImageRequest request) throws IOException {
-    return source(request).isPresent() ? new Continued(request) : throughManagers.read(request);
+    return source(request).isPresent() ? new ResumingStream(request) : throughManagers.read(request);
   }
 
   private InputStream connect(ImageSource source, ReadImageRequest request) throws IOException {
@@ -95,7 +95,7 @@ final class DirectReader implements ClusterImages {
       if (!DirectImages.nodeId(tls).equals(request.getNodeId())) {
         throw new IOException("another node answers at " + source.getAddress());
       }
-      tls.setSoTimeout(SILENCE_MILLIS);
+      tls.setSoTimeout(READ_TIMEOUT_MILLIS);
       request.writeDelimitedTo(tls.getOutputStream());
       return new BlobFraming.Input(tls.getInputStream(), connection);
     } catch (IOException | RuntimeException failure) {
@@ -105,30 +105,30 @@ final class DirectReader implements ClusterImages {
   }
 
   /** A blob stream that resumes over another path after a failure. */
-  private final class Continued extends InputStream {
+  private final class ResumingStream extends InputStream {
 
     private final ReadImageRequest request;
-    private long taken;
+    private long bytesRead;
     /** Bytes read when the current stream was opened. */
-    private long takenBefore;
+    private long bytesReadAtOpen;
     private boolean isDirect;
-    private InputStream way;
+    private InputStream currentStream;
 
-    Continued(ReadImageRequest request) throws IOException {
+    ResumingStream(ReadImageRequest request) throws IOException {
       this.request = request;
-      this.way = open();
+      this.currentStream = open();
     }
 
     private InputStream open() throws IOException {
-      ReadImageRequest rest = request.toBuilder().setOffset(request.getOffset() + taken).build();
-      takenBefore = taken;
+      ReadImageRequest rest = request.toBuilder().setOffset(request.getOffset() + bytesRead).build();
+      bytesReadAtOpen = bytesRead;
       Optional<ImageSource> source = source(request);
       isDirect = source.isPresent();
       if (isDirect) {
         try {
           return connect(source.get(), rest);
         } catch (IOException unreachable) {
-          giveUp(request, unreachable);
+          fallBack(request, unreachable);
           isDirect = false;
         }
       }
@@ -145,25 +145,25 @@ final class DirectReader implements ClusterImages {
     public int read(byte[] target, int offset, int length) throws IOException {
       while (true) {
         try {
-          int more = way.read(target, offset, length);
-          taken += Math.max(0, more);
+          int more = currentStream.read(target, offset, length);
+          bytesRead += Math.max(0, more);
           return more;
         } catch (IOException brokenOff) {
           if (!isDirect) {
             throw brokenOff;
           }
-          way.close();
-          if (taken == takenBefore) {
-            giveUp(request, brokenOff);
+          currentStream.close();
+          if (bytesRead == bytesReadAtOpen) {
+            fallBack(request, brokenOff);
           }
-          way = open();
+          currentStream = open();
         }
       }
     }
 
     @Override
     public void close() throws IOException {
-      way.close();
+      currentStream.close();
     }
   }
 }

@@ -7,18 +7,18 @@ import java.util.Map;
 public final class LruCache<K, V> extends LinkedHashMap<K, V> {
 
   private static final long serialVersionUID = 1;
-  private static final int FIRST_CAPACITY = 16;
-  private static final float LOAD = 0.75f;
+  private static final int INITIAL_CAPACITY = 16;
+  private static final float LOAD_FACTOR = 0.75f;
 
-  private final int most;
+  private final int maxSize;
 
-  public LruCache(int most) {
-    super(FIRST_CAPACITY, LOAD, true);
-    this.most = most;
+  public LruCache(int maxSize) {
+    super(INITIAL_CAPACITY, LOAD_FACTOR, true);
+    this.maxSize = maxSize;
   }
 
   @Override
   protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-    return size() > most;
+    return size() > maxSize;
   }
 }

@@ -6,12 +6,12 @@ import java.util.Set;
 
 /**
  * The network namespaces of this machine. Calls take milliseconds and are thread-safe. Kernel errors are thrown as {@link
- * KernelRefusal}.
+ * KernelException}.
  */
 public interface Kernel {
 
   /** Tests what this machine supports, in a temporary namespace. */
-  KernelCapabilities abilities();
+  KernelCapabilities capabilities();
 
   /** Returns the namespace of this process: the node's own network. All callers share it, and closing it has no effect. */
   NetworkNamespace own();
@@ -19,7 +19,7 @@ public interface Kernel {
   /**
    * Opens the namespace with this name in /run/netns, or creates it. It exists until {@link #delete}.
    *
-   * @param settings see {@link NetworkNamespace#setWhereKnown}; setting them here takes half the time
+   * @param settings see {@link NetworkNamespace#setIfSupported}; setting them here takes half the time
    */
   NetworkNamespace create(String name, Map<String, String> settings);
 
@@ -28,12 +28,12 @@ public interface Kernel {
   }
 
   /** Creates a namespace without a name. It disappears when it is closed or this process ends, unless it gets a name. */
-  NetworkNamespace createNameless(Map<String, String> settings);
+  NetworkNamespace createAnonymous(Map<String, String> settings);
 
   /**
    * Names a nameless namespace, as if {@link #create} had created it.
    *
-   * @throws KernelRefusal when the name is in use
+   * @throws KernelException when the name is in use
    */
   void name(NetworkNamespace nameless, String name);
 

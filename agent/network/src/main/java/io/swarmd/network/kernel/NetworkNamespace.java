@@ -51,7 +51,7 @@ public interface NetworkNamespace extends AutoCloseable {
    * Removes objects, then puts others, in this order. Removing a missing object or putting an existing one is not an error.
    * Putting an object replaces one with the same key.
    *
-   * @throws KernelRefusal for the first rejected object, after all others are done
+   * @throws KernelException for the first rejected object, after all others are done
    */
   void change(List<? extends KernelObject> removed, List<? extends KernelObject> put);
 
@@ -80,7 +80,7 @@ public interface NetworkNamespace extends AutoCloseable {
    * Enables hairpin mode: the bridge may send frames back through the port they came from. A task needs this to reach itself
    * through a published port. Ignored if the interface is no longer a bridge port.
    */
-  void reflect(String bridgePort);
+  void enableHairpin(String bridgePort);
 
   /** Stops the bridge from forwarding frames from this port to other isolated ports. */
   void isolate(String bridgePort);
@@ -96,7 +96,7 @@ public interface NetworkNamespace extends AutoCloseable {
   /**
    * Runs nft commands in one transaction.
    *
-   * @throws KernelRefusal with nft's error message
+   * @throws KernelException with nft's error message
    */
   void filter(String rules);
 
@@ -130,7 +130,7 @@ public interface NetworkNamespace extends AutoCloseable {
   void endConnections(Collection<IpAddress> sentTo);
 
   /** Returns the target addresses of all tracked connections. */
-  Set<IpAddress> partners();
+  Set<IpAddress> trackedDestinations();
 
   /**
    * Resets UDP flows that were translated to any of these addresses. A steady stream of datagrams would otherwise go there
@@ -142,15 +142,15 @@ public interface NetworkNamespace extends AutoCloseable {
    * Resets datagram flows to ports of this machine, so that the current rules apply to them. The kernel keeps the target of a
    * flow while its sender makes no pause, even if there was no rule for it at the start.
    *
-   * @param answering the valid targets by port; flows to one of them are kept
+   * @param validTargets the valid targets by port; flows to one of them are kept
    */
-  void redirectDatagrams(Map<PortNumber, Set<IpAddress>> answering);
+  void redirectDatagrams(Map<PortNumber, Set<IpAddress>> validTargets);
 
   /** Writes a setting in /proc/sys/net, such as {@code ipv4/ip_forward}. */
   void set(String setting, String value);
 
   /** Writes several settings, and skips those that this kernel lacks. */
-  void setWhereKnown(Map<String, String> settings);
+  void setIfSupported(Map<String, String> settings);
 
   /** Returns a setting, or an empty string when it does not exist. */
   String setting(String setting);
@@ -174,7 +174,7 @@ public interface NetworkNamespace extends AutoCloseable {
   boolean isConnected(Set<IpAddress> peers);
 
   /** Claims a role in this namespace for this process. Returns empty while another process has it. */
-  Optional<Claim> claim(String part);
+  Optional<Claim> claim(String role);
 
   @Override
   void close();

@@ -29,7 +29,7 @@ final class ContainerGateway {
   /** Looked up after the container's own routes, so that a default route from the Engine has priority. */
   private static final int ROUTES = 0x5d01;
   private static final int LAST_PRIORITY = 32_767;
-  private static final String SENT_FROM_HERE = "lo";
+  private static final String LOOPBACK_LINK = "lo";
 
   private static final String TABLE = "swarmd_containers";
   /** In each of the two tables. */
@@ -45,7 +45,7 @@ final class ContainerGateway {
    * Returns whether a container needs the address: it publishes ingress ports and its Engine has connected it by IPv4 only. The
    * connection is known once the container runs; before that, the Engine would disable IPv6 again.
    */
-  static boolean isFor(Task task, OutsideLink link) {
+  static boolean isNeededBy(Task task, OutsideLink link) {
     return !link.gateway().isEmpty() && link.addresses().stream().allMatch(IpAddress::isIpv4)
         && task.getEndpoint().getPortsList().stream().anyMatch(Publication::isIngress);
   }
@@ -57,7 +57,7 @@ final class ContainerGateway {
     container.change(List.of(new Link(GatewayBridge.INSIDE, 0, Optional.empty(), Optional.empty())), List.of());
     GatewayBridge.bringUp(node, List.of(GatewaySubnet.IPV6));
     isolate();
-    int number = GatewayBridge.plugIn(node, node.links(), container, PORT_PREFIX);
+    int number = GatewayBridge.attachPort(node, node.links(), container, PORT_PREFIX);
     IpAddress address = GatewaySubnet.address(GatewaySubnet.CONTAINERS, number);
     configure(container, address);
     return address;
@@ -87,8 +87,8 @@ final class ContainerGateway {
     inside.add(new LinkAddress(GatewayBridge.INSIDE, address, 128));
     inside.add(new Route(ROUTES, new Subnet(bridge, 128), Optional.empty(), GatewayBridge.INSIDE));
     inside.add(new Route(
-        ROUTES, Subnet.parse(Family.IPV6.everything()).orElseThrow(), Optional.of(bridge), GatewayBridge.INSIDE));
-    inside.add(new PolicyRule(true, LAST_PRIORITY, SENT_FROM_HERE, 0, 0, ROUTES));
+        ROUTES, Subnet.parse(Family.IPV6.defaultRoute()).orElseThrow(), Optional.of(bridge), GatewayBridge.INSIDE));
+    inside.add(new PolicyRule(true, LAST_PRIORITY, LOOPBACK_LINK, 0, 0, ROUTES));
     return inside;
   }
 

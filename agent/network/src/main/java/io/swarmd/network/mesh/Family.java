@@ -8,11 +8,11 @@ enum Family {
   IPV6("ip6", "::/0");
 
   private final String table;
-  private final String everything;
+  private final String defaultRoute;
 
-  Family(String table, String everything) {
+  Family(String table, String defaultRoute) {
     this.table = table;
-    this.everything = everything;
+    this.defaultRoute = defaultRoute;
   }
 
   /** Returns the family's name in packet rules. */
@@ -26,8 +26,8 @@ enum Family {
   }
 
   /** Returns the destination of a default route. */
-  String everything() {
-    return everything;
+  String defaultRoute() {
+    return defaultRoute;
   }
 
   boolean has(IpAddress address) {

@@ -24,17 +24,17 @@ final class ForwardChain {
   private static final String FORWARD = "FORWARD";
   private static final String DOCKER_GATEWAY = "docker_gwbridge";
 
-  private final Function<List<String>, Optional<String>> machine;
+  private final Function<List<String>, Optional<String>> commandRunner;
   private final AtomicBoolean repairPending = new AtomicBoolean();
-  private volatile String obstacle = "";
+  private volatile String problem = "";
   /** The bridges that need rules now. Empty once the rules are erased. */
   private volatile Optional<Set<String>> wanted = Optional.of(Set.of());
   /** All bridges that have had rules. */
   private Set<String> gateways = Set.of();
 
-  /** @param machine runs a command, and returns its output if it succeeds */
-  ForwardChain(Function<List<String>, Optional<String>> machine) {
-    this.machine = machine;
+  /** @param commandRunner runs a command, and returns its output if it succeeds */
+  ForwardChain(Function<List<String>, Optional<String>> commandRunner) {
+    this.commandRunner = commandRunner;
   }
 
   /** Adds the rules for these bridges, unless they are the same as before. Does nothing where nothing is dropped. */
@@ -76,10 +76,10 @@ final class ForwardChain {
       }
     }
     String first = refused.stream().findFirst().orElse("");
-    if (!first.isEmpty() && !first.equals(obstacle)) {
+    if (!first.isEmpty() && !first.equals(problem)) {
       log.warn("published ports may not answer on this node: {}", first);
     }
-    obstacle = first;
+    problem = first;
     return added;
   }
 
@@ -92,8 +92,8 @@ final class ForwardChain {
   }
 
   /** Returns the command that failed, which means that traffic to published ports is dropped, or an empty string. */
-  String obstacle() {
-    return obstacle;
+  String problem() {
+    return problem;
   }
 
   /** Deletes the rules, also those of an earlier daemon. */
@@ -120,10 +120,10 @@ final class ForwardChain {
   }
 
   private Optional<List<String>> list(String program, String chain) {
-    return machine.apply(List.of(program, "-w", "-S", chain)).map(text -> text.lines().toList());
+    return commandRunner.apply(List.of(program, "-w", "-S", chain)).map(text -> text.lines().toList());
   }
 
   private Optional<String> iptables(String program, String verb, String chain, String rule) {
-    return machine.apply(Stream.concat(Stream.of(program, "-w", verb, chain), Stream.of(rule.split(" "))).toList());
+    return commandRunner.apply(Stream.concat(Stream.of(program, "-w", verb, chain), Stream.of(rule.split(" "))).toList());
   }
 }

@@ -73,7 +73,7 @@ public final class GatewayBridge implements OutsideLinks {
 
   @Override
   public OutsideLink complete(NetworkNamespace namespace, Task task, OutsideLink link) {
-    if (!ContainerGateway.isFor(task, link) || !Families.ofThisMachine().ipv6()) {
+    if (!ContainerGateway.isNeededBy(task, link) || !Families.ofThisMachine().ipv6()) {
       return link;
     }
     lock.lock();
@@ -109,7 +109,7 @@ public final class GatewayBridge implements OutsideLinks {
     if (subnets.isEmpty() || !isUp(links)) {
       updateBridge(node);
     }
-    int number = plugIn(node, links, namespace, PORT_PREFIX);
+    int number = attachPort(node, links, namespace, PORT_PREFIX);
     namespace.change(List.of(), inside(number));
     return subnets.stream().map(subnet -> GatewaySubnet.address(subnet, number)).toList();
   }
@@ -218,7 +218,7 @@ public final class GatewayBridge implements OutsideLinks {
     NetworkNamespace node = kernel.own();
     NetworkNamespace task = port.task().namespace();
     try {
-      plugIn(node, task, port.name());
+      attachPort(node, task, port.name());
       if (port.isOfProcess()) {
         task.change(List.of(), inside(port.number()));
       } else {
@@ -237,16 +237,16 @@ public final class GatewayBridge implements OutsideLinks {
    *
    * @param links the interfaces of the node
    */
-  static int plugIn(NetworkNamespace node, Set<Link> links, NetworkNamespace task, String prefix) {
+  static int attachPort(NetworkNamespace node, Set<Link> links, NetworkNamespace task, String prefix) {
     int number = free(links, prefix);
-    plugIn(node, task, prefix + Integer.toHexString(number));
+    attachPort(node, task, prefix + Integer.toHexString(number));
     return number;
   }
 
-  private static void plugIn(NetworkNamespace node, NetworkNamespace task, String port) {
+  private static void attachPort(NetworkNamespace node, NetworkNamespace task, String port) {
     node.addVeth(port, task, INSIDE, MTU);
     node.change(List.of(), List.of(new Link(port, 0, Optional.empty(), Optional.of(LINK))));
-    node.reflect(port);
+    node.enableHairpin(port);
   }
 
   static void bringUp(NetworkNamespace node, List<Subnet> subnets) {

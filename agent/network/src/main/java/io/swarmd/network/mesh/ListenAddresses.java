@@ -39,7 +39,7 @@ record ListenAddresses(Set<IpAddress> addresses) {
       return Optional.empty();
     }
     if (family == Family.IPV4 && isLoopback()) {
-      allowed.add(LoopbackProxy.CALLED);
+      allowed.add(LoopbackProxy.UPSTREAM);
     }
     return Optional.of(allowed.isEmpty() ? "return" : allowed.stream().map(IpAddress::toString)
         .collect(Collectors.joining(", ", family.table() + " daddr != { ", " } return")));

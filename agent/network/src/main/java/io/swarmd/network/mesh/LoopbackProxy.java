@@ -22,16 +22,16 @@ import org.slf4j.LoggerFactory;
 final class LoopbackProxy {
 
   private static final Logger log = LoggerFactory.getLogger(LoopbackProxy.class);
-  private static final int CONNECTIONS_MOST = 256;
-  private static final int PART_BYTES = 16 << 10;
+  private static final int MAX_CONNECTIONS = 256;
+  private static final int CHUNK_BYTES = 16 << 10;
   private static final String IPV4_LOOPBACK = "127.0.0.1";
 
   /** Not 127.0.0.1, because a port may be open to clients of {@code ::1} but closed to those of 127.0.0.1. */
-  static final IpAddress CALLED = IpAddress.ofIpv4(0x7F5D_0001);
+  static final IpAddress UPSTREAM = IpAddress.ofIpv4(0x7F5D_0001);
 
   private final NetworkNamespace node;
   private final Executor threads;
-  private final Semaphore free = new Semaphore(CONNECTIONS_MOST);
+  private final Semaphore free = new Semaphore(MAX_CONNECTIONS);
 
   /** @param threads provides a thread for each socket and connection, since they block */
   LoopbackProxy(NetworkNamespace node, Executor threads) {
@@ -64,9 +64,9 @@ final class LoopbackProxy {
       }
       int port = ((InetSocketAddress) server.getLocalAddress()).getPort();
       try (SocketChannel task = node.stream(new InetSocketAddress(IPV4_LOOPBACK, 0))) {
-        task.connect(new InetSocketAddress(CALLED.toString(), port));
-        CompletableFuture<Void> answers = CompletableFuture.runAsync(() -> pass(task, caller), threads);
-        pass(caller, task);
+        task.connect(new InetSocketAddress(UPSTREAM.toString(), port));
+        CompletableFuture<Void> answers = CompletableFuture.runAsync(() -> relay(task, caller), threads);
+        relay(caller, task);
         answers.join();
       }
     } catch (IOException broken) {
@@ -79,8 +79,8 @@ final class LoopbackProxy {
   }
 
   /** Copies one direction of a connection until it ends. */
-  private static void pass(SocketChannel from, SocketChannel to) {
-    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+  private static void relay(SocketChannel from, SocketChannel to) {
+    ByteBuffer part = ByteBuffer.allocate(CHUNK_BYTES);
     try {
       while (from.read(part) >= 0) {
         part.flip();

@@ -42,7 +42,7 @@ public final class Mesh implements PublishedPorts {
   private final RuleWriter rules;
   private final MeshRouting routing;
   private final ReachedTasks reached;
-  private final SteadySenders senders;
+  private final DatagramFlows senders;
   /** Containers that are about to start and that publish ports in host mode. */
   private final Map<String, Task> starting = new HashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
@@ -60,7 +60,7 @@ public final class Mesh implements PublishedPorts {
     this.hostPorts = new HostPorts(reservedPorts, rules.earlier());
     this.routing = new MeshRouting(node);
     this.reached = new ReachedTasks(node);
-    this.senders = new SteadySenders(node);
+    this.senders = new DatagramFlows(node);
   }
 
   /** Runs the work under the lock. */
@@ -83,7 +83,7 @@ public final class Mesh implements PublishedPorts {
   }
 
   @Override
-  public void makeWay(Task container) {
+  public void freePortsFor(Task container) {
     if (!HostPorts.numbers(container).isEmpty()) {
       locked(() -> {
         starting.put(container.getId(), container);
@@ -152,8 +152,8 @@ public final class Mesh implements PublishedPorts {
   }
 
   @Override
-  public String obstacle() {
-    return routing.obstacle();
+  public String problem() {
+    return routing.problem();
   }
 
   private void write() {
@@ -171,7 +171,7 @@ public final class Mesh implements PublishedPorts {
     List<IpAddress> nodes = last.state.nodes().values().stream()
         .flatMap(other -> IpAddress.parse(other.getDataAddress()).stream()).toList();
     Map<PortKey, PortTargets> byIpv4 = publication.targets(Family.IPV4, published);
-    Map<PortKey, Set<IpAddress>> answering = new HashMap<>();
+    Map<PortKey, Set<IpAddress>> validTargets = new HashMap<>();
     for (Family family : Family.values()) {
       Map<PortKey, RuleTable> ports = new HashMap<>(hostPorts(family));
       publication.targets(family, published).forEach((key, targets) -> {
@@ -180,15 +180,15 @@ public final class Mesh implements PublishedPorts {
         ports.merge(key, isOpen ? PortRules.ingress(family, key, targets, answered, publication.listenAddresses(key))
             : PortRules.forwarded(family, key, targets), (one, other) -> one.with(List.of(other)));
         if (free.contains(key)) {
-          Set<IpAddress> all = answering.computeIfAbsent(key, port -> new HashSet<>(hostPorts.targetsOf(port)));
+          Set<IpAddress> all = validTargets.computeIfAbsent(key, port -> new HashSet<>(hostPorts.targetsOf(port)));
           targets.all().forEach(target -> all.add(target.address()));
         }
       });
       rules.write(new PublishedTable(family, new MeshRules(family, gateways, now.peers(), nodes).common(), ports));
     }
-    alone.keySet().forEach(key -> answering.putIfAbsent(key, hostPorts.targetsOf(key)));
+    alone.keySet().forEach(key -> validTargets.putIfAbsent(key, hostPorts.targetsOf(key)));
     reached.update(last.tasks, publication, gateways);
-    senders.redirect(answering);
+    senders.redirect(validTargets);
   }
 
   private Publication publication(Set<IngressPeer> peers) {
@@ -240,7 +240,8 @@ public final class Mesh implements PublishedPorts {
 
     /** Returns the addresses that an earlier daemon sent connections to. */
     private Set<IpAddress> earlierTargets(Gateways gateways) {
-      return node.partners().stream().filter(partner -> IngressPeer.isPeerAddress(partner) || gateways.isProcess(partner))
+      return node.trackedDestinations().stream().filter(partner -> IngressPeer.isPeerAddress(partner)
+          || gateways.isProcess(partner))
           .collect(Collectors.toSet());
     }
 
@@ -262,28 +263,28 @@ public final class Mesh implements PublishedPorts {
    * Redirects datagrams of clients that send without a pause. The kernel applies NAT rules only to the first packet of such a
    * flow, so the flow must be reset whenever the targets of a port change.
    */
-  private static final class SteadySenders {
+  private static final class DatagramFlows {
 
     private final NetworkNamespace node;
     private Map<PortKey, Set<IpAddress>> redirected = Map.of();
 
-    SteadySenders(NetworkNamespace node) {
+    DatagramFlows(NetworkNamespace node) {
       this.node = node;
     }
 
-    /** @param answering all target addresses by port */
-    void redirect(Map<PortKey, Set<IpAddress>> answering) {
-      Map<PortKey, Set<IpAddress>> changed = new HashMap<>(answering);
+    /** @param validTargets all target addresses by port */
+    void redirect(Map<PortKey, Set<IpAddress>> validTargets) {
+      Map<PortKey, Set<IpAddress>> changed = new HashMap<>(validTargets);
       changed.entrySet().removeAll(redirected.entrySet());
-      redirected.keySet().stream().filter(port -> !answering.containsKey(port)).forEach(port -> changed.put(port, Set.of()));
+      redirected.keySet().stream().filter(port -> !validTargets.containsKey(port)).forEach(port -> changed.put(port, Set.of()));
       redirectOnly(changed);
-      redirected = Map.copyOf(answering);
+      redirected = Map.copyOf(validTargets);
     }
 
     /** Redirects the flows of these ports only. Used alone while only host-mode ports are known. */
-    void redirectOnly(Map<PortKey, Set<IpAddress>> answering) {
+    void redirectOnly(Map<PortKey, Set<IpAddress>> validTargets) {
       Map<PortNumber, Set<IpAddress>> ports = new HashMap<>();
-      answering.forEach((port, addresses) -> {
+      validTargets.forEach((port, addresses) -> {
         if (port.protocol() != Protocol.TCP) {
           ports.put(new PortNumber(port.protocol(), port.number()), Set.copyOf(addresses));
         }

@@ -2,8 +2,8 @@ package io.swarmd.network.mesh;
 
 import io.swarmd.agent.system.ProgramOutput;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.KernelObject;
-import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.Neighbour;
@@ -53,10 +53,10 @@ final class MeshRouting {
   record Applied(Gateways gateways, List<String> missing) {}
 
   /** Writes what is missing. */
-  Applied apply(IngressTopology around) {
+  Applied apply(IngressTopology topology) {
     Set<KernelObject> present = node.read();
-    Gateways gateways = Gateways.of(around.gateways(), present);
-    Set<KernelObject> wanted = new EntryRoutes(around.self(), around.peers(), gateways.links(), around.engines()).wanted();
+    Gateways gateways = Gateways.of(topology.gateways(), present);
+    Set<KernelObject> wanted = new EntryRoutes(topology.self(), topology.peers(), gateways.links(), topology.engines()).wanted();
     List<String> missing = new ArrayList<>();
     boolean routed = route(wanted, present);
     for (KernelObject object : wanted) {
@@ -65,9 +65,9 @@ final class MeshRouting {
     if (routed) {
       missing.add("the routes to other nodes");
     }
-    gateways.ports().stream().filter(port -> !hairpinPorts.contains(port)).forEach(node::reflect);
+    gateways.ports().stream().filter(port -> !hairpinPorts.contains(port)).forEach(node::enableHairpin);
     hairpinPorts = gateways.ports();
-    if (Forwarding.enable(node, present, gateways.links(), around.self().isPresent())) {
+    if (Forwarding.enable(node, present, gateways.links(), topology.self().isPresent())) {
       missing.add("IP forwarding");
     }
     firewall.allow(gateways.links());
@@ -89,8 +89,8 @@ final class MeshRouting {
   }
 
   /** Returns a message about firewall rules that may drop traffic to published ports, or an empty string. */
-  String obstacle() {
-    return Stream.of(firewall.obstacle(), dockerTable.obstacle()).filter(words -> !words.isEmpty()).findFirst().orElse("");
+  String problem() {
+    return Stream.of(firewall.problem(), dockerTable.problem()).filter(words -> !words.isEmpty()).findFirst().orElse("");
   }
 
   /** Returns whether anything was missing that this machine can have. */
@@ -118,7 +118,7 @@ final class MeshRouting {
     private static final String OURS = "swarmd";
 
     private final NetworkNamespace node;
-    private volatile String refusal = "";
+    private volatile String rejection = "";
 
     DockerTable(NetworkNamespace node) {
       this.node = node;
@@ -131,15 +131,15 @@ final class MeshRouting {
       for (Family family : Family.values()) {
         try {
           added |= allow(family, gateways);
-        } catch (KernelRefusal failure) {
+        } catch (KernelException failure) {
           refused = refused.isEmpty() ? failure.getMessage() : refused;
         }
       }
-      if (!refused.isEmpty() && !refused.equals(refusal)) {
+      if (!refused.isEmpty() && !refused.equals(rejection)) {
         log.warn("published ports may not answer on this node: Docker's table {} drops their traffic and rejects swarmd's "
             + "rules: {}", TABLE, refused);
       }
-      refusal = refused;
+      rejection = refused;
       return added;
     }
 
@@ -153,9 +153,9 @@ final class MeshRouting {
     }
 
     /** Returns why the table drops traffic to published ports, or an empty string when it does not. */
-    String obstacle() {
-      return refusal.isEmpty() ? ""
-          : "Docker's table " + TABLE + " drops their traffic and rejects swarmd's rules: " + refusal;
+    String problem() {
+      return rejection.isEmpty() ? ""
+          : "Docker's table " + TABLE + " drops their traffic and rejects swarmd's rules: " + rejection;
     }
 
     private boolean allow(Family family, Set<String> gateways) {
@@ -163,13 +163,13 @@ final class MeshRouting {
       if (!listed.contains('"' + FORWARDED + '"')) {
         return false;
       }
-      boolean asked = listed.matches("(?s).*\"target\": *\"" + OURS + "\".*");
-      node.filter(rules(family, gateways, asked));
-      return !asked;
+      boolean hasJump = listed.matches("(?s).*\"target\": *\"" + OURS + "\".*");
+      node.filter(rules(family, gateways, hasJump));
+      return !hasJump;
     }
 
-    /** @param asked whether Docker's chain already jumps to swarmd's chain */
-    private static String rules(Family family, Set<String> gateways, boolean asked) {
+    /** @param hasJump whether Docker's chain already jumps to swarmd's chain */
+    private static String rules(Family family, Set<String> gateways, boolean hasJump) {
       String place = family.table() + " " + TABLE + " ";
       Stream<String> own = Stream.of(
           "iifname \"" + Mesh.INGRESS_LINK + "\" accept",
@@ -180,7 +180,7 @@ final class MeshRouting {
       List<String> lines = Stream.concat(own, published).map(rule -> "add rule " + place + OURS + " " + rule).toList();
       return "add chain " + place + OURS + "\nflush chain " + place + OURS + "\n"
           + lines.stream().collect(Collectors.joining("\n", "", "\n"))
-          + (asked ? "" : "insert rule " + place + FORWARDED + " jump " + OURS + "\n");
+          + (hasJump ? "" : "insert rule " + place + FORWARDED + " jump " + OURS + "\n");
     }
   }
 
@@ -198,7 +198,7 @@ final class MeshRouting {
     private static final int WHOLE_MARK = 0xffff_ffff;
     private static final int HIGH_HALF = 0xffff_0000;
     /** Packets of the node itself, which refuses connections when no task is left. */
-    private static final String FROM_HERE = "lo";
+    private static final String LOOPBACK_LINK = "lo";
     private static final Route TO_ENGINES =
         new Route(Route.MAIN, EngineAddresses.ENGINES, Optional.empty(), Mesh.INGRESS_LINK);
 
@@ -220,9 +220,9 @@ final class MeshRouting {
       int mark = MeshRules.MARK | peer.index();
       for (Family family : Family.values()) {
         wanted.add(new Neighbour(Mesh.INGRESS_LINK, peer.address(family), peer.mac()));
-        wanted.add(new Route(mark, Subnet.parse(family.everything()).orElseThrow(), Optional.of(peer.address(family)),
+        wanted.add(new Route(mark, Subnet.parse(family.defaultRoute()).orElseThrow(), Optional.of(peer.address(family)),
             Mesh.INGRESS_LINK));
-        Stream.concat(gateways.stream(), Stream.of(Mesh.INGRESS_LINK, FROM_HERE)).forEach(incoming ->
+        Stream.concat(gateways.stream(), Stream.of(Mesh.INGRESS_LINK, LOOPBACK_LINK)).forEach(incoming ->
             wanted.add(new PolicyRule(family == Family.IPV6, PRIORITY, incoming, mark, WHOLE_MARK, mark)));
       }
     }

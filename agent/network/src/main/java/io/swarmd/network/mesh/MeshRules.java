@@ -32,24 +32,25 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   private static final String MARK_MASK = "0xffff0000";
 
   /** Routes replies back along the connection's path. */
-  private static final String BACK = "ct direction reply ct mark & " + MARK_MASK + " == " + MARK + " meta mark set ct mark";
+  private static final String MARK_REPLIES = "ct direction reply ct mark & " + MARK_MASK + " == " + MARK
+      + " meta mark set ct mark";
 
   private static final String KEY = "meta l4proto . th dport vmap @";
   private static final String FROM_PEERS = "iifname \"" + Mesh.INGRESS_LINK + "\" ";
 
   /** Returns the table without any ports. */
   RuleTable common() {
-    return PortRules.none(family).with(List.of(new RuleTable(family.table(), TABLE, Map.of(), entrances())));
+    return PortRules.none(family).with(List.of(new RuleTable(family.table(), TABLE, Map.of(), baseChains())));
   }
 
-  private Map<String, Chain> entrances() {
+  private Map<String, Chain> baseChains() {
     String loopback = family == Family.IPV4 ? "" : "ip6 daddr != ::1 ";
     return Map.of(
         PortRules.REFUSE, Chain.of("meta l4proto tcp reject with tcp reset", "reject"),
         // Only the original direction: replies to a program that uses the port for outgoing connections must pass.
         "c_closed", Chain.at("type filter hook input priority 0", "ct direction original " + KEY + PortRules.CLOSED),
         "c_first", Chain.at("type filter hook prerouting priority -300", first()),
-        "c_refusing", Chain.at("type route hook output priority -150", BACK),
+        "c_refusing", Chain.at("type route hook output priority -150", MARK_REPLIES),
         "c_mark", Chain.at("type filter hook prerouting priority -150", marking()),
         "c_arriving", Chain.at("type nat hook prerouting priority -110", arriving()),
         "c_own", Chain.at("type nat hook output priority -110",
@@ -76,7 +77,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   }
 
   private String[] marking() {
-    return Stream.concat(ofPeers("ct state new ct mark set ", peer -> MARK | peer.index()), Stream.of(BACK))
+    return Stream.concat(ofPeers("ct state new ct mark set ", peer -> MARK | peer.index()), Stream.of(MARK_REPLIES))
         .toArray(String[]::new);
   }
 

@@ -1,6 +1,6 @@
 package io.swarmd.network.mesh;
 
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.rules.Listing;
 import io.swarmd.network.rules.RuleTable;
@@ -81,8 +81,8 @@ final class RuleWriter {
       keys.stream().filter(given::containsKey).forEach(key -> ports.put(key, given.get(key)));
       try {
         change(before, new PublishedTable(family, before.common(), ports));
-      } catch (KernelRefusal refusal) {
-        log.warn("publishing host-mode ports is delayed: {}", refusal.getMessage());
+      } catch (KernelException rejection) {
+        log.warn("publishing host-mode ports is delayed: {}", rejection.getMessage());
       }
     }
   }
@@ -116,7 +116,7 @@ final class RuleWriter {
   /** Restores tables that were changed by others. Returns whether there were any. */
   boolean repair() {
     List<PublishedTable> spoiled = written.values().stream()
-        .filter(table -> !Listing.shows(table.whole(), list(table.family()))).toList();
+        .filter(table -> !Listing.matchesTable(table.whole(), list(table.family()))).toList();
     spoiled.forEach(this::replace);
     return !spoiled.isEmpty();
   }

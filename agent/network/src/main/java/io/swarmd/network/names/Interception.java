@@ -1,6 +1,6 @@
 package io.swarmd.network.names;
 
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.rules.Chain;
 import io.swarmd.network.rules.RuleTable;
@@ -27,7 +27,7 @@ final class Interception {
 
   /** The first port to try. The kernel never uses these ports for outgoing connections, and few programs listen on them. */
   private static final int FIRST_PORT = 61_053;
-  private static final int TRIES = 20;
+  private static final int MAX_ATTEMPTS = 20;
 
   private static final Pattern PORT_OF_RULES = Pattern.compile("\"port\":\\s*([0-9]{5})");
 
@@ -39,12 +39,12 @@ final class Interception {
    * @param former the port of an earlier daemon, which clients may still use
    */
   static QuerySockets listen(NetworkNamespace namespace, OptionalInt former) {
-    IntStream ports = IntStream.concat(former.stream(), IntStream.range(FIRST_PORT, FIRST_PORT + TRIES));
-    KernelRefusal last = null;
+    IntStream ports = IntStream.concat(former.stream(), IntStream.range(FIRST_PORT, FIRST_PORT + MAX_ATTEMPTS));
+    KernelException last = null;
     for (int port : ports.toArray()) {
       try {
         return QuerySockets.open(namespace, new InetSocketAddress(ADDRESS, port));
-      } catch (KernelRefusal taken) {
+      } catch (KernelException taken) {
         last = taken;
       }
     }
@@ -74,14 +74,14 @@ final class Interception {
    * kernel's "port closed" replies are dropped: a client that gets one gives up, but one without a reply repeats its query.
    */
   private static RuleTable rules(int port) {
-    String asked = "ip daddr " + ADDRESS + " ip saddr != " + ENGINE_CLIENT;
-    String answers = "ip saddr " + ADDRESS + " ip daddr != " + ENGINE_CLIENT;
+    String queryMatch = "ip daddr " + ADDRESS + " ip saddr != " + ENGINE_CLIENT;
+    String replyMatch = "ip saddr " + ADDRESS + " ip daddr != " + ENGINE_CLIENT;
     String here = " dnat to " + ADDRESS + ":" + port;
     return new RuleTable("ip", TABLE, Map.of(), Map.of(
         "questions", Chain.at("type nat hook output priority -110",
-            asked + " udp dport 53" + here, asked + " tcp dport 53" + here),
+            queryMatch + " udp dport 53" + here, queryMatch + " tcp dport 53" + here),
         "closed", Chain.at("type filter hook output priority 0",
-            answers + " icmp type destination-unreachable drop",
-            answers + " tcp sport " + port + " tcp flags & rst == rst drop")));
+            replyMatch + " icmp type destination-unreachable drop",
+            replyMatch + " tcp sport " + port + " tcp flags & rst == rst drop")));
   }
 }

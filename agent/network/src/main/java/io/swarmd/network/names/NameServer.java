@@ -59,7 +59,7 @@ public final class NameServer implements NameService {
   private final Supplier<List<InetSocketAddress>> servers;
   private final SavedNames savedNames;
   private final ChangeSignal changeSignal = new ChangeSignal();
-  private final QueryHandler answering;
+  private final QueryHandler queryHandler;
   private final Receiver receiver = new Receiver();
   private final Containers containers;
   private final Map<String, Attached> tasks = new ConcurrentHashMap<>();
@@ -82,14 +82,14 @@ public final class NameServer implements NameService {
     this.machine = machine;
     this.servers = servers;
     this.savedNames = savedNames;
-    this.answering = new QueryHandler(environment, changeSignal);
-    this.containers = new Containers(answering, receiver);
-    answering.update(savedNames.load());
+    this.queryHandler = new QueryHandler(environment, changeSignal);
+    this.containers = new Containers(queryHandler, receiver);
+    queryHandler.update(savedNames.load());
   }
 
   @Override
   public void update(ClusterNetworks state) {
-    answering.update(state);
+    queryHandler.update(state);
     savedNames.save(state);
   }
 
@@ -133,7 +133,7 @@ public final class NameServer implements NameService {
     Upstream upstream = upstream(context, namespace);
     Attached begun = new Attached(
         namespace, listening, context, new QueryQuota(new EngineUpstream(engine(namespace), upstream)), new QueryQuota(upstream));
-    new Responder(answering, client -> source(task.getId(), begun, begun.quota())).open(listening, receiver);
+    new Responder(queryHandler, client -> source(task.getId(), begun, begun.quota())).open(listening, receiver);
     return begun;
   }
 
@@ -171,7 +171,7 @@ public final class NameServer implements NameService {
   }
 
   private Upstream engine(NetworkNamespace namespace) {
-    return Forwarder.toDispensable(environment, Origin.in(namespace, Interception.ENGINE_CLIENT), Interception.ENGINE);
+    return Forwarder.toOptional(environment, Origin.in(namespace, Interception.ENGINE_CLIENT), Interception.ENGINE);
   }
 
   private QuerySource source(String taskId, Attached attached, QueryQuota share) {
@@ -194,17 +194,17 @@ public final class NameServer implements NameService {
 
   @Override
   public void attachNetwork(NetworkNamespace overlay, String networkId, Collection<IpAddress> gateways) {
-    QueryQuota strangers = new QueryQuota(new Forwarder(environment, Origin.NODE, servers));
-    containers.attach(overlay, networkId, gateways, client -> sourceAt(client, networkId, strangers));
+    QueryQuota unknownClientQuota = new QueryQuota(new Forwarder(environment, Origin.NODE, servers));
+    containers.attach(overlay, networkId, gateways, client -> sourceAt(client, networkId, unknownClientQuota));
   }
 
-  private QuerySource sourceAt(InetAddress client, String networkId, QueryQuota strangers) {
-    Directory directory = answering.directory();
+  private QuerySource sourceAt(InetAddress client, String networkId, QueryQuota unknownClientQuota) {
+    Directory directory = queryHandler.directory();
     String taskId = IpAddress.parse(client.getHostAddress())
         .flatMap(address -> directory.taskAt(networkId, address)).orElse("");
     Attached attached = tasks.get(taskId);
     return attached != null ? source(taskId, attached, attached.relayed())
-        : new QuerySource(directory.stranger(taskId, networkId), ready.contains(taskId), strangers);
+        : new QuerySource(directory.contextOfUnknownTask(taskId, networkId), ready.contains(taskId), unknownClientQuota);
   }
 
   @Override
@@ -300,12 +300,12 @@ public final class NameServer implements NameService {
     private static final String ANY_IPV4 = "0.0.0.0";
     private static final String ANY = "::";
 
-    private final QueryHandler answering;
+    private final QueryHandler queryHandler;
     private final Receiver receiver;
     private final Map<String, QuerySockets> networks = new ConcurrentHashMap<>();
 
-    Containers(QueryHandler answering, Receiver receiver) {
-      this.answering = answering;
+    Containers(QueryHandler queryHandler, Receiver receiver) {
+      this.queryHandler = queryHandler;
       this.receiver = receiver;
     }
 
@@ -321,7 +321,7 @@ public final class NameServer implements NameService {
           receiver.close(known.channels());
         }
         QuerySockets listening = QuerySockets.open(overlay, all);
-        new Responder(answering, who).open(listening, receiver);
+        new Responder(queryHandler, who).open(listening, receiver);
         return listening;
       });
     }
@@ -347,9 +347,9 @@ public final class NameServer implements NameService {
 
     private TaskFile() {}
 
-    static List<String> lines(DNSConfig wishes, ResolvConf machine) {
-      List<String> search = wishes.getSearchCount() > 0 ? wishes.getSearchList() : machine.last("search", "domain");
-      Stream<String> requested = wishes.getOptionsCount() > 0 ? wishes.getOptionsList().stream()
+    static List<String> lines(DNSConfig dnsConfig, ResolvConf machine) {
+      List<String> search = dnsConfig.getSearchCount() > 0 ? dnsConfig.getSearchList() : machine.last("search", "domain");
+      Stream<String> requested = dnsConfig.getOptionsCount() > 0 ? dnsConfig.getOptionsList().stream()
           : machine.last("options").stream().filter(option -> !option.startsWith(DOTS));
       List<String> options = new ArrayList<>(requested.toList());
       OPTIONS.stream().filter(ours -> options.stream().noneMatch(given -> name(given).equals(name(ours))))

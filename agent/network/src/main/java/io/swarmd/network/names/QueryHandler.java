@@ -54,31 +54,32 @@ final class QueryHandler {
     long counted = changeSignal.count();
     QuerySource source = client.get();
     Verdict verdict = decide(question, source);
-    while (verdict instanceof Verdict.Soon pending) {
+    while (verdict instanceof Verdict.Deferred pending) {
       if (changeSignal.await(counted, end - environment.monotonicNanos())) {
         counted = changeSignal.count();
         source = client.get();
         verdict = decide(question, source);
       } else {
-        verdict = pending.otherwise();
+        verdict = pending.fallback();
       }
     }
     QueryQuota quota = source.quota();
-    return encode(question, verdict, limit).orElseGet(() -> quota.outside().ask(question)
-        .map(answer -> Answer.passedOn(question, answer, limit)).orElseGet(() -> Answer.failure(question)));
+    return encode(question, verdict, limit).orElseGet(() -> quota.outside().query(question)
+        .map(answer -> Answer.forwarded(question, answer, limit)).orElseGet(() -> Answer.failure(question)));
   }
 
   private Verdict decide(Question question, QuerySource source) {
-    return new Rules(source.context(), source.ready(), directory).answer(question.asked());
+    return new Rules(source.context(), source.ready(), directory).answer(question.queried());
   }
 
   private Optional<byte[]> encode(Question question, Verdict verdict, int limit) {
     return switch (verdict) {
-      case Verdict.Known known -> Optional.of(Answer.known(question, shuffled(known.answers()), known.additional(), limit));
-      case Verdict.Nobody nobody -> Optional.of(Answer.nobody(question));
-      case Verdict.Unable unable -> Optional.of(Answer.failure(question));
-      case Verdict.Outside outside -> Optional.empty();
-      case Verdict.Soon pending -> Optional.empty();
+      case Verdict.Known known -> Optional.of(Answer.authoritative(question, shuffled(known.answers()), known.additional(),
+          limit));
+      case Verdict.NoTasks nobody -> Optional.of(Answer.nxdomain(question));
+      case Verdict.Unresolvable unable -> Optional.of(Answer.failure(question));
+      case Verdict.Forward outside -> Optional.empty();
+      case Verdict.Deferred pending -> Optional.empty();
     };
   }
 

@@ -14,10 +14,10 @@ import org.slf4j.LoggerFactory;
 record QueryQuota(Upstream outside, Semaphore waiting) {
 
   private static final Logger LOG = LoggerFactory.getLogger(QueryQuota.class);
-  private static final int WAITING = 1_024;
+  private static final int MAX_WAITING = 1_024;
 
   QueryQuota(Upstream outside) {
-    this(outside, new Semaphore(WAITING));
+    this(outside, new Semaphore(MAX_WAITING));
   }
 
   /** Runs blocking work on a new thread. At the limit, it does nothing, and the client will repeat its query. */

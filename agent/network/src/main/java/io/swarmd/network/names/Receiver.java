@@ -28,7 +28,7 @@ final class Receiver implements AutoCloseable {
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(10);
 
   /** Handles a ready socket. Must not block or take long. */
-  interface Turn {
+  interface Handler {
     void take() throws IOException;
   }
 
@@ -49,9 +49,9 @@ final class Receiver implements AutoCloseable {
   }
 
   /** Adds a socket. From now on, this object owns and closes it. */
-  void add(SelectableChannel channel, int operation, Turn turn) {
+  void add(SelectableChannel channel, int operation, Handler handler) {
     try {
-      channel.configureBlocking(false).register(selector, operation, turn);
+      channel.configureBlocking(false).register(selector, operation, handler);
       selector.wakeup();
     } catch (IOException refused) {
       throw new UncheckedIOException(refused);
@@ -69,7 +69,7 @@ final class Receiver implements AutoCloseable {
   private void run() {
     try {
       while (!closed) {
-        selector.select(Receiver::takeTurn);
+        selector.select(Receiver::dispatch);
         closePending();
       }
       List.copyOf(selector.keys()).forEach(key -> close(key.channel()));
@@ -84,14 +84,14 @@ final class Receiver implements AutoCloseable {
   private void closePending() throws IOException {
     for (Closing closing = closings.poll(); closing != null; closing = closings.poll()) {
       closing.channels().forEach(Receiver::close);
-      selector.selectNow(Receiver::takeTurn); // the kernel frees the sockets only now
+      selector.selectNow(Receiver::dispatch); // the kernel frees the sockets only now
       closing.done().complete(null);
     }
   }
 
-  private static void takeTurn(SelectionKey key) {
+  private static void dispatch(SelectionKey key) {
     try {
-      ((Turn) key.attachment()).take();
+      ((Handler) key.attachment()).take();
     } catch (IOException | RuntimeException failed) {
       LOG.debug("a socket of the resolver failed: {}", failed.toString());
       LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());

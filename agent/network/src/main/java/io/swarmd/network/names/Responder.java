@@ -27,26 +27,26 @@ final class Responder {
   private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
 
   /** Further connections are closed, and the client retries. */
-  private static final int CONNECTIONS = 64;
+  private static final int MAX_CONNECTIONS = 64;
 
-  private final QueryHandler answering;
+  private final QueryHandler queryHandler;
   private final Function<InetAddress, QuerySource> clients;
-  private final Semaphore connections = new Semaphore(CONNECTIONS);
-  private final ByteBuffer packet = ByteBuffer.allocate(Answer.LONGEST_PACKET);
+  private final Semaphore connections = new Semaphore(MAX_CONNECTIONS);
+  private final ByteBuffer packet = ByteBuffer.allocate(Answer.MAX_PACKET_BYTES);
 
   /** @param clients finds the client for an IP address */
-  Responder(QueryHandler answering, Function<InetAddress, QuerySource> clients) {
-    this.answering = answering;
+  Responder(QueryHandler queryHandler, Function<InetAddress, QuerySource> clients) {
+    this.queryHandler = queryHandler;
     this.clients = clients;
   }
 
   void open(QuerySockets listening, Receiver receiver) {
-    receiver.add(listening.packets(), SelectionKey.OP_READ, () -> take(listening.packets()));
+    receiver.add(listening.packets(), SelectionKey.OP_READ, () -> readPacket(listening.packets()));
     receiver.add(listening.connections(), SelectionKey.OP_ACCEPT, () -> accept(listening.connections()));
   }
 
   /** Reads a single packet, so that other sockets get their turn. */
-  private void take(DatagramChannel channel) throws IOException {
+  private void readPacket(DatagramChannel channel) throws IOException {
     SocketAddress client = channel.receive(packet.clear());
     if (client != null) {
       byte[] bytes = new byte[packet.flip().remaining()];
@@ -57,15 +57,15 @@ final class Responder {
 
   private void answer(byte[] bytes, DatagramChannel channel, InetSocketAddress client) {
     switch (Received.read(bytes)) {
-      case Received.Noise noise -> { }
-      case Received.Refused refused -> send(refused.answer(), channel, client);
+      case Received.Ignored noise -> { }
+      case Received.Rejected refused -> send(refused.answer(), channel, client);
       case Received.Question question -> {
         Supplier<QuerySource> source = () -> clients.apply(client.getAddress());
         QuerySource now = source.get();
-        answering.answerNow(question, now, question.packetLimit()).ifPresentOrElse(
+        queryHandler.answerNow(question, now, question.packetLimit()).ifPresentOrElse(
             answer -> send(answer, channel, client),
             () -> now.quota().inBackground(() ->
-                send(answering.answerWaiting(question, source, question.packetLimit()), channel, client)));
+                send(queryHandler.answerWaiting(question, source, question.packetLimit()), channel, client)));
       }
     }
   }
@@ -88,8 +88,8 @@ final class Responder {
       return;
     }
     InetAddress address = client.socket().getInetAddress();
-    Conversation conversation = new Conversation(client,
-        question -> answering.answerWaiting(question, () -> clients.apply(address), Answer.LONGEST));
+    TcpSession conversation = new TcpSession(client,
+        question -> queryHandler.answerWaiting(question, () -> clients.apply(address), Answer.MAX_BYTES));
     // With a client that sends queries without a pause this thread never blocks (design notes, D5).
     Thread.ofPlatform().daemon().name("name-connection").start(() -> {
       try {
@@ -101,16 +101,16 @@ final class Responder {
   }
 
   /** Answers the queries of one TCP connection in order. */
-  private record Conversation(SocketChannel channel, Function<Received.Question, byte[]> answers) implements Runnable {
+  private record TcpSession(SocketChannel channel, Function<Received.Question, byte[]> answers) implements Runnable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Conversation.class);
-    private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final Logger LOG = LoggerFactory.getLogger(TcpSession.class);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
     public void run() {
       try (channel) {
         Socket socket = channel.socket();
-        socket.setSoTimeout((int) SILENCE.toMillis());
+        socket.setSoTimeout((int) IDLE_TIMEOUT.toMillis());
         socket.setTcpNoDelay(true);
         DataInputStream in = new DataInputStream(socket.getInputStream());
         boolean continues = true;
@@ -125,8 +125,8 @@ final class Responder {
     /** Answers a message and returns whether to continue. After an invalid message the connection is closed. */
     private boolean answer(byte[] message, OutputStream out) throws IOException {
       return switch (Received.read(message)) {
-        case Received.Noise noise -> false;
-        case Received.Refused refused -> {
+        case Received.Ignored noise -> false;
+        case Received.Rejected refused -> {
           send(refused.answer(), out);
           yield false;
         }
@@ -138,7 +138,7 @@ final class Responder {
     }
 
     private static void send(byte[] answer, OutputStream out) throws IOException {
-      assert answer.length <= Answer.LONGEST;
+      assert answer.length <= Answer.MAX_BYTES;
       out.write(ByteBuffer.allocate(Short.BYTES + answer.length).putShort((short) answer.length).put(answer).array());
     }
   }

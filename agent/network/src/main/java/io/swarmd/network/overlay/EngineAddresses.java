@@ -55,7 +55,7 @@ public final class EngineAddresses {
   }
 
   /** Returns whether the network's namespace has the rules. */
-  public static boolean areIn(NetworkNamespace network) {
+  public static boolean hasRules(NetworkNamespace network) {
     return !network.listTable(FAMILY, TABLE).isEmpty();
   }
 

@@ -20,15 +20,15 @@ public record Families(boolean ipv6) {
   }
 
   /** Returns whether the kernel supports the object's address family. */
-  public boolean know(KernelObject object) {
+  public boolean supports(KernelObject object) {
     return switch (object) {
-      case LinkAddress held -> know(held.address());
-      case Neighbour neighbour -> know(neighbour.address());
+      case LinkAddress held -> supports(held.address());
+      case Neighbour neighbour -> supports(neighbour.address());
       default -> true;
     };
   }
 
-  private boolean know(IpAddress address) {
+  private boolean supports(IpAddress address) {
     return ipv6 || address.isIpv4();
   }
 }

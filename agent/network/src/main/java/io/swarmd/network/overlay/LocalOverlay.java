@@ -3,8 +3,8 @@ package io.swarmd.network.overlay;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.Forwarding;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.KernelObject;
-import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.Neighbour;
@@ -36,7 +36,7 @@ public final class LocalOverlay implements AutoCloseable {
       "bridge/bridge-nf-call-iptables", "0", "bridge/bridge-nf-call-ip6tables", "0", "bridge/bridge-nf-call-arptables", "0",
       "ipv4/ip_forward", "0", "ipv6/conf/all/forwarding", "0");
 
-  private static final int USUAL_PORT = 4789;
+  private static final int DEFAULT_PORT = 4789;
 
   private final NetworkNamespace inside;
   private final Families families;
@@ -75,13 +75,13 @@ public final class LocalOverlay implements AutoCloseable {
   }
 
   public int mtu() {
-    return settings.mtuOver(uplinks.usual().underlay());
+    return settings.mtuOver(uplinks.primary().underlay());
   }
 
   /** Applies new settings or uplinks. */
-  public void settle(OverlaySettings newSettings, Uplinks newUplinks) {
+  public void reconfigure(OverlaySettings newSettings, Uplinks newUplinks) {
     if (!newSettings.equals(settings) || !newUplinks.equals(uplinks)) {
-      if (newUplinks.usual().namespace() != uplinks.usual().namespace()) {
+      if (newUplinks.primary().namespace() != uplinks.primary().namespace()) {
         removeLink(OverlayState.VXLAN);
       }
       settings = newSettings;
@@ -95,25 +95,25 @@ public final class LocalOverlay implements AutoCloseable {
    *
    * @param place this node's own position
    */
-  public void follow(ClusterNetworks latest, String networkId, Peers place) {
+  public void updatePeers(ClusterNetworks latest, String networkId, Peers place) {
     boolean first = reachedPeers.isEmpty();
     ReachedPeers reached = reachedPeers.orElseGet(() -> new ReachedPeers(networkId));
     reachedPeers = Optional.of(reached);
-    ReachedPeers.Change change = reached.follow(latest, place);
+    ReachedPeers.Change change = reached.updatePeers(latest, place);
     if (first) {
       replacePeers(change.put());
     } else {
       peers.removeAll(change.removed());
       peers.addAll(change.put());
       addSites(change.put());
-      make(Plan.between(known(change.removed()), known(change.put())));
+      applyPlan(Plan.between(supported(change.removed()), supported(change.put())));
       current.removeAll(change.removed());
-      current.addAll(known(change.put()));
+      current.addAll(supported(change.put()));
     }
   }
 
-  private Set<KernelObject> known(Set<KernelObject> objects) {
-    return objects.stream().filter(families::know).collect(Collectors.toSet());
+  private Set<KernelObject> supported(Set<KernelObject> objects) {
+    return objects.stream().filter(families::supports).collect(Collectors.toSet());
   }
 
   /** Replaces all entries for members on other nodes. */
@@ -125,13 +125,13 @@ public final class LocalOverlay implements AutoCloseable {
 
   /** Repairs differences from the kernel's actual state. Returns their number. */
   public int repair() {
-    inside.setWhereKnown(OFF);
+    inside.setIfSupported(OFF);
     inside.addBridge(OverlayState.BRIDGE);
     readState();
     if (settings.port().isPresent() || current.stream().noneMatch(LocalOverlay::isVxlan)) {
-      boolean made = addVxlan(OverlayState.VXLAN, settings.vxlanId(), uplinks.usual());
-      for (Segment segment : settings.further()) {
-        made |= addVxlan(segment.link(), segment.vxlanId(), uplinks.usual());
+      boolean made = addVxlan(OverlayState.VXLAN, settings.vxlanId(), uplinks.primary());
+      for (Segment segment : settings.extraSegments()) {
+        made |= addVxlan(segment.link(), segment.vxlanId(), uplinks.primary());
       }
       sites = peers.stream().anyMatch(LocalOverlay::isInOtherSite);
       if (sites) {
@@ -145,13 +145,13 @@ public final class LocalOverlay implements AutoCloseable {
     }
     int changes = change();
     if (sites) {
-      separate();
+      isolateUplinks();
     }
     return changes;
   }
 
   /** Stops forwarding frames between remote nodes: while a task moves, they could loop forever. */
-  private void separate() {
+  private void isolateUplinks() {
     inside.isolate(OverlayState.VXLAN);
     inside.isolate(OverlayState.SITES);
   }
@@ -162,7 +162,7 @@ public final class LocalOverlay implements AutoCloseable {
 
   private boolean addVxlan(String name, int id, Uplinks.Uplink uplink) {
     return uplink.namespace().addVxlan(
-        new Vxlan(name, id, settings.port().orElse(USUAL_PORT), uplink.underlay().address(), mtu()), inside);
+        new Vxlan(name, id, settings.port().orElse(DEFAULT_PORT), uplink.underlay().address(), mtu()), inside);
   }
 
   /** Creates the interface to other sites for the first member there. */
@@ -173,7 +173,7 @@ public final class LocalOverlay implements AutoCloseable {
       inside.change(List.of(), List.of(link));
       current.add(link);
       sites = true;
-      separate();
+      isolateUplinks();
     }
   }
 
@@ -203,29 +203,29 @@ public final class LocalOverlay implements AutoCloseable {
 
   private void updatePorts(Collection<? extends KernelObject> objects) {
     ports.clear();
-    objects.stream().filter(LocalOverlay::leadsToSomebody).forEach(port -> ports.add(((Link) port).name()));
+    objects.stream().filter(LocalOverlay::isMemberPort).forEach(port -> ports.add(((Link) port).name()));
   }
 
   /** Returns whether an object in a network's namespace is a bridge port of a task or of the node itself. */
-  public static boolean leadsToSomebody(KernelObject object) {
+  public static boolean isMemberPort(KernelObject object) {
     return object instanceof Link link && link.name().startsWith(OverlayState.PORT);
   }
 
   private int change() {
     Set<KernelObject> wanted = OverlayState.wanted(settings, mtu(), ports, sites, ownAddress);
     wanted.addAll(peers);
-    wanted.removeIf(object -> !families.know(object));
+    wanted.removeIf(object -> !families.supports(object));
     Plan plan = Plan.between(current, wanted);
-    make(plan);
+    applyPlan(plan);
     current = wanted;
     return plan.size();
   }
 
-  private void make(Plan plan) {
+  private void applyPlan(Plan plan) {
     if (!plan.isEmpty()) {
       try {
         inside.change(plan.removed(), plan.put());
-      } catch (KernelRefusal refusal) {
+      } catch (KernelException refusal) {
         readState();
         throw refusal;
       }
@@ -248,7 +248,7 @@ public final class LocalOverlay implements AutoCloseable {
    *
    * @param name the temporary name of its peer, which must differ from those of bridge ports
    */
-  public void expect(String name, NetworkNamespace place, String link) {
+  public void precreate(String name, NetworkNamespace place, String link) {
     place.addVeth(link, inside, name, mtu());
   }
 
@@ -268,7 +268,7 @@ public final class LocalOverlay implements AutoCloseable {
     place.addVeth(link, inside, port, mtu());
     Link end = new Link(port, mtu(), Optional.empty(), Optional.of(OverlayState.BRIDGE));
     inside.change(List.of(), List.of(end));
-    place.change(List.of(), wanted.stream().filter(families::know).toList());
+    place.change(List.of(), wanted.stream().filter(families::supports).toList());
     ports.add(port);
     current.add(end);
   }
@@ -279,7 +279,7 @@ public final class LocalOverlay implements AutoCloseable {
    * @param leg this node's addresses in the network, with the prefix length of their subnet
    * @return the address at which they do
    */
-  public Optional<IpAddress> reach(List<String> leg) {
+  public Optional<IpAddress> addInnerAddress(List<String> leg) {
     Optional<InnerAddress> wanted = InnerAddress.of(leg);
     if (!wanted.equals(ownAddress)) {
       ownAddress = wanted;
@@ -332,7 +332,7 @@ public final class LocalOverlay implements AutoCloseable {
     }
 
     /** @param place this node's own position, which determines the members it reaches */
-    Change follow(ClusterNetworks next, Peers place) {
+    Change updatePeers(ClusterNetworks next, Peers place) {
       Set<String> touched = new HashSet<>();
       if (!place.equals(from)) {
         touched.addAll(entries.keySet());

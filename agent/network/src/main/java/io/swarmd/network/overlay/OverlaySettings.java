@@ -21,20 +21,20 @@ import java.util.stream.Stream;
  *
  * @param name the name that users see
  * @param vxlanId its VXLAN id
- * @param further the segments of its other subnets, for which Docker Engines use VXLAN ids of their own
+ * @param extraSegments the segments of its other subnets, for which Docker Engines use VXLAN ids of their own
  * @param port the UDP port that all nodes use; empty while it is unknown, and then the existing one stays
  * @param gateways the bridge's addresses, the same on every node, one per subnet
  * @param mtu the MTU between the machines, if a user set it
  * @param tunnelled whether its traffic between nodes goes through encrypted tunnels only
  */
-public record OverlaySettings(String name, int vxlanId, List<Segment> further, OptionalInt port, List<LinkAddress> gateways,
+public record OverlaySettings(String name, int vxlanId, List<Segment> extraSegments, OptionalInt port, List<LinkAddress> gateways,
     OptionalInt mtu, boolean tunnelled) {
 
   private static final String IDS = "com.docker.network.driver.overlay.vxlanid_list";
   private static final String MTU = "com.docker.network.driver.mtu";
-  private static final int MTU_MIN = 576;
-  private static final int MTU_MAX = 65_535;
-  private static final int LEAST_IPV6_MTU = 1280;
+  private static final int MIN_MTU = 576;
+  private static final int MAX_MTU = 65_535;
+  private static final int MIN_IPV6_MTU = 1280;
 
   /**
    * Reads the settings from the managers' network object.
@@ -49,7 +49,7 @@ public record OverlaySettings(String name, int vxlanId, List<Segment> further, O
     List<LinkAddress> gateways = network.getIpam().getConfigsList().stream().flatMap(config -> gateway(config).stream())
         .toList();
     List<Integer> ids = vxlanIds(name, options.getOrDefault(IDS, ""));
-    return new OverlaySettings(name, ids.getFirst(), further(network, ids),
+    return new OverlaySettings(name, ids.getFirst(), extraSegments(network, ids),
         port == 0 ? OptionalInt.empty() : OptionalInt.of(port), gateways, mtu(name, options), NetworkTraits.tunnelled(network));
   }
 
@@ -62,7 +62,7 @@ public record OverlaySettings(String name, int vxlanId, List<Segment> further, O
     return all.stream().map(Integer::valueOf).toList();
   }
 
-  private static List<Segment> further(Network network, List<Integer> ids) {
+  private static List<Segment> extraSegments(Network network, List<Integer> ids) {
     List<Subnet> subnets = network.getIpam().getConfigsList().stream()
         .flatMap(config -> Subnet.parse(config.getSubnet()).stream()).filter(Subnet::isIpv4).toList();
     return IntStream.range(1, Math.min(ids.size(), subnets.size()))
@@ -71,18 +71,18 @@ public record OverlaySettings(String name, int vxlanId, List<Segment> further, O
 
   /** Returns all VXLAN ids of the network. */
   public Set<Integer> vxlanIds() {
-    return Stream.concat(Stream.of(vxlanId), further.stream().map(Segment::vxlanId)).collect(Collectors.toSet());
+    return Stream.concat(Stream.of(vxlanId), extraSegments.stream().map(Segment::vxlanId)).collect(Collectors.toSet());
   }
 
   private static OptionalInt mtu(String name, Map<String, String> options) {
-    String asked = options.getOrDefault(MTU, "");
-    if (asked.isEmpty()) {
+    String requested = options.getOrDefault(MTU, "");
+    if (requested.isEmpty()) {
       return OptionalInt.empty();
     }
-    int mtu = asked.matches("[0-9]{1,6}") ? Integer.parseInt(asked) : 0;
-    if (mtu < MTU_MIN || mtu > MTU_MAX) {
-      throw new IllegalArgumentException("network " + name + ": its option " + MTU + " is \"" + asked
-          + "\", which is not a number from " + MTU_MIN + " to " + MTU_MAX);
+    int mtu = requested.matches("[0-9]{1,6}") ? Integer.parseInt(requested) : 0;
+    if (mtu < MIN_MTU || mtu > MAX_MTU) {
+      throw new IllegalArgumentException("network " + name + ": its option " + MTU + " is \"" + requested
+          + "\", which is not a number from " + MIN_MTU + " to " + MAX_MTU);
     }
     return OptionalInt.of(mtu);
   }
@@ -99,6 +99,6 @@ public record OverlaySettings(String name, int vxlanId, List<Segment> further, O
    */
   public int mtuOver(Underlay underlay) {
     boolean ipv6 = gateways.stream().anyMatch(gateway -> !gateway.address().isIpv4());
-    return Math.max(underlay.inner(mtu.orElse(underlay.mtu())), ipv6 ? LEAST_IPV6_MTU : 0);
+    return Math.max(underlay.innerMtu(mtu.orElse(underlay.mtu())), ipv6 ? MIN_IPV6_MTU : 0);
   }
 }

@@ -47,7 +47,7 @@ public final class OverlayState {
     wanted.add(new Link(BRIDGE, mtu, own.map(InnerAddress::mac), Optional.empty()));
     own.ifPresent(address -> wanted.add(address.onBridge()));
     wanted.add(new Link(VXLAN, mtu, Optional.empty(), Optional.of(BRIDGE)));
-    settings.further().forEach(segment -> wanted.add(new Link(segment.link(), mtu, Optional.empty(), Optional.of(BRIDGE))));
+    settings.extraSegments().forEach(segment -> wanted.add(new Link(segment.link(), mtu, Optional.empty(), Optional.of(BRIDGE))));
     if (sites) {
       wanted.add(new Link(SITES, mtu, Optional.empty(), Optional.of(BRIDGE)));
     }

@@ -19,10 +19,10 @@ import java.util.Set;
  * @param nodeId this node
  * @param address this node's underlay address; nodes with an address of the other family are unreachable
  * @param ingress whether this is the ingress network, in which the nodes themselves are members
- * @param further the segments in which Docker Engines are reached in the other subnets
+ * @param extraSegments the segments in which Docker Engines are reached in the other subnets
  * @param tunnel which nodes are reached through encrypted tunnels
  */
-public record Peers(String nodeId, Optional<IpAddress> address, boolean ingress, List<Segment> further, TunnelUse tunnel) {
+public record Peers(String nodeId, Optional<IpAddress> address, boolean ingress, List<Segment> extraSegments, TunnelUse tunnel) {
 
   /** Which nodes a network reaches through encrypted tunnels. */
   public sealed interface TunnelUse {
@@ -92,7 +92,7 @@ public record Peers(String nodeId, Optional<IpAddress> address, boolean ingress,
 
   private String link(NetworkNode node, IpAddress member, Target target) {
     if (node.getEngine()) {
-      return Segment.towards(member, further);
+      return Segment.towards(member, extraSegments);
     }
     return target.tunnelled() && tunnel instanceof TunnelUse.BetweenSites ? OverlayState.SITES : OverlayState.VXLAN;
   }

@@ -14,8 +14,8 @@ import java.util.Collection;
 public record Segment(String link, int vxlanId, Subnet subnet) {
 
   /** Returns the interface that leads to an address on an Engine. */
-  static String towards(IpAddress address, Collection<Segment> further) {
-    return further.stream().filter(segment -> segment.subnet.contains(address)).map(Segment::link).findFirst()
+  static String towards(IpAddress address, Collection<Segment> extraSegments) {
+    return extraSegments.stream().filter(segment -> segment.subnet.contains(address)).map(Segment::link).findFirst()
         .orElse(OverlayState.VXLAN);
   }
 }

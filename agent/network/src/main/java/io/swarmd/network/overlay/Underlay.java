@@ -39,9 +39,9 @@ public record Underlay(IpAddress address, int mtu, int tunnelBytes) {
   /**
    * Returns the largest packet of a task that fits into one packet between the machines.
    *
-   * @param machines the MTU between the machines
+   * @param underlayMtu the MTU between the machines
    */
-  int inner(int machines) {
-    return machines - tunnelBytes - (address.isIpv4() ? VXLAN_OVER_IPV4_BYTES : VXLAN_OVER_IPV6_BYTES);
+  int innerMtu(int underlayMtu) {
+    return underlayMtu - tunnelBytes - (address.isIpv4() ? VXLAN_OVER_IPV4_BYTES : VXLAN_OVER_IPV6_BYTES);
   }
 }

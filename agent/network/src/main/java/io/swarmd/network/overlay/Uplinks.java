@@ -6,10 +6,10 @@ import java.util.Optional;
 /**
  * The uplinks through which a network's traffic leaves this node.
  *
- * @param usual the uplink to other nodes
+ * @param primary the uplink to other nodes
  * @param tunnel the uplink to nodes of other sites; empty if it is the primary one, or if there is none
  */
-public record Uplinks(Uplink usual, Optional<Uplink> tunnel) {
+public record Uplinks(Uplink primary, Optional<Uplink> tunnel) {
 
   /** @param namespace the namespace that VXLAN packets pass through */
   public record Uplink(NetworkNamespace namespace, Underlay underlay) {}

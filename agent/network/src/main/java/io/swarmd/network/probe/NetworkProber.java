@@ -71,11 +71,11 @@ public final class NetworkProber {
     return network.getSpec().getAnnotations().getName();
   }
 
-  private static Map<ProbeTarget, IpAddress> targets(Network network, List<ProbeTarget> asked) {
+  private static Map<ProbeTarget, IpAddress> targets(Network network, List<ProbeTarget> requested) {
     List<Subnet> subnets = network.getIpam().getConfigsList().stream()
         .flatMap(config -> Subnet.parse(config.getSubnet()).stream()).toList();
     Map<ProbeTarget, IpAddress> targets = new LinkedHashMap<>();
-    asked.forEach(target -> targets.put(target, IpAddress.parse(target.getAddress())
+    requested.forEach(target -> targets.put(target, IpAddress.parse(target.getAddress())
         .filter(address -> subnets.stream().anyMatch(subnet -> subnet.contains(address)))
         .orElseThrow(() -> new IllegalStateException(
             "address " + target.getAddress() + " is not in network " + name(network)))));

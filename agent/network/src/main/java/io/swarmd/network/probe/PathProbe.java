@@ -17,7 +17,7 @@ record PathProbe(ProbeAnswer known, int tries, boolean byTcp) {
     return new PathProbe(ProbeAnswer.newBuilder().setTaskId(taskId).build(), 0, false);
   }
 
-  boolean isOver() {
+  boolean isFinished() {
     return known.getLargeAnswered() || tries == MAX_TRIES;
   }
 
@@ -36,16 +36,16 @@ record PathProbe(ProbeAnswer known, int tries, boolean byTcp) {
 
   /** The last datagram was answered. */
   PathProbe answered(int microseconds) {
-    ProbeAnswer.Builder better = known.toBuilder().setDetail("").setMicroseconds(shortest(microseconds));
+    ProbeAnswer.Builder better = known.toBuilder().setDetail("").setMicroseconds(minRoundTrip(microseconds));
     return sendsLarge() ? new PathProbe(better.setLargeAnswered(true).build(), tries, byTcp)
         : new PathProbe(better.setSmallAnswered(true).build(), 0, byTcp);
   }
 
   PathProbe answeredByTcp(int microseconds) {
-    return new PathProbe(known.toBuilder().setMicroseconds(shortest(microseconds)).build(), tries, true);
+    return new PathProbe(known.toBuilder().setMicroseconds(minRoundTrip(microseconds)).build(), tries, true);
   }
 
-  private int shortest(int microseconds) {
+  private int minRoundTrip(int microseconds) {
     return known.getMicroseconds() == 0 ? microseconds : Math.min(known.getMicroseconds(), microseconds);
   }
 

@@ -19,13 +19,13 @@ public final class Ping {
   private static final int IPPROTO_IPV6 = 41;
   private static final int IP_MTU_DISCOVER = 10;
   private static final int IPV6_MTU_DISCOVER = 23;
-  private static final int NEVER_SPLIT = 2;
+  private static final int DONT_FRAGMENT = 2;
   private static final int SOL_SOCKET = 1;
   private static final int SO_RCVTIMEO = 20;
-  private static final int TRIES = 3;
+  private static final int MAX_ATTEMPTS = 3;
   /** Other programs' pings arrive at a raw socket too. */
-  private static final int READS = 20;
-  private static final AtomicInteger NUMBERS = new AtomicInteger((int) ProcessHandle.current().pid() << 16);
+  private static final int MAX_READS = 20;
+  private static final AtomicInteger SEQUENCE = new AtomicInteger((int) ProcessHandle.current().pid() << 16);
 
   private Ping() {}
 
@@ -37,15 +37,15 @@ public final class Ping {
       return false;
     }
     try (Arena arena = Arena.ofConfined()) {
-      SystemCalls.setSocketOption(socket, ipv4 ? 0 : IPPROTO_IPV6, ipv4 ? IP_MTU_DISCOVER : IPV6_MTU_DISCOVER, NEVER_SPLIT);
+      SystemCalls.setSocketOption(socket, ipv4 ? 0 : IPPROTO_IPV6, ipv4 ? IP_MTU_DISCOVER : IPV6_MTU_DISCOVER, DONT_FRAGMENT);
       SystemCalls.setSocketOption(socket, SOL_SOCKET, SO_RCVTIMEO, 1, 0, 0, 0);
-      int number = NUMBERS.incrementAndGet();
+      int number = SEQUENCE.incrementAndGet();
       MemorySegment request = arena.allocate(bytes - (ipv4 ? 20 : 40));
       write(request.asByteBuffer(), ipv4, number);
       MemorySegment reply = arena.allocate(bytes + 64L);
       boolean connected = SystemCalls.connect(socket, address(target)) == 0;
-      for (int tries = 0; connected && tries < TRIES && SystemCalls.send(socket, request) > 0; tries++) {
-        for (int reads = 0; reads < READS && SystemCalls.receive(socket, reply) > 0; reads++) {
+      for (int tries = 0; connected && tries < MAX_ATTEMPTS && SystemCalls.send(socket, request) > 0; tries++) {
+        for (int reads = 0; reads < MAX_READS && SystemCalls.receive(socket, reply) > 0; reads++) {
           ByteBuffer got = reply.asByteBuffer();
           int start = ipv4 ? (got.get(0) & 0xF) * 4 : 0;
           if ((got.get(start) & 0xFF) == (ipv4 ? 0 : 129) && got.getInt(start + 4) == number) {

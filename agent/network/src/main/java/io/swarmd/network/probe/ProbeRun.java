@@ -36,10 +36,10 @@ import java.util.concurrent.TimeUnit;
 final class ProbeRun implements AutoCloseable {
 
   /** Kernels may limit these replies to one per host per second. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
   /** A kernel sends at most 1,000 such replies per second in total, and many nodes may probe the same target. */
-  private static final Duration PAUSE = Duration.ofMillis(2);
+  private static final Duration SEND_INTERVAL = Duration.ofMillis(2);
 
   private static final int MAX_OPEN = 200;
 
@@ -88,7 +88,7 @@ final class ProbeRun implements AutoCloseable {
       if (left.isPositive()) {
         selector.select(key -> ((Runnable) key.attachment()).run(), Math.max(1, left.toMillis()));
       } else if (open.remove().proceed()) {
-        pausedUntil = elapsed().plus(PAUSE);
+        pausedUntil = elapsed().plus(SEND_INTERVAL);
       }
     }
     return paths.stream().map(path -> path.test.result()).toList();
@@ -118,7 +118,7 @@ final class ProbeRun implements AutoCloseable {
 
     /** Sends the next packet. Returns false if the test is over. */
     boolean proceed() {
-      if (test.isOver()) {
+      if (test.isFinished()) {
         close();
         return false;
       }
@@ -126,7 +126,7 @@ final class ProbeRun implements AutoCloseable {
         connect();
       }
       send();
-      due = elapsed().plus(PATIENCE);
+      due = elapsed().plus(REPLY_TIMEOUT);
       open.add(this);
       return true;
     }
@@ -194,15 +194,15 @@ final class ProbeRun implements AutoCloseable {
       SocketChannel channel = namespace.stream(own());
       connection = Optional.of(channel);
       connectedAt = elapsed();
-      take(() -> {
+      runStep(() -> {
         channel.configureBlocking(false).register(
-            selector, SelectionKey.OP_CONNECT, (Runnable) () -> take(channel::finishConnect));
+            selector, SelectionKey.OP_CONNECT, (Runnable) () -> runStep(channel::finishConnect));
         return channel.connect(target());
       });
     }
 
     /** A refused connection also counts as a reply. */
-    private void take(Step step) {
+    private void runStep(Step step) {
       boolean isAnswered;
       try {
         isAnswered = step.isConnected();

@@ -21,12 +21,12 @@ public record Listing(Map<IpAddress, Long> addresses, long chains, long rules) {
   private static final Pattern BETWEEN_WORDS = Pattern.compile("(/\\d+)?[ ,{}]+|/\\d+$");
 
   /** Returns whether the kernel's table matches the written one. */
-  public static boolean shows(RuleTable written, String listed) {
+  public static boolean matchesTable(RuleTable written, String listed) {
     return of(written).equals(of(listed));
   }
 
   /** Returns whether the kernel's table has as many chains and rules as the written one. Ignores map entries. */
-  public static boolean showsChains(RuleTable written, String listed) {
+  public static boolean matchesChains(RuleTable written, String listed) {
     Listing wanted = of(written);
     Listing there = of(listed);
     return wanted.chains == there.chains && wanted.rules == there.rules;

@@ -69,14 +69,14 @@ public record RuleTable(String family, String name, Map<String, Dispatch> dispat
 
     String text() {
       StringBuilder text = new StringBuilder();
-      makeMissing(text);
+      createMissing(text);
       RuleTable.sorted(after.chains()).forEach((name, chain) -> rewrite(name, chain, text));
       RuleTable.sorted(after.dispatches()).forEach((name, dispatch) -> redirect(name, dispatch, text));
-      removeSpent(text);
+      removeUnused(text);
       return text.toString();
     }
 
-    private void makeMissing(StringBuilder text) {
+    private void createMissing(StringBuilder text) {
       StringBuilder made = new StringBuilder();
       RuleTable.sorted(after.chains()).forEach((name, chain) -> {
         if (!before.chains().containsKey(name)) {
@@ -126,7 +126,7 @@ public record RuleTable(String family, String name, Map<String, Dispatch> dispat
           .append(" { ").append(element).append(" }\n");
     }
 
-    private void removeSpent(StringBuilder text) {
+    private void removeUnused(StringBuilder text) {
       RuleTable.sorted(before.dispatches()).forEach((name, dispatch) -> {
         if (!after.dispatches().containsKey(name)) {
           text.append("delete map ").append(after.at()).append(' ').append(name).append('\n');

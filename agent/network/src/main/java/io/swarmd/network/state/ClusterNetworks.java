@@ -32,11 +32,11 @@ public record ClusterNetworks(
     Map<PortKey, IngressPort> ports,
     Map<PortKey, Map<String, Integer>> shares,
     List<EncryptionKey> gossipKeys,
-    DoorTable door) {
+    ProxyTable proxy) {
 
   /** The state before the first message of a manager. */
   public static final ClusterNetworks NOTHING =
-      new ClusterNetworks(0, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), DoorTable.NONE);
+      new ClusterNetworks(0, Map.of(), Map.of(), Map.of(), Map.of(), List.of(), ProxyTable.NONE);
 
   public ClusterNetworks {
     nodes = Map.copyOf(nodes);
@@ -48,7 +48,7 @@ public record ClusterNetworks(
 
   /** Returns the members of a network; empty if it is unknown. */
   public NetworkMembers members(String networkId) {
-    return networks.getOrDefault(networkId, NetworkMembers.NOBODY);
+    return networks.getOrDefault(networkId, NetworkMembers.EMPTY);
   }
 
   /** Returns whether the node's tasks may get new connections. */
@@ -63,7 +63,7 @@ public record ClusterNetworks(
     }
     Map<String, NetworkNode> all = new HashMap<>(further);
     all.putAll(nodes);
-    return new ClusterNetworks(version, all, networks, ports, shares, gossipKeys, door);
+    return new ClusterNetworks(version, all, networks, ports, shares, gossipKeys, proxy);
   }
 
   /** Returns the state after a message. */
@@ -72,7 +72,7 @@ public record ClusterNetworks(
     message.getChangesList().forEach(folding::apply);
     return new ClusterNetworks(message.getVersion(), folding.nodes, folding.networks(), folding.ports, folding.shares(),
         message.getMore() ? gossipKeys : message.getGossipKeysList(),
-        (message.getComplete() ? DoorTable.NONE : door).after(folding.ofDoor));
+        (message.getComplete() ? ProxyTable.NONE : proxy).after(folding.ofProxy));
   }
 
   /** Applies changes one by one. The members of a network are copied only once, at its first change. */
@@ -81,7 +81,7 @@ public record ClusterNetworks(
     private final Map<String, NetworkNode> nodes;
     private final Map<String, NetworkMembers> untouched;
     private final Map<String, MutableMembers> touched = new HashMap<>();
-    private final List<NetworkChange> ofDoor = new ArrayList<>();
+    private final List<NetworkChange> ofProxy = new ArrayList<>();
     private final Map<PortKey, IngressPort> ports;
     private final Map<PortKey, Map<String, Integer>> sharesBefore;
     private final Map<PortKey, Map<String, Integer>> touchedShares = new HashMap<>();
@@ -100,7 +100,7 @@ public record ClusterNetworks(
         case NETWORK -> {
           CarriedNetwork network = change.getNetwork();
           if (removed) {
-            touched.put(network.getNetworkId(), new MutableMembers(NetworkMembers.NOBODY));
+            touched.put(network.getNetworkId(), new MutableMembers(NetworkMembers.EMPTY));
           } else {
             open(network.getNetworkId()).network = Optional.of(network);
           }
@@ -112,7 +112,7 @@ public record ClusterNetworks(
         case PORT -> put(ports, new PortKey(change.getPort().getProtocol(), change.getPort().getPublishedPort()),
             change.getPort(), removed);
         case SHARE -> put(shares(change.getShare()), change.getShare().getNodeId(), change.getShare().getTasks(), removed);
-        case DOOR, ROUTE, CERTIFICATE -> ofDoor.add(change);
+        case DOOR, ROUTE, CERTIFICATE -> ofProxy.add(change);
         case ITEM_NOT_SET -> { } // from a manager of a later version
       }
     }
@@ -127,7 +127,7 @@ public record ClusterNetworks(
 
     private MutableMembers open(String networkId) {
       return touched.computeIfAbsent(
-          networkId, id -> new MutableMembers(untouched.getOrDefault(id, NetworkMembers.NOBODY)));
+          networkId, id -> new MutableMembers(untouched.getOrDefault(id, NetworkMembers.EMPTY)));
     }
 
     private Map<String, Integer> shares(IngressShare share) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 public record NetworkMembers(
     Optional<CarriedNetwork> network, Map<String, NetworkEndpoint> endpoints, Map<String, NetworkService> services) {
 
-  static final NetworkMembers NOBODY = new NetworkMembers(Optional.empty(), Map.of(), Map.of());
+  static final NetworkMembers EMPTY = new NetworkMembers(Optional.empty(), Map.of(), Map.of());
 
   boolean isEmpty() {
     return network.isEmpty() && endpoints.isEmpty() && services.isEmpty();

@@ -8,8 +8,8 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.Kernel;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.KernelObject;
-import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NamespaceGone;
@@ -53,7 +53,7 @@ public final class NodeTunnel implements AutoCloseable {
   private static final Map<String, String> SETTINGS = Map.of(
       "ipv4/conf/all/send_redirects", "0", "ipv4/conf/default/send_redirects", "0",
       "ipv6/conf/all/disable_ipv6", "1", "ipv6/conf/default/disable_ipv6", "1");
-  private static final Subnet EVERYWHERE = new Subnet(IpAddress.ofIpv4(0), 0);
+  private static final Subnet DEFAULT_ROUTE = new Subnet(IpAddress.ofIpv4(0), 0);
 
   private final Environment environment;
   private final String nodeId;
@@ -65,7 +65,7 @@ public final class NodeTunnel implements AutoCloseable {
   private final LastReport lastReport;
   private Optional<NetworkNamespace> inside = Optional.empty();
   private Optional<TunnelPeers> peers = Optional.empty();
-  private ReachabilityDetector answers = new ReachabilityDetector(Set.of());
+  private ReachabilityDetector reachability = new ReachabilityDetector(Set.of());
   private Optional<IpAddress> address = Optional.empty();
   private Optional<Uplink> uplink = Optional.empty();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
@@ -109,14 +109,14 @@ public final class NodeTunnel implements AutoCloseable {
       if (uplink.isEmpty()) {
         takeOver(place, opened.device().publicKey());
       }
-      settle();
+      configureLink();
       missing = "";
       update(state);
-    } catch (KernelRefusal refusal) {
-      if (!refusal.getMessage().equals(missing)) {
-        log.warn("this node has no encrypted networks, and no tunnels to other sites: {}", refusal.getMessage());
+    } catch (KernelException rejection) {
+      if (!rejection.getMessage().equals(missing)) {
+        log.warn("this node has no encrypted networks, and no tunnels to other sites: {}", rejection.getMessage());
       }
-      missing = refusal.getMessage();
+      missing = rejection.getMessage();
       closeDevice();
     }
     writeReport();
@@ -137,7 +137,7 @@ public final class NodeTunnel implements AutoCloseable {
 
   /** Restores the state of an earlier daemon. */
   private void takeOver(NetworkNamespace place, PublicKey key) {
-    answers = new ReachabilityDetector(lastReport.unreachable(key));
+    reachability = new ReachabilityDetector(lastReport.unreachable(key));
     address = address.or(() -> place.read().stream().filter(LinkAddress.class::isInstance)
         .map(held -> ((LinkAddress) held).address()).findFirst());
   }
@@ -148,26 +148,26 @@ public final class NodeTunnel implements AutoCloseable {
   }
 
   /** Gives the interface its address, its MTU and the routes to all other nodes. */
-  private void settle() {
+  private void configureLink() {
     NetworkNamespace place = inside.orElseThrow();
     boolean large = mtu.getAsInt() > INTERNET_MTU;
     List<KernelObject> wanted = new ArrayList<>(List.of(
         new Link(LINK, mtu.getAsInt() - OVERHEAD_BYTES, Optional.empty(), Optional.empty())));
     address.ifPresent(own -> wanted.add(new LinkAddress(LINK, own, 32)));
-    wanted.add(new Route(Route.MAIN, EVERYWHERE, Optional.empty(), LINK, large ? INTERNET_MTU - OVERHEAD_BYTES : 0));
+    wanted.add(new Route(Route.MAIN, DEFAULT_ROUTE, Optional.empty(), LINK, large ? INTERNET_MTU - OVERHEAD_BYTES : 0));
     if (large) {
       plan.neighbours().forEach(other -> wanted.add(new Route(Route.MAIN, new Subnet(other, 32), Optional.empty(), LINK)));
     }
-    Set<KernelObject> there = place.read();
-    place.change(there.stream().filter(object -> object instanceof LinkAddress || object instanceof Route)
+    Set<KernelObject> actual = place.read();
+    place.change(actual.stream().filter(object -> object instanceof LinkAddress || object instanceof Route)
         .filter(object -> !wanted.contains(object)).toList(),
-        wanted.stream().filter(object -> there.stream().noneMatch(has -> isAsWanted(has, object))).toList());
+        wanted.stream().filter(object -> actual.stream().noneMatch(has -> isAsWanted(has, object))).toList());
     uplink = address.map(own -> new Uplink(place, new Underlay(own, mtu.getAsInt(), OVERHEAD_BYTES)));
   }
 
-  private static boolean isAsWanted(KernelObject there, KernelObject wanted) {
-    return there.equals(wanted)
-        || there instanceof Link has && wanted instanceof Link link && has.name().equals(link.name()) && has.mtu() == link.mtu();
+  private static boolean isAsWanted(KernelObject actual, KernelObject wanted) {
+    return actual.equals(wanted)
+        || actual instanceof Link has && wanted instanceof Link link && has.name().equals(link.name()) && has.mtu() == link.mtu();
   }
 
   /**
@@ -184,7 +184,7 @@ public final class NodeTunnel implements AutoCloseable {
     if (given.isPresent() && !given.equals(address)) {
       address = given;
       if (peers.isPresent()) {
-        settle();
+        configureLink();
       }
     }
     ByteString refused = known.getDescription().getTunnel().getPublicKey();
@@ -209,7 +209,7 @@ public final class NodeTunnel implements AutoCloseable {
       }
       plan = latestPlan;
       if (mtu.getAsInt() > INTERNET_MTU) {
-        settle();
+        configureLink();
       }
     }
   }
@@ -231,8 +231,8 @@ public final class NodeTunnel implements AutoCloseable {
     try {
       inside.orElseThrow().links();
       repaired = peers.get().repair(environment.now());
-      lookForAnswers();
-    } catch (KernelRefusal gone) {
+      checkReachability();
+    } catch (KernelException gone) {
       log.warn("recreating the unresponsive WireGuard interface: {}", gone.getMessage());
       open();
     }
@@ -240,12 +240,12 @@ public final class NodeTunnel implements AutoCloseable {
     return repaired;
   }
 
-  private void lookForAnswers() {
+  private void checkReachability() {
     // Peers respond only while they accept this node's key.
     if (peers.orElseThrow().device().publicKey().bytes().equals(plan.own().getTunnel().getPublicKey())) {
       Map<String, PeerStatus> found = peers.get().found();
       found.keySet().removeIf(id -> !state.isReady(id));
-      answers.look(Duration.ofNanos(environment.monotonicNanos()), found, peers.get().wanted(), relays());
+      reachability.check(Duration.ofNanos(environment.monotonicNanos()), found, peers.get().wanted(), relays());
     }
   }
 
@@ -263,7 +263,7 @@ public final class NodeTunnel implements AutoCloseable {
     }
     int repaired = watch();
     if (peers.isPresent()) {
-      settle();
+      configureLink();
     }
     ownAddresses = addresses(kernel.own().read());
     writeReport();
@@ -274,7 +274,7 @@ public final class NodeTunnel implements AutoCloseable {
     Optional<TunnelReport> now = peers.map(used -> TunnelReport.newBuilder()
         .setPublicKey(used.device().publicKey().bytes()).setPort(used.device().port())
         .setOutsideEndpoint(settings.outside().get()).addAllOwnAddresses(ownAddresses)
-        .addAllUnreachableNodeIds(answers.unreachable()).build());
+        .addAllUnreachableNodeIds(reachability.unreachable()).build());
     if (!now.equals(report)) {
       report = now;
       now.ifPresent(lastReport::write);

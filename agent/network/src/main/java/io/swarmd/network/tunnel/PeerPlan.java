@@ -93,7 +93,7 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
   private static final class Peers {
 
     private static final Pattern ENDPOINT = Pattern.compile("\\[?([^\\[\\]]+)]?:([0-9]{1,5})");
-    private static final int MOST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     private final NetworkNode own;
     private final List<NetworkNode> relays;
@@ -108,11 +108,11 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
       Set<IpAddress> address = IpAddress.parse(node.getTunnel().getAddress()).stream().collect(Collectors.toSet());
       Optional<InetSocketAddress> endpoint = endpoint(NodePath.endpoint(own.getTunnel(), node.getTunnel()));
       switch (NodePath.between(own, node, relays)) {
-        case NodePath.Direct direct -> put(node, new TunnelPeer(key, endpoint, mustCall(node.getTunnel()), address));
+        case NodePath.Direct direct -> put(node, new TunnelPeer(key, endpoint, mustInitiate(node.getTunnel()), address));
         case NodePath.Relayed relayed -> {
           relays.stream().filter(relay -> relay.getNodeId().equals(relayed.relayId()))
               .forEach(relay -> key(relay).ifPresent(its -> put(relay, new TunnelPeer(its, Optional.empty(), false, address))));
-          if (endpoint.isPresent() || !mustCall(node.getTunnel())) {
+          if (endpoint.isPresent() || !mustInitiate(node.getTunnel())) {
             // Without addresses it gets no traffic. Its replies show when the direct path works again.
             put(node, new TunnelPeer(key, endpoint, true, Set.of()));
           }
@@ -122,7 +122,7 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
     }
 
     /** Returns whether the peer cannot initiate, so that this node must keep the connection open. */
-    private boolean mustCall(TunnelEnd other) {
+    private boolean mustInitiate(TunnelEnd other) {
       return NodePath.endpoint(other, own.getTunnel()).isEmpty();
     }
 
@@ -137,7 +137,7 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
 
     private static Optional<InetSocketAddress> endpoint(String written) {
       Matcher parts = ENDPOINT.matcher(written);
-      return parts.matches() ? IpAddress.parse(parts.group(1)).filter(address -> Integer.parseInt(parts.group(2)) <= MOST_PORT)
+      return parts.matches() ? IpAddress.parse(parts.group(1)).filter(address -> Integer.parseInt(parts.group(2)) <= MAX_PORT)
           .map(address -> new InetSocketAddress(InetAddress.ofLiteral(address.toString()), Integer.parseInt(parts.group(2))))
           : Optional.empty();
     }

@@ -14,15 +14,15 @@ import java.util.TreeSet;
  */
 final class ReachabilityDetector {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(15);
 
   /**
    * For a peer that initiates the connection: its port may have just changed, which shows only when it sends again after 25 s.
    */
-  private static final Duration PATIENCE_WITH_CALLERS = Duration.ofSeconds(30);
+  private static final Duration INITIATOR_REPLY_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration FIRST_PROBATION = Duration.ofSeconds(30);
-  private static final Duration LONGEST_PROBATION = Duration.ofMinutes(10);
+  private static final Duration MAX_PROBATION = Duration.ofMinutes(10);
 
   /** A packet without data, which is not answered. */
   private static final int KEEP_ALIVE_BYTES = 32;
@@ -42,10 +42,10 @@ final class ReachabilityDetector {
    * @param settings their desired settings
    * @param relays the nodes that forward packets meanwhile. There is no probation while none of them responds
    */
-  void look(Duration now, Map<String, PeerStatus> found, Map<String, TunnelPeer> settings, Set<String> relays) {
+  void check(Duration now, Map<String, PeerStatus> found, Map<String, TunnelPeer> settings, Set<String> relays) {
     peers.keySet().retainAll(found.keySet());
     found.forEach((id, status) -> peers.computeIfAbsent(id, any -> new Peer())
-        .look(now, status, settings.get(id).endpoint().isPresent() ? PATIENCE : PATIENCE_WITH_CALLERS));
+        .check(now, status, settings.get(id).endpoint().isPresent() ? REPLY_TIMEOUT : INITIATOR_REPLY_TIMEOUT));
     if (unreachable().containsAll(relays)) {
       peers.values().forEach(peer -> peer.endProbation(now));
     }
@@ -64,8 +64,8 @@ final class ReachabilityDetector {
   private static final class Peer {
 
     private Optional<PeerStatus> before = Optional.empty();
-    private Optional<Duration> askedAt = Optional.empty();
-    private Optional<Duration> answeredAt = Optional.empty();
+    private Optional<Duration> sentAt = Optional.empty();
+    private Optional<Duration> repliedAt = Optional.empty();
     private boolean unreachable;
     /** While marked unreachable: when it started responding again. */
     private Optional<Duration> backSince = Optional.empty();
@@ -77,30 +77,30 @@ final class ReachabilityDetector {
       backSince = Optional.empty();
     }
 
-    void look(Duration now, PeerStatus status, Duration patience) {
+    void check(Duration now, PeerStatus status, Duration patience) {
       PeerStatus last = before.orElse(status);
       before = Optional.of(status);
       if (status.receivedBytes() > last.receivedBytes()) {
-        askedAt = Optional.empty();
-        answeredAt = Optional.of(now);
+        sentAt = Optional.empty();
+        repliedAt = Optional.of(now);
         backSince = backSince.or(() -> Optional.of(now));
       } else if (status.sentBytes() - last.sentBytes() > KEEP_ALIVE_BYTES) {
-        askedAt = askedAt.or(() -> Optional.of(now));
+        sentAt = sentAt.or(() -> Optional.of(now));
       }
-      boolean silent = isOver(askedAt, patience, now);
+      boolean silent = hasElapsed(sentAt, patience, now);
       if (unreachable) {
         probe(now, silent);
       } else if (silent) {
-        probation = isOver(recoveredAt, LONGEST_PROBATION, now) || recoveredAt.isEmpty() ? FIRST_PROBATION : doubled();
+        probation = hasElapsed(recoveredAt, MAX_PROBATION, now) || recoveredAt.isEmpty() ? FIRST_PROBATION : doubled();
         fall();
       }
     }
 
     /** Marks a node reachable once it has responded throughout its probation. Both ends send every 25 s meanwhile. */
     private void probe(Duration now, boolean silent) {
-      if (silent || isOver(answeredAt, PATIENCE_WITH_CALLERS, now)) {
+      if (silent || hasElapsed(repliedAt, INITIATOR_REPLY_TIMEOUT, now)) {
         backSince = Optional.empty();
-      } else if (isOver(backSince, probation, now)) {
+      } else if (hasElapsed(backSince, probation, now)) {
         endProbation(now);
       }
     }
@@ -114,10 +114,10 @@ final class ReachabilityDetector {
 
     private Duration doubled() {
       Duration longer = probation.multipliedBy(2);
-      return longer.compareTo(LONGEST_PROBATION) < 0 ? longer : LONGEST_PROBATION;
+      return longer.compareTo(MAX_PROBATION) < 0 ? longer : MAX_PROBATION;
     }
 
-    private static boolean isOver(Optional<Duration> since, Duration time, Duration now) {
+    private static boolean hasElapsed(Optional<Duration> since, Duration time, Duration now) {
       return since.filter(begin -> now.minus(begin).compareTo(time) >= 0).isPresent();
     }
   }

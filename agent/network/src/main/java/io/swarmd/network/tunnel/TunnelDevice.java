@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The WireGuard interface of this node. Only the interface has the private key. Its packets to other nodes leave through the
  * node's own network namespace, while the interface itself is in another. Methods block and throw
- * {@link io.swarmd.network.kernel.KernelRefusal}. Not thread-safe.
+ * {@link io.swarmd.network.kernel.KernelException}. Not thread-safe.
  */
 public interface TunnelDevice extends AutoCloseable {
 

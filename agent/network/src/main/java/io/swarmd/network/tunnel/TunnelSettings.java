@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 public record TunnelSettings(Optional<WireGuard> wireGuard, String missing, int port, Supplier<String> outside, Path lastReport) {
 
   /** WireGuard's conventional port. */
-  public static final int USUAL_PORT = 51_820;
+  public static final int DEFAULT_PORT = 51_820;
 
   public TunnelSettings(WireGuard wireGuard, int port, Supplier<String> outside, Path lastReport) {
     this(Optional.of(wireGuard), "", port, outside, lastReport);
@@ -24,6 +24,6 @@ public record TunnelSettings(Optional<WireGuard> wireGuard, String missing, int 
 
   /** Returns the settings of a node without a tunnel. */
   public static TunnelSettings none(String reason) {
-    return new TunnelSettings(Optional.empty(), reason, USUAL_PORT, () -> "", Path.of(""));
+    return new TunnelSettings(Optional.empty(), reason, DEFAULT_PORT, () -> "", Path.of(""));
   }
 }

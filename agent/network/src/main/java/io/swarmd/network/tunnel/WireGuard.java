@@ -14,7 +14,7 @@ public interface WireGuard {
    *
    * @param own the node's namespace
    * @param inside the namespace for the interface
-   * @throws io.swarmd.network.kernel.KernelRefusal with a message for users, for example when the port is in use
+   * @throws io.swarmd.network.kernel.KernelException with a message for users, for example when the port is in use
    */
   TunnelDevice open(NetworkNamespace own, NetworkNamespace inside, String link, int port);
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class Backends {
 
   /** A service in one network. */
-  private record Place(String networkId, String serviceId) {}
+  private record ServiceKey(String networkId, String serviceId) {}
 
   /**
    * The effect of one update.
@@ -38,7 +38,7 @@ final class Backends {
       Set<IpAddress> virtual, Map<IpAddress, List<IpAddress>> before, Set<IpAddress> leaving, Set<IpAddress> gone) {}
 
   private final Set<String> networkIds;
-  private final Map<Place, Map<String, List<IpAddress>>> tasks = new HashMap<>();
+  private final Map<ServiceKey, Map<String, List<IpAddress>>> tasks = new HashMap<>();
   private final Map<IpAddress, List<IpAddress>> serving = new HashMap<>();
   /** The number of tasks on ready nodes per address. For a moment, two tasks may have the same one. */
   private final Map<IpAddress, Integer> present = new HashMap<>();
@@ -57,7 +57,7 @@ final class Backends {
   }
 
   Change update(ClusterNetworks next) {
-    Set<Place> touched = new HashSet<>();
+    Set<ServiceKey> touched = new HashSet<>();
     Set<IpAddress> left = new HashSet<>();
     Set<String> moved = nodesThatChanged(next);
     for (String id : networkIds) {
@@ -71,7 +71,7 @@ final class Backends {
         is.ifPresent(task -> put(next, task, touched));
       });
       Differences.between(old.services(), now.services(), service -> false, (was, is) ->
-          touched.add(new Place(id, is.or(() -> was).orElseThrow().getServiceId())));
+          touched.add(new ServiceKey(id, is.or(() -> was).orElseThrow().getServiceId())));
     }
     Set<IpAddress> virtual = new HashSet<>();
     Map<IpAddress, List<IpAddress>> before = updateBackends(touched, next, virtual);
@@ -85,29 +85,29 @@ final class Backends {
         .filter(id -> state.isReady(id) != next.isReady(id)).collect(Collectors.toSet());
   }
 
-  private void remove(NetworkEndpoint task, Set<Place> touched, Set<IpAddress> left) {
+  private void remove(NetworkEndpoint task, Set<ServiceKey> touched, Set<IpAddress> left) {
     if (state.isReady(task.getNodeId())) {
       addresses(task).forEach(address -> {
         present.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
         left.add(address);
       });
     }
-    Place place = new Place(task.getNetworkId(), task.getServiceId());
-    if (tasks.getOrDefault(place, Map.of()).containsKey(task.getTaskId())) {
-      tasks.get(place).remove(task.getTaskId());
-      tasks.remove(place, Map.of());
-      touched.add(place);
+    ServiceKey serviceKey = new ServiceKey(task.getNetworkId(), task.getServiceId());
+    if (tasks.getOrDefault(serviceKey, Map.of()).containsKey(task.getTaskId())) {
+      tasks.get(serviceKey).remove(task.getTaskId());
+      tasks.remove(serviceKey, Map.of());
+      touched.add(serviceKey);
     }
   }
 
-  private void put(ClusterNetworks next, NetworkEndpoint task, Set<Place> touched) {
+  private void put(ClusterNetworks next, NetworkEndpoint task, Set<ServiceKey> touched) {
     if (next.isReady(task.getNodeId())) {
       List<IpAddress> addresses = addresses(task);
       addresses.forEach(address -> present.merge(address, 1, Integer::sum));
       if (task.getServing()) {
-        Place place = new Place(task.getNetworkId(), task.getServiceId());
-        tasks.computeIfAbsent(place, any -> new HashMap<>()).put(task.getTaskId(), addresses);
-        touched.add(place);
+        ServiceKey serviceKey = new ServiceKey(task.getNetworkId(), task.getServiceId());
+        tasks.computeIfAbsent(serviceKey, any -> new HashMap<>()).put(task.getTaskId(), addresses);
+        touched.add(serviceKey);
       }
     }
   }
@@ -120,14 +120,14 @@ final class Backends {
    * Updates the backends of changed services. All old ones are removed first, because an address may have moved from one service
    * to another.
    */
-  private Map<IpAddress, List<IpAddress>> updateBackends(Set<Place> touched, ClusterNetworks next, Set<IpAddress> virtual) {
+  private Map<IpAddress, List<IpAddress>> updateBackends(Set<ServiceKey> touched, ClusterNetworks next, Set<IpAddress> virtual) {
     Map<IpAddress, List<IpAddress>> before = new HashMap<>();
-    touched.forEach(place -> virtual(state, place).filter(serving::containsKey)
+    touched.forEach(serviceKey -> virtual(state, serviceKey).filter(serving::containsKey)
         .forEach(address -> before.put(address, serving.remove(address))));
-    touched.forEach(place -> {
-      List<IpAddress> all = tasks.getOrDefault(place, Map.of()).values().stream().flatMap(List::stream).toList();
-      virtual(next, place).forEach(address -> serving.put(address, sameFamily(address, all)));
-      virtual(next, place).forEach(virtual::add);
+    touched.forEach(serviceKey -> {
+      List<IpAddress> all = tasks.getOrDefault(serviceKey, Map.of()).values().stream().flatMap(List::stream).toList();
+      virtual(next, serviceKey).forEach(address -> serving.put(address, sameFamily(address, all)));
+      virtual(next, serviceKey).forEach(virtual::add);
     });
     virtual.addAll(before.keySet());
     virtual.removeIf(address -> serving.containsKey(address) && serving.get(address).equals(before.get(address)));
@@ -135,8 +135,8 @@ final class Backends {
     return before;
   }
 
-  private static Stream<IpAddress> virtual(ClusterNetworks networks, Place place) {
-    return Stream.ofNullable(networks.members(place.networkId()).services().get(place.serviceId()))
+  private static Stream<IpAddress> virtual(ClusterNetworks networks, ServiceKey serviceKey) {
+    return Stream.ofNullable(networks.members(serviceKey.networkId()).services().get(serviceKey.serviceId()))
         .flatMap(service -> service.getVirtualAddressesList().stream()).flatMap(text -> IpAddress.parse(text).stream());
   }
 

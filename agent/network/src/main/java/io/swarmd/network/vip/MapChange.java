@@ -15,7 +15,7 @@ import java.util.Set;
 final class MapChange {
 
   /** Limits a request so that it fits into the socket's buffer. */
-  private static final int ENTRIES_OF_STEP = 3_000;
+  private static final int MAX_ENTRIES_PER_REQUEST = 3_000;
 
   private record Part(List<MapEntry> removed, List<MapEntry> put) {
     Part() {
@@ -52,7 +52,7 @@ final class MapChange {
   void write(NetworkNamespace namespace, boolean ipv4) {
     Part step = new Part();
     for (Part part : parts.values()) {
-      if (step.size() > 0 && step.size() + part.size() > ENTRIES_OF_STEP) {
+      if (step.size() > 0 && step.size() + part.size() > MAX_ENTRIES_PER_REQUEST) {
         namespace.changeMaps(VipRules.TABLE, ipv4, step.removed(), step.put());
         step = new Part();
       }

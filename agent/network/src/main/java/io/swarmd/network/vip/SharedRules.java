@@ -74,7 +74,7 @@ final class SharedRules {
       if (task.isCertain()) {
         task.write(changes, most);
       } else {
-        task.replaceEntries(wanted, mostBackends());
+        task.replaceEntries(wanted, maxBackends());
       }
     });
     Set<IpAddress> spent = new HashSet<>(change.leaving());
@@ -102,7 +102,7 @@ final class SharedRules {
         entries(backends.serving().keySet(), backends.serving(), ipv4)));
   }
 
-  private int mostBackends() {
+  private int maxBackends() {
     return backends.serving().values().stream().mapToInt(List::size).max().orElse(0);
   }
 
@@ -114,9 +114,9 @@ final class SharedRules {
       } catch (NamespaceGone ended) {
         // The container has ended. Its task is removed as soon as this node learns of it.
         task.markUncertain();
-      } catch (RuntimeException refusal) {
+      } catch (RuntimeException rejection) {
         task.markUncertain();
-        log.warn("virtual IPs of task {} are not up to date: {}", taskId, refusal.getMessage());
+        log.warn("virtual IPs of task {} are not up to date: {}", taskId, rejection.getMessage());
       }
     });
   }
@@ -129,7 +129,7 @@ final class SharedRules {
       boolean written = task.isCertain();
       if (!task.isAsWritten(wanted)) {
         mended[0] += written ? 1 : 0;
-        task.replaceEntries(wanted, mostBackends());
+        task.replaceEntries(wanted, maxBackends());
       }
     });
     return mended[0];

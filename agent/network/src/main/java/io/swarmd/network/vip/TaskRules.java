@@ -1,7 +1,7 @@
 package io.swarmd.network.vip;
 
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.MapEntry;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.rules.Listing;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class TaskRules {
 
   /** Few services have more backends. Rules for more are added when a service needs them. */
-  private static final int USUAL_BACKENDS = 10;
+  private static final int DEFAULT_BACKENDS = 10;
 
   private final NetworkNamespace namespace;
   /** Whether the rules in the namespace are known. */
@@ -27,7 +27,7 @@ final class TaskRules {
   private boolean connectionsChecked;
   private int foreignChanges;
   /** The largest number of backends that the rules support. */
-  private int most = USUAL_BACKENDS;
+  private int maxBackends = DEFAULT_BACKENDS;
 
   TaskRules(NetworkNamespace namespace) {
     this.namespace = namespace;
@@ -51,16 +51,16 @@ final class TaskRules {
    * @param backends the most backends that any service has afterwards
    */
   void write(Map<Boolean, MapChange> changes, int backends) {
-    if (backends > most) {
+    if (backends > maxBackends) {
       writeChains(changes.keySet(), backends);
     }
     changes.forEach((ipv4, change) -> change.write(namespace, ipv4));
   }
 
   private void writeChains(Collection<Boolean> families, int backends) {
-    int next = Math.max(most, backends);
-    namespace.filter(families.stream().map(ipv4 -> VipRules.written(VipRules.table(ipv4, next))).collect(Collectors.joining()));
-    most = next;
+    int next = Math.max(maxBackends, backends);
+    namespace.filter(families.stream().map(ipv4 -> VipRules.commands(VipRules.table(ipv4, next))).collect(Collectors.joining()));
+    maxBackends = next;
   }
 
   /** Replaces the entries with these, by address family. Correct entries stay in place, so traffic is not interrupted. */
@@ -68,7 +68,7 @@ final class TaskRules {
     foreignChanges = namespace.foreignChanges();
     try {
       writeChains(wanted.keySet(), backends);
-    } catch (KernelRefusal other) {
+    } catch (KernelException other) {
       // Another program created a table with this name and different maps.
       wanted.keySet().stream().map(ipv4 -> "table " + (ipv4 ? "ip " : "ip6 ") + VipRules.TABLE + "\n")
           .forEach(table -> namespace.filter(table + "delete " + table));
@@ -102,8 +102,8 @@ final class TaskRules {
     int foreign = namespace.foreignChanges();
     if (certain && foreign != foreignChanges) {
       certain = wanted.entrySet().stream().allMatch(family -> {
-        RuleTable table = VipRules.table(family.getKey(), most);
-        return Listing.showsChains(table, namespace.listTable(table.family(), VipRules.TABLE))
+        RuleTable table = VipRules.table(family.getKey(), maxBackends);
+        return Listing.matchesChains(table, namespace.listTable(table.family(), VipRules.TABLE))
             && missing(family.getKey(), family.getValue()).isEmpty();
       });
       foreignChanges = foreign;
@@ -115,15 +115,15 @@ final class TaskRules {
    * Resets flows and connections to addresses that have changed. A steady one-way stream of datagrams would otherwise go to a
    * removed backend forever. Open TCP connections may finish, and are cut only when their backend no longer exists.
    *
-   * @param spent the addresses that should get no more datagrams
+   * @param retired the addresses that should get no more datagrams
    * @param gone the addresses without a task since the last update
    * @param lost selects those of the given addresses that no longer have a task
    */
-  void resetConnections(Set<IpAddress> spent, Set<IpAddress> gone, Function<Set<IpAddress>, Set<IpAddress>> lost) {
-    if (!spent.isEmpty()) {
-      namespace.forgetDatagrams(spent);
+  void resetConnections(Set<IpAddress> retired, Set<IpAddress> gone, Function<Set<IpAddress>, Set<IpAddress>> lost) {
+    if (!retired.isEmpty()) {
+      namespace.forgetDatagrams(retired);
     }
-    Set<IpAddress> ended = connectionsChecked ? gone : lost.apply(namespace.partners());
+    Set<IpAddress> ended = connectionsChecked ? gone : lost.apply(namespace.trackedDestinations());
     if (!ended.isEmpty()) {
       namespace.endConnections(ended);
     }

@@ -42,13 +42,13 @@ final class VipRules {
   /**
    * Returns the table of one address family without map entries.
    *
-   * @param most the largest number of backends to support
+   * @param maxBackends the largest number of backends to support
    */
-  static RuleTable table(boolean ipv4, int most) {
+  static RuleTable table(boolean ipv4, int maxBackends) {
     String family = family(ipv4);
     Dispatch none = new Dispatch(ipv4 ? "ipv4_addr" : "ipv6_addr", Map.of());
     Map<String, Chain> chains = new HashMap<>();
-    IntStream.rangeClosed(1, most).forEach(count -> chains.put(oneOf(count), Chain.of(
+    IntStream.rangeClosed(1, maxBackends).forEach(count -> chains.put(oneOf(count), Chain.of(
         "dnat to " + family + " daddr . numgen random mod " + count + " map @" + BACKENDS)));
     chains.put(REFUSE, Chain.of(
         "meta l4proto udp notrack return",
@@ -68,7 +68,7 @@ final class VipRules {
   }
 
   /** Returns the commands that create the table or bring it up to date. Map entries stay. */
-  static String written(RuleTable table) {
+  static String commands(RuleTable table) {
     Map<String, Chain> empty = new HashMap<>();
     table.chains().forEach((name, chain) -> empty.put(name, new Chain(chain.hook(), List.of())));
     RuleTable frame = new RuleTable(table.family(), TABLE, table.dispatches(), empty);

@@ -34,7 +34,7 @@ public final class VirtualIps {
   }
 
   /** Writes the rules of a task now, if managers have sent the network state. */
-  public void bring(String taskId) {
+  public void writeRules(String taskId) {
     byNetworks.values().stream().filter(rules -> rules.has(taskId)).forEach(this::write);
   }
 
@@ -54,7 +54,7 @@ public final class VirtualIps {
   }
 
   /** Writes the changes since the previous state. */
-  public void take(ClusterNetworks latest) {
+  public void update(ClusterNetworks latest) {
     ClusterNetworks before = state;
     state = latest;
     boolean sameNodes = ready(before).equals(ready(latest));

@@ -52,7 +52,7 @@ final class FakeFilter {
       for (String line : text.lines().toList()) {
         Matcher command = COMMAND.matcher(line);
         if (!command.matches()) {
-          throw new KernelRefusal("syntax error: " + line, 0);
+          throw new KernelException("syntax error: " + line, 0);
         }
         if (command.group(6) != null) {
           open = command.group(6);
@@ -64,7 +64,7 @@ final class FakeFilter {
         }
       }
       texts.add(text);
-    } catch (KernelRefusal refusal) {
+    } catch (KernelException refusal) {
       tables = before;
       throw refusal;
     }
@@ -79,44 +79,44 @@ final class FakeFilter {
   }
 
   private void run(String line, Matcher command) {
-    Table table = there(tables, command.group(3), line);
+    Table table = requirePresent(tables, command.group(3), line);
     String name = command.group(4);
     String rest = command.group(5);
     switch (command.group(1) + " " + command.group(2)) {
       case "delete table" -> tables.remove(command.group(3));
-      case "flush chain" -> there(table.chains(), name, line).clear();
+      case "flush chain" -> requirePresent(table.chains(), name, line).clear();
       case "delete chain" -> {
         boolean isUsed = table.maps().values().stream().anyMatch(map -> map.containsValue("goto " + name));
-        if (isUsed || !there(table.chains(), name, line).isEmpty()) {
-          throw new KernelRefusal("Device or resource busy: " + line, 16);
+        if (isUsed || !requirePresent(table.chains(), name, line).isEmpty()) {
+          throw new KernelException("Device or resource busy: " + line, 16);
         }
         table.chains().remove(name);
       }
       case "delete map" -> table.maps().remove(name);
-      case "add rule" -> there(table.chains(), name, line).add(rest);
+      case "add rule" -> requirePresent(table.chains(), name, line).add(rest);
       case "add element" -> {
         String[] entry = rest.substring(2, rest.length() - 2).split(" : ");
-        there(table.chains(), entry[1].substring("goto ".length()), line);
-        there(table.maps(), name, line).put(entry[0], entry[1]);
+        requirePresent(table.chains(), entry[1].substring("goto ".length()), line);
+        requirePresent(table.maps(), name, line).put(entry[0], entry[1]);
       }
       case "delete element" -> {
-        there(there(table.maps(), name, line), rest.substring(2, rest.length() - 2), line);
+        requirePresent(requirePresent(table.maps(), name, line), rest.substring(2, rest.length() - 2), line);
         table.maps().get(name).remove(rest.substring(2, rest.length() - 2));
       }
-      default -> throw new KernelRefusal("syntax error: " + line, 0);
+      default -> throw new KernelException("syntax error: " + line, 0);
     }
   }
 
   /** Changes map entries directly, without nft commands. */
   void change(String name, List<MapEntry> removed, List<MapEntry> put) {
-    Table table = there(tables, name, name).copy();
-    removed.forEach(entry -> there(there(table.maps(), entry.map(), name), key(entry), entry.toString()));
+    Table table = requirePresent(tables, name, name).copy();
+    removed.forEach(entry -> requirePresent(requirePresent(table.maps(), entry.map(), name), key(entry), entry.toString()));
     removed.forEach(entry -> table.maps().get(entry.map()).remove(key(entry)));
     put.forEach(entry -> {
       if (entry instanceof ToChain on) {
-        there(table.chains(), on.chain(), name);
+        requirePresent(table.chains(), on.chain(), name);
       }
-      there(table.maps(), entry.map(), name).put(key(entry), value(entry));
+      requirePresent(table.maps(), entry.map(), name).put(key(entry), value(entry));
     });
     tables.put(name, table);
   }
@@ -143,10 +143,10 @@ final class FakeFilter {
         : new ToTarget(map, address, Integer.parseInt(key[1]), IpAddress.parse(value).orElseThrow());
   }
 
-  private static <V> V there(Map<String, V> all, String name, String line) {
+  private static <V> V requirePresent(Map<String, V> all, String name, String line) {
     V found = all.get(name);
     if (found == null) {
-      throw new KernelRefusal("No such file or directory: " + line, NO_ENTRY);
+      throw new KernelException("No such file or directory: " + line, NO_ENTRY);
     }
     return found;
   }

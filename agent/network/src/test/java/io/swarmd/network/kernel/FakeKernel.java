@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 /** Network namespaces in memory. They return what was put, and reject what a real kernel rejects. */
 public final class FakeKernel implements Kernel {
 
-  private static final Path FOLDER = Path.of("/run/netns");
+  private static final Path DIRECTORY = Path.of("/run/netns");
 
   private final FakeNamespace own;
   private final Map<Path, FakeNamespace> others = new ConcurrentHashMap<>();
   private final Set<FakeNamespace> nameless = ConcurrentHashMap.newKeySet();
 
   @Override
-  public KernelCapabilities abilities() {
+  public KernelCapabilities capabilities() {
     return new KernelCapabilities(List.of());
   }
 
@@ -38,8 +38,8 @@ public final class FakeKernel implements Kernel {
 
   @Override
   public FakeNamespace create(String name, Map<String, String> settings) {
-    FakeNamespace namespace = others.computeIfAbsent(FOLDER.resolve(name), file -> new FakeNamespace(file, closed -> false));
-    namespace.setWhereKnown(settings);
+    FakeNamespace namespace = others.computeIfAbsent(DIRECTORY.resolve(name), file -> new FakeNamespace(file, closed -> false));
+    namespace.setIfSupported(settings);
     return namespace;
   }
 
@@ -49,18 +49,18 @@ public final class FakeKernel implements Kernel {
   }
 
   @Override
-  public FakeNamespace createNameless(Map<String, String> settings) {
+  public FakeNamespace createAnonymous(Map<String, String> settings) {
     FakeNamespace namespace = new FakeNamespace(Path.of("/in-memory/nameless"), nameless::remove);
-    namespace.setWhereKnown(settings);
+    namespace.setIfSupported(settings);
     nameless.add(namespace);
     return namespace;
   }
 
   @Override
   public void name(NetworkNamespace namespace, String name) {
-    Path file = FOLDER.resolve(name);
+    Path file = DIRECTORY.resolve(name);
     if (others.putIfAbsent(file, (FakeNamespace) namespace) != null) {
-      throw new KernelRefusal(file + " exists", 17);
+      throw new KernelException(file + " exists", 17);
     }
     ((FakeNamespace) namespace).moveTo(file);
     nameless.remove(namespace);
@@ -75,7 +75,7 @@ public final class FakeKernel implements Kernel {
   public FakeNamespace open(Path file) {
     FakeNamespace there = others.get(file);
     if (there == null) {
-      throw new KernelRefusal("cannot open " + file + ": No such file or directory", 2);
+      throw new KernelException("cannot open " + file + ": No such file or directory", 2);
     }
     return there;
   }
@@ -88,7 +88,7 @@ public final class FakeKernel implements Kernel {
 
   @Override
   public void delete(String name) {
-    FakeNamespace gone = others.remove(FOLDER.resolve(name));
+    FakeNamespace gone = others.remove(DIRECTORY.resolve(name));
     if (gone != null) {
       gone.vanish();
     }

@@ -97,7 +97,7 @@ public final class FakeNamespace implements NetworkNamespace {
   private void put(KernelObject object) {
     String name = FakeLink.nameIn(object);
     if (!name.isEmpty() && !links.containsKey(name)) {
-      throw new KernelRefusal("cannot put " + object + ": there is no interface " + name, NO_DEVICE);
+      throw new KernelException("cannot put " + object + ": there is no interface " + name, NO_DEVICE);
     }
     if (object instanceof Link link) {
       // Like Linux, which deletes neighbour entries when the interface's MAC address changes.
@@ -140,7 +140,8 @@ public final class FakeNamespace implements NetworkNamespace {
     List.copyOf(links.keySet()).forEach(this::removeLink);
   }
 
-  private synchronized void make(String name, int mtu, Optional<FakeNamespace> other, String otherName, Optional<Vxlan> vxlan) {
+  private synchronized void createLink(String name, int mtu, Optional<FakeNamespace> other, String otherName,
+      Optional<Vxlan> vxlan) {
     links.putIfAbsent(name, new FakeLink(new Link(name, mtu, Optional.of(new MacAddress(++lastMac)), Optional.empty()), false,
         other, otherName, vxlan));
   }
@@ -149,19 +150,19 @@ public final class FakeNamespace implements NetworkNamespace {
   public synchronized void rename(String link, String newName) {
     FakeLink made = links.remove(link);
     if (made == null) {
-      throw new KernelRefusal("there is no interface " + link, NO_DEVICE);
+      throw new KernelException("there is no interface " + link, NO_DEVICE);
     }
     links.put(newName, made.named(newName));
-    made.otherPlace().ifPresent(place -> place.otherEndIs(made.otherName(), newName));
+    made.otherPlace().ifPresent(place -> place.renamePeer(made.otherName(), newName));
   }
 
-  private synchronized void otherEndIs(String link, String name) {
+  private synchronized void renamePeer(String link, String name) {
     links.computeIfPresent(link, (same, made) -> made.withOtherNamed(name));
   }
 
   @Override
   public void addBridge(String name) {
-    make(name, 1500, Optional.empty(), "", Optional.empty());
+    createLink(name, 1500, Optional.empty(), "", Optional.empty());
   }
 
   @Override
@@ -171,8 +172,8 @@ public final class FakeNamespace implements NetworkNamespace {
     if (there == null || there.otherPlace().filter(place::equals).isEmpty() || !there.otherName().equals(otherName)) {
       removeLink(name);
       place.removeLink(otherName);
-      make(name, mtu, Optional.of(place), otherName, Optional.empty());
-      place.make(otherName, mtu, Optional.of(this), name, Optional.empty());
+      createLink(name, mtu, Optional.of(place), otherName, Optional.empty());
+      place.createLink(otherName, mtu, Optional.of(this), name, Optional.empty());
     }
   }
 
@@ -183,7 +184,7 @@ public final class FakeNamespace implements NetworkNamespace {
       return false;
     }
     place.removeLink(vxlan.name());
-    place.make(vxlan.name(), vxlan.mtu(), Optional.of(this), "", Optional.of(vxlan));
+    place.createLink(vxlan.name(), vxlan.mtu(), Optional.of(this), "", Optional.of(vxlan));
     return true;
   }
 
@@ -198,7 +199,7 @@ public final class FakeNamespace implements NetworkNamespace {
   }
 
   /** Changes rules like another program would. */
-  public synchronized void meddle(String rules) {
+  public synchronized void changeExternally(String rules) {
     filter.run(rules);
     foreignChanges++;
   }
@@ -240,7 +241,7 @@ public final class FakeNamespace implements NetworkNamespace {
   }
 
   @Override
-  public Set<IpAddress> partners() {
+  public Set<IpAddress> trackedDestinations() {
     return Set.of();
   }
 
@@ -266,12 +267,12 @@ public final class FakeNamespace implements NetworkNamespace {
   }
 
   @Override
-  public synchronized void setWhereKnown(Map<String, String> several) {
+  public synchronized void setIfSupported(Map<String, String> several) {
     settings.putAll(several);
   }
 
   @Override
-  public void reflect(String bridgePort) {}
+  public void enableHairpin(String bridgePort) {}
 
   @Override
   public void isolate(String bridgePort) {}

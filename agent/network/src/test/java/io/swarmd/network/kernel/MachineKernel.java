@@ -8,8 +8,8 @@ import java.util.Set;
 public record MachineKernel(NetworkNamespace own, Kernel kernel) implements Kernel {
 
   @Override
-  public KernelCapabilities abilities() {
-    return kernel.abilities();
+  public KernelCapabilities capabilities() {
+    return kernel.capabilities();
   }
 
   @Override
@@ -18,8 +18,8 @@ public record MachineKernel(NetworkNamespace own, Kernel kernel) implements Kern
   }
 
   @Override
-  public NetworkNamespace createNameless(Map<String, String> settings) {
-    return kernel.createNameless(settings);
+  public NetworkNamespace createAnonymous(Map<String, String> settings) {
+    return kernel.createAnonymous(settings);
   }
 
   @Override

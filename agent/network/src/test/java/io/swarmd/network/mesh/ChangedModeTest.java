@@ -50,7 +50,7 @@ class ChangedModeTest extends MeshMachines {
   }
 
   @Test
-  void theNewTaskGetsThePortWhileOldOnesAnswerCallersOfOtherNodes() throws IOException {
+  void newTaskGetsPortWhileOldTasksServeOtherNodes() throws IOException {
     deploy(PublishMode.INGRESS);
     apply(BEFORE);
     LocalTask next = start(first, "new1", PublishMode.HOST, 8080);
@@ -72,7 +72,7 @@ class ChangedModeTest extends MeshMachines {
   }
 
   @Test
-  void backToEveryNodeTheNewTaskAnswersOnceTheOldOneHasLeft() throws IOException {
+  void switchToIngressTakesEffectAfterOldTaskStops() throws IOException {
     deploy(PublishMode.HOST);
     for (Machine machine : List.of(first, second)) {
       LocalTask old = machine.tasks().getFirst();
@@ -91,7 +91,7 @@ class ChangedModeTest extends MeshMachines {
   }
 
   @Test
-  void anotherServiceIsStillRefused() throws IOException {
+  void stillRejectsAnotherService() throws IOException {
     deploy(PublishMode.INGRESS);
     apply(BEFORE);
     LocalTask next = start(first, "other", PublishMode.HOST, 8080);
@@ -108,7 +108,7 @@ class ChangedModeTest extends MeshMachines {
     apply(BEFORE);
     LocalTask container = Samples.task("new1", true, PublishMode.HOST, 8080);
 
-    first.mesh().makeWay(container.task());
+    first.mesh().freePortsFor(container.task());
     ServerSocketChannel engine = first.kernel().own().listen(new InetSocketAddress("::", 8080));
     open.add(engine);
     Thread.ofVirtual().start(() -> greet(engine, "container"));

@@ -27,7 +27,7 @@ class ContainerGatewayTest extends MeshMachines {
   private static final OutsideLink BY_ENGINE = new OutsideLink("docker_gwbridge", List.of(address("172.18.0.3")));
 
   /** Creates a container as Engines do. Its program answers clients. */
-  private LocalTask contain(Machine machine, String id, int published) throws IOException {
+  private LocalTask createContainer(Machine machine, String id, int published) throws IOException {
     NetworkNamespace namespace = lan.task(id);
     open.add(namespace);
     namespace.set("ipv6/conf/all/disable_ipv6", "1");
@@ -52,7 +52,7 @@ class ContainerGatewayTest extends MeshMachines {
   void everyNodeAnswersByIpv6AndTheContainerSeesTheClient() throws IOException {
     Machine first = node(1);
     Machine second = node(2);
-    contain(second, "t1", 8080);
+    createContainer(second, "t1", 8080);
     ClusterNetworks state = networks(2, Map.of(2, 1));
     first.apply(state);
     second.apply(state);
@@ -63,10 +63,10 @@ class ContainerGatewayTest extends MeshMachines {
   }
 
   @Test
-  void containersReachNobodyElseByIt() throws IOException {
+  void containersStayIsolated() throws IOException {
     Machine machine = node(1);
-    IpAddress one = ipv6(contain(machine, "t1", 8080));
-    IpAddress other = ipv6(contain(machine, "t2", 8081));
+    IpAddress one = ipv6(createContainer(machine, "t1", 8080));
+    IpAddress other = ipv6(createContainer(machine, "t2", 8081));
     machine.apply(networks(1, Map.of(1, 1)));
     ServerSocketChannel world = client.listen(new InetSocketAddress("::", 7070));
     open.add(world);
@@ -83,7 +83,7 @@ class ContainerGatewayTest extends MeshMachines {
   @Test
   void itIsAddedOnceForEachStartAndEndsWithTheContainer() throws Exception {
     Machine machine = node(1);
-    LocalTask task = contain(machine, "t1", 8080);
+    LocalTask task = createContainer(machine, "t1", 8080);
     try (NetworkNamespace again = lan.task("t1")) {
       assertThat(machine.gateway().complete(again, task.task(), BY_ENGINE)).isEqualTo(task.outside());
     }
@@ -95,11 +95,11 @@ class ContainerGatewayTest extends MeshMachines {
 
     await().untilAsserted(() -> assertThat(machine.kernel().own().links()).extracting(Link::name)
         .noneMatch(name -> name.startsWith(ContainerGateway.PORT_PREFIX)));
-    assertThat(ipv6(contain(machine, "t1", 8080))).isEqualTo(ipv6(task));
+    assertThat(ipv6(createContainer(machine, "t1", 8080))).isEqualTo(ipv6(task));
   }
 
   @Test
-  void othersStayAsTheirEngineMadeThem() {
+  void otherContainersAreUnchanged() {
     Machine machine = node(1);
     NetworkNamespace container = lan.task("t1");
     LocalTask published = Samples.task("t1", true, PublishMode.INGRESS, 8080);
@@ -113,9 +113,9 @@ class ContainerGatewayTest extends MeshMachines {
   }
 
   @Test
-  void itIsMadeAnewWhenTheEngineHasSwitchedIpv6Off() throws IOException {
+  void recreatesLinkAfterEngineDisablesIpv6() throws IOException {
     Machine machine = node(1);
-    LocalTask task = contain(machine, "t1", 8080);
+    LocalTask task = createContainer(machine, "t1", 8080);
     NetworkNamespace container = lan.task("t1");
     container.set("ipv6/conf/all/disable_ipv6", "1");
 

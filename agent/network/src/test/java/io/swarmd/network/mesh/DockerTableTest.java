@@ -29,7 +29,7 @@ class DockerTableTest extends MeshMachines {
   }
 
   @Test
-  void publishedPortsAnswerAllTheSameAlsoAfterItStartedAgain() throws IOException {
+  void publishedPortsWorkAcrossEngineRestart() throws IOException {
     Machine entry = node(1);
     Machine target = node(2);
     startEngine(entry.kernel().own());

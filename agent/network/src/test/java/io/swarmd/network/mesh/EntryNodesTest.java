@@ -1,7 +1,7 @@
 package io.swarmd.network.mesh;
 
 import static io.swarmd.network.mesh.Samples.networks;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.PortConfig;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class EntryNodesTest extends MeshMachines {
 
   private static final int PORT = 8080;
-  private static final int ANSWER_MILLIS = PATIENCE_SECONDS * 1000;
+  private static final int RESPONSE_TIMEOUT_MILLIS = WAIT_TIMEOUT_SECONDS * 1000;
 
   /** Publishes the port for UDP too. */
   private static ClusterNetworks withDatagrams(ClusterNetworks state) {
@@ -68,7 +68,7 @@ class EntryNodesTest extends MeshMachines {
   private String send(String address) throws IOException {
     InetSocketAddress any = new InetSocketAddress(address.contains(":") ? "::" : "0.0.0.0", 0);
     try (DatagramChannel channel = client.datagram(any); DatagramSocket socket = channel.socket()) {
-      socket.setSoTimeout(ANSWER_MILLIS);
+      socket.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
       socket.send(new DatagramPacket(new byte[1], 1, InetAddress.getByName(address), PORT));
       DatagramPacket answer = new DatagramPacket(new byte[100], 100);
       socket.receive(answer);
@@ -78,7 +78,7 @@ class EntryNodesTest extends MeshMachines {
 
   @Test
   @Tag("data-plane-9")
-  void theTaskSeesTheClientWhicheverWayItComes() throws IOException {
+  void preservesClientAddressThroughAnyEntryNode() throws IOException {
     Machine target = node(4);
     startBoth(target);
     List<Machine> entries = IntStream.rangeClosed(1, 3).mapToObj(this::node).toList();

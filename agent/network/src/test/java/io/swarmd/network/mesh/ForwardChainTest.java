@@ -63,18 +63,18 @@ class ForwardChainTest {
   }
 
   @Test
-  void aRefusalIsAnObstacleUntilTheRuleIsTaken() {
+  void reportsProblemUntilRuleIsAccepted() {
     chain("iptables FORWARD", "-P FORWARD DROP");
     refusing = true;
     rules.allow(BRIDGES);
-    assertThat(rules.obstacle()).isEqualTo("\"iptables -w -I FORWARD -i swarmd-ingress -j ACCEPT\" fails");
+    assertThat(rules.problem()).isEqualTo("\"iptables -w -I FORWARD -i swarmd-ingress -j ACCEPT\" fails");
     refusing = false;
     rules.repair().join();
-    assertThat(rules.obstacle()).isEmpty();
+    assertThat(rules.problem()).isEmpty();
   }
 
   @Test
-  void nobodyWaitsForAComparisonWhileIptablesIsLocked() {
+  void repairDoesNotBlockOnIptablesLock() {
     List<String> forward = chain("iptables FORWARD", "-P FORWARD DROP");
     rules.allow(BRIDGES);
     forward.removeLast();
@@ -89,7 +89,7 @@ class ForwardChainTest {
   }
 
   @Test
-  void aComparisonDoesNotBringErasedRulesBack() {
+  void repairDoesNotRestoreErasedRules() {
     List<String> forward = chain("iptables FORWARD", "-P FORWARD DROP");
     rules.allow(BRIDGES);
     rules.erase();

@@ -23,7 +23,7 @@ class GatewayBridgeTest extends MeshMachines {
   }
 
   @Test
-  void aTaskGetsAnotherWayOutWhereThatOfAFormerMachineIsLeft() throws IOException {
+  void replacesLinkToFormerHostNamespace() throws IOException {
     Machine former = node(1);
     LocalTask task = start(former, "t1", PublishMode.INGRESS, 8080);
     Machine now = node(2);
@@ -36,7 +36,7 @@ class GatewayBridgeTest extends MeshMachines {
   }
 
   @Test
-  void itsHardwareAddressStaysWhateverTasksComeAndGo() throws IOException {
+  void macAddressIsStable() throws IOException {
     Machine machine = node(1);
     start(machine, "first", PublishMode.INGRESS, 8080);
     Optional<MacAddress> before = address(machine);

@@ -1,8 +1,8 @@
 package io.swarmd.network.mesh;
 
 import static io.swarmd.network.mesh.Samples.address;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachment;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class MeshMachines {
 
   private static final int CLIENT = 100;
-  static final int CONNECT_MILLIS = PATIENCE_SECONDS * 1000;
+  static final int CONNECT_MILLIS = WAIT_TIMEOUT_SECONDS * 1000;
 
   Lan lan;
   NetworkNamespace client;
@@ -113,14 +113,14 @@ abstract class MeshMachines {
     InetSocketAddress any = new InetSocketAddress(address.contains(":") ? "::" : "0.0.0.0", 0);
     try (SocketChannel channel = from.stream(any)) {
       channel.socket().connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
-      return answer(channel);
+      return readResponse(channel);
     } catch (IOException refused) {
       return refused.getMessage();
     }
   }
 
   /** Reads everything until the task closes the connection. */
-  static String answer(SocketChannel channel) throws IOException {
+  static String readResponse(SocketChannel channel) throws IOException {
     ByteBuffer answer = ByteBuffer.allocate(200);
     int read;
     do {

@@ -26,7 +26,7 @@ class MeshRulesTest {
   }
 
   @Test
-  void whoComesByAnotherNodeIsSentToATaskOfThisOne() {
+  void forwardedConnectionGoesToLocalTask() {
     RuleTable table = PortRules.ingress(Family.IPV4, WEB, new PortTargets(
         List.of(target("172.18.0.5", 80, 1)), List.of(target("10.0.0.3", 8080, 3))), true, EVERYWHERE);
 
@@ -49,7 +49,7 @@ class MeshRulesTest {
   }
 
   @Test
-  void aPortOfOneNodeIsForNobodyWhoComesByAnother() {
+  void hostModePortIgnoresForwardedConnections() {
     HostPort port = new HostPort("t1", NAMES, 5353, EVERYWHERE, "swarmd-gw",
         List.of(target("172.31.0.2", 5353, 1), target("fd00::2", 5353, 1)));
     RuleTable table = PortRules.hostMode(Family.IPV4, port);
@@ -61,7 +61,7 @@ class MeshRulesTest {
   }
 
   @Test
-  void connectionsAreMarkedWithTheNodeTheyCameBy() {
+  void marksConnectionsWithEntryNode() {
     assertThat(common().chains().get("c_mark").rules()).contains(
         "iifname \"swarmd-ingress\" ct state new ct mark set ether saddr map { 02:42:0a:00:00:03 : "
             + 0x5d000003 + " }");

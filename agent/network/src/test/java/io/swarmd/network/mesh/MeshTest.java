@@ -93,7 +93,7 @@ class MeshTest extends MeshMachines {
 
   /** Answers must have the address of the node that the client connected to, not that of the task's node. */
   @Test
-  void aClientHearsOnlyFromTheNodeItCalled() throws Exception {
+  void repliesComeFromEntryNode() throws Exception {
     Machine entry = node(1);
     Machine target = node(2);
     startSilent(target, "t2", PublishMode.INGRESS, 8080);
@@ -118,7 +118,7 @@ class MeshTest extends MeshMachines {
   }
 
   @Test
-  void whatALateNodeSendsToOneWhoseTaskIsAboutToStopIsSentOn() throws IOException {
+  void forwardsAgainWhenLocalTaskIsStopping() throws IOException {
     Machine late = node(1);
     Machine between = node(2);
     Machine third = node(3);
@@ -132,7 +132,7 @@ class MeshTest extends MeshMachines {
   }
 
   @Test
-  void callersOnTheNodeItselfAreAnsweredToo() throws IOException {
+  void servesLocalClients() throws IOException {
     Machine first = node(1);
     Machine second = node(2);
     LocalTask here = start(first, "t1", PublishMode.INGRESS, 8080);
@@ -153,7 +153,7 @@ class MeshTest extends MeshMachines {
   }
 
   @Test
-  void callersByLoopbackAreRefusedWhereNobodyAnswers() throws IOException {
+  void rejectsLoopbackClientsWithoutBackend() throws IOException {
     Machine machine = node(1);
     NetworkNamespace own = machine.kernel().own();
     machine.apply(networks(1, Map.of()));
@@ -215,12 +215,12 @@ class MeshTest extends MeshMachines {
       calls.add(call);
     }
     for (SocketChannel call : calls) {
-      assertThat(answer(call)).isEqualTo("t3 192.0.2.100");
+      assertThat(readResponse(call)).isEqualTo("t3 192.0.2.100");
     }
   }
 
   @Test
-  void aProcessReachesTheWorldByItsNodesAddress() throws IOException {
+  void masqueradesOutboundProcessTraffic() throws IOException {
     Machine machine = node(1);
     start(machine, "t1", PublishMode.INGRESS, 8080);
     machine.apply(networks(1, Map.of(1, 1)));

@@ -40,7 +40,7 @@ class MeshUpkeepTest extends MeshMachines {
 
   @Test
   @Tag("data-plane-12")
-  void anotherProgramKeepsItsPortAndTheNodeSaysSo() throws IOException {
+  void reportsPortUsedByAnotherProgram() throws IOException {
     ListAppender<ILoggingEvent> said = new ListAppender<>();
     Logger logger = (Logger) LoggerFactory.getLogger(ReservedPorts.class);
     said.start();
@@ -63,7 +63,7 @@ class MeshUpkeepTest extends MeshMachines {
   }
 
   @Test
-  void aPortFromWhichAProgramCallsSomebodyAnswersAllTheSameAndIsHeldLater() throws IOException {
+  void publishesSourcePortAndReservesItLater() throws IOException {
     Machine machine = node(1);
     NetworkNamespace own = machine.kernel().own();
     start(machine, "t1", PublishMode.INGRESS, 8080);
@@ -82,7 +82,7 @@ class MeshUpkeepTest extends MeshMachines {
 
   @Test
   @Tag("data-plane-13")
-  void aPortOfOneNodeAnswersThereAloneAndIsGivenOnce() throws IOException {
+  void hostModePortIsLocalAndExclusive() throws IOException {
     Machine machine = node(1);
     Machine other = node(2);
     LocalTask task = start(machine, "t1", PublishMode.HOST, 9090);
@@ -116,7 +116,7 @@ class MeshUpkeepTest extends MeshMachines {
   }
 
   @Test
-  void whatAnEarlierDaemonWroteServesUntilTheNextKnowsAll() throws IOException {
+  void keepsInheritedRulesUntilStateIsComplete() throws IOException {
     Machine machine = node(1);
     start(machine, "t1", PublishMode.INGRESS, 8080);
     LocalTask own = start(machine, "t2", PublishMode.HOST, 9090);
@@ -166,7 +166,7 @@ class MeshUpkeepTest extends MeshMachines {
   }
 
   @Test
-  void rulesThatSomebodyDeletedComeBack() throws IOException {
+  void restoresDeletedRules() throws IOException {
     Machine machine = node(1);
     start(machine, "t1", PublishMode.INGRESS, 8080);
     machine.apply(networks(1, Map.of(1, 1)));
@@ -178,7 +178,7 @@ class MeshUpkeepTest extends MeshMachines {
   }
 
   @Test
-  void theWayOutOfTasksIsMendedWhenItsBridgeLostItsAddressOrIsGone() throws IOException {
+  void repairsGatewayBridgeAndItsAddress() throws IOException {
     Machine machine = node(1);
     start(machine, "t1", PublishMode.INGRESS, 8080);
     NetworkNamespace own = machine.kernel().own();

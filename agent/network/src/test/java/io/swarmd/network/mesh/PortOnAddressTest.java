@@ -31,7 +31,7 @@ class PortOnAddressTest extends MeshMachines {
   }
 
   @Test
-  void aPortOfEveryNodeIsOpenOnThatAddressOfEachAndClosedToOtherMachines() throws IOException {
+  void ingressPortListensOnlyOnGivenAddress() throws IOException {
     List<Machine> nodes = List.of(node(1), node(2));
     start(nodes.getFirst(), "t1", PublishMode.INGRESS, 8080);
     nodes.forEach(machine -> machine.apply(networks(2, "127.0.0.1")));
@@ -52,7 +52,7 @@ class PortOnAddressTest extends MeshMachines {
   @ParameterizedTest
   @CsvSource({"::1, ::1", "192.0.2.1, 192.0.2.1", "2001:db8::1, 2001:db8::1", "0.0.0.0, 127.0.0.1 192.0.2.1",
       "::, ::1 2001:db8::1"})
-  void callersAreAnsweredOnTheseAddressesAlone(String named, String open) throws IOException {
+  void servesOnlyListedAddresses(String named, String open) throws IOException {
     Machine machine = node(1);
     start(machine, "t1", PublishMode.INGRESS, 8080);
     machine.apply(networks(1, named));
@@ -67,7 +67,7 @@ class PortOnAddressTest extends MeshMachines {
   }
 
   @Test
-  void aPortOfOneNodeIsClosedToOtherMachinesToo() throws IOException {
+  void hostModePortIsClosedToOtherMachines() throws IOException {
     Machine machine = node(1);
     LocalTask started = start(machine, "t1", PublishMode.HOST, 8082);
     Task.Builder task = started.task().toBuilder();

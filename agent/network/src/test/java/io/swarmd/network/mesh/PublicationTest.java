@@ -33,7 +33,7 @@ class PublicationTest {
   }
 
   @Test
-  void otherNodesCountAsOftenAsTheyHaveTasks() {
+  void weightsNodesByTaskCount() {
     assertThat(seenByFirst(networks(3, Map.of(1, 5, 2, 3)), Family.IPV4)).containsEntry(WEB,
         new PortTargets(List.of(), List.of(new Target(address("198.18.0.2"), 8080, 3))));
   }
@@ -49,7 +49,7 @@ class PublicationTest {
   }
 
   @Test
-  void aTaskThatIsAboutToStopAndAPortOfOneNodeGetNothing() {
+  void excludesStoppingTasksAndHostModePorts() {
     Map<PortKey, PortTargets> targets = seenByFirst(networks(1, Map.of()), Family.IPV4,
         task("t1", false, PublishMode.INGRESS, 8080, "172.31.0.2"),
         task("t2", true, PublishMode.HOST, 9090, "172.31.0.3"));
@@ -59,7 +59,7 @@ class PublicationTest {
   }
 
   @Test
-  void whatOthersStillSendIsSentOnWhenTheLastTaskIsAboutToStop() {
+  void forwardsAgainWhenLastTaskIsStopping() {
     LocalTask leaving = task("t1", false, PublishMode.INGRESS, 8080, "172.31.0.2");
     LocalTask serving = task("t2", true, PublishMode.INGRESS, 8080, "172.31.0.3");
 
@@ -98,7 +98,7 @@ class PublicationTest {
 
   @Test
   @Tag("gossip-33")
-  void tasksOnDockerEnginesAreCalledThemselves() {
+  void targetsEngineTasksDirectly() {
     assertThat(seenByFirst(onEngine("", true), Family.IPV4).get(WEB).all())
         .containsExactly(new Target(address("198.19.0.77"), 8080, 1));
     assertThat(seenByFirst(onEngine("", true), Family.IPV6).get(WEB).all()).isEmpty();
@@ -107,7 +107,7 @@ class PublicationTest {
   }
 
   @Test
-  void aSilentNodeGetsNothing() {
+  void excludesUnresponsiveNode() {
     ClusterNetworks silent = networks(2, Map.of(2, 1)).after(NetworksMessage.newBuilder()
         .addChanges(NetworkChange.newBuilder().setNode(Samples.node(2, false))).build());
 

@@ -20,7 +20,7 @@ final class SteadySender implements AutoCloseable {
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
   private final DatagramChannel channel;
   private final InetSocketAddress target;
-  private volatile String lastAnswer = "";
+  private volatile String lastResponse = "";
   private final AtomicInteger sent = new AtomicInteger();
 
   SteadySender(NetworkNamespace from, String address, int port) throws IOException {
@@ -34,11 +34,11 @@ final class SteadySender implements AutoCloseable {
     try {
       ByteBuffer answer = ByteBuffer.allocate(100);
       while (channel.receive(answer.clear()) != null) {
-        lastAnswer = StandardCharsets.UTF_8.decode(answer.flip()).toString();
+        lastResponse = StandardCharsets.UTF_8.decode(answer.flip()).toString();
       }
       channel.send(ByteBuffer.wrap(new byte[] {1}), target);
     } catch (IOException refused) {
-      lastAnswer = refused.getMessage();
+      lastResponse = refused.getMessage();
     }
     sent.incrementAndGet();
   }
@@ -49,8 +49,8 @@ final class SteadySender implements AutoCloseable {
     Waits.await().until(() -> sent.get() > before + 2);
   }
 
-  String lastAnswer() {
-    return lastAnswer;
+  String lastResponse() {
+    return lastResponse;
   }
 
   @Override

@@ -40,20 +40,20 @@ class SteadySendersTest extends MeshMachines {
     open.add(senders.getLast());
   }
 
-  private LocalTask answer(Machine machine, String id, PublishMode mode) {
+  private LocalTask respond(Machine machine, String id, PublishMode mode) {
     Task.Builder published = Samples.task(id, true, mode, 8080).task().toBuilder();
     published.getEndpointBuilder().getPortsBuilder(0).setProtocol(Protocol.UDP);
     NetworkNamespace namespace = lan.task(id);
     OutsideLink outside = machine.gateway().attach(namespace, published.build());
     DatagramChannel socket = namespace.datagram(new InetSocketAddress("::", 80));
     open.add(socket);
-    Thread.ofPlatform().daemon().start(() -> answer(socket, id));
+    Thread.ofPlatform().daemon().start(() -> respond(socket, id));
     LocalTask task = new LocalTask(published.build(), outside, true);
     machine.tasks().add(task);
     return task;
   }
 
-  private static void answer(DatagramChannel socket, String id) {
+  private static void respond(DatagramChannel socket, String id) {
     ByteBuffer asked = ByteBuffer.allocate(10);
     try {
       while (true) {
@@ -64,8 +64,8 @@ class SteadySendersTest extends MeshMachines {
     }
   }
 
-  private void allHear(String id) {
-    await().untilAsserted(() -> assertThat(senders).allSatisfy(sender -> assertThat(sender.lastAnswer()).isEqualTo(id)));
+  private void assertAllReceive(String id) {
+    await().untilAsserted(() -> assertThat(senders).allSatisfy(sender -> assertThat(sender.lastResponse()).isEqualTo(id)));
   }
 
   private void end(Machine machine, String id) {
@@ -78,7 +78,7 @@ class SteadySendersTest extends MeshMachines {
   }
 
   @Test
-  void everySenderReachesWhoeverAnswersNow() throws IOException {
+  void flowsReachCurrentBackend() throws IOException {
     Machine first = node(1);
     Machine second = node(2);
     ClusterNetworks nothing = ClusterNetworks.NOTHING;
@@ -91,65 +91,65 @@ class SteadySendersTest extends MeshMachines {
     send(first.kernel().own(), "192.0.2.1");
     senders.forEach(SteadySender::awaitMore);
 
-    answer(first, "deployed", PublishMode.INGRESS);
+    respond(first, "deployed", PublishMode.INGRESS);
     update(served, first, second);
-    allHear("deployed");
+    assertAllReceive("deployed");
 
     end(first, "deployed");
     update(nothing, first, second);
     senders.forEach(SteadySender::awaitMore);
-    answer(first, "again", PublishMode.INGRESS);
+    respond(first, "again", PublishMode.INGRESS);
     update(served, first, second);
-    allHear("again");
+    assertAllReceive("again");
 
     end(first, "again");
     update(idle, first, second);
     senders.forEach(SteadySender::awaitMore);
-    answer(first, "scaled", PublishMode.INGRESS);
+    respond(first, "scaled", PublishMode.INGRESS);
     update(served, first, second);
-    allHear("scaled");
+    assertAllReceive("scaled");
   }
 
   @Test
-  void theyGoOnWhenTheDaemonStartsAgainAndFindATaskThatCameMeanwhile() throws IOException {
+  void flowsSurviveRestartAndReachNewTask() throws IOException {
     Machine first = node(1);
     Machine second = node(2);
     ClusterNetworks served = networks(Protocol.UDP, 2, Map.of(1, 1));
-    answer(first, "before", PublishMode.INGRESS);
+    respond(first, "before", PublishMode.INGRESS);
     update(served, first, second);
     send(client, "192.0.2.1");
     send(client, "192.0.2.2");
     send(client, "2001:db8::1");
-    allHear("before");
+    assertAllReceive("before");
 
     first.mesh().close();
     end(first, "before");
     first.kernel().own().filter("delete table ip swarmd_mesh\ndelete table ip6 swarmd_mesh\n" + FIREWALL);
     senders.forEach(SteadySender::awaitMore);
-    answer(first, "after", PublishMode.INGRESS);
+    respond(first, "after", PublishMode.INGRESS);
     Machine restarted = new Machine(1, first.kernel(), new Mesh(first.kernel()), first.gateway(), first.tasks());
     open.add(restarted.mesh());
     update(served, restarted);
-    allHear("after");
+    assertAllReceive("after");
   }
 
   @Test
-  void aPortOfOneNodeTakesThemOverToo() throws IOException {
+  void hostModePortRedirectsExistingFlows() throws IOException {
     Machine machine = node(1);
     machine.kernel().own().filter(FIREWALL);
     send(client, "192.0.2.1");
     send(client, "2001:db8::1");
     senders.forEach(SteadySender::awaitMore);
 
-    LocalTask task = answer(machine, "one", PublishMode.HOST);
+    LocalTask task = respond(machine, "one", PublishMode.HOST);
     machine.mesh().open(task.task(), task.outside());
-    allHear("one");
+    assertAllReceive("one");
 
     machine.mesh().close("one");
     end(machine, "one");
     senders.forEach(SteadySender::awaitMore);
-    LocalTask next = answer(machine, "two", PublishMode.HOST);
+    LocalTask next = respond(machine, "two", PublishMode.HOST);
     machine.mesh().open(next.task(), next.outside());
-    allHear("two");
+    assertAllReceive("two");
   }
 }

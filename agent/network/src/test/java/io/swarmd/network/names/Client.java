@@ -1,6 +1,6 @@
 package io.swarmd.network.names;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.testtools.Tools;
@@ -19,14 +19,14 @@ record Client(NetworkNamespace namespace, Path resolvConf) {
 
   /** Returns the output of {@code dig +short} in order. */
   List<String> dig(String... question) {
-    List<String> command = new ArrayList<>(List.of("dig", "+short", "+tries=1", "+timeout=" + PATIENCE_SECONDS));
+    List<String> command = new ArrayList<>(List.of("dig", "+short", "+tries=1", "+timeout=" + WAIT_TIMEOUT_SECONDS));
     command.addAll(List.of(question));
     return run(command).sorted();
   }
 
   /** Returns the full output of {@code dig}. */
   String digAll(String... question) {
-    List<String> command = new ArrayList<>(List.of("dig", "+tries=1", "+timeout=" + PATIENCE_SECONDS));
+    List<String> command = new ArrayList<>(List.of("dig", "+tries=1", "+timeout=" + WAIT_TIMEOUT_SECONDS));
     command.addAll(List.of(question));
     return run(command).output();
   }

@@ -17,20 +17,22 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("longer")
 class MemoryTest {
 
-  private static final ClusterNetworks OLD = Picture.of(Picture.network("front"));
-  private static final ClusterNetworks NEW = Picture.of(Picture.network("front"), Picture.node("n1", true),
-      Picture.service("front", List.of("web"), "10.0.1.2"), Picture.task("front", "web", List.of("web.1"), "10.0.1.9/24"));
+  private static final ClusterNetworks OLD = NetworkStateFixtures.of(NetworkStateFixtures.network("front"));
+  private static final ClusterNetworks NEW = NetworkStateFixtures.of(NetworkStateFixtures.network("front"),
+      NetworkStateFixtures.node("n1", true),
+      NetworkStateFixtures.service("front", List.of("web"), "10.0.1.2"),
+      NetworkStateFixtures.task("front", "web", List.of("web.1"), "10.0.1.9/24"));
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path file;
 
   @BeforeEach
   void choose() {
-    file = folder.resolve("new").resolve("names");
+    file = directory.resolve("new").resolve("names");
   }
 
   @Test
-  void recallsWhatWasToldLast() {
+  void restoresLatestState() {
     SavedNames memory = new SavedNames(file);
     assertThat(memory.load()).isEqualTo(ClusterNetworks.NOTHING);
     memory.save(OLD);
@@ -40,13 +42,13 @@ class MemoryTest {
   }
 
   @Test
-  void writesByItself() {
+  void writesInBackground() {
     new SavedNames(file).save(NEW);
     await().until(() -> new SavedNames(file).load().equals(NEW));
   }
 
   @Test
-  void forgetsWhatCannotBeRead() throws IOException {
+  void ignoresUnreadableFile() throws IOException {
     Files.createDirectories(file.getParent());
     Files.writeString(file, "damaged");
     assertThat(new SavedNames(file).load()).isEqualTo(ClusterNetworks.NOTHING);

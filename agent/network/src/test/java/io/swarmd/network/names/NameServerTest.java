@@ -1,11 +1,11 @@
 package io.swarmd.network.names;
 
-import static io.swarmd.network.names.Picture.network;
-import static io.swarmd.network.names.Picture.node;
-import static io.swarmd.network.names.Picture.overlay;
-import static io.swarmd.network.names.Picture.service;
-import static io.swarmd.network.names.Picture.task;
-import static io.swarmd.network.names.Picture.taskIn;
+import static io.swarmd.network.names.NetworkStateFixtures.network;
+import static io.swarmd.network.names.NetworkStateFixtures.node;
+import static io.swarmd.network.names.NetworkStateFixtures.overlay;
+import static io.swarmd.network.names.NetworkStateFixtures.service;
+import static io.swarmd.network.names.NetworkStateFixtures.task;
+import static io.swarmd.network.names.NetworkStateFixtures.taskIn;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,7 +51,7 @@ import org.xbill.DNS.Type;
 class NameServerTest {
 
   private static final Task TASK = taskIn("t", overlay("front", false));
-  private static final ClusterNetworks SHOP = Picture.of(Stream.concat(
+  private static final ClusterNetworks SHOP = NetworkStateFixtures.of(Stream.concat(
       Stream.of(network("front"), node("n1", true),
           service("front", List.of("web"), "10.0.1.2"), task("front", "web", List.of("web.1"), "10.0.1.9/24"),
           service("front", List.of("db"))),
@@ -63,7 +63,7 @@ class NameServerTest {
   @RegisterExtension
   private final Namespaces namespaces = Namespaces.withNftables();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private final Environment environment = new RealEnvironment();
   private OtherServer world;
@@ -88,8 +88,8 @@ class NameServerTest {
   }
 
   private NameServer silent() {
-    return new NameServer(environment, new ResolvConf(folder.resolve("none"), environment),
-        () -> List.of(world.address()), new SavedNames(folder.resolve("memory")));
+    return new NameServer(environment, new ResolvConf(directory.resolve("none"), environment),
+        () -> List.of(world.address()), new SavedNames(directory.resolve("memory")));
   }
 
   @AfterEach
@@ -100,15 +100,15 @@ class NameServerTest {
   }
 
   private Client client(NetworkNamespace in) throws IOException {
-    return new Client(in, Files.write(folder.resolve("resolv.conf"), server.resolvConf(TASK)));
+    return new Client(in, Files.write(directory.resolve("resolv.conf"), server.resolvConf(TASK)));
   }
 
-  private static <T> CompletableFuture<T> meanwhile(Supplier<T> work) {
+  private static <T> CompletableFuture<T> inBackground(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, task -> Thread.ofVirtual().start(task));
   }
 
   @Test
-  void answersOnTheAddressThatDockersContainersAsk() throws IOException {
+  void listensOnDockerResolverAddress() throws IOException {
     Client client = client(namespace);
 
     assertThat(client.dig("web")).containsExactly("10.0.1.2");
@@ -119,7 +119,7 @@ class NameServerTest {
   }
 
   @Test
-  void tellsAllOfManyAddresses() throws IOException {
+  void returnsAllOfManyAddresses() throws IOException {
     Client client = client(namespace);
 
     assertThat(client.dig("db")).hasSize(200);
@@ -128,13 +128,13 @@ class NameServerTest {
   }
 
   @Test
-  void asksOthersForTheRest() throws IOException {
+  void forwardsUnknownNames() throws IOException {
     assertThat(client(namespace).dig("example.com")).containsExactly("192.0.2.7");
     assertThat(client(namespace).dig("+tcp", "example.com")).containsExactly("192.0.2.7");
   }
 
   @Test
-  void serversOfTheTasksOwnAreAskedFromWhereItIs() throws IOException {
+  void queriesCustomServersFromTaskNamespace() throws IOException {
     Task.Builder choosy = TASK.toBuilder().setId("choosy");
     choosy.getSpecBuilder().getContainerBuilder().getDnsConfigBuilder().addNameservers("127.0.0.11").addNameservers("127.0.0.5");
     InetSocketAddress address = new InetSocketAddress("127.0.0.5", 53);
@@ -149,7 +149,7 @@ class NameServerTest {
   }
 
   @Test
-  void whoAsksBeforeVirtualAddressesWorkWaits() throws Exception {
+  void queryWaitsForVirtualIps() throws Exception {
     try (NetworkNamespace early = namespaces.create("early")) {
       server.attach(early, TASK.toBuilder().setId("early").build());
       Client client = client(early);
@@ -157,7 +157,7 @@ class NameServerTest {
       assertThat(client.digAll("web")).contains("SERVFAIL");
       // The C library times out after five seconds, so nothing slow may follow its query.
       early.filter("table ip seen { chain out { type filter hook output priority -300; udp dport 53 counter; }; }");
-      CompletableFuture<Client.Outcome> answer = meanwhile(() -> client.getent("hosts", "web"));
+      CompletableFuture<Client.Outcome> answer = inBackground(() -> client.getent("hosts", "web"));
       await().until(() -> !early.listTable("ip", "seen").contains("\"packets\": 0"));
       assertThat(answer).isNotDone();
       server.ready("early");
@@ -167,7 +167,7 @@ class NameServerTest {
   }
 
   @Test
-  void whoAsksDuringARestartIsAnsweredAfterIt() throws Exception {
+  void querySurvivesRestart() throws Exception {
     Tools.need("dig", "getent"); // on another thread that would not skip the test
     namespace.filter(
         "table ip seen { chain out { type filter hook output priority -300; udp dport 53 counter; tcp dport 53 counter; }; }");
@@ -175,9 +175,9 @@ class NameServerTest {
     server.close();
 
     // The C library times out after five seconds, so its query comes last.
-    CompletableFuture<List<String>> byTcp = meanwhile(() -> client.dig("+tcp", "web"));
+    CompletableFuture<List<String>> byTcp = inBackground(() -> client.dig("+tcp", "web"));
     await().until(() -> namespace.listTable("ip", "seen").matches("(?s).*\"packets\": [1-9].*"));
-    CompletableFuture<Client.Outcome> byUdp = meanwhile(() -> client.getent("hosts", "web"));
+    CompletableFuture<Client.Outcome> byUdp = inBackground(() -> client.getent("hosts", "web"));
     await().until(() -> !namespace.listTable("ip", "seen").contains("\"packets\": 0"));
     assertThat(byUdp).isNotDone();
     assertThat(byTcp).isNotDone();
@@ -196,7 +196,7 @@ class NameServerTest {
   }
 
   @Test
-  void anEngineThatAnswersTooIsNotAsked() throws IOException {
+  void takesPrecedenceOverEngineResolver() throws IOException {
     namespace.filter("""
         table ip engine {
           chain out { type nat hook output priority -100; ip daddr 127.0.0.11 udp dport 53 dnat to 127.0.0.11:9; }
@@ -206,7 +206,7 @@ class NameServerTest {
   }
 
   @Test
-  void aNamespaceMayBePreparedForWhoeverComes() throws IOException {
+  void preparesNamespaceForFutureTask() throws IOException {
     try (NetworkNamespace early = namespaces.create("early")) {
       server.prepare(early);
       server.attach(early, TASK.toBuilder().setId("late").build());
@@ -222,14 +222,14 @@ class NameServerTest {
   }
 
   @Test
-  void rulesThatSomebodyRemovedComeBack() throws IOException {
+  void restoresRemovedRules() throws IOException {
     namespace.filter("delete table ip swarmd_dns");
     server.attach(namespace, TASK);
     assertThat(client(namespace).dig("web")).containsExactly("10.0.1.2");
   }
 
   @Test
-  void aPortThatIsTakenIsPassedOver() throws IOException {
+  void skipsPortInUse() throws IOException {
     InetSocketAddress usual = new InetSocketAddress("127.0.0.11", 61_053);
     try (NetworkNamespace crowded = namespaces.create("crowded"); var taken = crowded.listen(usual)) {
       server.attach(crowded, TASK.toBuilder().setId("crowded").build());
@@ -273,7 +273,7 @@ class NameServerTest {
   @Test
   @Tag("data-plane-15")
   @Tag("containers-21")
-  void aTaskThatAsksTooMuchHindersNoOther() throws IOException {
+  void queryFloodDoesNotAffectOtherTasks() throws IOException {
     try (OtherServer silent = OtherServer.start(question -> new byte[0]);
         NetworkNamespace flooding = namespaces.create("flooding");
         DatagramChannel flood = flooding.datagram(new InetSocketAddress("127.0.0.1", 0))) {

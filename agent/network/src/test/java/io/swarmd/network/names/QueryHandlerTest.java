@@ -1,10 +1,10 @@
 package io.swarmd.network.names;
 
-import static io.swarmd.network.names.Picture.network;
-import static io.swarmd.network.names.Picture.overlay;
-import static io.swarmd.network.names.Picture.service;
-import static io.swarmd.network.names.Picture.task;
-import static io.swarmd.network.names.Picture.taskIn;
+import static io.swarmd.network.names.NetworkStateFixtures.network;
+import static io.swarmd.network.names.NetworkStateFixtures.overlay;
+import static io.swarmd.network.names.NetworkStateFixtures.service;
+import static io.swarmd.network.names.NetworkStateFixtures.task;
+import static io.swarmd.network.names.NetworkStateFixtures.taskIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.loop.RealEnvironment;
@@ -36,14 +36,14 @@ import org.xbill.DNS.Type;
 
 class QueryHandlerTest {
 
-  private static final QuerySource ASKING =
+  private static final QuerySource SOURCE =
       new QuerySource(QueryContext.of(taskIn("t", overlay("front", false))), true, new QueryQuota(question -> Optional.empty()));
 
-  private static QueryHandler answering() {
-    QueryHandler answering = new QueryHandler(new RealEnvironment(), new ChangeSignal());
-    answering.update(Picture.of(network("front"), service("front", List.of("web"), "10.0.1.2"),
+  private static QueryHandler queryHandler() {
+    QueryHandler queryHandler = new QueryHandler(new RealEnvironment(), new ChangeSignal());
+    queryHandler.update(NetworkStateFixtures.of(network("front"), service("front", List.of("web"), "10.0.1.2"),
         task("front", "web", List.of("web.1"), "10.0.1.9/24")));
-    return answering;
+    return queryHandler;
   }
 
   /** Generates queries of all types for names that resemble known ones, some with unusual bytes. */
@@ -77,9 +77,9 @@ class QueryHandlerTest {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (Receiver receiver = new Receiver()) {
       QuerySockets sockets = new QuerySockets(any, DatagramChannel.open().bind(any), ServerSocketChannel.open().bind(any));
-      new Responder(answering(), _ -> {
+      new Responder(queryHandler(), _ -> {
         isVirtual.set(Thread.currentThread().isVirtual());
-        return ASKING;
+        return SOURCE;
       }).open(sockets, receiver);
       SimpleResolver client = new SimpleResolver((InetSocketAddress) sockets.connections().getLocalAddress());
       client.setTCP(true);
@@ -91,9 +91,9 @@ class QueryHandlerTest {
 
   @Property
   void everyQuestionHasOneAnswerThatFits(@ForAll("questions") Question question) throws IOException {
-    byte[] answer = answering().answerWaiting(question, () -> ASKING, question.packetLimit());
+    byte[] answer = queryHandler().answerWaiting(question, () -> SOURCE, question.packetLimit());
 
     assertThat(answer.length).isLessThanOrEqualTo(512);
-    assertThat(new Message(answer).getQuestion()).isEqualTo(question.asked());
+    assertThat(new Message(answer).getQuestion()).isEqualTo(question.queried());
   }
 }

@@ -1,11 +1,11 @@
 package io.swarmd.network.names;
 
-import static io.swarmd.network.names.Picture.network;
-import static io.swarmd.network.names.Picture.node;
-import static io.swarmd.network.names.Picture.overlay;
-import static io.swarmd.network.names.Picture.service;
-import static io.swarmd.network.names.Picture.task;
-import static io.swarmd.network.names.Picture.taskIn;
+import static io.swarmd.network.names.NetworkStateFixtures.network;
+import static io.swarmd.network.names.NetworkStateFixtures.node;
+import static io.swarmd.network.names.NetworkStateFixtures.overlay;
+import static io.swarmd.network.names.NetworkStateFixtures.service;
+import static io.swarmd.network.names.NetworkStateFixtures.task;
+import static io.swarmd.network.names.NetworkStateFixtures.taskIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Task;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("longer")
 class QuestionsTest {
 
-  private static final ClusterNetworks SHOP = Picture.of(Stream.concat(
+  private static final ClusterNetworks SHOP = NetworkStateFixtures.of(Stream.concat(
       Stream.of(network("front"), network("inside"), node("n1", true),
           service("front", List.of("web", "www"), "10.0.1.2", "fd00:1::2"),
           task("front", "web", List.of("web.1.aaa", "0123456789ab"), "10.0.1.9/24", "fd00:1::9/64"),
@@ -47,7 +47,7 @@ class QuestionsTest {
   @RegisterExtension
   private final Namespaces namespaces = Namespaces.withNftables();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private final Environment environment = new RealEnvironment();
   private final OtherServer world = OtherServer.start(Replies.of("192.0.2.7"));
@@ -55,8 +55,8 @@ class QuestionsTest {
 
   @BeforeEach
   void start() {
-    server = new NameServer(environment, new ResolvConf(folder.resolve("none"), environment),
-        () -> List.of(world.address()), new SavedNames(folder.resolve("memory")));
+    server = new NameServer(environment, new ResolvConf(directory.resolve("none"), environment),
+        () -> List.of(world.address()), new SavedNames(directory.resolve("memory")));
     server.update(SHOP);
   }
 
@@ -71,7 +71,7 @@ class QuestionsTest {
     namespace.change(List.of(), List.of(new LinkAddress("lo", IpAddress.parse("10.0.1.99").orElseThrow(), 32)));
     server.attach(namespace, task);
     server.ready(task.getId());
-    return new Client(namespace, Files.write(folder.resolve(task.getId()), server.resolvConf(task)));
+    return new Client(namespace, Files.write(directory.resolve(task.getId()), server.resolvConf(task)));
   }
 
   @Test
@@ -105,7 +105,7 @@ class QuestionsTest {
 
   @Test
   @Tag("data-plane-15")
-  void whoIsInInternalNetworksOnlyOrSearchesDomainsAsksTheWorldForLess() throws IOException {
+  void internalNetworksAndSearchDomainsLimitForwarding() throws IOException {
     Client enclosed = in(taskIn("enclosed", overlay("inside", true)));
     Task.Builder searching = taskIn("searching", overlay("front", false)).toBuilder();
     searching.getSpecBuilder().getContainerBuilder().getDnsConfigBuilder().addOptions("ndots:2").addSearch("example.org");

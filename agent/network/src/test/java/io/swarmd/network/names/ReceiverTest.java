@@ -32,7 +32,7 @@ class ReceiverTest {
   }
 
   /** Records each packet with the name of its socket. */
-  private Receiver.Turn noting(String name, DatagramChannel channel) {
+  private Receiver.Handler recording(String name, DatagramChannel channel) {
     return () -> {
       if (channel.receive(ByteBuffer.allocate(1)) != null) {
         turns.add(name);
@@ -42,7 +42,7 @@ class ReceiverTest {
 
   @Test
   @Tag("containers-21")
-  void whoAsksOnceIsNotBehindAllThatAnotherAsks() throws Exception {
+  void floodedSocketDoesNotStarveOthers() throws Exception {
     CompletableFuture<Void> busy = new CompletableFuture<>();
     CompletableFuture<Void> asked = new CompletableFuture<>();
     CompletableFuture<Void> answered = new CompletableFuture<>();
@@ -53,9 +53,9 @@ class ReceiverTest {
         busy.complete(null);
         asked.join();
       });
-      receiver.add(flooded, SelectionKey.OP_READ, noting("flooded", flooded));
+      receiver.add(flooded, SelectionKey.OP_READ, recording("flooded", flooded));
       receiver.add(other, SelectionKey.OP_READ, () -> {
-        noting("other", other).take();
+        recording("other", other).take();
         answered.complete(null);
       });
       client.send(ByteBuffer.allocate(1), first.getLocalAddress());

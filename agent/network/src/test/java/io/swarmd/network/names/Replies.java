@@ -24,18 +24,18 @@ public final class Replies {
   }
 
   /** Returns a negative answer that may be cached for this time. */
-  public static byte[] nothing(Message question, int code, long seconds) {
+  public static byte[] negative(Message question, int code, long seconds) {
     Name zone = Name.fromConstantString("example.com.");
     Message answer = reply(question, code);
     answer.addRecord(new SOARecord(zone, DClass.IN, 3600, zone, zone, 1, 3600, 600, 86400, seconds), Section.AUTHORITY);
-    return answer.toWire(Answer.LONGEST);
+    return answer.toWire(Answer.MAX_BYTES);
   }
 
   public static byte[] answer(Message question, int code, String... addresses) {
     Message answer = reply(question, code);
     Stream.of(addresses).forEach(address -> answer.addRecord(new ARecord(
         question.getQuestion().getName(), DClass.IN, 60, InetAddress.ofLiteral(address)), Section.ANSWER));
-    return answer.toWire(Answer.LONGEST);
+    return answer.toWire(Answer.MAX_BYTES);
   }
 
   private static Message reply(Message question, int code) {

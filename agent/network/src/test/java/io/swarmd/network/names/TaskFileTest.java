@@ -15,19 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TaskFileTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private List<String> lines(DNSConfig wishes) throws IOException {
     return lines(wishes, "nameserver 192.0.2.1\nsearch corp.example\noptions ndots:2 edns0 timeout:3\n");
   }
 
   private List<String> lines(DNSConfig wishes, String machine) throws IOException {
-    Path file = Files.writeString(folder.resolve("resolv.conf"), machine);
+    Path file = Files.writeString(directory.resolve("resolv.conf"), machine);
     return TaskFile.lines(wishes, new ResolvConf(file, new SimulatedEnvironment(1)));
   }
 
   @Test
-  void takesFromTheMachineWhatTheSpecDoesNotSay() throws IOException {
+  void inheritsUnsetValuesFromHost() throws IOException {
     assertThat(lines(DNSConfig.getDefaultInstance())).containsExactly(
         "nameserver 127.0.0.11", "search corp.example", "options edns0 timeout:3 ndots:0 attempts:5");
   }
@@ -40,7 +40,7 @@ class TaskFileTest {
   }
 
   @Test
-  void takesWhatTheSpecSays() throws IOException {
+  void usesSpecValues() throws IOException {
     assertThat(lines(DNSConfig.newBuilder().addNameservers("192.0.2.9").addSearch("a").addSearch("b").addOptions("ndots:1")
         .build())).containsExactly("nameserver 127.0.0.11", "search a b", "options ndots:1 timeout:1 attempts:5");
     assertThat(lines(DNSConfig.newBuilder().addSearch(".").build())).noneMatch(line -> line.startsWith("search"));

@@ -28,11 +28,11 @@ class LocalOverlayTest {
   private final FakeKernel kernel = new FakeKernel();
   private final FakeNamespace inside = kernel.create("overlay");
 
-  private LocalOverlay carried() {
-    return carried(true);
+  private LocalOverlay createOverlay() {
+    return createOverlay(true);
   }
 
-  private LocalOverlay carried(boolean ipv6) {
+  private LocalOverlay createOverlay(boolean ipv6) {
     return new LocalOverlay(inside, new Families(ipv6), SETTINGS, uplinks(UNDERLAY));
   }
 
@@ -47,12 +47,12 @@ class LocalOverlayTest {
     for (int host : hosts) {
       cluster.task(7, "web", "other", host, true);
     }
-    overlay.follow(cluster.state(), "net7", PEERS);
+    overlay.updatePeers(cluster.state(), "net7", PEERS);
   }
 
   @Test
-  void aNewNetworkHasABridgeWithItsGatewaysAndAWayToOtherNodes() {
-    carried();
+  void newNetworkHasBridgeGatewaysAndUplink() {
+    createOverlay();
 
     assertThat(inside.read()).filteredOn(LinkAddress.class::isInstance).hasSize(2);
     assertThat(inside.vxlan("vx0").orElseThrow().id()).isEqualTo(4007);
@@ -66,7 +66,7 @@ class LocalOverlayTest {
 
   @Test
   void aChangeTouchesOnlyWhatChanged() {
-    LocalOverlay overlay = carried();
+    LocalOverlay overlay = createOverlay();
     reach(overlay, 5, 6);
     inside.changes();
 
@@ -80,11 +80,11 @@ class LocalOverlayTest {
   }
 
   @Test
-  void whatAnEarlierDaemonKnewStaysUntilOthersAreTold() {
-    reach(carried(), 5, 6);
+  void keepsInheritedEntriesUntilUpdate() {
+    reach(createOverlay(), 5, 6);
     inside.changes();
 
-    LocalOverlay adopted = carried();
+    LocalOverlay adopted = createOverlay();
 
     assertThat(inside.changes()).isEmpty();
     reach(adopted, 5);
@@ -92,8 +92,8 @@ class LocalOverlayTest {
   }
 
   @Test
-  void whatOthersBreakIsMendedAndCounted() {
-    LocalOverlay overlay = carried();
+  void repairsAndCountsExternalChanges() {
+    LocalOverlay overlay = createOverlay();
     reach(overlay, 5);
     assertThat(overlay.repair()).isZero();
 
@@ -104,11 +104,11 @@ class LocalOverlayTest {
   }
 
   @Test
-  void anotherPlaceBetweenTheMachinesKeepsAllEntries() {
-    LocalOverlay overlay = carried();
+  void underlayChangeKeepsAllEntries() {
+    LocalOverlay overlay = createOverlay();
     reach(overlay, 5);
 
-    overlay.settle(SETTINGS, uplinks(new Underlay(IpAddress.parse("192.0.2.7").orElseThrow(), 9000)));
+    overlay.reconfigure(SETTINGS, uplinks(new Underlay(IpAddress.parse("192.0.2.7").orElseThrow(), 9000)));
 
     assertThat(inside.vxlan("vx0").orElseThrow().local()).hasToString("192.0.2.7");
     assertThat(inside.read()).filteredOn(Forwarding.class::isInstance).hasSize(1);
@@ -118,21 +118,21 @@ class LocalOverlayTest {
   /** The network's primary interface could not reach them, or only in cleartext. */
   @Test
   void membersInOtherSitesAreReachedThroughTheTunnel() {
-    LocalOverlay overlay = carried();
+    LocalOverlay overlay = createOverlay();
     NetworkNode.Builder there = NetworkNode.newBuilder().setNodeId("there").setDataAddress("192.0.2.3").setReady(true);
     there.getTunnelBuilder().setSite("203.0.113.1").setAddress("100.64.0.3");
     Cluster cluster = new Cluster().node("other", "192.0.2.2", true).node(there.build()).task(7, "web", "other", 5, true);
-    overlay.follow(cluster.state(), "net7", PEERS);
+    overlay.updatePeers(cluster.state(), "net7", PEERS);
     assertThat(inside.vxlan("vxsites")).isEmpty();
 
-    overlay.follow(cluster.task(7, "web", "there", 6, true).state(), "net7", PEERS);
+    overlay.updatePeers(cluster.task(7, "web", "there", 6, true).state(), "net7", PEERS);
 
     assertThat(inside.vxlan("vxsites").orElseThrow().local()).hasToString("100.64.0.1");
     assertThat(inside.read()).contains(new Forwarding("vx0", MacAddress.parse("02:42:0a:00:07:05"), address("192.0.2.2")),
         new Forwarding("vxsites", MacAddress.parse("02:42:0a:00:07:06"), address("100.64.0.3")));
     assertThat(overlay.repair()).isZero();
 
-    overlay.follow(new Cluster().node("other", "192.0.2.2", true).task(7, "web", "other", 5, true).state(), "net7", PEERS);
+    overlay.updatePeers(new Cluster().node("other", "192.0.2.2", true).task(7, "web", "other", 5, true).state(), "net7", PEERS);
     overlay.repair();
     assertThat(inside.vxlan("vxsites")).isEmpty();
   }
@@ -142,8 +142,8 @@ class LocalOverlayTest {
   }
 
   @Test
-  void whoeverJoinsHasAPortOfTheBridgeUntilHeParts() {
-    LocalOverlay overlay = carried();
+  void memberHasBridgePortUntilItLeaves() {
+    LocalOverlay overlay = createOverlay();
     assertThat(overlay.isUsed()).isFalse();
     FakeNamespace task = kernel.create("task");
 
@@ -159,7 +159,7 @@ class LocalOverlayTest {
 
   @Test
   void aMachineWithoutIpv6GetsItsIpv4Addresses() {
-    reach(carried(false), 5);
+    reach(createOverlay(false), 5);
 
     assertThat(inside.read()).filteredOn(LinkAddress.class::isInstance).hasSize(1);
     assertThat(inside.read()).filteredOn(Neighbour.class::isInstance).hasSize(1);

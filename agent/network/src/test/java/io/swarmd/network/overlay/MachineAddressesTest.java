@@ -30,7 +30,7 @@ class MachineAddressesTest {
   }
 
   @Test
-  void othersAreReachedByTheClosestWay() {
+  void usesMostSpecificRoute() {
     assertThat(MACHINE.towards(address("192.0.2.9"))).contains(address("192.0.2.5"));
     assertThat(MACHINE.towards(address("10.8.7.7"))).contains(address("10.8.0.5"));
     assertThat(MACHINE.towards(address("10.8.3.7"))).contains(address("192.0.2.5"));
@@ -41,7 +41,7 @@ class MachineAddressesTest {
   }
 
   @Test
-  void aMachineReachesItselfByTheAddressAsked() {
+  void localAddressIsItsOwnSource() {
     assertThat(MACHINE.towards(address("10.8.0.5"))).contains(address("10.8.0.5"));
   }
 

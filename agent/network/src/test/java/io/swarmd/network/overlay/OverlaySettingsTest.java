@@ -31,7 +31,7 @@ class OverlaySettingsTest {
   }
 
   @Test
-  void aNetworkOfSeveralSubnetsHasOneNumberAndAGatewayInEach() {
+  void multiSubnetNetworkHasOneVxlanIdAndGatewayPerSubnet() {
     OverlaySettings settings = OverlaySettings.of(Cluster.network(7), 0);
 
     assertThat(settings.vxlanId()).isEqualTo(4007);
@@ -41,17 +41,17 @@ class OverlaySettingsTest {
   }
 
   @Test
-  void enginesHaveANumberForEachIpv4Subnet() {
+  void enginesUseVxlanIdPerIpv4Subnet() {
     Network.Builder network = Cluster.network(7).toBuilder();
     network.getIpamBuilder().addConfigsBuilder().setSubnet("10.1.0.0/16").setGateway("10.1.0.1");
 
-    assertThat(OverlaySettings.of(network.build(), 0).further())
+    assertThat(OverlaySettings.of(network.build(), 0).extraSegments())
         .containsExactly(new Segment("vx1", 5007, Subnet.parse("10.1.0.0/16").orElseThrow()));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "16777216", "-1"})
-  void aNetworkWithoutANumberIsRefusedByName(String ids) {
+  void rejectsNetworkWithoutVxlanId(String ids) {
     assertThatThrownBy(() -> OverlaySettings.of(with("com.docker.network.driver.overlay.vxlanid_list", ids), 4789))
         .hasMessage("network net7 has no VXLAN number: its option com.docker.network.driver.overlay.vxlanid_list is \""
             + ids + "\"");
@@ -59,7 +59,7 @@ class OverlaySettingsTest {
 
   @ParameterizedTest
   @CsvSource({"192.0.2.1, 1450", "2001:db8::1, 1430"})
-  void packetsLeaveRoomForTheirCarrier(String underlay, int mtu) {
+  void mtuAllowsForEncapsulation(String underlay, int mtu) {
     LinkAddress held = new LinkAddress("eth0", address(underlay), 24);
     Optional<Underlay> found = Underlay.of(held.address(),
         List.of(held, new Link("eth0", 1500, Optional.empty(), Optional.empty())));
@@ -75,7 +75,7 @@ class OverlaySettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"big", "10", "70000", "99999999999"})
-  void anOddPacketSizeIsRefusedByName(String mtu) {
+  void rejectsInvalidMtu(String mtu) {
     assertThatThrownBy(() -> OverlaySettings.of(with(MTU, mtu), 0)).hasMessage("network net7: its option " + MTU
         + " is \"" + mtu + "\", which is not a number from 576 to 65535");
   }

@@ -27,7 +27,7 @@ class PeersTest {
   private static final int STEPS = 300;
 
   private static Set<KernelObject> tasks(ClusterNetworks state) {
-    return new ReachedPeers("net7").follow(state, PLACE).put();
+    return new ReachedPeers("net7").updatePeers(state, PLACE).put();
   }
 
   private static IpAddress address(String text) {
@@ -53,13 +53,13 @@ class PeersTest {
   }
 
   @Test
-  void enginesHearEachSubnetByItsOwnNumberAndOtherNodesAllByTheFirst() {
+  void enginesUseVxlanIdPerSubnetAndOtherNodesTheFirst() {
     Peers place = new Peers("me", PLACE.address(), false,
         List.of(new Segment("vx1", 5007, Subnet.parse("10.0.7.0/28").orElseThrow())), NOWHERE);
     Cluster cluster = cluster().engine("engine", "192.0.2.3").task(7, "web", "engine", 5, true)
         .task(7, "web", "engine", 20, true).task(7, "web", "other", 6, true);
 
-    assertThat(new ReachedPeers("net7").follow(cluster.state(), place).put())
+    assertThat(new ReachedPeers("net7").updatePeers(cluster.state(), place).put())
         .filteredOn(Forwarding.class::isInstance).containsExactlyInAnyOrder(
             new Forwarding("vx1", MacAddress.parse("02:42:0a:00:07:05"), address("192.0.2.3")),
             new Forwarding("vx0", MacAddress.parse("02:42:0a:00:07:14"), address("192.0.2.3")),
@@ -73,7 +73,7 @@ class PeersTest {
     there.getTunnelBuilder().setAddress("100.64.0.3");
     Cluster cluster = cluster().node(there.build()).task(7, "web", "other", 5, true).task(7, "web", "there", 6, true);
 
-    assertThat(new ReachedPeers("net7").follow(cluster.state(), encrypted).put()).filteredOn(Forwarding.class::isInstance)
+    assertThat(new ReachedPeers("net7").updatePeers(cluster.state(), encrypted).put()).filteredOn(Forwarding.class::isInstance)
         .containsExactly(new Forwarding("vx0", MacAddress.parse("02:42:0a:00:07:06"), address("100.64.0.3")));
   }
 
@@ -83,7 +83,7 @@ class PeersTest {
     MacAddress inner = MacAddress.parse("06:42:0a:00:00:03");
 
     Peers ingress = new Peers("me", PLACE.address(), true, List.of(), NOWHERE);
-    assertThat(new ReachedPeers("ingress").follow(cluster().state(), ingress).put()).containsExactlyInAnyOrder(
+    assertThat(new ReachedPeers("ingress").updatePeers(cluster().state(), ingress).put()).containsExactlyInAnyOrder(
         new Neighbour("vx0", address("10.0.0.3"), mac), new Forwarding("vx0", mac, address("192.0.2.2")),
         new Neighbour("vx0", address("198.18.0.3"), inner), new Forwarding("vx0", inner, address("192.0.2.2")));
   }
@@ -95,14 +95,14 @@ class PeersTest {
         .addIngressAddresses("10.0.0.4/24");
     there.getTunnelBuilder().setAddress("100.64.0.3").setSite("203.0.113.9");
 
-    assertThat(new ReachedPeers("ingress").follow(new Cluster().node(there.build()).state(), ingress).put())
+    assertThat(new ReachedPeers("ingress").updatePeers(new Cluster().node(there.build()).state(), ingress).put())
         .filteredOn(Forwarding.class::isInstance).containsExactlyInAnyOrder(
             new Forwarding("vxsites", MacAddress.parse("02:42:0a:00:00:04"), address("100.64.0.3")),
             new Forwarding("vxsites", MacAddress.parse("06:42:0a:00:00:04"), address("100.64.0.3")));
   }
 
   @Test
-  void anAddressThatWasGivenOnIsThatOfTheTaskThatServes() {
+  void reassignedAddressBelongsToServingTask() {
     Cluster cluster = cluster().task("ended", 7, "web", "other", 5, false).task("new", 7, "web", "me", 5, true);
 
     assertThat(tasks(cluster.state())).isEmpty();
@@ -118,7 +118,7 @@ class PeersTest {
 
   /** Incremental updates in any order must give the same result as a new start with the final state. */
   @Test
-  void followingEveryChangeLeadsToTheSameAsBeginningAnew() {
+  void incrementalUpdatesMatchFullRebuild() {
     Random random = new Random(1);
     ReachedPeers reached = new ReachedPeers("net7");
     Set<KernelObject> entries = new HashSet<>();
@@ -136,13 +136,13 @@ class PeersTest {
       }
       Peers place = new Peers("me", PLACE.address(), step > STEPS / 2, List.of(), NOWHERE);
 
-      ReachedPeers.Change change = reached.follow(cluster.state(), place);
+      ReachedPeers.Change change = reached.updatePeers(cluster.state(), place);
       entries.removeAll(change.removed());
       entries.addAll(change.put());
 
       if (cluster.state().members("net7").endpoints().values().stream().map(task -> task.getAddresses(0)).distinct().count()
           == cluster.state().members("net7").endpoints().size()) {
-        assertThat(entries).as("step %d", step).isEqualTo(new ReachedPeers("net7").follow(cluster.state(), place).put());
+        assertThat(entries).as("step %d", step).isEqualTo(new ReachedPeers("net7").updatePeers(cluster.state(), place).put());
       }
     }
   }

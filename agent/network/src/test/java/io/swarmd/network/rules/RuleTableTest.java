@@ -38,7 +38,7 @@ class RuleTableTest {
   }
 
   @Test
-  void aChangeIsAboutWhatChangedOnly() {
+  void writesOnlyDifferences() {
     RuleTable before = table(Map.of("10.0.0.2", "dnat to 10.0.0.5", "10.0.0.3", "return", "10.0.0.4", "return"));
     RuleTable after = table(Map.of("10.0.0.2", "dnat to 10.0.0.6", "10.0.0.3", "return", "10.0.0.9", "return"));
 

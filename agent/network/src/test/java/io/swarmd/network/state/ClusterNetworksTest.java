@@ -26,7 +26,7 @@ class ClusterNetworksTest {
   }
 
   @Test
-  void changesAddToWhatWasTold() {
+  void appliesIncrementalChanges() {
     ClusterNetworks first = ClusterNetworks.NOTHING.after(message(true, endpoint("n1", "t1", false)));
     ClusterNetworks second = first.after(message(false, endpoint("n2", "t2", false)));
 
@@ -36,14 +36,14 @@ class ClusterNetworksTest {
   }
 
   @Test
-  void aCompleteSetReplacesWhatWasTold() {
+  void completeMessageReplacesState() {
     ClusterNetworks before = ClusterNetworks.NOTHING.after(message(true, endpoint("n1", "t1", false)));
 
     assertThat(before.after(message(true, endpoint("n2", "t2", false))).networks()).containsOnlyKeys("n2");
   }
 
   @Test
-  void aNetworkGoesWithItsLastMember() {
+  void removesNetworkWithLastMember() {
     ClusterNetworks before = ClusterNetworks.NOTHING.after(
         message(true, endpoint("n1", "t1", false), endpoint("n1", "t2", false)));
 
@@ -53,7 +53,7 @@ class ClusterNetworksTest {
   }
 
   @Test
-  void withANetworkGoItsMembers() {
+  void removesMembersWithNetwork() {
     NetworkChange network =
         NetworkChange.newBuilder().setNetwork(CarriedNetwork.newBuilder().setNetworkId("n1")).build();
     NetworkChange removed = network.toBuilder().setRemoved(true).build();
@@ -90,7 +90,7 @@ class ClusterNetworksTest {
   }
 
   @Test
-  void onlyANodeThatIsHeardOfIsReady() {
+  void onlyLiveNodeIsReady() {
     ClusterNetworks state = ClusterNetworks.NOTHING.after(message(true,
         NetworkChange.newBuilder().setNode(NetworkNode.newBuilder().setNodeId("up").setReady(true)).build(),
         NetworkChange.newBuilder().setNode(NetworkNode.newBuilder().setNodeId("silent")).build()));

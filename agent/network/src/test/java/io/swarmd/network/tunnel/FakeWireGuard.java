@@ -1,7 +1,7 @@
 package io.swarmd.network.tunnel;
 
 import com.google.protobuf.ByteString;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.NetworkNamespace;
 import java.nio.file.Path;
@@ -30,11 +30,11 @@ public final class FakeWireGuard implements WireGuard {
 
   /** Returns the settings of a node with a tunnel. */
   public TunnelSettings settings(Path lastReport) {
-    return new TunnelSettings(this, TunnelSettings.USUAL_PORT, () -> "", lastReport);
+    return new TunnelSettings(this, TunnelSettings.DEFAULT_PORT, () -> "", lastReport);
   }
 
   /** Rejects new interfaces with this message; an empty string allows them again. */
-  void refuse(String message) {
+  void reject(String message) {
     refusal = message;
   }
 
@@ -51,7 +51,7 @@ public final class FakeWireGuard implements WireGuard {
   @Override
   public TunnelDevice open(NetworkNamespace own, NetworkNamespace inside, String link, int port) {
     if (!refusal.isEmpty()) {
-      throw new KernelRefusal(refusal, 0);
+      throw new KernelException(refusal, 0);
     }
     if (inside.links().stream().noneMatch(there -> there.name().equals(link))) {
       devices.put(inside.path(), new Device(inside, link, key(++keys), port));
@@ -97,7 +97,7 @@ public final class FakeWireGuard implements WireGuard {
     @Override
     public List<PeerStatus> peers() {
       if (inside.links().stream().noneMatch(there -> there.name().equals(link))) {
-        throw new KernelRefusal("there is no interface " + link, 19);
+        throw new KernelException("there is no interface " + link, 19);
       }
       return List.copyOf(peers.values());
     }

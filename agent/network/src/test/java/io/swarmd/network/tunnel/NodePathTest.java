@@ -32,7 +32,7 @@ class NodePathTest {
   }
 
   @Test
-  void aNodeThatDoesNotAnswerIsReachedByARelayIfThereIsOne() {
+  void unreachableNodeUsesRelayIfAvailable() {
     NetworkNode one = Sites.missing(Sites.open(5), 6);
 
     assertThat(NodePath.between(one, Sites.open(6), RELAYS)).isInstanceOf(Relayed.class);

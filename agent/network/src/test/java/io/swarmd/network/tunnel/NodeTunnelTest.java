@@ -38,7 +38,7 @@ class NodeTunnelTest {
   private int mtu = 1500;
   private int reports;
   @TempDir
-  private Path folder;
+  private Path directory;
   private NodeTunnel tunnel;
 
   @BeforeEach
@@ -49,7 +49,8 @@ class NodeTunnelTest {
   }
 
   private NodeTunnel another() {
-    NodeTunnel made = new NodeTunnel(environment, "n1", kernel, "tunnel", wireGuard.settings(folder.resolve("report")), () -> mtu,
+    NodeTunnel made = new NodeTunnel(environment, "n1", kernel, "tunnel", wireGuard.settings(directory.resolve("report")),
+        () -> mtu,
         () -> reports++);
     made.open();
     return made;
@@ -71,7 +72,7 @@ class NodeTunnelTest {
   }
 
   @Test
-  void theInterfaceLeavesRoomForWhatWireGuardAdds() {
+  void mtuAllowsForWireGuardOverhead() {
     assertThat(inside.read()).contains(new LinkAddress("wg0", ADDRESS, 32))
         .anySatisfy(object -> assertThat(object).isInstanceOfSatisfying(Link.class,
             link -> assertThat(link.mtu()).isEqualTo(1420)));
@@ -112,7 +113,7 @@ class NodeTunnelTest {
 
   @Test
   @Tag("encrypted-networks-24")
-  void aPeerThatOthersDeletedIsMendedAndReachedWhereItWas() {
+  void restoresDeletedPeerWithLastEndpoint() {
     NetworkNode caller = Sites.behind("203.0.113.1", 5);
     tunnel.update(state(Sites.open(1), caller));
     TunnelPeer peer = wireGuard.device().settings().getFirst();
@@ -129,7 +130,7 @@ class NodeTunnelTest {
 
   @Test
   @Tag("encrypted-networks-25")
-  void aDeletedInterfaceIsMadeAnewWithAnotherKey() {
+  void recreatesDeletedInterfaceWithNewKey() {
     tunnel.update(state(Sites.open(1), Sites.relay(2)));
     int before = reports;
     inside.change(List.of(new Link("wg0", 0, Optional.empty(), Optional.empty())), List.of());
@@ -157,14 +158,14 @@ class NodeTunnelTest {
 
   @Test
   @Tag("encrypted-networks-18")
-  void theReasonForAMissingTunnelIsToldUntilItIsGone() {
+  void reportsTunnelFailureUntilResolved() {
     tunnel.erase();
-    wireGuard.refuse("port 51820 is in use");
+    wireGuard.reject("port 51820 is in use");
     NodeTunnel late = another();
     assertThat(late.missing()).isEqualTo("port 51820 is in use");
     assertThat(late.report()).isEmpty();
 
-    wireGuard.refuse("");
+    wireGuard.reject("");
     late.repair();
 
     assertThat(late.missing()).isEmpty();

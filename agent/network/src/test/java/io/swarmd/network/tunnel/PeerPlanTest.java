@@ -55,7 +55,7 @@ class PeerPlanTest {
 
   @Test
   @Tag("encrypted-networks-6")
-  void aNodeBehindARouterCallsAndKeepsTheConnectionOpen() {
+  void nodeBehindNatInitiatesAndSendsKeepalives() {
     ClusterNetworks state = state(Sites.behind("203.0.113.1", 5), Sites.open(6));
 
     assertThat(peers(5, state).get("n6")).isEqualTo(new TunnelPeer(FakeWireGuard.key(6),
@@ -77,7 +77,7 @@ class PeerPlanTest {
   }
 
   @Test
-  void theDirectWayIsTriedWhileARelayIsUsed() {
+  void probesDirectPathWhileRelayed() {
     ClusterNetworks state = state(Sites.missing(Sites.behind("203.0.113.1", 5), 6), Sites.open(6), Sites.relay(1));
 
     assertThat(peers(5, state).get("n1").addresses()).containsExactlyInAnyOrder(inner(1), inner(6));
@@ -95,7 +95,7 @@ class PeerPlanTest {
   }
 
   @Test
-  void whatCannotBeAKeyOrAnEndpointIsLeftOut() {
+  void skipsInvalidKeysAndEndpoints() {
     NetworkNode.Builder odd = Sites.relay(6).toBuilder();
     odd.getTunnelBuilder().setPublicKey(ByteString.copyFrom(new byte[31]));
     NetworkNode.Builder nowhere = Sites.relay(7).toBuilder();

@@ -18,14 +18,14 @@ class PublicKeyTest {
 
   @Test
   @Tag("encrypted-networks-17")
-  void aKeyOfAnotherLengthIsRefused() {
+  void rejectsWrongKeyLength() {
     assertThatThrownBy(() -> key(31)).isInstanceOf(IllegalArgumentException.class)
         .hasMessage("a key of WireGuard has 32 bytes, not 31");
     assertThat(key(32)).hasToString("AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=");
   }
 
   @Test
-  void anEndpointThatWasNotLookedUpIsRefused() {
+  void rejectsUnresolvedEndpoint() {
     InetSocketAddress name = InetSocketAddress.createUnresolved("node.example", 51820);
     assertThatThrownBy(() -> new TunnelPeer(key(32), Optional.of(name), false, Set.of()))
         .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("node.example");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ReachabilityDetectorTest {
 
-  private static final int LOOK_SECONDS = 5;
+  private static final int CHECK_SECONDS = 5;
 
   private final ReachabilityDetector watch = new ReachabilityDetector(Set.of());
   private Optional<InetSocketAddress> endpoint = Optional.of(new InetSocketAddress("192.0.2.6", 51820));
@@ -22,16 +22,16 @@ class ReachabilityDetectorTest {
 
   /** Lets time pass, with this traffic every five seconds. */
   private void pass(long seconds, int receivedBytes, int sentBytes) {
-    for (long end = second + seconds; second < end; second += LOOK_SECONDS) {
+    for (long end = second + seconds; second < end; second += CHECK_SECONDS) {
       received += receivedBytes;
       sent += sentBytes;
-      look(watch);
+      check(watch);
     }
   }
 
-  private void look(ReachabilityDetector at) {
+  private void check(ReachabilityDetector at) {
     TunnelPeer peer = new TunnelPeer(FakeWireGuard.key(6), endpoint, true, Set.of());
-    at.look(Duration.ofSeconds(second), Map.of("n6", new PeerStatus(peer, Optional.empty(), received, sent)), Map.of("n6", peer),
+    at.check(Duration.ofSeconds(second), Map.of("n6", new PeerStatus(peer, Optional.empty(), received, sent)), Map.of("n6", peer),
         relays);
   }
 
@@ -51,7 +51,7 @@ class ReachabilityDetectorTest {
   }
 
   @Test
-  void packetsThatOnlyKeepTheConnectionOpenAreNotAnswered() {
+  void keepalivesNeedNoReply() {
     pass(300, 0, 32);
 
     assertThat(isUnreachable()).isFalse();
@@ -59,7 +59,7 @@ class ReachabilityDetectorTest {
 
   /** Its NAT may have changed the port, which peers learn from its next packet. */
   @Test
-  void aNodeThatHasToCallHasMoreTime() {
+  void initiatorGetsLongerTimeout() {
     endpoint = Optional.empty();
     pass(10, 100, 100);
     pass(30, 0, 148);
@@ -71,7 +71,7 @@ class ReachabilityDetectorTest {
   }
 
   @Test
-  void aNodeIsBelievedLaterEachTimeItFallsSilentAgain() {
+  void probationGrowsWithEachFailure() {
     pass(10, 100, 100);
     pass(20, 0, 148);
     pass(30, 32, 32);
@@ -87,7 +87,7 @@ class ReachabilityDetectorTest {
   }
 
   @Test
-  void theFirstAnswerIsBelievedWithoutAnyRelay() {
+  void skipsProbationWithoutRelay() {
     relays = Set.of();
     pass(10, 100, 100);
     pass(20, 0, 148);
@@ -100,12 +100,12 @@ class ReachabilityDetectorTest {
 
   /** Both are relays, and one of them is needed. */
   @Test
-  void aRelayThatAnswersAgainIsBelievedWhenTheOtherFallsSilent() {
+  void relaySkipsProbationWhenOtherRelayFails() {
     TunnelPeer one = new TunnelPeer(FakeWireGuard.key(7), endpoint, true, Set.of());
     TunnelPeer other = new TunnelPeer(FakeWireGuard.key(8), endpoint, true, Set.of());
     Map<String, TunnelPeer> settings = Map.of("n7", one, "n8", other);
     for (int look = 0; look < 12; look++) {
-      watch.look(Duration.ofSeconds((long) LOOK_SECONDS * look), Map.of(
+      watch.check(Duration.ofSeconds((long) CHECK_SECONDS * look), Map.of(
           "n7", new PeerStatus(one, Optional.empty(), Math.max(0, look - 5), 148L * look),
           "n8", new PeerStatus(other, Optional.empty(), Math.min(look, 6), 148L * look)), settings, settings.keySet());
       assertThat(watch.unreachable()).isEqualTo(look < 4 ? Set.of() : look < 10 ? Set.of("n7") : Set.of("n8"));
@@ -113,7 +113,7 @@ class ReachabilityDetectorTest {
   }
 
   @Test
-  void oneAnswerAloneDoesNotMakeItReachable() {
+  void singleReplyDoesNotEndProbation() {
     pass(10, 100, 100);
     pass(20, 0, 148);
     pass(5, 92, 148);
@@ -124,11 +124,11 @@ class ReachabilityDetectorTest {
   }
 
   @Test
-  void whatWasUnreachableBeforeARestartStaysSo() {
+  void unreachableStateSurvivesRestart() {
     ReachabilityDetector next = new ReachabilityDetector(Set.of("n6"));
 
     assertThat(next.unreachable()).containsExactly("n6");
-    look(next);
+    check(next);
     assertThat(next.unreachable()).containsExactly("n6");
   }
 }

@@ -74,7 +74,7 @@ class ThousandServicesTest {
   private VirtualIps started() {
     VirtualIps virtualIps = new VirtualIps(false);
     virtualIps.add("t", namespace, Set.of("net"));
-    virtualIps.take(all());
+    virtualIps.update(all());
     return virtualIps;
   }
 
@@ -96,7 +96,7 @@ class ThousandServicesTest {
     Set<MapEntry> whole = entries(SERVICES * TASKS + SERVICES);
     int steps = witness.foreignChanges();
 
-    virtualIps.take(all().after(NetworksMessage.newBuilder().addChanges(task(5_009, false)).build()));
+    virtualIps.update(all().after(NetworksMessage.newBuilder().addChanges(task(5_009, false)).build()));
 
     assertThat(witness.foreignChanges() - steps).isEqualTo(1);
     Set<MapEntry> changed = entries(whole.size() - 1);

@@ -40,7 +40,7 @@ class VirtualIpsTest {
   @Test
   void connectionsAreSpreadOverTasksThatServeOnNodesThatAreReady() {
     virtualIps.add("t", namespace, Set.of("net7"));
-    virtualIps.take(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).task(7, "web", "b", 6, true)
+    virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).task(7, "web", "b", 6, true)
         .task(7, "web", "b", 7, false).task(7, "web", "silent", 8, true).task(7, "db", "a", 9, true).state());
 
     assertThat(map("served")).containsExactly(new ToChain("served", VIRTUAL, "one_of_2"));
@@ -50,9 +50,9 @@ class VirtualIpsTest {
   }
 
   @Test
-  void aServiceThatNobodyServesIsRefusedAtOnce() {
+  void serviceWithoutBackendsFailsFast() {
     virtualIps.add("t", namespace, Set.of("net7"));
-    virtualIps.take(cluster().service(7, "web", 100).state());
+    virtualIps.update(cluster().service(7, "web", 100).state());
 
     assertThat(map("idle")).containsExactly(new ToChain("idle", VIRTUAL, "refuse"));
     assertThat(map("served")).isEmpty();
@@ -61,12 +61,12 @@ class VirtualIpsTest {
   }
 
   @Test
-  void aChangeAmongManyServicesIsAboutThatOneAlone() {
+  void updateTouchesOnlyChangedService() {
     virtualIps.add("t", namespace, Set.of("net7"));
-    virtualIps.take(many().state());
+    virtualIps.update(many().state());
     int texts = namespace.filtered().size();
 
-    virtualIps.take(many().task(7, "service42", "b", 5, true).state());
+    virtualIps.update(many().task(7, "service42", "b", 5, true).state());
 
     assertThat(namespace.mapChanges().getLast()).as("a backend and the chain go, two backends and a chain come").isEqualTo(5);
     assertThat(namespace.filtered()).as("nothing is left to nft").hasSize(texts);
@@ -83,11 +83,11 @@ class VirtualIpsTest {
   @Test
   void aServiceOfManyTasksHasRulesOfItsOwn() {
     virtualIps.add("t", namespace, Set.of("net7"));
-    virtualIps.take(cluster().service(7, "web", 100).state());
+    virtualIps.update(cluster().service(7, "web", 100).state());
     Cluster large = cluster().service(7, "web", 100);
     IntStream.range(10, 30).forEach(host -> large.task(7, "web", "a", host, true));
 
-    virtualIps.take(large.state());
+    virtualIps.update(large.state());
 
     assertThat(map("served")).containsExactly(new ToChain("served", VIRTUAL, "one_of_20"));
     assertThat(namespace.filtered().getLast()).contains("numgen random mod 20 ");
@@ -96,10 +96,10 @@ class VirtualIpsTest {
   @Test
   void aVirtualIpThatGoesToAnotherServiceLeadsThere() {
     virtualIps.add("t", namespace, Set.of("net7"));
-    virtualIps.take(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).service(7, "db", 101)
+    virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).service(7, "db", 101)
         .task(7, "db", "a", 6, true).state());
 
-    virtualIps.take(cluster().service(7, "web", 101).task(7, "web", "a", 5, true).service(7, "db", 100)
+    virtualIps.update(cluster().service(7, "web", 101).task(7, "web", "a", 5, true).service(7, "db", 100)
         .task(7, "db", "a", 6, true).state());
 
     assertThat(map("backends")).contains(backend(0, "10.0.7.6")).hasSize(2);
@@ -108,38 +108,38 @@ class VirtualIpsTest {
   @Test
   void datagramsForgetABackendThatLeavesAndConnectionsOneThatIsGone() {
     virtualIps.add("t", namespace, Set.of("net7"));
-    virtualIps.take(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).state());
+    virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).state());
 
-    virtualIps.take(cluster().service(7, "web", 100).task(7, "web", "a", 5, false).state());
+    virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, false).state());
     assertThat(namespace.forgottenDatagrams()).contains(address("10.0.7.5"));
     assertThat(namespace.endedConnections()).isEmpty();
 
-    virtualIps.take(cluster().service(7, "web", 100).state());
+    virtualIps.update(cluster().service(7, "web", 100).state());
     assertThat(namespace.endedConnections()).contains(address("10.0.7.5"));
   }
 
   @Test
   void aTaskHasTheServicesOfItsOwnNetworks() {
     virtualIps.add("t", namespace, Set.of("net7"));
-    virtualIps.take(cluster().service(7, "web", 100).service(8, "db", 100).state());
+    virtualIps.update(cluster().service(7, "web", 100).service(8, "db", 100).state());
 
     assertThat(map("idle")).extracting(MapEntry::address).containsExactly(VIRTUAL);
   }
 
   @Test
-  void whatAnEarlierDaemonWroteStaysUntilSomethingWasTold() {
+  void keepsInheritedRulesUntilFirstUpdate() {
     virtualIps.add("t", namespace, Set.of("net7"));
     assertThat(virtualIps.repair()).isZero();
     assertThat(namespace.filtered()).isEmpty();
   }
 
   @Test
-  void rulesThatOthersChangedAreWrittenAnew() {
+  void rewritesExternallyChangedRules() {
     virtualIps.add("t", namespace, Set.of("net7"));
-    virtualIps.take(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).state());
+    virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).state());
     assertThat(virtualIps.repair()).isZero();
 
-    namespace.meddle("flush chain ip swarmd choosing\n");
+    namespace.changeExternally("flush chain ip swarmd choosing\n");
 
     assertThat(virtualIps.repair()).isEqualTo(1);
     assertThat(namespace.listTable("ip", "swarmd")).contains("10.0.7.5");

@@ -37,7 +37,7 @@ final class FolderController extends ControllerGrpc.ControllerImplBase {
   @Override
   public void controllerGetCapabilities(
       ControllerGetCapabilitiesRequest request, StreamObserver<ControllerGetCapabilitiesResponse> caller) {
-    store.answer(settings.node(), "ControllerGetCapabilities", request, caller, () -> {
+    store.respond(settings.node(), "ControllerGetCapabilities", request, caller, () -> {
       ControllerGetCapabilitiesResponse.Builder answer =
           ControllerGetCapabilitiesResponse.newBuilder().addCapabilities(capability(RPC.Type.CREATE_DELETE_VOLUME));
       if (settings.attaches()) {
@@ -53,15 +53,15 @@ final class FolderController extends ControllerGrpc.ControllerImplBase {
 
   @Override
   public void createVolume(CreateVolumeRequest request, StreamObserver<CreateVolumeResponse> caller) {
-    store.answer(settings.node(), "CreateVolume", request, caller, () -> {
+    store.respond(settings.node(), "CreateVolume", request, caller, () -> {
       if (request.getName().isEmpty() || request.getVolumeCapabilitiesCount() == 0) {
-        throw FolderStore.refusal(Status.Code.INVALID_ARGUMENT, "a name and a capability are needed");
+        throw FolderStore.rejection(Status.Code.INVALID_ARGUMENT, "a name and a capability are needed");
       }
       String id = "id-" + request.getName();
       Path size = Files.createDirectories(store.volume(id)).resolveSibling(id + ".size");
       long bytes = request.getCapacityRange().getRequiredBytes();
       if (Files.exists(size) && Long.parseLong(Files.readString(size)) != bytes) {
-        throw FolderStore.refusal(Status.Code.ALREADY_EXISTS, "volume " + request.getName() + " has another size");
+        throw FolderStore.rejection(Status.Code.ALREADY_EXISTS, "volume " + request.getName() + " has another size");
       }
       Files.writeString(size, Long.toString(bytes));
       Volume.Builder volume = Volume.newBuilder().setVolumeId(id).setCapacityBytes(bytes)
@@ -76,7 +76,7 @@ final class FolderController extends ControllerGrpc.ControllerImplBase {
 
   @Override
   public void deleteVolume(DeleteVolumeRequest request, StreamObserver<DeleteVolumeResponse> caller) {
-    store.answer(settings.node(), "DeleteVolume", request, caller, () -> {
+    store.respond(settings.node(), "DeleteVolume", request, caller, () -> {
       requireDetached(request.getVolumeId(), "");
       FolderStore.run("rm", "-rf", store.volume(request.getVolumeId()).toString(),
           store.volume(request.getVolumeId() + ".size").toString());
@@ -88,17 +88,17 @@ final class FolderController extends ControllerGrpc.ControllerImplBase {
   private void requireDetached(String volume, String except) throws IOException {
     List<String> others = store.attached(volume).stream().filter(node -> !node.equals(except)).toList();
     if (!others.isEmpty()) {
-      throw FolderStore.refusal(Status.Code.FAILED_PRECONDITION, "volume " + volume + " is attached to " + others);
+      throw FolderStore.rejection(Status.Code.FAILED_PRECONDITION, "volume " + volume + " is attached to " + others);
     }
   }
 
   @Override
   public void controllerPublishVolume(
       ControllerPublishVolumeRequest request, StreamObserver<ControllerPublishVolumeResponse> caller) {
-    store.answer(settings.node(), "ControllerPublishVolume", request, caller, () -> {
+    store.respond(settings.node(), "ControllerPublishVolume", request, caller, () -> {
       store.require(request.getVolumeId());
       if (request.getNodeId().isEmpty() || !request.hasVolumeCapability()) {
-        throw FolderStore.refusal(Status.Code.INVALID_ARGUMENT, "a node and a capability are needed");
+        throw FolderStore.rejection(Status.Code.INVALID_ARGUMENT, "a node and a capability are needed");
       }
       Mode mode = request.getVolumeCapability().getAccessMode().getMode();
       if (mode == Mode.SINGLE_NODE_WRITER || mode == Mode.SINGLE_NODE_READER_ONLY) {
@@ -113,7 +113,7 @@ final class FolderController extends ControllerGrpc.ControllerImplBase {
   @Override
   public void controllerUnpublishVolume(
       ControllerUnpublishVolumeRequest request, StreamObserver<ControllerUnpublishVolumeResponse> caller) {
-    store.answer(settings.node(), "ControllerUnpublishVolume", request, caller, () -> {
+    store.respond(settings.node(), "ControllerUnpublishVolume", request, caller, () -> {
       for (String node : store.attached(request.getVolumeId())) {
         if (request.getNodeId().isEmpty() || request.getNodeId().equals(node)) {
           store.detach(request.getVolumeId(), node);

@@ -59,7 +59,7 @@ public final class FolderDriver implements AutoCloseable {
     }
 
     Map<String, String> environment(FolderStore store) {
-      return Map.of("STORE", store.folder().toString(), "NODEID", node, "ATTACH", Boolean.toString(attaches),
+      return Map.of("STORE", store.directory().toString(), "NODEID", node, "ATTACH", Boolean.toString(attaches),
           "STAGING", Boolean.toString(stages), "ZONE", zone, "MAX_VOLUMES", Long.toString(volumesMax));
     }
 

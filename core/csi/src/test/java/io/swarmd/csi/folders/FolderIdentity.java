@@ -25,20 +25,20 @@ final class FolderIdentity extends IdentityGrpc.IdentityImplBase {
 
   @Override
   public void getPluginInfo(GetPluginInfoRequest request, StreamObserver<GetPluginInfoResponse> caller) {
-    store.answer(settings.node(), "GetPluginInfo", request, caller,
+    store.respond(settings.node(), "GetPluginInfo", request, caller,
         () -> GetPluginInfoResponse.newBuilder().setName("folders.test").setVendorVersion("1").build());
   }
 
   @Override
   public void probe(ProbeRequest request, StreamObserver<ProbeResponse> caller) {
-    store.answer(settings.node(), "Probe", request, caller,
+    store.respond(settings.node(), "Probe", request, caller,
         () -> ProbeResponse.newBuilder().setReady(BoolValue.of(true)).build());
   }
 
   @Override
   public void getPluginCapabilities(
       GetPluginCapabilitiesRequest request, StreamObserver<GetPluginCapabilitiesResponse> caller) {
-    store.answer(settings.node(), "GetPluginCapabilities", request, caller, () -> {
+    store.respond(settings.node(), "GetPluginCapabilities", request, caller, () -> {
       GetPluginCapabilitiesResponse.Builder answer =
           GetPluginCapabilitiesResponse.newBuilder().addCapabilities(service(Service.Type.CONTROLLER_SERVICE));
       if (!settings.zone().isEmpty()) {

@@ -37,7 +37,7 @@ final class FolderNode extends NodeGrpc.NodeImplBase {
 
   @Override
   public void nodeGetInfo(NodeGetInfoRequest request, StreamObserver<NodeGetInfoResponse> caller) {
-    store.answer(settings.node(), "NodeGetInfo", request, caller, () -> {
+    store.respond(settings.node(), "NodeGetInfo", request, caller, () -> {
       NodeGetInfoResponse.Builder info =
           NodeGetInfoResponse.newBuilder().setNodeId(settings.node()).setMaxVolumesPerNode(settings.volumesMax());
       if (!settings.zone().isEmpty()) {
@@ -50,7 +50,7 @@ final class FolderNode extends NodeGrpc.NodeImplBase {
   @Override
   public void nodeGetCapabilities(
       NodeGetCapabilitiesRequest request, StreamObserver<NodeGetCapabilitiesResponse> caller) {
-    store.answer(settings.node(), "NodeGetCapabilities", request, caller, () -> {
+    store.respond(settings.node(), "NodeGetCapabilities", request, caller, () -> {
       NodeGetCapabilitiesResponse.Builder answer = NodeGetCapabilitiesResponse.newBuilder();
       if (settings.stages()) {
         answer.addCapabilities(NodeServiceCapability.newBuilder()
@@ -62,11 +62,11 @@ final class FolderNode extends NodeGrpc.NodeImplBase {
 
   @Override
   public void nodeStageVolume(NodeStageVolumeRequest request, StreamObserver<NodeStageVolumeResponse> caller) {
-    store.answer(settings.node(), "NodeStageVolume", request, caller, () -> {
+    store.respond(settings.node(), "NodeStageVolume", request, caller, () -> {
       Path content = store.require(request.getVolumeId());
       requireAttached(request.getVolumeId());
       if (!Files.isDirectory(Path.of(request.getStagingTargetPath()))) {
-        throw FolderStore.refusal(Status.Code.FAILED_PRECONDITION, "the staging folder does not exist");
+        throw FolderStore.rejection(Status.Code.FAILED_PRECONDITION, "the staging folder does not exist");
       }
       if (!request.getVolumeCapability().hasBlock()) {
         bind(content.toString(), request.getStagingTargetPath(), false);
@@ -77,13 +77,13 @@ final class FolderNode extends NodeGrpc.NodeImplBase {
 
   private void requireAttached(String volume) throws IOException {
     if (settings.attaches() && !store.attached(volume).contains(settings.node())) {
-      throw FolderStore.refusal(Status.Code.FAILED_PRECONDITION, "volume " + volume + " is not attached to this node");
+      throw FolderStore.rejection(Status.Code.FAILED_PRECONDITION, "volume " + volume + " is not attached to this node");
     }
   }
 
   @Override
   public void nodePublishVolume(NodePublishVolumeRequest request, StreamObserver<NodePublishVolumeResponse> caller) {
-    store.answer(settings.node(), "NodePublishVolume", request, caller, () -> {
+    store.respond(settings.node(), "NodePublishVolume", request, caller, () -> {
       Path content = store.require(request.getVolumeId());
       requireAttached(request.getVolumeId());
       if (request.getVolumeCapability().hasBlock()) {
@@ -91,7 +91,7 @@ final class FolderNode extends NodeGrpc.NodeImplBase {
         return NodePublishVolumeResponse.getDefaultInstance();
       }
       if (settings.stages() && !FolderStore.isMounted(request.getStagingTargetPath())) {
-        throw FolderStore.refusal(Status.Code.FAILED_PRECONDITION, "volume " + request.getVolumeId() + " is not staged");
+        throw FolderStore.rejection(Status.Code.FAILED_PRECONDITION, "volume " + request.getVolumeId() + " is not staged");
       }
       if (!Files.exists(Path.of(request.getTargetPath()))) {
         // The caller must create the parents.
@@ -126,7 +126,7 @@ final class FolderNode extends NodeGrpc.NodeImplBase {
 
   @Override
   public void nodeUnpublishVolume(NodeUnpublishVolumeRequest request, StreamObserver<NodeUnpublishVolumeResponse> caller) {
-    store.answer(settings.node(), "NodeUnpublishVolume", request, caller, () -> {
+    store.respond(settings.node(), "NodeUnpublishVolume", request, caller, () -> {
       Path target = Path.of(request.getTargetPath());
       boolean isDisk = Files.exists(target) && !Files.isDirectory(target);
       if (isDisk && FolderStore.isMounted(target.toString())) {
@@ -140,7 +140,7 @@ final class FolderNode extends NodeGrpc.NodeImplBase {
 
   @Override
   public void nodeUnstageVolume(NodeUnstageVolumeRequest request, StreamObserver<NodeUnstageVolumeResponse> caller) {
-    store.answer(settings.node(), "NodeUnstageVolume", request, caller, () -> {
+    store.respond(settings.node(), "NodeUnstageVolume", request, caller, () -> {
       free(request.getStagingTargetPath());
       return NodeUnstageVolumeResponse.getDefaultInstance();
     });

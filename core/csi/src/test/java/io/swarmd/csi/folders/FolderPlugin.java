@@ -24,7 +24,7 @@ public final class FolderPlugin {
   public static void write(Path folder, FolderStore store, FolderDriver.Settings settings) throws IOException {
     Path root = folder.resolve("rootfs");
     for (String directory : List.of("data/published", "data/staged", "jars", "proc", "sys", "tmp", "usr", "run/docker/plugins",
-        store.folder().toString().substring(1))) {
+        store.directory().toString().substring(1))) {
       Files.createDirectories(root.resolve(directory));
     }
     for (String link : List.of("bin", "lib", "lib64", "sbin")) {
@@ -48,7 +48,7 @@ public final class FolderPlugin {
         Stream.concat(Stream.of(variable("CSI_ENDPOINT", "unix:///run/docker/plugins/csi.sock")),
             settings.environment(store).entrySet().stream().map(each -> variable(each.getKey(), each.getValue())))
             .collect(Collectors.joining(", ")),
-        MOUNT.formatted("/usr", "ro") + ", " + MOUNT.formatted(store.folder(), "rw")));
+        MOUNT.formatted("/usr", "ro") + ", " + MOUNT.formatted(store.directory(), "rw")));
   }
 
   private static String variable(String name, String value) {

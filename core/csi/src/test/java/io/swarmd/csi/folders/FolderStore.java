@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The drivers' files: {@code volumes/ID}, a directory per volume; {@code attached/ID/NODE}, the attachments; {@code calls}, a
  * line per call; and injected faults, {@code fail-METHOD} and {@code hang-METHOD}.
  */
-public record FolderStore(Path folder) {
+public record FolderStore(Path directory) {
 
   /** Field index in /proc/self/mountinfo. */
   private static final int MOUNT_POINT = 4;
@@ -48,20 +48,20 @@ public record FolderStore(Path folder) {
   }
 
   /** Creates the directory if it does not exist. */
-  public static FolderStore in(Path folder) throws IOException {
-    Files.createDirectories(folder.resolve("volumes"));
-    Files.createDirectories(folder.resolve("attached"));
-    return new FolderStore(folder.toAbsolutePath());
+  public static FolderStore in(Path directory) throws IOException {
+    Files.createDirectories(directory.resolve("volumes"));
+    Files.createDirectories(directory.resolve("attached"));
+    return new FolderStore(directory.toAbsolutePath());
   }
 
   /** All calls so far, except capability queries. */
   public List<Call> calls() throws IOException {
-    Path calls = folder.resolve("calls");
+    Path calls = directory.resolve("calls");
     return Files.exists(calls) ? Files.readAllLines(calls).stream().map(Call::parse).toList() : List.of();
   }
 
-  public void forgetCalls() throws IOException {
-    Files.deleteIfExists(folder.resolve("calls"));
+  public void clearCalls() throws IOException {
+    Files.deleteIfExists(directory.resolve("calls"));
   }
 
   /** The names of the methods that succeeded, in their order. */
@@ -71,37 +71,37 @@ public record FolderStore(Path folder) {
 
   /** The content of a volume, which need not exist. */
   public Path volume(String id) {
-    return folder.resolve("volumes").resolve(id);
+    return directory.resolve("volumes").resolve(id);
   }
 
-  /** Fails all calls of a method until {@link #mend}. */
+  /** Fails all calls of a method until {@link #clearFaults}. */
   public void fail(String method, Status.Code code) throws IOException {
-    Files.writeString(folder.resolve("fail-" + method), code.name());
+    Files.writeString(directory.resolve("fail-" + method), code.name());
   }
 
   /** Fails the next calls of a method. */
   public void fail(String method, Status.Code code, int times) throws IOException {
-    Files.writeString(folder.resolve("fail-" + method), code + " " + times);
+    Files.writeString(directory.resolve("fail-" + method), code + " " + times);
   }
 
-  /** Makes calls of a method hang until {@link #mend}; calls made meanwhile never complete. */
+  /** Makes calls of a method hang until {@link #clearFaults}; calls made meanwhile never complete. */
   public void hang(String method) throws IOException {
-    Files.writeString(folder.resolve("hang-" + method), "");
+    Files.writeString(directory.resolve("hang-" + method), "");
   }
 
-  public void mend(String method) throws IOException {
-    Files.deleteIfExists(folder.resolve("fail-" + method));
-    Files.deleteIfExists(folder.resolve("hang-" + method));
+  public void clearFaults(String method) throws IOException {
+    Files.deleteIfExists(directory.resolve("fail-" + method));
+    Files.deleteIfExists(directory.resolve("hang-" + method));
   }
 
   /** Responds to a call unless a fault is injected, and records it before the caller sees the result. */
-  <A> void answer(String node, String method, Message request, StreamObserver<A> caller, Callable<A> work) {
+  <A> void respond(String node, String method, Message request, StreamObserver<A> caller, Callable<A> work) {
     try {
-      if (Files.exists(folder.resolve("hang-" + method))) {
+      if (Files.exists(directory.resolve("hang-" + method))) {
         write(new Call(node, method, text(request), "hangs"));
         return;
       }
-      failAsTold(method);
+      throwInjectedFailure(method);
       A answer = work.call();
       write(new Call(node, method, text(request), "OK"));
       caller.onNext(answer);
@@ -118,8 +118,8 @@ public record FolderStore(Path folder) {
     return TextFormat.printer().emittingSingleLine(true).printToString(request).strip();
   }
 
-  private void failAsTold(String method) throws IOException {
-    Path fault = folder.resolve("fail-" + method);
+  private void throwInjectedFailure(String method) throws IOException {
+    Path fault = directory.resolve("fail-" + method);
     if (!Files.exists(fault)) {
       return;
     }
@@ -132,12 +132,12 @@ public record FolderStore(Path folder) {
         Files.delete(fault);
       }
     }
-    throw refusal(Status.Code.valueOf(told[0]), "the test wants " + method + " to fail");
+    throw rejection(Status.Code.valueOf(told[0]), "the test wants " + method + " to fail");
   }
 
   private synchronized void write(Call call) {
     try {
-      Files.writeString(folder.resolve("calls"), call.line(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      Files.writeString(directory.resolve("calls"), call.line(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } catch (IOException unwritten) {
       throw new IllegalStateException(unwritten);
     }
@@ -146,14 +146,14 @@ public record FolderStore(Path folder) {
   /** @throws StatusRuntimeException if the volume does not exist */
   Path require(String id) {
     if (!Files.isDirectory(volume(id))) {
-      throw refusal(Status.Code.NOT_FOUND, "there is no volume " + id);
+      throw rejection(Status.Code.NOT_FOUND, "there is no volume " + id);
     }
     return volume(id);
   }
 
   /** The nodes that a volume is attached to. */
   List<String> attached(String id) throws IOException {
-    Path nodes = folder.resolve("attached").resolve(id);
+    Path nodes = directory.resolve("attached").resolve(id);
     if (!Files.exists(nodes)) {
       return List.of();
     }
@@ -163,14 +163,14 @@ public record FolderStore(Path folder) {
   }
 
   void attach(String id, String node) throws IOException {
-    Files.writeString(Files.createDirectories(folder.resolve("attached").resolve(id)).resolve(node), "");
+    Files.writeString(Files.createDirectories(directory.resolve("attached").resolve(id)).resolve(node), "");
   }
 
   void detach(String id, String node) throws IOException {
-    Files.deleteIfExists(folder.resolve("attached").resolve(id).resolve(node));
+    Files.deleteIfExists(directory.resolve("attached").resolve(id).resolve(node));
   }
 
-  static StatusRuntimeException refusal(Status.Code code, String reason) {
+  static StatusRuntimeException rejection(Status.Code code, String reason) {
     return code.toStatus().withDescription(reason).asRuntimeException();
   }
 
@@ -179,7 +179,7 @@ public record FolderStore(Path folder) {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes()).strip();
     if (process.waitFor() != 0) {
-      throw refusal(Status.Code.INTERNAL, said);
+      throw rejection(Status.Code.INTERNAL, said);
     }
     return said;
   }

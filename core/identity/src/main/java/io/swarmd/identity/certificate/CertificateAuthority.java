@@ -92,7 +92,7 @@ public final class CertificateAuthority {
           + "public key as the signing cert");
     }
     CertificateChain.verify(intermediates.isEmpty() ? List.of(signer) : intermediates, roots.certificates(), now);
-    return of(roots, signer, keyPem, CertificateText.among(intermediatesPem));
+    return of(roots, signer, keyPem, CertificateText.extract(intermediatesPem));
   }
 
   private static CertificateAuthority of(

@@ -103,7 +103,7 @@ public final class PrivateKeys {
 
   /** The first key of a PEM text, encrypted or not. */
   public static Optional<Pem> among(byte[] text) {
-    return KeyText.among(text).map(block -> new Pem(block.label(), block.headers(), block.content()));
+    return KeyText.find(text).map(block -> new Pem(block.label(), block.headers(), block.content()));
   }
 
   /** Parses the first key of a PEM text, as {@link #require} finds it. */

@@ -42,24 +42,24 @@ public final class UserAuthority {
         .setKey(ByteString.copyFrom(PrivateKeys.toPkcs8(pair.getPrivate()).encode())).build();
   }
 
-  public static X509Certificate root(UserCA authority) {
-    return CertificateChain.parse(authority.getCertificate().toByteArray()).getFirst();
+  public static X509Certificate root(UserCA ca) {
+    return CertificateChain.parse(ca.getCertificate().toByteArray()).getFirst();
   }
 
   /** The form of {@code UserCA.provider_digest}. */
   public static ByteString digest(ByteString provider) {
-    return ByteString.copyFrom(Sha256.begin().digest(provider.toByteArray()));
+    return ByteString.copyFrom(Sha256.newDigest().digest(provider.toByteArray()));
   }
 
   /** The name becomes the CN, and each group a prefixed OU, so that no OU equals a node role. */
-  public static IssueUserCertificateResponse issue(UserCA authority, CertificateRequest request, User user, Instant now) {
+  public static IssueUserCertificateResponse issue(UserCA ca, CertificateRequest request, User user, Instant now) {
     // Passed as strings, values starting with # would be parsed as encoded.
     X500NameBuilder subject = new X500NameBuilder();
     user.getGroupsList().forEach(group -> subject.addRDN(BCStyle.OU, new DERUTF8String(group)));
     subject.addRDN(BCStyle.CN, new DERUTF8String(user.getName()));
     Instant end = now.plus(VALIDITY).truncatedTo(ChronoUnit.SECONDS);
     X509Certificate signed = CertificateProfile.user(request.publicKey(), subject.build(), now.minus(BACKDATE), end,
-        root(authority), PrivateKeys.parse(authority.getKey().toByteArray()));
+        root(ca), PrivateKeys.parse(ca.getKey().toByteArray()));
     return IssueUserCertificateResponse.newBuilder().setUser(user).setExpiresAt(WireTime.timestamp(end))
         .setCertificate(new String(CertificateChain.encode(signed), StandardCharsets.US_ASCII)).build();
   }
@@ -67,28 +67,28 @@ public final class UserAuthority {
   /**
    * Returns the user of a certificate.
    *
-   * @param authority empty if nobody has logged in yet
+   * @param ca empty if nobody has logged in yet
    * @throws IdentityException with the reason why it is invalid
    */
-  public static User check(Optional<UserCA> authority, byte[] der, Instant now) {
-    X509Certificate shown = CertificateChain.decode(der);
-    if (authority.isEmpty() || shown.getBasicConstraints() >= 0 || !isSigned(shown, root(authority.get()))) {
+  public static User check(Optional<UserCA> ca, byte[] der, Instant now) {
+    X509Certificate presented = CertificateChain.decode(der);
+    if (ca.isEmpty() || presented.getBasicConstraints() >= 0 || !isSigned(presented, root(ca.get()))) {
       throw new IdentityException("your login is from another swarm, or from before its login provider changed");
     }
-    if (now.isAfter(shown.getNotAfter().toInstant())) {
-      throw new IdentityException("your login expired at " + shown.getNotAfter().toInstant());
+    if (now.isAfter(presented.getNotAfter().toInstant())) {
+      throw new IdentityException("your login expired at " + presented.getNotAfter().toInstant());
     }
-    if (now.isBefore(shown.getNotBefore().toInstant())) {
-      throw new IdentityException("your login is not valid before " + shown.getNotBefore().toInstant());
+    if (now.isBefore(presented.getNotBefore().toInstant())) {
+      throw new IdentityException("your login is not valid before " + presented.getNotBefore().toInstant());
     }
-    X500Name subject = X500Name.getInstance(shown.getSubjectX500Principal().getEncoded());
+    X500Name subject = X500Name.getInstance(presented.getSubjectX500Principal().getEncoded());
     return User.newBuilder().setWay(User.Way.OIDC).setName(values(subject, BCStyle.CN).getFirst())
         .addAllGroups(values(subject, BCStyle.OU)).build();
   }
 
-  private static boolean isSigned(X509Certificate shown, X509Certificate root) {
+  private static boolean isSigned(X509Certificate presented, X509Certificate root) {
     try {
-      shown.verify(root.getPublicKey());
+      presented.verify(root.getPublicKey());
       return true;
     } catch (GeneralSecurityException other) {
       return false;

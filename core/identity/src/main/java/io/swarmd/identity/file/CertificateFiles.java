@@ -84,7 +84,7 @@ public final class CertificateFiles {
   public synchronized boolean clearRoots() {
     return read(root).filter(text -> {
       replaceRoots(text, CertificateText.publicPart(text));
-      return CertificateText.holdsKey(text);
+      return CertificateText.containsKey(text);
     }).isPresent();
   }
 

@@ -77,7 +77,7 @@ public final class JoinClient {
    * @return the credentials; fails with an {@link IdentityException} of one line
    */
   public CompletableFuture<NodeCredentials> comeBack(NodeCredentials expired) {
-    return new Readmission(environment, loop, anonymous).ask(expired, Retries.ADMITTED).thenApplyAsync(renewed -> {
+    return new Readmission(environment, loop, anonymous).requestCertificate(expired, Retries.ADMITTED).thenApplyAsync(renewed -> {
       files.writeNode(renewed);
       return renewed;
     }, loop);

@@ -17,7 +17,7 @@ import java.util.function.Function;
  */
 record Readmission(Environment environment, EventLoop loop, Function<RootCertificates, AuthorityConnector> anonymous) {
 
-  CompletableFuture<NodeCredentials> ask(NodeCredentials expired, Retries attempts) {
+  CompletableFuture<NodeCredentials> requestCertificate(NodeCredentials expired, Retries attempts) {
     return new Issuance(environment, loop, anonymous.apply(expired.roots())).obtain(
         request -> ReturnToken.of(expired, request), NodeSpec.Availability.ACTIVE, expired.roots(), attempts);
   }

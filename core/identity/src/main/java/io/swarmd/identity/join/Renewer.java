@@ -198,7 +198,7 @@ public final class Renewer implements AutoCloseable {
   private CompletableFuture<NodeCredentials> request() {
     NodeCredentials current = identity.current();
     if (current.role() == Role.WORKER && environment.now().isAfter(current.notAfter())) {
-      return readmission.ask(current, Retries.RENEWING);
+      return readmission.requestCertificate(current, Retries.RENEWING);
     }
     return issuance.obtain("", NodeSpec.Availability.ACTIVE, identity.current().roots(), Retries.RENEWING);
   }

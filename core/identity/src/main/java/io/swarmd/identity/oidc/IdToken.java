@@ -30,35 +30,35 @@ final class IdToken {
   static final ObjectMapper JSON = new ObjectMapper().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
       .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  private static final int LONGEST = 64 * 1024;
+  private static final int MAX_LENGTH = 64 * 1024;
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
   /** A token may be valid for a day, and must not start new logins for that long. Some providers date it back by 5 minutes. */
-  private static final Duration OLDEST = Duration.ofMinutes(10);
+  private static final Duration MAX_AGE = Duration.ofMinutes(10);
 
   private final JWSObject signed;
   private final JsonNode claims;
 
   IdToken(String text) {
-    if (text.length() > LONGEST) {
-      throw refused("is longer than " + LONGEST + " characters");
+    if (text.length() > MAX_LENGTH) {
+      throw rejected("is longer than " + MAX_LENGTH + " characters");
     }
     try {
       signed = JWSObject.parse(text);
       claims = JSON.readTree(signed.getPayload().toBytes());
     } catch (IOException | ParseException | RuntimeException malformed) {
-      throw refused("is not a signed JSON Web Token");
+      throw rejected("is not a signed JSON Web Token");
     }
     // Not HMAC: anybody could forge it from public values.
     JWSAlgorithm algorithm = signed.getHeader().getAlgorithm();
     if (!JWSAlgorithm.Family.RSA.contains(algorithm) && !JWSAlgorithm.Family.EC.contains(algorithm)) {
-      throw refused("is not signed with RSA or ECDSA");
+      throw rejected("is not signed with RSA or ECDSA");
     }
     if (signed.getHeader().getCriticalParams() != null) {
-      throw refused("has critical extensions");
+      throw rejected("has critical extensions");
     }
   }
 
-  static StatusRuntimeException refused(String reason) {
+  static StatusRuntimeException rejected(String reason) {
     return Status.UNAUTHENTICATED.withDescription("the ID token " + reason).asRuntimeException();
   }
 
@@ -82,7 +82,7 @@ final class IdToken {
   private Instant time(String claim) {
     JsonNode seconds = claims.path(claim);
     if (!seconds.isNumber() || seconds.asDouble() < 0 || seconds.asDouble() > 1e11) {
-      throw refused("has no time in the claim " + claim);
+      throw rejected("has no time in the claim " + claim);
     }
     return Instant.ofEpochSecond(seconds.asLong());
   }
@@ -90,25 +90,26 @@ final class IdToken {
   /** Checks the claims, but not the signature, and returns them. */
   JsonNode checkedClaims(OidcProvider provider, String nonce, Instant now) {
     if (!provider.getIssuer().equals(claims.path("iss").textValue())) {
-      throw refused("is not from the issuer " + provider.getIssuer());
+      throw rejected("is not from the issuer " + provider.getIssuer());
     }
     String client = provider.getClientId();
     List<String> audiences = texts(claims.path("aud"));
     if (!audiences.contains(client)
         || ((claims.has("azp") || audiences.size() > 1) && !client.equals(claims.path("azp").textValue()))) {
-      throw refused("is not for the client " + client);
+      throw rejected("is not for the client " + client);
     }
     if (!now.isBefore(expiry().plus(CLOCK_SKEW))) {
-      throw refused("expired at " + expiry());
+      throw rejected("expired at " + expiry());
     }
-    if (now.isAfter(time("iat").plus(OLDEST))) {
-      throw refused("was issued at " + time("iat") + ", more than " + OLDEST.toMinutes() + " minutes ago by the leader's clock");
+    if (now.isAfter(time("iat").plus(MAX_AGE))) {
+      throw rejected("was issued at " + time("iat") + ", more than " + MAX_AGE.toMinutes()
+          + " minutes ago by the leader's clock");
     }
     if (claims.has("nbf") && now.isBefore(time("nbf").minus(CLOCK_SKEW))) {
-      throw refused("is not valid before " + time("nbf"));
+      throw rejected("is not valid before " + time("nbf"));
     }
     if (!nonce.isEmpty() && !nonce.equals(claims.path("nonce").textValue())) {
-      throw refused("belongs to another login");
+      throw rejected("belongs to another login");
     }
     return claims;
   }

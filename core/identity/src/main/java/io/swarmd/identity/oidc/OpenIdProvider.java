@@ -30,21 +30,21 @@ public final class OpenIdProvider {
 
   private static final Logger log = LoggerFactory.getLogger(OpenIdProvider.class);
   /** The maximum time that a withdrawn key is still accepted. */
-  private static final Duration KEPT = Duration.ofMinutes(10);
+  private static final Duration CACHE_TTL = Duration.ofMinutes(10);
   /** Anybody can send tokens with unknown keys, which must not flood the provider. */
-  private static final Duration PAUSE = Duration.ofSeconds(5);
-  private static final int LEAST_RSA_BITS = 2048;
-  private static final int MOST_KEYS = 100;
+  private static final Duration MIN_FETCH_INTERVAL = Duration.ofSeconds(5);
+  private static final int MIN_RSA_BITS = 2048;
+  private static final int MAX_KEYS = 100;
 
   private record Fetched(LoginProvider endpoints, String userInfo, List<JWK> keys, long atNanos) {}
 
   private final OidcProvider settings;
   private final Environment environment;
-  private final Object fetching = new Object();
-  private volatile Fetched known;
+  private final Object fetchLock = new Object();
+  private volatile Fetched cached;
   /** Set if the last attempt failed. */
   private StatusRuntimeException failure;
-  private long triedNanos;
+  private long lastAttemptNanos;
 
   public OpenIdProvider(OidcProvider settings, Environment environment) {
     this.settings = settings;
@@ -69,7 +69,7 @@ public final class OpenIdProvider {
     IdToken token = new IdToken(text);
     Fetched provider = current();
     if (provider.keys().stream().noneMatch(token::isSignedBy) && refreshed().keys().stream().noneMatch(token::isSignedBy)) {
-      throw IdToken.refused("is not signed by a key of " + settings.getIssuer());
+      throw IdToken.rejected("is not signed by a key of " + settings.getIssuer());
     }
     UserClaims claims = new UserClaims(settings, token.checkedClaims(settings, nonce, environment.now()));
     String missingGroups = claims.missingGroups();
@@ -93,7 +93,7 @@ public final class OpenIdProvider {
       JsonNode info = json(url, client.get(url, accessToken));
       // Otherwise a user could add the access token of somebody else.
       if (!token.path("sub").isTextual() || !token.path("sub").equals(info.path("sub"))) {
-        throw IdToken.refused("is for another user than the access token");
+        throw IdToken.rejected("is for another user than the access token");
       }
       return info;
     }
@@ -105,8 +105,8 @@ public final class OpenIdProvider {
   }
 
   private Fetched current() {
-    Fetched last = known;
-    return last != null && isWithin(KEPT, last.atNanos()) ? last : refreshed();
+    Fetched last = cached;
+    return last != null && isWithin(CACHE_TTL, last.atNanos()) ? last : refreshed();
   }
 
   private boolean isWithin(Duration span, long sinceNanos) {
@@ -115,20 +115,20 @@ public final class OpenIdProvider {
 
   /** One thread fetches, and those that wait meanwhile take its result. */
   private Fetched refreshed() {
-    synchronized (fetching) {
-      if ((known == null && failure == null) || !isWithin(PAUSE, triedNanos)) {
+    synchronized (fetchLock) {
+      if ((cached == null && failure == null) || !isWithin(MIN_FETCH_INTERVAL, lastAttemptNanos)) {
         try {
-          known = fetch();
+          cached = fetch();
           failure = null;
         } catch (IOException unanswered) {
           failure = unusable(unanswered);
         }
-        triedNanos = environment.monotonicNanos();
+        lastAttemptNanos = environment.monotonicNanos();
       }
       if (failure != null) {
         throw failure;
       }
-      return known;
+      return cached;
     }
   }
 
@@ -152,7 +152,7 @@ public final class OpenIdProvider {
           .setClientSecret(settings.getClientSecret()).build();
       // It is checked when it is used: a provider whose tokens have all claims works without it.
       return new Fetched(endpoints, document.path("userinfo_endpoint").asText(""),
-          read(client, keys).path("keys").valueStream().limit(MOST_KEYS).flatMap(key -> key(key).stream()).toList(),
+          read(client, keys).path("keys").valueStream().limit(MAX_KEYS).flatMap(key -> key(key).stream()).toList(),
           environment.monotonicNanos());
     }
   }
@@ -174,12 +174,12 @@ public final class OpenIdProvider {
     return json(url, client.get(url));
   }
 
-  private static JsonNode json(String url, OutboundClient.Answer answer) throws IOException {
-    if (answer.status() != 200) {
-      throw new IOException(url + " returned status " + answer.status());
+  private static JsonNode json(String url, OutboundClient.Response response) throws IOException {
+    if (response.status() != 200) {
+      throw new IOException(url + " returned status " + response.status());
     }
     try {
-      return IdToken.JSON.readTree(answer.body());
+      return IdToken.JSON.readTree(response.body());
     } catch (IOException malformed) {
       throw new IOException(url + " did not return JSON", malformed);
     }
@@ -193,7 +193,7 @@ public final class OpenIdProvider {
     try {
       // The library would also validate a key's certificates, which are not needed here.
       return Optional.of(JWK.parse(fields.retain("kty", "kid", "alg", "n", "e", "crv", "x", "y").toString()))
-          .filter(key -> key instanceof ECKey || (key instanceof RSAKey && key.size() >= LEAST_RSA_BITS));
+          .filter(key -> key instanceof ECKey || (key instanceof RSAKey && key.size() >= MIN_RSA_BITS));
     } catch (ParseException | RuntimeException malformed) {
       return Optional.empty();
     }

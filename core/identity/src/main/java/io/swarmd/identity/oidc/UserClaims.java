@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 record UserClaims(OidcProvider provider, JsonNode token, JsonNode info) {
 
-  private static final int LONGEST_NAME = 256;
+  private static final int MAX_NAME_LENGTH = 256;
   private static final String EMAIL = "email";
   private static final String VERIFIED = "email_verified";
 
@@ -42,10 +42,10 @@ record UserClaims(OidcProvider provider, JsonNode token, JsonNode info) {
   User user() {
     String name = claim(nameClaim()).textValue();
     if (name == null || !isName(name)) {
-      throw IdToken.refused("has no name in the claim " + nameClaim() + ": check oidc.scopes and oidc.name_claim in the policy");
+      throw IdToken.rejected("has no name in the claim " + nameClaim() + ": check oidc.scopes and oidc.name_claim in the policy");
     }
     if (!isTrusted(name)) {
-      throw IdToken.refused("has the email address " + name + ", which the provider has not verified: set oidc.trust_email in "
+      throw IdToken.rejected("has the email address " + name + ", which the provider has not verified: set oidc.trust_email in "
           + "the policy if users cannot change their addresses there, or choose another oidc.name_claim");
     }
     return User.newBuilder().setWay(User.Way.OIDC).setName(name).addAllGroups(IdToken.texts(claim(groupsClaim())).stream()
@@ -80,7 +80,7 @@ record UserClaims(OidcProvider provider, JsonNode token, JsonNode info) {
   }
 
   private static boolean isName(String text) {
-    return !text.isBlank() && text.length() <= LONGEST_NAME && text.codePoints().noneMatch(
+    return !text.isBlank() && text.length() <= MAX_NAME_LENGTH && text.codePoints().noneMatch(
         point -> Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE);
   }
 }

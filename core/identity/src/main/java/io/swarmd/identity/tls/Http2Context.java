@@ -29,34 +29,34 @@ final class Http2Context extends SslContext {
   /** The protocols that gRPC accepts after a handshake; null is what engines other than Netty's report. */
   private static final List<String> ACCEPTED = Arrays.asList(ApplicationProtocolNames.HTTP_2, null);
 
-  private final Supplier<SSLContext> maker;
+  private final Supplier<SSLContext> factory;
   private final boolean client;
   private final List<String> ciphers;
   private volatile SSLContext context;
 
-  private Http2Context(Supplier<SSLContext> maker, boolean client) {
-    this.maker = maker;
+  private Http2Context(Supplier<SSLContext> factory, boolean client) {
+    this.factory = factory;
     this.client = client;
-    this.context = maker.get();
+    this.context = factory.get();
     Set<String> supported = Set.of(context.getSupportedSSLParameters().getCipherSuites());
     this.ciphers = Http2SecurityUtil.CIPHERS.stream().filter(supported::contains).toList();
   }
 
-  static Http2Context client(Supplier<SSLContext> maker) {
-    return new Http2Context(maker, true);
+  static Http2Context client(Supplier<SSLContext> factory) {
+    return new Http2Context(factory, true);
   }
 
   /** Requests the client's certificate, but also serves clients without one. */
-  static Http2Context server(Supplier<SSLContext> maker) {
-    return new Http2Context(maker, false);
+  static Http2Context server(Supplier<SSLContext> factory) {
+    return new Http2Context(factory, false);
   }
 
   /**
    * Disables the resumption of earlier sessions. A resumed session shows the peer the certificate of the first handshake: a node
    * promoted since would still count as a worker.
    */
-  void forgetSessions() {
-    context = maker.get();
+  void invalidateSessions() {
+    context = factory.get();
   }
 
   @Override
@@ -69,8 +69,8 @@ final class Http2Context extends SslContext {
     return configured(context.createSSLEngine(peerHost, peerPort));
   }
 
-  private SSLEngine configured(SSLEngine made) {
-    SSLEngine engine = new FreedEngine(made);
+  private SSLEngine configured(SSLEngine created) {
+    SSLEngine engine = new FreedEngine(created);
     engine.setUseClientMode(client);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setProtocols(VERSIONS);

@@ -52,8 +52,8 @@ public final class NodeIdentity {
       throw new IllegalStateException(unusable);
     }
     current = credentials;
-    client.ifPresent(Http2Context::forgetSessions);
-    server.ifPresent(Http2Context::forgetSessions);
+    client.ifPresent(Http2Context::invalidateSessions);
+    server.ifPresent(Http2Context::invalidateSessions);
     listeners.forEach(listener -> listener.accept(credentials));
   }
 

@@ -45,23 +45,23 @@ final class ReloadableTrustManager {
       this.checks = checks;
     }
 
-    private static String known(String keyExchange) {
+    private static String jdkName(String keyExchange) {
       return keyExchange.equals("GENERIC") ? "UNKNOWN" : keyExchange;
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String keyExchange, SSLEngine engine) throws CertificateException {
-      checks.checkServerTrusted(chain, known(keyExchange), engine);
+      checks.checkServerTrusted(chain, jdkName(keyExchange), engine);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String keyExchange, Socket socket) throws CertificateException {
-      checks.checkServerTrusted(chain, known(keyExchange), socket);
+      checks.checkServerTrusted(chain, jdkName(keyExchange), socket);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String keyExchange) throws CertificateException {
-      checks.checkServerTrusted(chain, known(keyExchange));
+      checks.checkServerTrusted(chain, jdkName(keyExchange));
     }
 
     @Override

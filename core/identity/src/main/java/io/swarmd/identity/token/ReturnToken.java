@@ -46,7 +46,7 @@ public final class ReturnToken {
   }
 
   /** Whether the text has the form of such a token. */
-  public static boolean isOne(String token) {
+  public static boolean isReturnToken(String token) {
     return token.startsWith(PREFIX);
   }
 

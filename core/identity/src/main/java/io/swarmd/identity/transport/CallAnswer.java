@@ -22,8 +22,8 @@ public record CallAnswer<A>(CompletableFuture<A> future, UnaryOperator<Throwable
   }
 
   @Override
-  public void onError(Throwable refused) {
-    future.completeExceptionally(failure.apply(refused));
+  public void onError(Throwable error) {
+    future.completeExceptionally(failure.apply(error));
   }
 
   @Override

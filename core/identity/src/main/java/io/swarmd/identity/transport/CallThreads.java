@@ -29,9 +29,9 @@ import java.util.concurrent.TimeUnit;
 final class CallThreads implements ServerCallExecutorSupplier {
 
   private static final int IDLE_SECONDS = 5;
-  private static final Executor OTHERS = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS,
+  private static final Executor BLOCKING_EXECUTOR = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS,
       new SynchronousQueue<>(), new DefaultThreadFactory("calls", true));
-  private static final Set<String> PROMPT = Set.of(CAGrpc.SERVICE_NAME, ControlGrpc.SERVICE_NAME,
+  private static final Set<String> NON_BLOCKING = Set.of(CAGrpc.SERVICE_NAME, ControlGrpc.SERVICE_NAME,
       DispatcherGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME, NodeCAGrpc.SERVICE_NAME);
   /** Generates keys and calls external CAs. */
   private static final String SLOW = ControlGrpc.getUpdateClusterMethod().getFullMethodName();
@@ -39,26 +39,26 @@ final class CallThreads implements ServerCallExecutorSupplier {
   private CallThreads() {}
 
   static void choose(ServerBuilder<?> server) {
-    server.directExecutor().callExecutor(new CallThreads()).intercept(new WholeAnswers(NettyThreads.transport()));
+    server.directExecutor().callExecutor(new CallThreads()).intercept(new SingleWriteResponses(NettyThreads.transport()));
   }
 
   /** For gRPC, null means the thread that reads. */
   @Override
   public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
     var method = call.getMethodDescriptor();
-    return PROMPT.contains(method.getServiceName()) && !method.getFullMethodName().equals(SLOW) ? null : OTHERS;
+    return NON_BLOCKING.contains(method.getServiceName()) && !method.getFullMethodName().equals(SLOW) ? null : BLOCKING_EXECUTOR;
   }
 
   /**
    * Sends a single-message response on the connection's thread, in one write. From another thread, the message and the end of the
    * call would each wake that thread, be encrypted and written separately, and each wake the client.
    */
-  static final class WholeAnswers implements ServerInterceptor {
+  static final class SingleWriteResponses implements ServerInterceptor {
 
     private final Iterable<EventExecutor> threads;
 
     /** @param threads the threads that serve connections */
-    WholeAnswers(Iterable<EventExecutor> threads) {
+    SingleWriteResponses(Iterable<EventExecutor> threads) {
       this.threads = threads;
     }
 
@@ -69,7 +69,7 @@ final class CallThreads implements ServerCallExecutorSupplier {
       if (call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
         for (EventExecutor thread : threads) {
           if (thread.inEventLoop()) {
-            return next.startCall(new Held<>(call, thread), headers);
+            return next.startCall(new BufferedCall<>(call, thread), headers);
           }
         }
       }
@@ -77,13 +77,13 @@ final class CallThreads implements ServerCallExecutorSupplier {
     }
 
     /** Holds headers and message back until the call ends. Its methods are called one at a time, as gRPC requires. */
-    private static final class Held<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private static final class BufferedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
       private final EventExecutor thread;
       private Metadata headers;
       private A message;
 
-      Held(ServerCall<Q, A> call, EventExecutor thread) {
+      BufferedCall(ServerCall<Q, A> call, EventExecutor thread) {
         super(call);
         this.thread = thread;
       }
@@ -94,8 +94,8 @@ final class CallThreads implements ServerCallExecutorSupplier {
       }
 
       @Override
-      public void sendMessage(A answer) {
-        message = answer;
+      public void sendMessage(A response) {
+        message = response;
       }
 
       @Override

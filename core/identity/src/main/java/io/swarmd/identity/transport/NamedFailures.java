@@ -14,9 +14,9 @@ import io.grpc.Status;
  * Replaces gRPC's text for a call without a response by one that names the server and the reason: the text ends up in logs, and
  * is shown to users on other nodes.
  *
- * @param other the server that is called
+ * @param server the server that is called
  */
-record NamedFailures(String other) implements ClientInterceptor {
+record NamedFailures(String server) implements ClientInterceptor {
 
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -26,7 +26,7 @@ record NamedFailures(String other) implements ClientInterceptor {
         super.start(new SimpleForwardingClientCallListener<>(listener) {
           @Override
           public void onClose(Status status, Metadata trailers) {
-            super.onClose(ConnectionFailure.named(other, status), trailers);
+            super.onClose(ConnectionFailure.named(server, status), trailers);
           }
         }, headers);
       }

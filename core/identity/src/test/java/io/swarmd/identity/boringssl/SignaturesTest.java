@@ -16,12 +16,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@ExtendWith(AsTheDaemonHasIt.class)
+@ExtendWith(BoringSslExtension.class)
 @Tag("longer")
 class SignaturesTest {
 
   @BeforeEach
-  void isThereForThisMachine() {
+  void isAvailableOnThisMachine() {
     assumeTrue(BoringSsl.tls().isPresent(), "Conscrypt has no library for this machine");
   }
 
@@ -31,7 +31,7 @@ class SignaturesTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"SHA256withECDSA", "SHA384withECDSA", "SHA256withRSA", "NONEwithECDSA"})
-  void noneIsLeftToTheJdk(String algorithm) {
+  void noAlgorithmFallsBackToJdk(String algorithm) {
     assertThat(Security.getProviders("Signature." + algorithm)[0].getName()).isEqualTo("BoringSSL");
   }
 

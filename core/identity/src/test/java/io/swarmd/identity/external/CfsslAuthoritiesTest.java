@@ -1,6 +1,6 @@
 package io.swarmd.identity.external;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -45,7 +45,7 @@ class CfsslAuthoritiesTest {
   private final CertificateAuthority root = CertificateAuthority.create(Instant.now());
   private final NodeIdentity self = new NodeIdentity(credentials(root, Role.MANAGER, "ours"));
   private final TestAuthority server = TestAuthority.start(root);
-  private final CfsslAuthorities authorities = new CfsslAuthorities(self, PATIENCE, MOMENT);
+  private final CfsslAuthorities authorities = new CfsslAuthorities(self, WAIT_TIMEOUT, MOMENT);
 
   @AfterEach
   void close() {
@@ -201,7 +201,7 @@ class CfsslAuthoritiesTest {
   @Test
   void aServerThatDoesNotBelieveThisManagerIsNotReached() {
     server.serve(List.of(CertificateAuthority.create(Instant.now()).roots()));
-    try (CfsslAuthorities patient = new CfsslAuthorities(self, PATIENCE, PATIENCE)) {
+    try (CfsslAuthorities patient = new CfsslAuthorities(self, WAIT_TIMEOUT, WAIT_TIMEOUT)) {
       ExternalAuthorityException refused = reason(patient.reach(List.of(server.url()), root.roots()));
       assertThat(refused).hasMessageStartingWith(server.url() + ": ").hasMessageContaining("Received fatal alert");
     }

@@ -29,7 +29,7 @@ class RootFileTest {
   }
 
   @Test
-  void anOperatorsFileWithAKeyIsRefusedAndLeftAsItIs() throws Exception {
+  void operatorFileWithKeyIsRejectedAndUnchanged() throws Exception {
     CertificateFiles files = holding(certificate + key);
     assertThatThrownBy(files::takeRoots).isInstanceOf(IdentityException.class)
         .hasMessage(file() + " holds a private key: nothing was stored; pass certificates only");
@@ -37,7 +37,7 @@ class RootFileTest {
   }
 
   @Test
-  void whatToolsWriteAroundAnOperatorsCertificateIsDropped() throws Exception {
+  void textAroundOperatorCertificateIsDropped() throws Exception {
     holding("subject=CN = swarm-ca\r\n" + certificate.replace("\n", "\r\n")).takeRoots();
     assertThat(Files.readString(file())).isEqualTo(certificate);
     holding("garbage").takeRoots();
@@ -57,7 +57,7 @@ class RootFileTest {
   }
 
   @Test
-  void notesInTheFileOfARunningClusterStayAsJoinTokensNameTheirDigest() throws Exception {
+  void existingCommentsAreKeptForJoinTokenDigest() throws Exception {
     String noted = "subject=CN = swarm-ca\n" + certificate;
     assertThat(holding(noted).clearRoots()).isFalse();
     assertThat(Files.readString(file())).isEqualTo(noted);

@@ -29,7 +29,7 @@ class StoredNodeTest {
   }
 
   @Test
-  void whatANodeIsCanBeReadWithoutItsKey() throws IOException {
+  void identityIsReadableWithoutKey() throws IOException {
     StoredNode node = StoredNode.in(directory);
     assertThat(node.exists() || node.isManager() || node.isLocked()).isFalse();
     node.files().writeNode(credentials(Role.WORKER));

@@ -1,6 +1,6 @@
 package io.swarmd.identity.fuzz;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -86,7 +86,7 @@ class DamagedTextTest {
     byte[] promising = {0x30, (byte) 0x84, 0x7f, (byte) 0xff, (byte) 0xff, (byte) 0xff, 1, 2, 3};
     for (Reader reader : Reader.values()) {
       for (byte[] bomb : List.of(beginnings, nested, promising, new byte[0])) {
-        assertTimeoutPreemptively(PATIENCE, () -> reader.takeOrRefuse(reader.around(bomb)), reader.name());
+        assertTimeoutPreemptively(WAIT_TIMEOUT, () -> reader.takeOrRefuse(reader.around(bomb)), reader.name());
       }
     }
   }
@@ -124,7 +124,7 @@ class DamagedTextTest {
     for (int outer : enclosing(bent, at)) {
       bent[outer] += 2;
     }
-    assertTimeoutPreemptively(PATIENCE, () -> assertThatThrownBy(() -> KeyFile.parse(
+    assertTimeoutPreemptively(WAIT_TIMEOUT, () -> assertThatThrownBy(() -> KeyFile.parse(
         Reader.LOCKED_KEY_FILE.around(bent), Optional.of(UnlockKey.generate(new SecureRandom()))))
         .isInstanceOf(IdentityException.class).hasMessageContaining("iterations"));
   }

@@ -1,6 +1,6 @@
 package io.swarmd.identity.join;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -123,7 +123,7 @@ class RealJoinTest {
   private NodeCredentials join() throws Exception {
     String token = JoinToken.generate(cluster.authority().roots().digestHex(), new SecureRandom()).text();
     return new JoinClient(environment, loop, managers, files)
-        .join(Optional.empty(), token, NodeSpec.Availability.ACTIVE).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .join(Optional.empty(), token, NodeSpec.Availability.ACTIVE).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test
@@ -134,7 +134,7 @@ class RealJoinTest {
     node.onChange(renewed::complete);
     try (Renewer renewer = new Renewer(environment, loop, node, files, managers, Optional::empty)) {
       renewer.renewNow(Optional.of(Role.WORKER));
-      assertThat(renewed.get(PATIENCE_SECONDS, TimeUnit.SECONDS).nodeId()).isEqualTo("n1");
+      assertThat(renewed.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).nodeId()).isEqualTo("n1");
     }
     assertThat(callers.take().nodeId()).isEqualTo("n1");
   }
@@ -150,7 +150,7 @@ class RealJoinTest {
         Renewer renewer = new Renewer(
             environment, loop, manager, files, nobody, () -> Optional.of(socket.path()))) {
       renewer.renewNow(Optional.empty());
-      renewed.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      renewed.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       assertThat(callers.take().isLocal()).isTrue();
     }
   }
@@ -160,7 +160,7 @@ class RealJoinTest {
     JoinToken token = JoinToken.generate(Cluster.named("x").authority().roots().digestHex(), new SecureRandom());
     CompletableFuture<?> download = new RootDownload(environment, loop, GrpcAuthority.unverified(managers))
         .fetch(Optional.of(token), new Retries(2, Duration.ZERO));
-    assertThatThrownBy(() -> download.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> download.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
         .hasRootCauseMessage("remote CA does not match fingerprint. Expected: " + token.rootDigestHex());
   }
 
@@ -169,7 +169,7 @@ class RealJoinTest {
     var foreign = Cluster.named("x").authority().roots();
     CompletableFuture<?> issued = new Issuance(environment, loop, GrpcAuthority.anonymous(managers, foreign))
         .obtain("", NodeSpec.Availability.ACTIVE, foreign, new Retries(1, Duration.ZERO));
-    assertThatThrownBy(() -> issued.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).cause()
+    assertThatThrownBy(() -> issued.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).cause()
         .hasMessageStartingWith("cannot reach the manager at 127.0.0.1:" + server.getPort() + ": TLS handshake failed");
     assertThat(callers).isEmpty();
   }
@@ -179,7 +179,7 @@ class RealJoinTest {
     int port = Ports.free();
     CompletableFuture<?> download = new RootDownload(environment, loop, GrpcAuthority.unverified(managersAt(port)))
         .fetch(Optional.empty(), new Retries(1, Duration.ZERO));
-    assertThatThrownBy(() -> download.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).cause()
+    assertThatThrownBy(() -> download.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).cause()
         .hasMessage("cannot reach the manager at 127.0.0.1:" + port + ": connection refused");
   }
 
@@ -189,7 +189,7 @@ class RealJoinTest {
         new Random(1), List.of(new KnownManager("", "no-such-host.invalid:4242")), changed -> {});
     CompletableFuture<?> download = new RootDownload(environment, loop, GrpcAuthority.unverified(nowhere))
         .fetch(Optional.empty(), new Retries(1, Duration.ZERO));
-    assertThatThrownBy(() -> download.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).cause()
+    assertThatThrownBy(() -> download.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).cause()
         .hasMessage("cannot reach the manager at no-such-host.invalid:4242: the host name is not known");
   }
 

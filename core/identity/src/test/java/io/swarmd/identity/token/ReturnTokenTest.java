@@ -22,15 +22,15 @@ class ReturnTokenTest {
   }
 
   @Test
-  void provesWhichWorkerAsks() {
+  void identifiesRequestingWorker() {
     String token = ReturnToken.of(worker, REQUEST);
-    assertThat(ReturnToken.isOne(token)).isTrue();
+    assertThat(ReturnToken.isReturnToken(token)).isTrue();
     assertThat(verified(token, REQUEST, cluster)).isEqualTo("w1");
   }
 
   /** Otherwise an eavesdropper could request a certificate with a key of their own. */
   @Test
-  void isGoodForItsOwnRequestOnly() {
+  void isValidOnlyForItsOwnRequest() {
     String token = ReturnToken.of(worker, REQUEST);
     assertThatThrownBy(() -> verified(token, new byte[] {1, 2, 4}, cluster)).hasMessageContaining("not this node's");
     assertThatThrownBy(() -> verified(token.substring(0, token.length() - 8), REQUEST, cluster));

@@ -1,6 +1,6 @@
 package io.swarmd.identity.transport;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 
 import com.google.protobuf.Internal;
 import com.google.protobuf.Message;
@@ -62,7 +62,7 @@ final class ApiFixture implements AutoCloseable {
   /** The status with which a call of the method ends. */
   static <Q, A> Status call(Channel channel, MethodDescriptor<Q, A> method) {
     try {
-      var call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      var call = channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS));
       ClientCalls.blockingServerStreamingCall(call, empty(method)).forEachRemaining(answer -> {});
       return Status.OK;
     } catch (StatusRuntimeException ended) {

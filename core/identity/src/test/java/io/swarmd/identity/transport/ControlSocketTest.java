@@ -1,6 +1,6 @@
 package io.swarmd.identity.transport;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,7 +61,7 @@ class ControlSocketTest {
 
   private static void call(ManagedChannel channel) {
     try {
-      HealthGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+      HealthGrpc.newBlockingStub(channel).withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .check(HealthCheckRequest.getDefaultInstance());
     } finally {
       channel.shutdownNow();
@@ -120,7 +120,7 @@ class ControlSocketTest {
       HealthCheckRequest request =
           HealthCheckRequest.newBuilder().setService("no " + character.repeat(100_000)).build();
       HealthGrpc.HealthBlockingStub stub = HealthGrpc.newBlockingStub(channel);
-      assertThatThrownBy(() -> stub.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS).check(request))
+      assertThatThrownBy(() -> stub.withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).check(request))
           .hasMessageStartingWith("NOT_FOUND: no " + character.repeat(400)).hasMessageEndingWith(" ... (cut)");
       call(channel);
     }

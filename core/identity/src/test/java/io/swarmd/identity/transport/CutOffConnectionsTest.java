@@ -1,6 +1,6 @@
 package io.swarmd.identity.transport;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,7 +38,7 @@ class CutOffConnectionsTest {
       for (int round = 0; round < 3; round++) {
         cutOff(connected(api.server.getPort()));
       }
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(openPipes()).isLessThan(before + CONNECTIONS));
+      await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(openPipes()).isLessThan(before + CONNECTIONS));
     }
   }
 

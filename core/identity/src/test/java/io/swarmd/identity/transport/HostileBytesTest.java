@@ -1,6 +1,6 @@
 package io.swarmd.identity.transport;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,7 +35,7 @@ class HostileBytesTest {
   /** Sends the bytes and reads until the server closes the connection. */
   private static void send(int port, byte[] bytes) throws IOException {
     try (Socket socket = new Socket("127.0.0.1", port)) {
-      socket.setSoTimeout(PATIENCE_SECONDS * 1000);
+      socket.setSoTimeout(WAIT_TIMEOUT_SECONDS * 1000);
       OutputStream out = socket.getOutputStream();
       out.write(bytes);
       out.flush();

@@ -1,7 +1,7 @@
 package io.swarmd.identity.transport;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -94,7 +94,7 @@ class PeerLimitsTest {
   }
 
   private static HealthCheckResponse check(ManagedChannel through, HealthCheckRequest request) {
-    return HealthGrpc.newBlockingStub(through).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS).check(request);
+    return HealthGrpc.newBlockingStub(through).withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).check(request);
   }
 
   private static HealthCheckRequest ofBytes(int bytes) {
@@ -127,7 +127,7 @@ class PeerLimitsTest {
   }
 
   private static void check(ManagedChannel through, Metadata headers) {
-    HealthGrpc.newBlockingStub(through).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+    HealthGrpc.newBlockingStub(through).withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
         .check(HealthCheckRequest.getDefaultInstance());
   }
@@ -180,7 +180,7 @@ class PeerLimitsTest {
 
       held.removeFirst().shutdownNow();
       NodeIdentity node = new NodeIdentity(cluster.manager("greedy"));
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+      await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> {
         ManagedChannel again = NodeChannels.toManager(node, "127.0.0.1:" + server.getPort()).build();
         held.add(again);
         return check(again, HealthCheckRequest.getDefaultInstance()) != null;
@@ -246,7 +246,7 @@ class PeerLimitsTest {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setApplicationProtocols(named.isEmpty() ? new String[0] : new String[] {named});
       socket.setSSLParameters(parameters);
-      socket.setSoTimeout(PATIENCE_SECONDS * 1000);
+      socket.setSoTimeout(WAIT_TIMEOUT_SECONDS * 1000);
       socket.startHandshake();
       assertThat(socket.getApplicationProtocol()).isEqualTo(named);
       byte[] noSettings = {0, 0, 0, 4, 0, 0, 0, 0, 0};

@@ -1,6 +1,6 @@
 package io.swarmd.identity.transport;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -59,7 +59,7 @@ class RenewalTest {
   }
 
   private Iterator<SessionMessage> openSession() {
-    return DispatcherGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+    return DispatcherGrpc.newBlockingStub(channel).withDeadlineAfter(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .session(SessionRequest.getDefaultInstance());
   }
 

@@ -1,7 +1,7 @@
 package io.swarmd.identity.transport;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -40,7 +40,7 @@ class UnnamedProtocolTest {
           "127.0.0.1:" + server.getLocalPort()).build();
       channel.getState(true);
       try (SSLSocket client = (SSLSocket) server.accept()) {
-        client.setSoTimeout(PATIENCE_SECONDS * 1000);
+        client.setSoTimeout(WAIT_TIMEOUT_SECONDS * 1000);
         String first = new String(client.getInputStream().readNBytes(PREFACE.length()), StandardCharsets.US_ASCII);
         assertThat(first).isEqualTo(PREFACE);
         assertThat(client.getApplicationProtocol()).isEqualTo(protocol);

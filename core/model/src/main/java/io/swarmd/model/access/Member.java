@@ -45,11 +45,11 @@ record Member(Policy policy, Team team, ReferredObjects objects, ServiceSpec ser
   boolean ownsName(String name) {
     int open = name.indexOf(UNKNOWN);
     return policy.ownerOfName(open < 0 ? name : name.substring(0, open)).filter(this::is).isPresent()
-        && (open < 0 || !mayBeOfOthers(name));
+        && (open < 0 || !mayBelongToOtherTeam(name));
   }
 
   /** Whether the name is another team's, or could be for some value of {@link #UNKNOWN}. */
-  boolean mayBeOfOthers(String name) {
+  boolean mayBelongToOtherTeam(String name) {
     int open = name.indexOf(UNKNOWN);
     String known = open < 0 ? name : name.substring(0, open);
     return policy.ownerOfName(known).filter(owner -> !is(owner)).isPresent()
@@ -59,11 +59,11 @@ record Member(Policy policy, Team team, ReferredObjects objects, ServiceSpec ser
 
   /** Whether {@code allow} of any team has this name of an object. */
   boolean isAllowedToAny(Function<TeamAllowances, List<String>> kind, String name) {
-    return policy.message().getTeamsList().stream().anyMatch(any -> names(kind.apply(any.getAllow()), name));
+    return policy.message().getTeamsList().stream().anyMatch(any -> containsName(kind.apply(any.getAllow()), name));
   }
 
   /** Names in the store are case-insensitive. */
-  static boolean names(List<String> allowed, String name) {
+  static boolean containsName(List<String> allowed, String name) {
     return allowed.stream().anyMatch(name::equalsIgnoreCase);
   }
 
@@ -79,7 +79,7 @@ record Member(Policy policy, Team team, ReferredObjects objects, ServiceSpec ser
   }
 
   /** The suffix of a name's rejection message. */
-  String howNamesBegin() {
+  String namePrefixHint() {
     return "its names begin with " + team.getStacksList().stream().map(stack -> stack + "_").collect(Collectors.joining(" or "));
   }
 

@@ -18,14 +18,14 @@ import java.util.regex.Pattern;
 /** Checks the fields that set a team member's container command and privileges (docs/reference/teams/fields.md, 3.2). */
 final class MemberContainers {
 
-  private static final ImageName MACHINE = ImageName.of("host");
+  private static final ImageName HOST_IMAGE = ImageName.of("host");
   private static final String LIBRARY = "library/";
   /** Engines also accept an id prefix, older ones even a single character. */
   private static final Pattern IMAGE_ID = Pattern.compile("sha256:[0-9a-f]+|[0-9a-f]{1,64}");
   /** While one of these runs, managers leave the labels of all services to it. */
   private static final List<String> HELPERS = List.of("/swarm-cronjob", "/ofelia", "/docker-swarm-autoscaler");
   /** Every container has these unless it drops them, so adding one back gives nothing new. */
-  private static final Set<String> USUAL_CAPABILITIES = Set.of("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL",
+  private static final Set<String> DEFAULT_CAPABILITIES = Set.of("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL",
       "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT");
   /** Excludes those that raise a priority, or that apply per user to the whole host and are useless in containers. */
   private static final Set<String> ULIMITS =
@@ -47,7 +47,7 @@ final class MemberContainers {
       return Optional.of("run tasks without an image");
     }
     ImageName image = ImageName.of(text.toLowerCase(Locale.ROOT));
-    if (image.isOfRepository(MACHINE)) {
+    if (image.isOfRepository(HOST_IMAGE)) {
       return Optional.of("use the image " + text + ": it runs commands on the machine itself");
     }
     if (IMAGE_ID.matcher(text).matches()) {
@@ -62,7 +62,7 @@ final class MemberContainers {
 
   /** Images that are built for a stack are called {@code STACK-SERVICE}, and by older programs {@code STACK_SERVICE}. */
   private static boolean isBuiltForOthers(Member member, ImageName image) {
-    if (!image.host().equals(MACHINE.host()) || !image.path().startsWith(LIBRARY)) {
+    if (!image.host().equals(HOST_IMAGE.host()) || !image.path().startsWith(LIBRARY)) {
       return false;
     }
     String name = image.path().substring(LIBRARY.length());
@@ -70,7 +70,7 @@ final class MemberContainers {
       if (name.charAt(end) == '-' || name.charAt(end) == '_') {
         String stack = name.substring(0, end);
         Optional<Team> owner = member.policy().message().getTeamsList().stream()
-            .filter(team -> Member.names(team.getStacksList(), stack)).findFirst();
+            .filter(team -> Member.containsName(team.getStacksList(), stack)).findFirst();
         if (owner.isPresent()) {
           return !member.is(owner.get());
         }
@@ -80,7 +80,7 @@ final class MemberContainers {
   }
 
   static Optional<String> capabilities(Member member, ContainerSpec spec) {
-    return Member.first(spec.getCapabilityAddList(), added -> USUAL_CAPABILITIES.contains(capability(added))
+    return Member.first(spec.getCapabilityAddList(), added -> DEFAULT_CAPABILITIES.contains(capability(added))
         || member.allow().getCapabilitiesList().stream().anyMatch(allowed -> capability(allowed).equals(capability(added)))
         ? Optional.empty() : Optional.of("add the capability " + added));
   }

@@ -59,7 +59,7 @@ final class MemberData {
           + " filled in");
     }
     return isOwnVolume(member, name) || !source.contains("{{") && member.allow().getVolumesList().contains(source)
-        ? Optional.empty() : Optional.of("use the volume " + source + ": " + member.howNamesBegin());
+        ? Optional.empty() : Optional.of("use the volume " + source + ": " + member.namePrefixHint());
   }
 
   static boolean isOwnVolume(Member member, String name) {
@@ -115,13 +115,13 @@ final class MemberData {
   }
 
   private static boolean mayUse(Member member, Annotations object, List<String> allowed) {
-    return member.owns(object) || Member.names(allowed, object.getName());
+    return member.owns(object) || Member.containsName(allowed, object.getName());
   }
 
   /** Tasks that request a group get any volume in it. */
   static Optional<String> group(Member member, VolumeSpec spec) {
     return spec.getGroup().isEmpty() || member.ownsName(spec.getGroup()) ? Optional.empty()
-        : Optional.of("add a volume to the group " + spec.getGroup() + ": " + member.howNamesBegin());
+        : Optional.of("add a volume to the group " + spec.getGroup() + ": " + member.namePrefixHint());
   }
 
   static Optional<String> fileSystem(Member member, VolumeAccessMode.MountVolume mount) {

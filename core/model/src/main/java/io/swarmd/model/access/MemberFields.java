@@ -219,12 +219,12 @@ final class MemberFields {
 
   /** Nodes find networks and volumes by name, so another name could mean one that the machine has already. */
   private static Optional<String> ownName(Member member, String name) {
-    return member.ownsName(name) ? Optional.empty() : Optional.of("take the name " + name + ": " + member.howNamesBegin());
+    return member.ownsName(name) ? Optional.empty() : Optional.of("take the name " + name + ": " + member.namePrefixHint());
   }
 
-  private static Check<Driver> only(String kind, String usual) {
-    return (_, driver) -> driver.getName().isEmpty() || driver.getName().equals(usual) ? Optional.empty()
-        : Optional.of("use the " + kind + " " + driver.getName() + ", only " + usual);
+  private static Check<Driver> only(String kind, String defaultDriver) {
+    return (_, driver) -> driver.getName().isEmpty() || driver.getName().equals(defaultDriver) ? Optional.empty()
+        : Optional.of("use the " + kind + " " + driver.getName() + ", only " + defaultDriver);
   }
 
   private static Row free(String path, String fields) {

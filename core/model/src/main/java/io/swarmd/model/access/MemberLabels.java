@@ -23,10 +23,10 @@ import java.util.regex.Pattern;
  */
 final class MemberLabels {
 
-  private static final String OF_ENGINES = "com.docker.swarm.";
+  private static final String ENGINE_PREFIX = "com.docker.swarm.";
   private static final String OFELIA = "ofelia.";
   /** Ofelia's other labels run commands in its own container, in new ones, or with privileges. */
-  private static final Pattern OF_OWN_TASKS = Pattern.compile(
+  private static final Pattern ALLOWED_OFELIA_LABELS = Pattern.compile(
       "ofelia\\.(enabled|job-exec\\.[^.]+\\.(?i:schedule|command|user|no-overlap|tty|environment|workdir|working-dir))");
 
   /** The rules for the labels that {@link KnownLabels} marks as checked. */
@@ -47,7 +47,7 @@ final class MemberLabels {
     return Member.first(service.getLabelsMap().entrySet(), label -> switch (access(label.getKey())) {
       case FREE -> Optional.empty();
       case CHECKED -> CHECKED.get(label.getKey()).refusal(member, label.getValue());
-      case FORBIDDEN -> refusal(member, label.getKey(), label.getValue());
+      case FORBIDDEN -> rejection(member, label.getKey(), label.getValue());
     });
   }
 
@@ -57,23 +57,23 @@ final class MemberLabels {
 
   /** Checks labels of containers, volumes, networks, secrets and configs. Members may set no label of swarmd there. */
   static Optional<String> ofOthers(Member member, Map<String, String> labels) {
-    return Member.first(labels.entrySet(), label -> refusal(member, label.getKey(), label.getValue()));
+    return Member.first(labels.entrySet(), label -> rejection(member, label.getKey(), label.getValue()));
   }
 
   /** As {@link #ofOthers}, but members control whether tasks are pinned to a volume's home, and its backups. */
   static Optional<String> ofLocalVolume(Member member, Map<String, String> labels) {
     return Member.first(labels.entrySet(), label ->
         label.getKey().equals(VolumeNames.LABEL) || BackupLabels.ALL.contains(label.getKey()) ? Optional.empty()
-            : refusal(member, label.getKey(), label.getValue()));
+            : rejection(member, label.getKey(), label.getValue()));
   }
 
-  private static Optional<String> refusal(Member member, String name, String value) {
+  private static Optional<String> rejection(Member member, String name, String value) {
     if (name.equals(Stack.LABEL)) {
       return value.isEmpty() || member.hasStack(value) ? Optional.empty() : Optional.of("set the label " + name + " to " + value);
     }
-    boolean isRefused = name.startsWith(Label.PREFIX) || name.startsWith(OF_ENGINES)
-        || name.startsWith(OFELIA) && !OF_OWN_TASKS.matcher(name).matches();
-    return !isRefused ? Optional.empty() : Optional.of("set the label " + name
+    boolean isRejected = name.startsWith(Label.PREFIX) || name.startsWith(ENGINE_PREFIX)
+        || name.startsWith(OFELIA) && !ALLOWED_OFELIA_LABELS.matcher(name).matches();
+    return !isRejected ? Optional.empty() : Optional.of("set the label " + name
         + (access(name) != MemberAccess.FORBIDDEN ? " here: it is a label of services (deploy.labels)" : ""));
   }
 
@@ -106,7 +106,7 @@ final class MemberLabels {
   /** Other drivers, their options and names of CDI devices would reach any device. */
   private static Optional<String> gpus(Member member) {
     return Member.first(ContainerSetting.GPUS.in(member.service().getAnnotations()).orElse(List.of()), request ->
-        member.allow().getDevicesList().contains(GPUS) && request.isOfKnownDriver() && request.options().isEmpty()
+        member.allow().getDevicesList().contains(GPUS) && request.hasKnownDriver() && request.options().isEmpty()
             && request.ids().stream().noneMatch(id -> id.contains("/")) ? Optional.empty()
             : Optional.of("use the GPUs " + request + " (label " + ContainerSetting.GPUS + ")"));
   }

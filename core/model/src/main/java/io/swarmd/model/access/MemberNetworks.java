@@ -28,8 +28,8 @@ final class MemberNetworks {
       .map(text -> Subnet.parse(text).orElseThrow()).toList();
   /** Asks managers to choose a subnet of that size. */
   private static final String SIZE_ONLY = "0.0.0.0/";
-  private static final int LARGEST_IPV4 = 16;
-  private static final int LARGEST_IPV6 = 64;
+  private static final int MIN_IPV4_PREFIX = 16;
+  private static final int MIN_IPV6_PREFIX = 64;
   /** No dots, which would allow {@code tasks.pay_web} or a public domain name. */
   private static final Pattern ONE_WORD = Pattern.compile("[\\w*-]+");
 
@@ -60,7 +60,7 @@ final class MemberNetworks {
       return Optional.empty();
     }
     String service = member.service().getAnnotations().getName();
-    String where = " in the shared network " + name(found.get()) + ": " + member.howNamesBegin();
+    String where = " in the shared network " + name(found.get()) + ": " + member.namePrefixHint();
     return !member.ownsName(service) ? Optional.of("have the name " + service + where)
         : Member.first(attachment.getAliasesList(), alias -> isOwnWord(member, alias) || isShortName(member, alias)
             ? Optional.empty() : Optional.of("have the alias " + alias + where));
@@ -71,7 +71,7 @@ final class MemberNetworks {
   }
 
   private static boolean mayUse(Member member, Network network) {
-    return isOwn(member, network) || Member.names(member.allow().getNetworksList(), name(network));
+    return isOwn(member, network) || Member.containsName(member.allow().getNetworksList(), name(network));
   }
 
   /** Other network types reach the host or its neighbours, and may predate the policy. */
@@ -92,7 +92,7 @@ final class MemberNetworks {
   private static boolean isShortName(Member member, String name) {
     Annotations service = member.service().getAnnotations();
     return service.getName().equalsIgnoreCase(Stack.of(service) + "_" + name) && ONE_WORD.matcher(name).matches()
-        && !member.mayBeOfOthers(name)
+        && !member.mayBelongToOtherTeam(name)
         && member.objects().serviceNamed(name).filter(other -> !member.owns(other.getSpec().getAnnotations())).isEmpty();
   }
 
@@ -110,7 +110,7 @@ final class MemberNetworks {
         .flatMap(attachment -> member.objects().network(attachment.getTarget()).stream())
         .filter(network -> isShared(member, network) && mayUse(member, network))
         .findFirst().map(network -> "have the hostname " + spec.getHostname() + " in the shared network " + name(network) + ": "
-            + member.howNamesBegin());
+            + member.namePrefixHint());
   }
 
   static Optional<String> options(Member member, Driver driver) {
@@ -121,14 +121,14 @@ final class MemberNetworks {
   static Optional<String> subnet(Member member, IPAMConfig config) {
     String text = config.getSubnet();
     return text.isEmpty() ? Optional.empty()
-        : Subnet.parse(text).map(subnet -> fault(member, subnet, text.startsWith(SIZE_ONLY)))
+        : Subnet.parse(text).map(subnet -> subnetProblem(member, subnet, text.startsWith(SIZE_ONLY)))
             .orElse(Optional.of("it is not a subnet")).map(fault -> "use the subnet " + text + ": " + fault);
   }
 
-  private static Optional<String> fault(Member member, Subnet subnet, boolean isSizeOnly) {
-    int largest = subnet.isIpv4() ? LARGEST_IPV4 : LARGEST_IPV6;
-    if (subnet.prefixLength() < largest) {
-      return Optional.of("it is larger than /" + largest);
+  private static Optional<String> subnetProblem(Member member, Subnet subnet, boolean isSizeOnly) {
+    int minPrefix = subnet.isIpv4() ? MIN_IPV4_PREFIX : MIN_IPV6_PREFIX;
+    if (subnet.prefixLength() < minPrefix) {
+      return Optional.of("it is larger than /" + minPrefix);
     }
     if (isSizeOnly) {
       return Optional.empty();

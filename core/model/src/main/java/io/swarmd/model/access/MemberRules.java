@@ -25,8 +25,8 @@ public final class MemberRules {
    */
   private record Plan(String path, List<Step> steps, List<MemberFields.Check<Message>> checks) {}
 
-  /** @param below for a field with messages that members may set */
-  private record Step(FieldDescriptor field, boolean isRefused, Optional<Plan> below) {}
+  /** @param nested for a field with messages that members may set */
+  private record Step(FieldDescriptor field, boolean isRejected, Optional<Plan> nested) {}
 
   private static final Map<Descriptor, Plan> PLANS = MemberFields.SPECS.entrySet().stream()
       .collect(Collectors.toUnmodifiableMap(Map.Entry::getValue, spec -> plan(spec.getKey(), spec.getValue())));
@@ -39,11 +39,11 @@ public final class MemberRules {
    *
    * @param spec of a service, network, secret, config or cluster volume; any other message is rejected
    */
-  public static Optional<String> refusal(Policy policy, Team team, Message spec, ReferredObjects objects) {
+  public static Optional<String> rejection(Policy policy, Team team, Message spec, ReferredObjects objects) {
     Plan plan = PLANS.get(spec.getDescriptorForType());
     Member member = new Member(policy, team, objects, spec instanceof ServiceSpec own ? own : ServiceSpec.getDefaultInstance());
-    return (plan == null ? Optional.of("have a " + spec.getDescriptorForType().getName()) : refusal(plan, spec, member))
-        .or(() -> spec instanceof ServiceSpec service ? QuotaRules.refusal(team, service) : Optional.empty())
+    return (plan == null ? Optional.of("have a " + spec.getDescriptorForType().getName()) : rejection(plan, spec, member))
+        .or(() -> spec instanceof ServiceSpec service ? QuotaRules.rejection(team, service) : Optional.empty())
         .map(what -> "team " + team.getName() + " may not " + what);
   }
 
@@ -51,10 +51,10 @@ public final class MemberRules {
     List<Step> steps = new ArrayList<>();
     for (FieldDescriptor field : type.getFields()) {
       // Durations and wrapped numbers are values; their fields are not classified.
-      boolean isRefused = !MemberFields.isValue(type)
+      boolean isRejected = !MemberFields.isValue(type)
           && MemberFields.useOf(path, field.getName()).orElse(MemberFields.Use.FORBIDDEN) == MemberFields.Use.FORBIDDEN;
-      if (isRefused || field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
-        steps.add(new Step(field, isRefused, Optional.empty()));
+      if (isRejected || field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
+        steps.add(new Step(field, isRejected, Optional.empty()));
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isMapField()) {
         steps.add(new Step(field, false, Optional.of(plan(path + "." + field.getName(), field.getMessageType()))));
       }
@@ -62,7 +62,7 @@ public final class MemberRules {
     return new Plan(path, List.copyOf(steps), MemberFields.checksOf(path));
   }
 
-  private static Optional<String> refusal(Plan plan, Message message, Member member) {
+  private static Optional<String> rejection(Plan plan, Message message, Member member) {
     if (!message.getUnknownFields().isEmpty()) {
       return Optional.of("set the unknown field " + message.getUnknownFields().asMap().keySet().iterator().next() + " of "
           + plan.path);
@@ -71,8 +71,8 @@ public final class MemberRules {
       FieldDescriptor field = step.field;
       int count = field.isRepeated() ? message.getRepeatedFieldCount(field) : message.hasField(field) ? 1 : 0;
       for (int i = 0; i < count; i++) {
-        Optional<String> refusal = step.isRefused ? Optional.of("set " + plan.path + "." + field.getName())
-            : refusal(plan, step, field.isRepeated() ? message.getRepeatedField(field, i) : message.getField(field), member);
+        Optional<String> refusal = step.isRejected ? Optional.of("set " + plan.path + "." + field.getName())
+            : rejection(plan, step, field.isRepeated() ? message.getRepeatedField(field, i) : message.getField(field), member);
         if (refusal.isPresent()) {
           return refusal;
         }
@@ -87,11 +87,11 @@ public final class MemberRules {
     return Optional.empty();
   }
 
-  private static Optional<String> refusal(Plan plan, Step step, Object value, Member member) {
+  private static Optional<String> rejection(Plan plan, Step step, Object value, Member member) {
     if (value instanceof EnumValueDescriptor choice) {
       return choice.getType().findValueByNumber(choice.getNumber()) != null ? Optional.empty()
           : Optional.of("set " + plan.path + "." + step.field.getName() + " to the unknown value " + choice.getNumber());
     }
-    return refusal(step.below.orElseThrow(), (Message) value, member);
+    return rejection(step.nested.orElseThrow(), (Message) value, member);
   }
 }

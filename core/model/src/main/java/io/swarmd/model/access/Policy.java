@@ -120,8 +120,8 @@ public final class Policy {
     return entries;
   }
 
-  private static boolean hasAny(List<String> people, Set<String> entries) {
-    return !Collections.disjoint(entries, people);
+  private static boolean hasAny(List<String> subjects, Set<String> entries) {
+    return !Collections.disjoint(entries, subjects);
   }
 
   /** In the order of the policy. */

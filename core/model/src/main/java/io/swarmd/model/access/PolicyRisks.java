@@ -52,7 +52,7 @@ public final class PolicyRisks {
 
   private static List<String> machineAllowances(Team team) {
     return Stream.of(
-        team.getAllow().getMountsList().stream().filter(PolicyRisks::isOfMachine),
+        team.getAllow().getMountsList().stream().filter(PolicyRisks::isSystemPath),
         team.getAllow().getCapabilitiesList().stream()
             .filter(name -> MACHINE_CAPABILITIES.contains(name.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", ""))),
         team.getAllow().getDevicesList().stream().filter(device -> device.matches("/dev/(k?mem|[shv]d|xvd|nvme|dm-|mapper/).*")),
@@ -60,8 +60,8 @@ public final class PolicyRisks {
         .flatMap(names -> names).toList();
   }
 
-  private static boolean isOfMachine(String path) {
-    String folder = path.endsWith("/") ? path : path + "/";
-    return MACHINE_PATHS.stream().anyMatch(known -> (known + "/").startsWith(folder));
+  private static boolean isSystemPath(String path) {
+    String directory = path.endsWith("/") ? path : path + "/";
+    return MACHINE_PATHS.stream().anyMatch(known -> (known + "/").startsWith(directory));
   }
 }

@@ -29,16 +29,16 @@ import java.util.regex.Pattern;
 public final class PolicyRules {
 
   /** Every call of a user reads the lists, and the policy is one entry of the log. */
-  public static final int MOST_BYTES = 256 * 1024;
-  static final int MOST_ENTRIES = 1000;
-  static final int LONGEST_TEXT = 255;
+  public static final int MAX_BYTES = 256 * 1024;
+  static final int MAX_ENTRIES = 1000;
+  static final int MAX_TEXT_LENGTH = 255;
 
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}");
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern CAPABILITY = Pattern.compile("[A-Za-z][A-Za-z_]*");
-  private static final Pattern UNSEEN = Pattern.compile("\\p{C}|[\\p{Z}&&[^ ]]|^ | $");
-  private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
+  private static final Pattern INVISIBLE = Pattern.compile("\\p{C}|[\\p{Z}&&[^ ]]|^ | $");
+  private static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "127.0.0.1", "[::1]");
 
   /**
    * An error or risk.
@@ -56,21 +56,21 @@ public final class PolicyRules {
 
   private final AccessPolicy policy;
   private final Set<String> tokens = new HashSet<>();
-  private final List<Finding> faults = new ArrayList<>();
+  private final List<Finding> errors = new ArrayList<>();
 
   private PolicyRules(AccessPolicy policy) {
     this.policy = policy;
   }
 
   /** Returns why the policy cannot be stored; empty if it can. */
-  public static List<Finding> faults(AccessPolicy policy) {
-    if (policy.getSerializedSize() > MOST_BYTES) {
-      return List.of(new Finding("policy", "has " + policy.getSerializedSize() + " bytes, and may have " + MOST_BYTES
+  public static List<Finding> errors(AccessPolicy policy) {
+    if (policy.getSerializedSize() > MAX_BYTES) {
+      return List.of(new Finding("policy", "has " + policy.getSerializedSize() + " bytes, and may have " + MAX_BYTES
           + ": list groups instead of their members"));
     }
     PolicyRules rules = new PolicyRules(policy);
     rules.checkAll();
-    return List.copyOf(rules.faults);
+    return List.copyOf(rules.errors);
   }
 
   /** Whether a team, a stack or a token may have this name. */
@@ -80,9 +80,9 @@ public final class PolicyRules {
 
   private void checkAll() {
     checkTokens();
-    each("admins", policy.getAdminsList(), this::checkPerson);
-    each("operators", policy.getOperatorsList(), this::checkPerson);
-    each("viewers", policy.getViewersList(), this::checkPerson);
+    each("admins", policy.getAdminsList(), this::checkSubject);
+    each("operators", policy.getOperatorsList(), this::checkSubject);
+    each("viewers", policy.getViewersList(), this::checkSubject);
     if (policy.hasOidc()) {
       checkProvider(policy.getOidc());
     }
@@ -137,7 +137,7 @@ public final class PolicyRules {
     }
   }
 
-  private void checkPerson(String field, String entry) {
+  private void checkSubject(String field, String entry) {
     int colon = entry.indexOf(':');
     String name = entry.substring(colon + 1);
     if (!entry.equals("*") && name.contains("*")) {
@@ -177,7 +177,7 @@ public final class PolicyRules {
     });
     byte[] certificates = provider.getCaCertificates().getBytes(StandardCharsets.UTF_8);
     try {
-      if (certificates.length > 0 && CertificateText.holdsKey(certificates)) {
+      if (certificates.length > 0 && CertificateText.containsKey(certificates)) {
         add("oidc.ca_certificates", "holds a private key: give only certificates");
       } else if (certificates.length > 0) {
         CertificateText.require(certificates);
@@ -191,17 +191,17 @@ public final class PolicyRules {
   private static boolean isIssuer(String text) {
     try {
       URI address = new URI(text);
-      return text.length() <= LONGEST_TEXT && address.getHost() != null && address.getQuery() == null
+      return text.length() <= MAX_TEXT_LENGTH && address.getHost() != null && address.getQuery() == null
           && address.getFragment() == null && address.getUserInfo() == null
           && ("https".equals(address.getScheme())
-              || ("http".equals(address.getScheme()) && THIS_MACHINE.contains(address.getHost())));
+              || ("http".equals(address.getScheme()) && LOOPBACK_HOSTS.contains(address.getHost())));
     } catch (URISyntaxException wrong) {
       return false;
     }
   }
 
   private void checkTeam(String field, Team team) {
-    each(field + ".members", team.getMembersList(), this::checkPerson);
+    each(field + ".members", team.getMembersList(), this::checkSubject);
     if (team.getQuota().getNanoCpus() < 0 || team.getQuota().getMemoryBytes() < 0 || team.getQuota().getTasks() < 0
         || team.getQuota().getStoreBytes() < 0 || team.getQuota().getAddresses() < 0) {
       add(field + ".quota", "must not be negative");
@@ -209,8 +209,8 @@ public final class PolicyRules {
     List<PortRange> ports = limited(field + ".ports", team.getPortsList());
     for (int i = 0; i < ports.size(); i++) {
       PortRange range = ports.get(i);
-      if (range.getFirst() < 1 || range.getLast() > LAST_PORT || range.getLast() < range.getFirst()) {
-        add(field + ".ports[" + i + "]", "must be ports from 1 to " + LAST_PORT + ", the lower one first");
+      if (range.getFirst() < 1 || range.getLast() > MAX_PORT || range.getLast() < range.getFirst()) {
+        add(field + ".ports[" + i + "]", "must be ports from 1 to " + MAX_PORT + ", the lower one first");
       }
     }
     each(field + ".nodes", team.getNodesList(), (at, constraint) -> {
@@ -257,8 +257,8 @@ public final class PolicyRules {
 
   private boolean checkText(String field, String text) {
     Optional<String> fault = text.isEmpty() ? Optional.of("must not be empty")
-        : text.length() > LONGEST_TEXT ? Optional.of("may have " + LONGEST_TEXT + " characters at most")
-        : UNSEEN.matcher(text).find() ? Optional.of("has an invisible character or surrounding spaces: retype it")
+        : text.length() > MAX_TEXT_LENGTH ? Optional.of("may have " + MAX_TEXT_LENGTH + " characters at most")
+        : INVISIBLE.matcher(text).find() ? Optional.of("has an invisible character or surrounding spaces: retype it")
         : Optional.empty();
     fault.ifPresent(why -> add(field, why));
     return fault.isEmpty();
@@ -274,15 +274,15 @@ public final class PolicyRules {
   }
 
   private <T> List<T> limited(String field, List<T> entries) {
-    if (entries.size() > MOST_ENTRIES) {
-      add(field, "has " + entries.size() + " entries, and may have " + MOST_ENTRIES);
+    if (entries.size() > MAX_ENTRIES) {
+      add(field, "has " + entries.size() + " entries, and may have " + MAX_ENTRIES);
       return List.of();
     }
     return entries;
   }
 
   private void add(String field, String text) {
-    faults.add(new Finding(field, text));
+    errors.add(new Finding(field, text));
   }
 
   private static String lower(String name) {

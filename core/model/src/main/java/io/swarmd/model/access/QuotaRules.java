@@ -20,22 +20,22 @@ import java.util.function.LongFunction;
 public final class QuotaRules {
 
   /** How many tasks a service may request beyond the whole quota. They stay pending in the store. */
-  static final long MOST_WAITING = 100;
+  static final long MAX_PENDING = 100;
 
   /** Limits a service's tasks if the quota has no task limit, and a job's completions, whose tasks are all kept. */
-  static final long MOST_TASKS = 10_000;
+  static final long MAX_TASKS = 10_000;
 
   private QuotaRules() {}
 
   /** What the team may not do, to follow {@code team shop may not}; empty if the spec is fine. */
-  public static Optional<String> refusal(Team team, ServiceSpec spec) {
+  public static Optional<String> rejection(Team team, ServiceSpec spec) {
     TeamQuota quota = team.getQuota();
-    ResourceRequirements asked = spec.getTask().getResources();
-    Resources limits = asked.getLimits();
+    ResourceRequirements requested = spec.getTask().getResources();
+    Resources limits = requested.getLimits();
     return missingLimits(quota, limits)
-        .or(() -> tooMuch(quota.getNanoCpus(), limits.getNanoCpus(), asked.getReservations().getNanoCpus(),
+        .or(() -> tooMuch(quota.getNanoCpus(), limits.getNanoCpus(), requested.getReservations().getNanoCpus(),
             amount -> Amounts.cpus(amount) + " CPUs"))
-        .or(() -> tooMuch(quota.getMemoryBytes(), limits.getMemoryBytes(), asked.getReservations().getMemoryBytes(),
+        .or(() -> tooMuch(quota.getMemoryBytes(), limits.getMemoryBytes(), requested.getReservations().getMemoryBytes(),
             amount -> Amounts.bytes(amount) + " of memory"))
         .or(() -> tooMany(team, spec));
   }
@@ -54,7 +54,7 @@ public final class QuotaRules {
       flags.add("--limit-cpu " + example);
     }
     if (memory) {
-      String example = Amounts.typed(Math.min(quota.getMemoryBytes(), 256 << 20));
+      String example = Amounts.compactBytes(Math.min(quota.getMemoryBytes(), 256 << 20));
       lines.add("memory: " + example);
       flags.add("--limit-memory " + example);
     }
@@ -78,7 +78,7 @@ public final class QuotaRules {
     Resources limits = spec.getTask().getResources().getLimits();
     long fitting = Math.min(quota.getTasks() > 0 ? quota.getTasks() : Long.MAX_VALUE, Math.min(
         fitting(quota.getNanoCpus(), limits.getNanoCpus()), fitting(quota.getMemoryBytes(), limits.getMemoryBytes())));
-    long ceiling = Math.max(MOST_TASKS, quota.getTasks());
+    long ceiling = Math.max(MAX_TASKS, quota.getTasks());
     long completions = spec.getReplicatedJob().getTotalCompletions();
     if (Long.compareUnsigned(completions, ceiling) > 0) {
       return Optional.of("have a job with " + Long.toUnsignedString(completions) + " completions: " + ceiling
@@ -86,13 +86,13 @@ public final class QuotaRules {
     }
     long concurrent = spec.getReplicatedJob().getMaxConcurrent();
     long atOnce = concurrent > 0 && concurrent < completions ? concurrent : completions;
-    long most = Math.min(ceiling - MOST_WAITING, fitting) + MOST_WAITING;
-    String why = fitting >= most ? most + " is the maximum"
-        : "its quota holds " + fitting + " such tasks, and " + (most - fitting) + " more may wait";
-    return above(spec.getReplicated().getReplicas(), most, "replicas")
-        .or(() -> above(atOnce, most, "tasks of a job at once"))
-        .or(() -> above(Scaling.of(spec).map(Scaling::max).orElse(0L), most, "replicas by scaling"))
-        .or(() -> above(Schedule.of(spec.getAnnotations()).map(schedule -> schedule.replicas().orElse(0)).orElse(0L), most,
+    long maximum = Math.min(ceiling - MAX_PENDING, fitting) + MAX_PENDING;
+    String why = fitting >= maximum ? maximum + " is the maximum"
+        : "its quota holds " + fitting + " such tasks, and " + (maximum - fitting) + " more may wait";
+    return above(spec.getReplicated().getReplicas(), maximum, "replicas")
+        .or(() -> above(atOnce, maximum, "tasks of a job at once"))
+        .or(() -> above(Scaling.of(spec).map(Scaling::max).orElse(0L), maximum, "replicas by scaling"))
+        .or(() -> above(Schedule.of(spec.getAnnotations()).map(schedule -> schedule.replicas().orElse(0)).orElse(0L), maximum,
             "replicas by a schedule"))
         .map(what -> what + ": " + why);
   }
@@ -101,8 +101,8 @@ public final class QuotaRules {
     return quota > 0 ? quota / limit : Long.MAX_VALUE;
   }
 
-  private static Optional<String> above(long asked, long most, String what) {
-    return Long.compareUnsigned(asked, most) > 0 ? Optional.of("have " + Long.toUnsignedString(asked) + " " + what)
+  private static Optional<String> above(long requested, long maximum, String what) {
+    return Long.compareUnsigned(requested, maximum) > 0 ? Optional.of("have " + Long.toUnsignedString(requested) + " " + what)
         : Optional.empty();
   }
 }

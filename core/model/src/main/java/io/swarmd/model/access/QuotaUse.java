@@ -17,13 +17,14 @@ public record QuotaUse(long nanoCpus, long memoryBytes, long tasks) {
   public static final QuotaUse NONE = new QuotaUse(0, 0, 0);
 
   /** One task counts as 4 TiB and some 4,400 CPUs at most, so that sums cannot overflow. */
-  private static final long MOST = 1L << 42;
+  private static final long MAX_AMOUNT = 1L << 42;
 
   /** One task. Admins may leave out limits; then its reservations count. */
   public static QuotaUse of(TaskSpec task) {
     ResourceRequirements asked = task.getResources();
-    return new QuotaUse(Math.clamp(Math.max(asked.getLimits().getNanoCpus(), asked.getReservations().getNanoCpus()), 0, MOST),
-        Math.clamp(Math.max(asked.getLimits().getMemoryBytes(), asked.getReservations().getMemoryBytes()), 0, MOST), 1);
+    return new QuotaUse(Math.clamp(Math.max(asked.getLimits().getNanoCpus(), asked.getReservations().getNanoCpus()), 0,
+        MAX_AMOUNT),
+        Math.clamp(Math.max(asked.getLimits().getMemoryBytes(), asked.getReservations().getMemoryBytes()), 0, MAX_AMOUNT), 1);
   }
 
   /**
@@ -32,7 +33,7 @@ public record QuotaUse(long nanoCpus, long memoryBytes, long tasks) {
    */
   public static QuotaUse ofSlot(Collection<QuotaUse> tasks) {
     QuotaUse sum = tasks.stream().reduce(NONE, QuotaUse::plus);
-    return tasks.size() < 2 ? sum : sum.minus(tasks.stream().reduce(sum, QuotaUse::least));
+    return tasks.size() < 2 ? sum : sum.minus(tasks.stream().reduce(sum, QuotaUse::min));
   }
 
   /** What one more task of this size adds to a slot with these. */
@@ -59,11 +60,11 @@ public record QuotaUse(long nanoCpus, long memoryBytes, long tasks) {
   }
 
   public QuotaUse times(long count) {
-    long bounded = Math.clamp(count, 0, Long.MAX_VALUE / 2 / MOST);
+    long bounded = Math.clamp(count, 0, Long.MAX_VALUE / 2 / MAX_AMOUNT);
     return new QuotaUse(nanoCpus * bounded, memoryBytes * bounded, tasks * bounded);
   }
 
-  private QuotaUse least(QuotaUse other) {
+  private QuotaUse min(QuotaUse other) {
     return new QuotaUse(Math.min(nanoCpus, other.nanoCpus), Math.min(memoryBytes, other.memoryBytes),
         Math.min(tasks, other.tasks));
   }
@@ -72,22 +73,22 @@ public record QuotaUse(long nanoCpus, long memoryBytes, long tasks) {
    * Why a team with this usage has no room for more, such as {@code team shop: 8 of 8 CPUs used}. The numbers come first, as
    * docker shows 30 characters. A request that adds nothing fits even a reduced quota.
    */
-  public Optional<String> refusal(Team team, QuotaUse more) {
+  public Optional<String> rejection(Team team, QuotaUse more) {
     TeamQuota quota = team.getQuota();
-    if (passes(nanoCpus, more.nanoCpus, quota.getNanoCpus())) {
+    if (exceeds(nanoCpus, more.nanoCpus, quota.getNanoCpus())) {
       return text(team, Amounts.cpus(nanoCpus) + " of " + Amounts.cpus(quota.getNanoCpus()) + " CPUs used",
           nanoCpus < quota.getNanoCpus(), Amounts.cpus(more.nanoCpus));
     }
-    if (passes(memoryBytes, more.memoryBytes, quota.getMemoryBytes())) {
+    if (exceeds(memoryBytes, more.memoryBytes, quota.getMemoryBytes())) {
       return text(team, Amounts.bytes(memoryBytes) + " of " + Amounts.bytes(quota.getMemoryBytes()) + " of memory used",
           memoryBytes < quota.getMemoryBytes(), Amounts.bytes(more.memoryBytes));
     }
-    return passes(tasks, more.tasks, quota.getTasks())
+    return exceeds(tasks, more.tasks, quota.getTasks())
         ? text(team, tasks + " of " + quota.getTasks() + " tasks used", tasks < quota.getTasks(), Long.toString(more.tasks))
         : Optional.empty();
   }
 
-  private static boolean passes(long used, long more, long quota) {
+  private static boolean exceeds(long used, long more, long quota) {
     return quota > 0 && more > 0 && more > quota - used;
   }
 

@@ -29,9 +29,9 @@ public final class BackupLabels {
   public static final String STOP = "stop";
   public static final String LIVE = "live";
 
-  private static final String USUAL_KEEP = "7d,4w";
-  private static final Duration LATE = Duration.ofHours(1);
-  private static final int LONGEST = 4000;
+  private static final String DEFAULT_KEEP = "7d,4w";
+  private static final Duration MAX_START_DELAY = Duration.ofHours(1);
+  private static final int MAX_LENGTH = 4000;
   private static final Pattern COUNT = Pattern.compile("([1-9]\\d{0,4})([hdwmy]?)");
   private static final Map<String, String> OPTIONS = Map.of("", "--keep-last=", "h", "--keep-hourly=", "d", "--keep-daily=",
       "w", "--keep-weekly=", "m", "--keep-monthly=", "y", "--keep-yearly=");
@@ -57,7 +57,7 @@ public final class BackupLabels {
   private static VolumeBackupPlan plan(Mount mount) {
     Mount.VolumeOptions options = mount.getVolumeOptions();
     return VolumeBackupPlan.newBuilder().setSchedule(options.getLabelsOrDefault(SCHEDULE, "").strip())
-        .setTarget(options.getLabelsOrDefault(TO, "").strip()).setKeep(options.getLabelsOrDefault(KEEP, USUAL_KEEP).strip())
+        .setTarget(options.getLabelsOrDefault(TO, "").strip()).setKeep(options.getLabelsOrDefault(KEEP, DEFAULT_KEEP).strip())
         .setHow(options.getLabelsOrDefault(HOW, STOP).strip()).build();
   }
 
@@ -86,7 +86,7 @@ public final class BackupLabels {
       return Optional.of(KEEP + ": write how many to keep, as in 10, or how many hourly, daily, weekly, monthly and yearly "
           + "ones, as in 24h,7d,4w,6m,1y");
     }
-    if (plan.getHow().length() > LONGEST || ExecJob.words(plan.getHow()).isEmpty()) {
+    if (plan.getHow().length() > MAX_LENGTH || ExecJob.words(plan.getHow()).isEmpty()) {
       return Optional.of(HOW + ": write " + STOP + ", " + LIVE + " or a command that prints a dump");
     }
     if (mount.getType() != Mount.Type.VOLUME || !VolumeNames.followsHome(mount, service)
@@ -99,7 +99,8 @@ public final class BackupLabels {
 
   /** @throws InvalidScheduleException unless the plan is from {@link #of} */
   public static Schedule schedule(VolumeBackupPlan plan) {
-    return new Schedule(plan.getSchedule(), Cron.parse(plan.getSchedule(), ZoneOffset.UTC), false, LATE, OptionalLong.empty(),
+    return new Schedule(plan.getSchedule(), Cron.parse(plan.getSchedule(), ZoneOffset.UTC), false, MAX_START_DELAY,
+        OptionalLong.empty(),
         false);
   }
 

@@ -27,7 +27,7 @@ public final class SwarmBackupRecord {
 
   public static final Duration PERIOD = Duration.ofHours(12);
   /** Per destination. */
-  public static final int KEPT = 5;
+  public static final int RETAINED_BACKUPS = 5;
 
   private static final Duration RETRY = Duration.ofMinutes(10);
   private static final Duration GRACE = Duration.ofHours(1);
@@ -58,7 +58,7 @@ public final class SwarmBackupRecord {
   }
 
   /** When a destination is tried next. Setting the clock back causes no delay. */
-  public static Instant nextTry(BackupPlace place, long requests, Instant now) {
+  public static Instant nextAttempt(BackupPlace place, long requests, Instant now) {
     Instant next = place.getError().isEmpty() ? WireTime.instant(place.getDueAt())
         : WireTime.instant(place.getTriedAt()).plus(RETRY);
     return place.getRequests() < requests || next.isAfter(now.plus(PERIOD).plus(GRACE)) ? now : next;

@@ -24,18 +24,18 @@ public final class TargetSecrets {
   /** No user and password, as the repository is shown. */
   private static final Pattern S3 =
       Pattern.compile("s3:(https?://)?([a-zA-Z0-9][\\w.-]*|\\[[0-9a-fA-F:]+])(:\\d{1,5})?/[a-zA-Z0-9][\\w./-]*");
-  private static final Pattern FOLDER = Pattern.compile("node:([a-zA-Z0-9][\\w.-]*):(/[^\\p{Cc}\\p{Cf}]*)");
-  private static final int LONGEST = 1000;
+  private static final Pattern DIRECTORY = Pattern.compile("node:([a-zA-Z0-9][\\w.-]*):(/[^\\p{Cc}\\p{Cf}]*)");
+  private static final int MAX_LENGTH = 1000;
 
   /** A repository in a directory of a node. The node is named as it was typed. */
-  public record Folder(String node, String path) {}
+  public record Directory(String node, String path) {}
 
   private TargetSecrets() {}
 
   /** Empty for a bucket. */
-  public static Optional<Folder> folder(BackupTarget target) {
-    return Optional.of(FOLDER.matcher(target.getRepository())).filter(Matcher::matches)
-        .map(parts -> new Folder(parts.group(1), parts.group(2)));
+  public static Optional<Directory> directory(BackupTarget target) {
+    return Optional.of(DIRECTORY.matcher(target.getRepository())).filter(Matcher::matches)
+        .map(parts -> new Directory(parts.group(1), parts.group(2)));
   }
 
   public static String id(String name) {
@@ -73,26 +73,26 @@ public final class TargetSecrets {
     if (!isName(target.getName())) {
       return Optional.of("name: write up to 64 lowercase letters, digits, '_', '.' and '-'");
     }
-    Optional<Folder> folder = folder(target);
-    if (target.getRepository().length() > LONGEST || (folder.isEmpty() && !S3.matcher(target.getRepository()).matches())) {
+    Optional<Directory> directory = directory(target);
+    if (target.getRepository().length() > MAX_LENGTH || (directory.isEmpty() && !S3.matcher(target.getRepository()).matches())) {
       return Optional.of(target.getRepository().startsWith("node:")
           ? "repository: write node:NODE:/DIRECTORY, such as node:w2:/srv/backups"
           : "repository: write s3:HOST/BUCKET or s3:http://HOST:PORT/BUCKET/DIRECTORY, without keys, or node:NODE:/DIRECTORY");
     }
-    if (folder.isPresent()) {
-      return Stream.of(folder.get().path().split("/")).anyMatch(".."::equals)
-          ? Optional.of("repository: write the directory without '..'") : unfit("RESTIC_PASSWORD", target.getPassword());
+    if (directory.isPresent()) {
+      return Stream.of(directory.get().path().split("/")).anyMatch(".."::equals)
+          ? Optional.of("repository: write the directory without '..'") : validateField("RESTIC_PASSWORD", target.getPassword());
     }
     // Without keys restic would look for those of the machine that it runs on.
-    return unfit("AWS_ACCESS_KEY_ID", target.getAccessKeyId())
-        .or(() -> unfit("AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey()))
-        .or(() -> unfit("RESTIC_PASSWORD", target.getPassword()))
-        .or(() -> unfit("AWS_DEFAULT_REGION", target.getRegion()).filter(_ -> !target.getRegion().isEmpty()));
+    return validateField("AWS_ACCESS_KEY_ID", target.getAccessKeyId())
+        .or(() -> validateField("AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey()))
+        .or(() -> validateField("RESTIC_PASSWORD", target.getPassword()))
+        .or(() -> validateField("AWS_DEFAULT_REGION", target.getRegion()).filter(_ -> !target.getRegion().isEmpty()));
   }
 
-  private static Optional<String> unfit(String field, String value) {
+  private static Optional<String> validateField(String field, String value) {
     return value.isBlank() ? Optional.of(field + ReasonCode.KEY_MISSING)
-        : value.length() > LONGEST || value.chars().anyMatch(Character::isISOControl)
-            ? Optional.of(field + " must be one line of at most " + LONGEST + " characters") : Optional.empty();
+        : value.length() > MAX_LENGTH || value.chars().anyMatch(Character::isISOControl)
+            ? Optional.of(field + " must be one line of at most " + MAX_LENGTH + " characters") : Optional.empty();
   }
 }

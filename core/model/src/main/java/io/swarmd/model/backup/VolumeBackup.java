@@ -91,7 +91,7 @@ public final class VolumeBackup {
   }
 
   /** The problem with a volume's backups, if any. The text is stable while the problem lasts. */
-  public static Optional<String> trouble(VolumeBackupState state, Instant now) {
+  public static Optional<String> problem(VolumeBackupState state, Instant now) {
     if (!state.hasPlan()) {
       return Optional.empty();
     }
@@ -101,9 +101,9 @@ public final class VolumeBackup {
     if (!state.getLastBackup().getError().isEmpty()) {
       return Optional.of(failure(state.getLastBackup()));
     }
-    Instant owed = WireTime.instant(state.getOwed());
-    return state.hasOwed() && now.isAfter(owed.plus(state.hasRun() ? OVERDUE_WHILE_BUSY : OVERDUE))
-        ? Optional.of("the backup is overdue since " + owed) : Optional.empty();
+    Instant dueSince = WireTime.instant(state.getOwed());
+    return state.hasOwed() && now.isAfter(dueSince.plus(state.hasRun() ? OVERDUE_WHILE_BUSY : OVERDUE))
+        ? Optional.of("the backup is overdue since " + dueSince) : Optional.empty();
   }
 
   /**
@@ -128,7 +128,7 @@ public final class VolumeBackup {
   }
 
   /** Describes a run's current step. */
-  public static String doing(VolumeRun run) {
+  public static String describeStep(VolumeRun run) {
     return switch (run.getStep()) {
       case WAIT -> "waits for other backups, jobs or updates";
       case CHECK -> "tries target " + run.getPlan().getTarget();
@@ -142,8 +142,8 @@ public final class VolumeBackup {
 
   /** For {@code volume ls}; empty if there is nothing to report. */
   public static String status(VolumeBackupState state, Instant now) {
-    return state.hasRun() ? (isRestore(state.getRun()) ? "a restore " : "a backup ") + doing(state.getRun())
-        : trouble(state, now).orElse(state.hasSaved()
+    return state.hasRun() ? (isRestore(state.getRun()) ? "a restore " : "a backup ") + describeStep(state.getRun())
+        : problem(state, now).orElse(state.hasSaved()
             ? "backed up " + WireTime.instant(state.getSaved()).truncatedTo(ChronoUnit.SECONDS)
             : state.hasPlan() ? "no backup yet" : "");
   }

@@ -25,8 +25,8 @@ public final class CertificateText {
   /** A label is shown only when it looks like one. */
   private static final Pattern LABEL = Pattern.compile("[A-Z0-9 ]{1,40}");
   /** What may follow the last certificate: a comment, or a name with a value, as openssl prints them. */
-  private static final Pattern NOTE = Pattern.compile("#.*|[A-Za-z][\\w ]*[=:]\\s*[^=\\s].*");
-  private static final Pattern NO_TEXT = Pattern.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f]");
+  private static final Pattern COMMENT = Pattern.compile("#.*|[A-Za-z][\\w ]*[=:]\\s*[^=\\s].*");
+  private static final Pattern CONTROL_CHARACTERS = Pattern.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f]");
 
   private CertificateText() {}
 
@@ -42,7 +42,7 @@ public final class CertificateText {
       return new PemPiece.Block(CERTIFICATE, Map.of(), text).encode();
     }
     List<PemPiece> pieces = PemPiece.of(text);
-    surplus(pieces).or(() -> malformed(pieces)).ifPresent(what -> {
+    extraContent(pieces).or(() -> malformed(pieces)).ifPresent(what -> {
       throw new IllegalArgumentException("holds " + what + REMEDY);
     });
     return plain(pieces);
@@ -54,7 +54,7 @@ public final class CertificateText {
   }
 
   /** The certificates of any text, without everything else. */
-  public static byte[] among(byte[] text) {
+  public static byte[] extract(byte[] text) {
     return plain(PemPiece.of(text));
   }
 
@@ -65,7 +65,7 @@ public final class CertificateText {
    */
   public static byte[] publicPart(byte[] stored) {
     List<PemPiece> pieces = PemPiece.of(stored);
-    return SavedText.isWide(stored) || surplus(pieces).isPresent() ? plain(pieces) : stored;
+    return SavedText.isUtf16(stored) || extraContent(pieces).isPresent() ? plain(pieces) : stored;
   }
 
   /** As above, for a field of a message. */
@@ -76,7 +76,7 @@ public final class CertificateText {
   }
 
   /** Whether a text contains a private key, complete or in part. */
-  public static boolean holdsKey(byte[] text) {
+  public static boolean containsKey(byte[] text) {
     return PemPiece.of(text).stream().anyMatch(CertificateText::isKey);
   }
 
@@ -91,7 +91,7 @@ public final class CertificateText {
   }
 
   /** Describes content other than certificates and comments; a key first. */
-  private static Optional<String> surplus(List<PemPiece> pieces) {
+  private static Optional<String> extraContent(List<PemPiece> pieces) {
     if (pieces.stream().anyMatch(CertificateText::isKey)) {
       return Optional.of("a private key");
     }
@@ -101,17 +101,18 @@ public final class CertificateText {
     }
     int lastBlock = end - 1;
     return IntStream.range(0, pieces.size())
-        .mapToObj(at -> surplus(pieces.get(at), lastBlock >= 0 && at > lastBlock))
+        .mapToObj(at -> extraContent(pieces.get(at), lastBlock >= 0 && at > lastBlock))
         .flatMap(Optional::stream).findFirst();
   }
 
-  private static Optional<String> surplus(PemPiece piece, boolean behind) {
+  private static Optional<String> extraContent(PemPiece piece, boolean trailing) {
     return switch (piece) {
       case PemPiece.Block block when block.label().equals(CERTIFICATE) -> Optional.empty();
       case PemPiece.Block block -> Optional.of("a block " + shown(block.label()) + " that is not a certificate");
-      case PemPiece.Incomplete torn -> Optional.of("a block " + shown(torn.label()) + " that is incomplete or damaged");
-      case PemPiece.Line line when NO_TEXT.matcher(line.text()).find() -> Optional.of("binary data");
-      case PemPiece.Line line when behind && !NOTE.matcher(line.text()).matches() ->
+      case PemPiece.Incomplete incomplete -> Optional.of("a block " + shown(incomplete.label())
+          + " that is incomplete or damaged");
+      case PemPiece.Line line when CONTROL_CHARACTERS.matcher(line.text()).find() -> Optional.of("binary data");
+      case PemPiece.Line line when trailing && !COMMENT.matcher(line.text()).matches() ->
           Optional.of("unexpected data after the last certificate");
       case PemPiece.Line line -> Optional.empty();
     };
@@ -120,7 +121,7 @@ public final class CertificateText {
   private static boolean isKey(PemPiece piece) {
     return switch (piece) {
       case PemPiece.Block block -> block.label().contains(KeyText.LABEL);
-      case PemPiece.Incomplete torn -> torn.label().contains(KeyText.LABEL);
+      case PemPiece.Incomplete incomplete -> incomplete.label().contains(KeyText.LABEL);
       case PemPiece.Line line -> line.text().contains(KeyText.LABEL + "--");
     };
   }

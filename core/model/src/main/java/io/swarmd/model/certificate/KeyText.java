@@ -16,7 +16,7 @@ public final class KeyText {
   private KeyText() {}
 
   /** The first key of a text, encrypted or not. */
-  public static Optional<PemPiece.Block> among(byte[] text) {
+  public static Optional<PemPiece.Block> find(byte[] text) {
     return PemPiece.of(text).stream().filter(PemPiece.Block.class::isInstance).map(PemPiece.Block.class::cast)
         .filter(block -> block.label().endsWith(LABEL)).findFirst();
   }
@@ -28,7 +28,7 @@ public final class KeyText {
    *     the file
    */
   public static byte[] require(byte[] text) {
-    PemPiece.Block key = among(text)
+    PemPiece.Block key = find(text)
         .orElseThrow(() -> new IllegalArgumentException("holds no private key in PEM form"));
     if (key.label().startsWith("ENCRYPTED") || key.headers().getOrDefault("Proc-Type", "").contains("ENCRYPTED")) {
       throw new IllegalArgumentException("is encrypted: " + REMEDY);

@@ -57,7 +57,7 @@ public sealed interface PemPiece {
     static final String END = "-----END ";
     static final String DASHES = "-----";
     /** The byte-order mark of UTF-8, one character per byte. */
-    private static final String MARK = "\u00ef\u00bb\u00bf";
+    private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
     private final List<PemPiece> pieces = new ArrayList<>();
     /** The label of the open block; empty outside of blocks. */
@@ -69,20 +69,21 @@ public sealed interface PemPiece {
 
     static List<PemPiece> read(byte[] bytes) {
       PemReader reader = new PemReader();
-      new String(SavedText.inUtf8(bytes), StandardCharsets.ISO_8859_1).lines().map(PemReader::bare).forEach(reader::take);
-      reader.tear();
+      new String(SavedText.inUtf8(bytes), StandardCharsets.ISO_8859_1).lines().map(PemReader::withoutBom)
+          .forEach(reader::parseLine);
+      reader.abortBlock();
       return reader.pieces;
     }
 
     /** Removes a byte-order mark, which may be on any line of concatenated files. */
-    private static String bare(String line) {
-      return (line.startsWith(MARK) ? line.substring(MARK.length()) : line).strip();
+    private static String withoutBom(String line) {
+      return (line.startsWith(BYTE_ORDER_MARK) ? line.substring(BYTE_ORDER_MARK.length()) : line).strip();
     }
 
-    private void take(String line) {
+    private void parseLine(String line) {
       int colon = line.indexOf(':');
       if (line.startsWith(BEGIN) && line.endsWith(DASHES) && line.length() > BEGIN.length() + DASHES.length()) {
-        tear();
+        abortBlock();
         label = line.substring(BEGIN.length(), line.length() - DASHES.length());
       } else if (label.isEmpty()) {
         if (!line.isEmpty()) {
@@ -100,21 +101,21 @@ public sealed interface PemPiece {
     private void close() {
       try {
         pieces.add(new PemPiece.Block(label, headers, Base64.getDecoder().decode(base64.toString())));
-        leave();
+        resetBlock();
       } catch (IllegalArgumentException notBase64) {
-        tear();
+        abortBlock();
       }
     }
 
     /** The open block ends here and is invalid. */
-    private void tear() {
+    private void abortBlock() {
       if (!label.isEmpty()) {
         pieces.add(new PemPiece.Incomplete(label));
-        leave();
+        resetBlock();
       }
     }
 
-    private void leave() {
+    private void resetBlock() {
       label = "";
       headers = new LinkedHashMap<>();
       base64 = new StringBuilder();

@@ -15,7 +15,7 @@ public final class KnownKeys {
   private static final List<String> LABELS = List.of("node.labels.", "engine.labels.");
 
   /** The maximum edit distance for a suggestion. */
-  private static final int SLIPS = 2;
+  private static final int MAX_TYPOS = 2;
 
   private KnownKeys() {}
 
@@ -41,7 +41,7 @@ public final class KnownKeys {
     int second = key.indexOf('.', key.indexOf('.') + 1);
     String beginning = (second < 0 ? key + "." : key.substring(0, second + 1)).toLowerCase(Locale.ROOT);
     String labels = nearest(beginning, LABELS);
-    return distance(beginning, labels) > SLIPS ? Optional.empty()
+    return distance(beginning, labels) > MAX_TYPOS ? Optional.empty()
         : Optional.of(labels + (second < 0 || second + 1 == key.length() ? "NAME" : key.substring(second + 1)));
   }
 
@@ -52,7 +52,7 @@ public final class KnownKeys {
 
   private static String nearestProperty(String key) {
     String word = lastWord(key).toLowerCase(Locale.ROOT);
-    return NodeProperty.PROPERTIES.stream().filter(known -> alike(word, lastWord(known))).findFirst()
+    return NodeProperty.PROPERTIES.stream().filter(known -> isSimilar(word, lastWord(known))).findFirst()
         .orElseGet(() -> key.contains(".") ? nearest(key, NodeProperty.PROPERTIES) : LABELS.getFirst() + key);
   }
 
@@ -61,8 +61,8 @@ public final class KnownKeys {
   }
 
   /** Whether one word is a prefix of the other; short words have too many in common. */
-  private static boolean alike(String word, String known) {
-    return word.length() > 1 && known.startsWith(word) || known.length() > SLIPS + 1 && word.startsWith(known);
+  private static boolean isSimilar(String word, String known) {
+    return word.length() > 1 && known.startsWith(word) || known.length() > MAX_TYPOS + 1 && word.startsWith(known);
   }
 
   private static String nearest(String text, List<String> known) {

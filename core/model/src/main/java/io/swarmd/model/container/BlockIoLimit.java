@@ -26,12 +26,12 @@ public record BlockIoLimit(Kind kind, String device, long amount) {
     int equals = text.indexOf('=');
     String name = text.substring(0, Math.max(0, equals)).strip();
     Kind kind = Arrays.stream(Kind.values()).filter(known -> known.toString().equals(name)).findFirst().orElseThrow(() ->
-        ContainerSetting.wrong(text, "begins with none of "
+        ContainerSetting.invalid(text, "begins with none of "
             + Arrays.stream(Kind.values()).map(known -> known + "=").collect(Collectors.joining(", "))));
     String value = text.substring(equals + 1).strip();
     int colon = value.lastIndexOf(':');
     if (kind == Kind.WEIGHT ? colon >= 0 : !value.startsWith("/") || colon < 0) {
-      throw ContainerSetting.wrong(text, "is invalid: write " + kind + (kind == Kind.WEIGHT ? "=300" : "=/dev/sda:100"));
+      throw ContainerSetting.invalid(text, "is invalid: write " + kind + (kind == Kind.WEIGHT ? "=300" : "=/dev/sda:100"));
     }
     return new BlockIoLimit(kind, value.substring(0, Math.max(0, colon)), ContainerSetting.bytes(value.substring(colon + 1)));
   }

@@ -22,12 +22,12 @@ import java.util.stream.Stream;
  */
 public final class ContainerSetting<T> {
 
-  public static final ContainerSetting<Boolean> PRIVILEGED = flag("swarmd.privileged").thatProcessesHave(_ -> true);
+  public static final ContainerSetting<Boolean> PRIVILEGED = flag("swarmd.privileged").metByProcessesIf(_ -> true);
   public static final ContainerSetting<List<GpuRequest>> GPUS =
-      new ContainerSetting<List<GpuRequest>>("swarmd.gpus", 40, GpuRequest::parseAll).thatProcessesHave(_ -> true);
+      new ContainerSetting<List<GpuRequest>>("swarmd.gpus", 40, GpuRequest::parseAll).metByProcessesIf(_ -> true);
   public static final ContainerSetting<List<HostDevice>> DEVICES = new ContainerSetting<List<HostDevice>>("swarmd.devices", 0,
       text -> CommaSeparated.parse(text).stream().map(HostDevice::parse).toList())
-      .thatProcessesHave(devices -> devices.stream().allMatch(HostDevice::isSameInside));
+      .metByProcessesIf(devices -> devices.stream().allMatch(HostDevice::isSameInside));
   public static final ContainerSetting<List<String>> DEVICE_CGROUP_RULES = new ContainerSetting<>("swarmd.device-cgroup-rules", 0,
       text -> CommaSeparated.parse(text).stream().map(rule -> matching("[acb] ([0-9]+|\\*):([0-9]+|\\*) [rwm]{1,3}",
           "is not a device rule: write c 1:3 mr").apply(rule.strip())).toList());
@@ -67,7 +67,7 @@ public final class ContainerSetting<T> {
   /** Nodes create missing bind mount directories. */
   public static final ContainerSetting<MountChoice> CREATE_HOST_PATH = new ContainerSetting<MountChoice>(
       "swarmd.create-host-path", 0, text -> MountChoice.parse(text, List.of("true", "false"), Optional.of("true")))
-      .thatProcessesHave(_ -> true);
+      .metByProcessesIf(_ -> true);
 
   private static final List<ContainerSetting<?>> ALL = List.of(GPUS, DEVICES, PRIVILEGED, RUNTIME, DEVICE_CGROUP_RULES, SHM_SIZE,
       IPC, PID, USERNS_MODE, UTS, NETWORK_MODE, CGROUP, CGROUP_PARENT, DOMAINNAME, STORAGE_OPT, ANNOTATIONS, BLKIO_CONFIG,
@@ -76,26 +76,26 @@ public final class ContainerSetting<T> {
 
   private final String label;
   private final int api;
-  private final Function<String, T> reader;
-  private final Predicate<T> ofProcesses;
+  private final Function<String, T> parser;
+  private final Predicate<T> metByProcesses;
 
   /**
    * @param api the minor version of Docker's API that has it; older Engines ignore it
-   * @param reader throws {@link IllegalArgumentException}, which says what to write
+   * @param parser throws {@link IllegalArgumentException}, which says what to write
    */
-  private ContainerSetting(String label, int api, Function<String, T> reader) {
-    this(label, api, reader, _ -> false);
+  private ContainerSetting(String label, int api, Function<String, T> parser) {
+    this(label, api, parser, _ -> false);
   }
 
-  private ContainerSetting(String label, int api, Function<String, T> reader, Predicate<T> ofProcesses) {
+  private ContainerSetting(String label, int api, Function<String, T> parser, Predicate<T> metByProcesses) {
     this.label = label;
     this.api = api;
-    this.reader = reader;
-    this.ofProcesses = ofProcesses;
+    this.parser = parser;
+    this.metByProcesses = metByProcesses;
   }
 
-  private ContainerSetting<T> thatProcessesHave(Predicate<T> values) {
-    return new ContainerSetting<>(label, api, reader, values);
+  private ContainerSetting<T> metByProcessesIf(Predicate<T> values) {
+    return new ContainerSetting<>(label, api, parser, values);
   }
 
   public static List<ContainerSetting<?>> all() {
@@ -149,12 +149,12 @@ public final class ContainerSetting<T> {
   }
 
   private Optional<T> read(String value) {
-    return value.isBlank() ? Optional.empty() : Optional.of(reader.apply(value.strip()));
+    return value.isBlank() ? Optional.empty() : Optional.of(parser.apply(value.strip()));
   }
 
   /** Whether a plain process meets this setting anyway, because it runs directly on the machine. */
-  public boolean isOfProcesses(Annotations service) {
-    return in(service).filter(ofProcesses).isPresent();
+  public boolean isMetByProcesses(Annotations service) {
+    return in(service).filter(metByProcesses).isPresent();
   }
 
   @Override
@@ -165,7 +165,7 @@ public final class ContainerSetting<T> {
   private static ContainerSetting<Boolean> flag(String label) {
     return new ContainerSetting<>(label, 0, text -> {
       if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
-        throw wrong(text, "is neither true nor false");
+        throw invalid(text, "is neither true nor false");
       }
       return Boolean.parseBoolean(text);
     });
@@ -175,13 +175,13 @@ public final class ContainerSetting<T> {
   private static ContainerSetting<String> namespace(String label, int api, String... modes) {
     return new ContainerSetting<String>(label, api, text -> {
       if (text.startsWith("service:") || text.startsWith("container:")) {
-        throw wrong(text, "is impossible on a cluster: that container may run on another node");
+        throw invalid(text, "is impossible on a cluster: that container may run on another node");
       }
       if (!List.of(modes).contains(text)) {
-        throw wrong(text, "is not " + String.join(", ", modes).replaceFirst(", (\\w+)$", " or $1"));
+        throw invalid(text, "is not " + String.join(", ", modes).replaceFirst(", (\\w+)$", " or $1"));
       }
       return text;
-    }).thatProcessesHave("host"::equals);
+    }).metByProcessesIf("host"::equals);
   }
 
   private static ContainerSetting<Long> number(String label) {
@@ -193,14 +193,14 @@ public final class ContainerSetting<T> {
     Pattern pattern = Pattern.compile(form);
     return text -> {
       if (!pattern.matcher(text).matches()) {
-        throw wrong(text, otherwise);
+        throw invalid(text, otherwise);
       }
       return text;
     };
   }
 
   static long bytes(String text) {
-    return Amounts.parseBytes(text).orElseThrow(() -> wrong(text, "is not a size: write 64m"));
+    return Amounts.parseBytes(text).orElseThrow(() -> invalid(text, "is not a size: write 64m"));
   }
 
   private static Map<String, String> pairs(String text, String example) {
@@ -208,14 +208,14 @@ public final class ContainerSetting<T> {
     for (String pair : CommaSeparated.parse(text)) {
       int equals = pair.indexOf('=');
       if (equals < 1) {
-        throw wrong(pair, "has no name and value: write " + example);
+        throw invalid(pair, "has no name and value: write " + example);
       }
       pairs.put(pair.substring(0, equals).strip(), pair.substring(equals + 1));
     }
     return Collections.unmodifiableMap(pairs);
   }
 
-  static IllegalArgumentException wrong(String value, String problem) {
+  static IllegalArgumentException invalid(String value, String problem) {
     return new IllegalArgumentException("\"" + value + "\" " + problem);
   }
 
@@ -224,15 +224,15 @@ public final class ContainerSetting<T> {
 
     private static final String ALL_MOUNTS = "";
 
-    private static MountChoice parse(String text, List<String> words, Optional<String> usual) {
+    private static MountChoice parse(String text, List<String> words, Optional<String> defaultValue) {
       Map<String, String> byTarget = new LinkedHashMap<>();
       for (String part : text.split(",", -1)) {
         int colon = part.lastIndexOf(':');
         String target = colon >= 0 ? part.substring(0, colon) : part.startsWith("/") ? part : ALL_MOUNTS;
-        String word = colon >= 0 ? part.substring(colon + 1) : part.startsWith("/") ? usual.orElse("") : part;
+        String word = colon >= 0 ? part.substring(colon + 1) : part.startsWith("/") ? defaultValue.orElse("") : part;
         if (!words.contains(word) || !target.isEmpty() && !target.startsWith("/")) {
-          throw wrong(part, "is invalid: write " + words.getFirst() + " for all mounts, or "
-              + (usual.isPresent() ? "/data" : "/data:" + words.getFirst()) + " for the one at /data");
+          throw invalid(part, "is invalid: write " + words.getFirst() + " for all mounts, or "
+              + (defaultValue.isPresent() ? "/data" : "/data:" + words.getFirst()) + " for the one at /data");
         }
         byTarget.put(target, word);
       }

@@ -21,16 +21,16 @@ public record GpuRequest(long count, List<String> ids, String driver, List<Strin
 
   public static final int ALL = -1;
   /** Separates requests to different drivers. */
-  private static final String NEXT = ";";
+  private static final String SEPARATOR = ";";
   private static final Set<String> PARTS = Set.of("count", "device", "driver", "capabilities", "options");
 
   static List<GpuRequest> parseAll(String text) {
-    return Arrays.stream(text.split(NEXT, -1)).map(String::strip).map(GpuRequest::parse).toList();
+    return Arrays.stream(text.split(SEPARATOR, -1)).map(String::strip).map(GpuRequest::parse).toList();
   }
 
   /** The value of a label. */
   public static String text(List<GpuRequest> requests) {
-    return requests.stream().map(GpuRequest::toString).collect(Collectors.joining(NEXT));
+    return requests.stream().map(GpuRequest::toString).collect(Collectors.joining(SEPARATOR));
   }
 
   private static GpuRequest parse(String text) {
@@ -47,7 +47,7 @@ public record GpuRequest(long count, List<String> ids, String driver, List<Strin
     boolean isCounted = count.size() == 1 && count.getFirst().matches("all|[1-9][0-9]{0,8}");
     if (!PARTS.containsAll(parts.keySet()) || ids.contains("") || driver.size() > 1
         || (ids.isEmpty() ? !isCounted : !count.isEmpty())) {
-      throw ContainerSetting.wrong(text, "requests no GPUs: write all, 2 or device=0,1");
+      throw ContainerSetting.invalid(text, "requests no GPUs: write all, 2 or device=0,1");
     }
     Map<String, String> options = new HashMap<>();
     parts.getOrDefault("options", List.of()).forEach(option -> {
@@ -60,11 +60,11 @@ public record GpuRequest(long count, List<String> ids, String driver, List<Strin
 
   /** Whether it requests a count, or all, from a driver whose GPUs nodes detect. */
   public boolean isCounted() {
-    return ids.isEmpty() && isOfKnownDriver();
+    return ids.isEmpty() && hasKnownDriver();
   }
 
   /** Requests to other drivers go to the Engine as they are. */
-  public boolean isOfKnownDriver() {
+  public boolean hasKnownDriver() {
     return List.of("", "cdi", NodeDevices.Gpu.NVIDIA, NodeDevices.Gpu.AMD).contains(driver);
   }
 
@@ -74,7 +74,7 @@ public record GpuRequest(long count, List<String> ids, String driver, List<Strin
   }
 
   /** How many GPUs a node needs for it at least. */
-  long least() {
+  long minCount() {
     return Math.max(1, Math.max(count, ids.size()));
   }
 

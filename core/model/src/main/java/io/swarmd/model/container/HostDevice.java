@@ -23,7 +23,7 @@ public record HostDevice(String source, String target, String permissions) {
     }
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
-      throw ContainerSetting.wrong(text, "is not a device: write /dev/dri or /dev/sda:/dev/xvda:r");
+      throw ContainerSetting.invalid(text, "is not a device: write /dev/dri or /dev/sda:/dev/xvda:r");
     }
     return new HostDevice(parts.group(1), parts.group(2) == null ? parts.group(1) : parts.group(2),
         parts.group(3) == null ? ALL : parts.group(3));

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
  *
  * @param text the labels as the user wrote them
  * @param settings never empty
- * @param beyondProcesses the first that a task without a container does not have
+ * @param containerOnly the first that a task without a container does not have
  * @param gpus how many the node needs at least
  */
-public record NodeRequirement(String text, List<ContainerSetting<?>> settings, Optional<ContainerSetting<?>> beyondProcesses,
+public record NodeRequirement(String text, List<ContainerSetting<?>> settings, Optional<ContainerSetting<?>> containerOnly,
     long gpus, Optional<String> runtime, List<HostDevice> devices) {
 
   /** The engine label with which a node reports the runtimes of its Engine. Nodes without it ignore the settings. */
@@ -36,8 +36,8 @@ public record NodeRequirement(String text, List<ContainerSetting<?>> settings, O
         settings.stream().map(setting -> setting + "=" + service.getLabelsOrThrow(setting.label()))
             .collect(Collectors.joining(", ")),
         settings,
-        settings.stream().filter(setting -> !setting.isOfProcesses(service)).findFirst(),
-        ContainerSetting.GPUS.in(service).orElse(List.of()).stream().mapToLong(GpuRequest::least).sum(),
+        settings.stream().filter(setting -> !setting.isMetByProcesses(service)).findFirst(),
+        ContainerSetting.GPUS.in(service).orElse(List.of()).stream().mapToLong(GpuRequest::minCount).sum(),
         ContainerSetting.RUNTIME.in(service),
         ContainerSetting.DEVICES.in(service).orElse(List.of())));
   }
@@ -48,7 +48,7 @@ public record NodeRequirement(String text, List<ContainerSetting<?>> settings, O
       return Optional.of("no swarmd");
     }
     if (NetworkCarrier.runsProcesses(node)) {
-      return beyondProcesses.map(setting -> "no Docker Engine for " + setting).or(() -> missingGpus(node))
+      return containerOnly.map(setting -> "no Docker Engine for " + setting).or(() -> missingGpus(node))
           .or(() -> missingDevice(node));
     }
     return missingOnEngine(node).or(() -> missingDevice(node));

@@ -12,7 +12,7 @@ public final class Sha256 {
   private Sha256() {}
 
   /** For incremental hashing. */
-  public static MessageDigest begin() {
+  public static MessageDigest newDigest() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {
@@ -27,7 +27,7 @@ public final class Sha256 {
 
   /** In lower case. */
   public static String hex(byte[] bytes) {
-    return HexFormat.of().formatHex(begin().digest(bytes));
+    return HexFormat.of().formatHex(newDigest().digest(bytes));
   }
 
   /** Of the text in UTF-8, without padding, as a PKCE challenge is written. */
@@ -37,6 +37,6 @@ public final class Sha256 {
 
   /** Of the text in UTF-8. */
   public static byte[] of(String text) {
-    return begin().digest(text.getBytes(StandardCharsets.UTF_8));
+    return newDigest().digest(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -37,7 +37,7 @@ public final class EffectiveService {
   public static Service of(Service service) {
     boolean scheduled = isScheduled(service);
     if (isStopped(service.getSpec()) || scheduled && !service.getScheduledRuns().hasRun()) {
-      return resting(service);
+      return idle(service);
     }
     ScheduledRuns runs = service.getScheduledRuns();
     if (!scheduled) {
@@ -76,17 +76,17 @@ public final class EffectiveService {
    */
   public static boolean isScheduled(Service service) {
     Annotations labels = service.getSpec().getAnnotations();
-    return Schedule.isOfHelper(labels) ? service.hasScheduledRuns() && !service.getScheduledRuns().getLeftToHelper()
+    return Schedule.usesHelperLabels(labels) ? service.hasScheduledRuns() && !service.getScheduledRuns().getLeftToHelper()
         : Schedule.isSet(labels) && !service.getScheduledRuns().getLeftToHelper();
   }
 
   /** Gives a service with the labels of swarm-cronjob an empty record of runs, so that no task starts before its time. */
   public static Service.Builder withRuns(Service.Builder service) {
-    return Schedule.isOfHelper(service.getSpec().getAnnotations()) && !service.hasScheduledRuns()
+    return Schedule.usesHelperLabels(service.getSpec().getAnnotations()) && !service.hasScheduledRuns()
         ? service.setScheduledRuns(ScheduledRuns.getDefaultInstance()) : service;
   }
 
-  private static Service resting(Service service) {
+  private static Service idle(Service service) {
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     boolean job = ServiceMode.of(service).job() || isScheduled(service);
     switch (ServiceMode.of(service)) {

@@ -37,7 +37,7 @@ final class NormalForm {
 
   static TaskSpec of(TaskSpec spec) {
     TaskSpec.Builder plain = spec.toBuilder();
-    UsualValues.fillIn(plain);
+    DefaultValues.fillIn(plain);
     Unordered.sort(plain);
     return (TaskSpec) withoutEmptyParts(plain.build());
   }
@@ -57,7 +57,7 @@ final class NormalForm {
         return;
       }
       Message part = withoutEmptyParts((Message) value);
-      if (part.equals(part.getDefaultInstanceForType()) && !saysSomethingEmpty(field)) {
+      if (part.equals(part.getDefaultInstanceForType()) && !isZeroSignificant(field)) {
         plain.clearField(field);
       } else {
         plain.setField(field, part);
@@ -70,17 +70,17 @@ final class NormalForm {
    * Whether an explicit zero in this field has a meaning: in an enum, a number or a duration, and in the driver that replaces the
    * cluster's.
    */
-  private static boolean saysSomethingEmpty(FieldDescriptor field) {
+  private static boolean isZeroSignificant(FieldDescriptor field) {
     return field.getRealContainingOneof() != null || field.equals(LOG_DRIVER)
         || field.getMessageType().getFile().getPackage().equals("google.protobuf");
   }
 
   /** Fills in the defaults of a spec, and removes zeros that mean "not set". */
-  private static final class UsualValues {
+  private static final class DefaultValues {
 
     private static final Duration STOP_GRACE_PERIOD = Duration.newBuilder().setSeconds(10).build();
 
-    private UsualValues() {}
+    private DefaultValues() {}
 
     static void fillIn(TaskSpec.Builder spec) {
       RestartRule restart = RestartRule.of(spec.build());

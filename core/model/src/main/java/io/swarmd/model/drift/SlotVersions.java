@@ -58,7 +58,7 @@ public final class SlotVersions {
 
   /** The previous spec, with the current control labels and replica count. */
   public static ServiceSpec previousSpec(Service service) {
-    ServiceSpec previous = UnversionedLabels.as(service.getSpec(), service.getPreviousSpec());
+    ServiceSpec previous = UnversionedLabels.copyFrom(service.getSpec(), service.getPreviousSpec());
     return service.getSpec().hasReplicated() ? previous.toBuilder().setReplicated(service.getSpec().getReplicated()).build()
         : previous;
   }

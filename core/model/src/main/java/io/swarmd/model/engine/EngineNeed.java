@@ -26,19 +26,19 @@ public enum EngineNeed {
   OOM_SCORE("an OOM score", spec -> spec.getOomScoreAdj() != 0);
 
   /** Image names that mean the machine's own file system. */
-  private static final List<String> MACHINE = List.of("host", "host:latest");
+  private static final List<String> HOST_IMAGES = List.of("host", "host:latest");
 
   private final String text;
-  private final Predicate<ContainerSpec> asked;
+  private final Predicate<ContainerSpec> requested;
 
-  EngineNeed(String text, Predicate<ContainerSpec> asked) {
+  EngineNeed(String text, Predicate<ContainerSpec> requested) {
     this.text = text;
-    this.asked = asked;
+    this.requested = requested;
   }
 
   /** The names of the container options that a spec uses, besides its image. */
   public static List<String> options(ContainerSpec spec) {
-    return Arrays.stream(values()).filter(need -> need.asked.test(spec)).map(need -> need.text).toList();
+    return Arrays.stream(values()).filter(need -> need.requested.test(spec)).map(need -> need.text).toList();
   }
 
   /** Why a task needs an engine, as the start of a sentence; empty when a process is enough. */
@@ -50,7 +50,7 @@ public enum EngineNeed {
     if (!task.hasContainer() || image.isEmpty()) {
       return Optional.empty();
     }
-    return !MACHINE.contains(image) ? Optional.of("image " + image)
+    return !HOST_IMAGES.contains(image) ? Optional.of("image " + image)
         : Optional.of(options(task.getContainer()).stream().collect(Collectors.joining(", ")))
             .filter(options -> !options.isEmpty());
   }

@@ -41,47 +41,47 @@ public enum NewerOption {
   private final String text;
   private final int inContainers;
   private final int inServices;
-  private final Predicate<TaskSpec> wish;
+  private final Predicate<TaskSpec> isUsed;
 
   /**
    * @param text as docker's users type it
    * @param inContainers the API version since which containers can be created with it
    * @param inServices the API version since which Engines that joined the swarm pass it to their tasks
    */
-  NewerOption(String text, int inContainers, int inServices, Predicate<TaskSpec> wish) {
+  NewerOption(String text, int inContainers, int inServices, Predicate<TaskSpec> isUsed) {
     this.text = text;
     this.inContainers = inContainers;
     this.inServices = inServices;
-    this.wish = wish;
+    this.isUsed = isUsed;
   }
 
-  private static Predicate<TaskSpec> container(Predicate<ContainerSpec> wish) {
-    return task -> wish.test(task.getContainer());
+  private static Predicate<TaskSpec> container(Predicate<ContainerSpec> isUsed) {
+    return task -> isUsed.test(task.getContainer());
   }
 
-  private static Predicate<TaskSpec> mount(Predicate<Mount> wish) {
-    return task -> task.getContainer().getMountsList().stream().anyMatch(wish);
+  private static Predicate<TaskSpec> mount(Predicate<Mount> isUsed) {
+    return task -> task.getContainer().getMountsList().stream().anyMatch(isUsed);
   }
 
   private static boolean hasOptions(Mount.TmpfsOptions tmpfs) {
     return !Set.of("", "null", "[]").contains(tmpfs.getOptions());
   }
 
-  private static Predicate<TaskSpec> health(Predicate<HealthConfig> wish) {
-    return task -> wish.test(task.getContainer().getHealthcheck());
+  private static Predicate<TaskSpec> health(Predicate<HealthConfig> isUsed) {
+    return task -> isUsed.test(task.getContainer().getHealthcheck());
   }
 
-  private static Predicate<TaskSpec> privileges(Predicate<Privileges> wish) {
-    return task -> wish.test(task.getContainer().getPrivileges());
+  private static Predicate<TaskSpec> privileges(Predicate<Privileges> isUsed) {
+    return task -> isUsed.test(task.getContainer().getPrivileges());
   }
 
-  private static Predicate<TaskSpec> resources(Predicate<ResourceRequirements> wish) {
-    return task -> wish.test(task.getResources());
+  private static Predicate<TaskSpec> resources(Predicate<ResourceRequirements> isUsed) {
+    return task -> isUsed.test(task.getResources());
   }
 
   /** The options in this list that a task uses. */
   public static List<NewerOption> of(TaskSpec task) {
-    return Stream.of(values()).filter(option -> option.wish.test(task)).toList();
+    return Stream.of(values()).filter(option -> option.isUsed.test(task)).toList();
   }
 
   /**
@@ -89,8 +89,8 @@ public enum NewerOption {
    *
    * @param joined whether the Engine itself is the node; otherwise swarmd creates the containers through its API
    */
-  public static Optional<String> missing(List<NewerOption> asked, EngineApi engine, boolean joined) {
-    return asked.stream().filter(option -> engine.minor() < option.since(joined)).findFirst()
+  public static Optional<String> missing(List<NewerOption> requested, EngineApi engine, boolean joined) {
+    return requested.stream().filter(option -> engine.minor() < option.since(joined)).findFirst()
         .map(option -> option.text + " needs API " + new EngineApi(option.since(joined)));
   }
 

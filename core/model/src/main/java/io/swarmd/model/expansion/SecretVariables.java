@@ -32,7 +32,7 @@ public final class SecretVariables {
   private static final Pattern SECRET = Pattern.compile("[\\w.-]+");
   private static final String BYTE_ORDER_MARK = "\uFEFF";
   /** Linux starts no program with a variable of 128 KiB, name included. */
-  private static final int MOST_BYTES = 127 << 10;
+  private static final int MAX_BYTES = 127 << 10;
 
   private SecretVariables() {}
 
@@ -50,21 +50,21 @@ public final class SecretVariables {
       String[] parts = entry.split("=", 2);
       String variable = PastedText.trimmed(parts[0]);
       if (!VARIABLE.matcher(variable).matches()) {
-        throw wrong("'" + variable + "' is not a variable name: use letters, digits and _, as in DB_PASSWORD=db_password");
+        throw invalid("'" + variable + "' is not a variable name: use letters, digits and _, as in DB_PASSWORD=db_password");
       }
       // An invalid name may be the secret value itself, so it is not echoed.
       if (parts.length < 2 || !SECRET.matcher(PastedText.trimmed(parts[1])).matches()) {
-        throw wrong(variable + " needs the name of a secret, as in " + variable + "=db_password");
+        throw invalid(variable + " needs the name of a secret, as in " + variable + "=db_password");
       }
       if (secrets.put(variable, PastedText.trimmed(parts[1])) != null) {
-        throw wrong(variable + " is listed twice");
+        throw invalid(variable + " is listed twice");
       }
     }
     return secrets;
   }
 
-  private static IllegalArgumentException wrong(String why) {
-    return new IllegalArgumentException("label " + LABEL + ": " + why);
+  private static IllegalArgumentException invalid(String reason) {
+    return new IllegalArgumentException("label " + LABEL + ": " + reason);
   }
 
   /** Returns why managers reject the label. */
@@ -101,7 +101,7 @@ public final class SecretVariables {
           .findFirst()
           .or(() -> names.stream().flatMap(each -> secrets.apply(each).stream()).findFirst()
               .map(secret -> reference(variable, secret)))
-          .orElseThrow(() -> wrong("secret not found for " + variable + ": " + String.join(" or ", names))));
+          .orElseThrow(() -> invalid("secret not found for " + variable + ": " + String.join(" or ", names))));
     });
     return resolved.build();
   }
@@ -154,9 +154,9 @@ public final class SecretVariables {
   public static String value(String variable, String secret, ByteString data) {
     String text = data.toStringUtf8();
     String problem = text.indexOf(0) >= 0 ? "has a NUL byte" : !data.isValidUtf8() ? "is not UTF-8 text"
-        : data.size() > MOST_BYTES ? "is larger than " + (MOST_BYTES >> 10) + " KiB" : "";
+        : data.size() > MAX_BYTES ? "is larger than " + (MAX_BYTES >> 10) + " KiB" : "";
     if (!problem.isEmpty()) {
-      throw wrong("secret " + secret + " " + problem + ", so it cannot be the variable " + variable + ": give it as a file");
+      throw invalid("secret " + secret + " " + problem + ", so it cannot be the variable " + variable + ": give it as a file");
     }
     int end = text.length();
     while (end > 0 && (text.charAt(end - 1) == '\n' || text.charAt(end - 1) == '\r')) {

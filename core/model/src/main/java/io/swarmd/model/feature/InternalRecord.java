@@ -26,7 +26,7 @@ import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
-import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.sticky.SlotHome;
@@ -73,10 +73,10 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
           "the backup state of the swarm: see 'swarmctl cluster backups'"),
       resource(PruneRecord.EXTENSION, payload(PrunedImages.getDefaultInstance()), Visibility.ADMINS,
           "the list of pruned images: see 'swarmctl image pruned'"),
-      secret(DoorSecrets.SETTINGS, DoorSettings.getDefaultInstance(),
+      secret(ProxySecrets.SETTINGS, DoorSettings.getDefaultInstance(),
           "the route settings: use 'swarmctl cluster update'").needs(Need.ROUTES),
-      secret(DoorSecrets.KEYS, DoorKeys.getDefaultInstance(), "the keys for routes: see 'swarmctl route ca'").needs(Need.ROUTES),
-      secret(DoorSecrets.HOST_PREFIX, HostCertificate.getDefaultInstance(),
+      secret(ProxySecrets.KEYS, DoorKeys.getDefaultInstance(), "the keys for routes: see 'swarmctl route ca'").needs(Need.ROUTES),
+      secret(ProxySecrets.HOST_PREFIX, HostCertificate.getDefaultInstance(),
           "the certificate of a route: use 'swarmctl route retry'").needs(Need.ROUTES),
       secret(TargetSecrets.PREFIX, BackupTarget.getDefaultInstance(),
           "a backup target: use 'swarmctl backup target rm'").needs(Need.BACKUPS),

@@ -32,9 +32,9 @@ import java.util.stream.Stream;
 /**
  * A feature that managers before some release would ignore or crash on. Pure.
  *
- * @param what in words for users, such as "label swarmd.schedule of service nightly"
+ * @param feature in words for users, such as "label swarmd.schedule of service nightly"
  */
-public record Need(Release release, String what) {
+public record Need(Release release, String feature) {
 
   /** An older leader treats the request as an update to the same spec, and so loses the previous one. */
   public static final Need ROLLBACK_TO_VERSION = new Need(Release.THIRD, "a rollback to a numbered version");
@@ -74,10 +74,10 @@ public record Need(Release release, String what) {
   }
 
   /** The error for users, naming the managers that lack the release. Empty if none does. */
-  public Optional<String> refusal(Collection<Node> managers) {
+  public Optional<String> rejection(Collection<Node> managers) {
     String older = managers.stream().filter(node -> release.isUnknownTo(node.getDescription())).map(Release::nameWithVersion)
         .sorted().collect(Collectors.joining(", "));
-    return older.isEmpty() ? Optional.empty() : Optional.of(what + " needs a newer swarmd on all managers: upgrade " + older
+    return older.isEmpty() ? Optional.empty() : Optional.of(feature + " needs a newer swarmd on all managers: upgrade " + older
         + " first (if one no longer exists, remove it)");
   }
 
@@ -94,22 +94,22 @@ public record Need(Release release, String what) {
         .or(() -> third("an access policy"));
   }
 
-  private static Optional<Need> third(String what) {
-    return Optional.of(new Need(Release.THIRD, what));
+  private static Optional<Need> third(String feature) {
+    return Optional.of(new Need(Release.THIRD, feature));
   }
 
   /** The feature that a new spec's labels require. Those of the previous spec are not new, so a rollback is always possible. */
   public static Optional<Need> ofLabels(Service before, ServiceSpec spec) {
-    Annotations asked = spec.getAnnotations();
-    return KnownLabels.in(asked).filter(label -> label.neededBy() != Label.NeededBy.NOBODY)
-        .filter(label -> differs(label, before.getSpec().getAnnotations(), asked)
-            && differs(label, before.getPreviousSpec().getAnnotations(), asked))
-        .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + asked.getName()))
-        .map(need -> hasZoneForHelper(asked) && need.release().isBefore(Release.FOURTH)
+    Annotations requested = spec.getAnnotations();
+    return KnownLabels.in(requested).filter(label -> label.neededBy() != Label.NeededBy.NOBODY)
+        .filter(label -> differs(label, before.getSpec().getAnnotations(), requested)
+            && differs(label, before.getPreviousSpec().getAnnotations(), requested))
+        .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + requested.getName()))
+        .map(need -> hasZoneForHelper(requested) && need.release().isBefore(Release.FOURTH)
             ? new Need(Release.FOURTH, "label " + Schedule.ZONE + " beside those of swarm-cronjob") : need)
         .filter(_ -> !addsBackups(before, spec))
         .or(() -> Optional.of(new Need(Release.FOURTH, "label " + BackupLabels.SCHEDULE + " of a volume of service "
-            + asked.getName())).filter(_ -> addsBackups(before, spec)));
+            + requested.getName())).filter(_ -> addsBackups(before, spec)));
   }
 
   private static boolean addsBackups(Service before, ServiceSpec spec) {
@@ -118,11 +118,11 @@ public record Need(Release release, String what) {
   }
 
   private static boolean hasZoneForHelper(Annotations service) {
-    return Schedule.isOfHelper(service) && service.containsLabels(Schedule.ZONE);
+    return Schedule.usesHelperLabels(service) && service.containsLabels(Schedule.ZONE);
   }
 
-  private static boolean differs(Label label, Annotations before, Annotations asked) {
-    return !asked.getLabelsOrThrow(label.name()).equals(before.getLabelsMap().get(label.name()));
+  private static boolean differs(Label label, Annotations before, Annotations requested) {
+    return !requested.getLabelsOrThrow(label.name()).equals(before.getLabelsMap().get(label.name()));
   }
 
   /** An older leader would choose IPsec, and the choice is final. */

@@ -26,10 +26,10 @@ public final class PackedFiles {
   /** The label of services that lists the targets of their packed configs and secrets. */
   public static final String LABEL = "swarmd.unpack";
   /** Nodes keep the files in memory. */
-  public static final int MOST_BYTES = 16 << 20;
-  public static final int MOST_FILES = 5000;
+  public static final int MAX_BYTES = 16 << 20;
+  public static final int MAX_FILES = 5000;
   /** Protobuf reads 100 levels of messages, and a directory takes two. */
-  public static final int DEEPEST = 40;
+  public static final int MAX_DEPTH = 40;
   /** The permissions and the sticky bit; never setuid or setgid. */
   public static final int MODE_BITS = 01777;
 
@@ -60,9 +60,9 @@ public final class PackedFiles {
   public static PackedFile unpack(ByteString data) {
     PackedFile file;
     try (InputStream gzip = new GZIPInputStream(data.newInput())) {
-      byte[] bytes = gzip.readNBytes(MOST_BYTES + NAME_BYTES);
+      byte[] bytes = gzip.readNBytes(MAX_BYTES + NAME_BYTES);
       require(gzip.read() < 0, "is too large");
-      require(count(CodedInputStream.newInstance(bytes), 0) <= MOST_FILES, "has more than " + MOST_FILES + " files");
+      require(count(CodedInputStream.newInstance(bytes), 0) <= MAX_FILES, "has more than " + MAX_FILES + " files");
       file = PackedFile.parseFrom(bytes);
     } catch (IOException malformed) {
       throw new IllegalArgumentException("its data is not a packed directory", malformed);
@@ -75,13 +75,13 @@ public final class PackedFiles {
 
   /** Counts the files before they become objects: millions of empty ones fit into a few kilobytes. */
   private static int count(CodedInputStream message, int depth) throws IOException {
-    require(depth <= 2 * DEEPEST + 1, "is nested too deeply");
+    require(depth <= 2 * MAX_DEPTH + 1, "is nested too deeply");
     boolean isFile = depth % 2 == 0;
     int nested = isFile ? PackedFile.FOLDER_FIELD_NUMBER : PackedFolder.FILES_FIELD_NUMBER;
     int files = isFile ? 1 : 0;
     int fields = 0;
     for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
-      require(++fields <= (isFile ? PackedFile.getDescriptor().getFields().size() : MOST_FILES), "has too many files");
+      require(++fields <= (isFile ? PackedFile.getDescriptor().getFields().size() : MAX_FILES), "has too many files");
       if (WireFormat.getTagFieldNumber(tag) == nested) {
         int limit = message.pushLimit(message.readRawVarint32());
         files += count(message, depth + 1);
@@ -103,8 +103,8 @@ public final class PackedFiles {
     }
   }
 
-  private static void require(boolean holds, String fault) {
-    if (!holds) {
+  private static void require(boolean condition, String fault) {
+    if (!condition) {
       throw new IllegalArgumentException("its packed directory " + fault);
     }
   }

@@ -11,7 +11,7 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.ServiceVersions;
-import io.swarmd.model.files.SentName;
+import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.label.UnversionedLabels;
 import io.swarmd.model.record.InternalResources;
@@ -33,10 +33,10 @@ public final class ServiceHistory {
       InternalResources.extension("swarmd.service-history", "Former versions of services, kept by managers");
 
   /** How many former versions are kept at most. */
-  static final int MOST = 10;
+  static final int MAX_VERSIONS = 10;
 
   /** How many bytes all former versions of a service may have. */
-  static final int MOST_BYTES = 64 << 10;
+  static final int MAX_BYTES = 64 << 10;
 
   private ServiceHistory() {}
 
@@ -47,11 +47,11 @@ public final class ServiceHistory {
    */
   public static List<ServiceVersion> of(Service service, Optional<Resource> stored) {
     ServiceVersions known = known(service, stored);
-    ServiceVersion.Builder present = known.getPresent().toBuilder().setSpec(kept(ResolvedImages.storedSpec(service)));
+    ServiceVersion.Builder current = known.getPresent().toBuilder().setSpec(versionedPart(ResolvedImages.storedSpec(service)));
     if (service.hasUpdateStatus()) {
-      present.setUpdate(service.getUpdateStatus());
+      current.setUpdate(service.getUpdateStatus());
     }
-    return Stream.concat(known.getFormerList().stream(), Stream.of(present.build())).toList();
+    return Stream.concat(known.getFormerList().stream(), Stream.of(current.build())).toList();
   }
 
   /**
@@ -64,7 +64,7 @@ public final class ServiceHistory {
       return Optional.empty(); // An unreadable history must not block updates and rollbacks.
     }
     ServiceVersions known = known(before, stored);
-    ServiceVersions next = kept(before.getSpec()).equals(kept(after.getSpec()))
+    ServiceVersions next = versionedPart(before.getSpec()).equals(versionedPart(after.getSpec()))
         ? known.toBuilder().setPresent(withOutcome(known.getPresent(), before)).build() : next(known, before, after, now);
     if (next.getPresent().getNumber() == 1 || stored.isPresent() && next.equals(known)) {
       return Optional.empty();
@@ -77,16 +77,16 @@ public final class ServiceHistory {
    * Returns the spec that rolls a service back to a version. Its replica count, control labels and registry credentials are
    * unchanged.
    */
-  public static ServiceSpec back(ServiceSpec present, ServiceSpec version) {
+  public static ServiceSpec rollbackSpec(ServiceSpec current, ServiceSpec version) {
     ServiceSpec.Builder back = version.toBuilder();
-    if (present.hasReplicated()) {
-      back.setReplicated(present.getReplicated());
+    if (current.hasReplicated()) {
+      back.setReplicated(current.getReplicated());
     }
-    back.getTaskBuilder().setForceUpdate(present.getTask().getForceUpdate());
-    if (present.getTask().getContainer().hasPullOptions()) {
-      back.getTaskBuilder().getContainerBuilder().setPullOptions(present.getTask().getContainer().getPullOptions());
+    back.getTaskBuilder().setForceUpdate(current.getTask().getForceUpdate());
+    if (current.getTask().getContainer().hasPullOptions()) {
+      back.getTaskBuilder().getContainerBuilder().setPullOptions(current.getTask().getContainer().getPullOptions());
     }
-    return UnversionedLabels.as(present, back.build());
+    return UnversionedLabels.copyFrom(current, back.build());
   }
 
   /** The ids of the configs and secrets that former versions refer to; none for another kind of resource. */
@@ -103,12 +103,12 @@ public final class ServiceHistory {
    * Whether a rollback restores a secret's old data, as it does for every config. A replaced password must not return, but a
    * mounted file is part of the version.
    */
-  public static boolean bringsBack(Secret secret) {
-    return SentName.isOf(secret.getSpec().getAnnotations());
+  public static boolean isRestoredByRollback(Secret secret) {
+    return UploadedFileName.isUploadedFile(secret.getSpec().getAnnotations());
   }
 
   /** The part of a spec that defines a version. */
-  private static ServiceSpec kept(ServiceSpec spec) {
+  private static ServiceSpec versionedPart(ServiceSpec spec) {
     ServiceSpec.Builder kept = VisibleFields.of(spec).toBuilder();
     if (kept.hasReplicated()) {
       kept.getReplicatedBuilder().clearReplicas();
@@ -120,7 +120,7 @@ public final class ServiceHistory {
   }
 
   private static ServiceVersions next(ServiceVersions known, Service before, Service after, Instant now) {
-    ServiceVersion.Builder left = withOutcome(known.getPresent(), before).toBuilder().setSpec(kept(before.getSpec()));
+    ServiceVersion.Builder left = withOutcome(known.getPresent(), before).toBuilder().setSpec(versionedPart(before.getSpec()));
     if (before.hasUpdateStatus()) {
       left.setUpdate(before.getUpdateStatus());
     }
@@ -130,21 +130,21 @@ public final class ServiceHistory {
     }
     ServiceVersions.Builder next = known.toBuilder().addFormer(left)
         .setPresent(ServiceVersion.newBuilder().setNumber(left.getNumber() + 1).setSince(WireTime.timestamp(now)));
-    while (next.getFormerCount() > MOST || next.getFormerCount() > 0 && next.build().getSerializedSize() > MOST_BYTES) {
+    while (next.getFormerCount() > MAX_VERSIONS || next.getFormerCount() > 0 && next.build().getSerializedSize() > MAX_BYTES) {
       next.removeFormer(0);
     }
     return next.build();
   }
 
   /** The status of an update is lost with the next change of the service, even if that is no new version. */
-  private static ServiceVersion withOutcome(ServiceVersion present, Service service) {
+  private static ServiceVersion withOutcome(ServiceVersion current, Service service) {
     UpdateState state = service.getUpdateStatus().getState();
     return state == UpdateState.UNKNOWN || state == UpdateState.UPDATING || state == UpdateState.ROLLBACK_STARTED
-        ? present : present.toBuilder().setUpdate(service.getUpdateStatus()).build();
+        ? current : current.toBuilder().setUpdate(service.getUpdateStatus()).build();
   }
 
   private static ServiceVersions known(Service service, Optional<Resource> stored) {
-    return stored.isEmpty() ? begin(service) : InternalResources.read(stored, ServiceVersions.getDefaultInstance());
+    return stored.isEmpty() ? initial(service) : InternalResources.read(stored, ServiceVersions.getDefaultInstance());
   }
 
   private static Optional<ServiceVersions> read(Resource stored) {
@@ -153,17 +153,17 @@ public final class ServiceHistory {
   }
 
   /** Of a service that was never changed, or only before managers kept histories. */
-  private static ServiceVersions begin(Service service) {
-    ServiceVersion.Builder present = ServiceVersion.newBuilder().setNumber(1);
-    ServiceSpec previous = kept(service.getPreviousSpec());
-    if (!service.hasPreviousSpec() || previous.equals(kept(service.getSpec()))) {
-      return ServiceVersions.newBuilder().setPresent(present.setSince(service.getMeta().getCreatedAt())).build();
+  private static ServiceVersions initial(Service service) {
+    ServiceVersion.Builder current = ServiceVersion.newBuilder().setNumber(1);
+    ServiceSpec previous = versionedPart(service.getPreviousSpec());
+    if (!service.hasPreviousSpec() || previous.equals(versionedPart(service.getSpec()))) {
+      return ServiceVersions.newBuilder().setPresent(current.setSince(service.getMeta().getCreatedAt())).build();
     }
     UpdateStatus update = service.getUpdateStatus();
     if (update.hasStartedAt()) {
-      present.setSince(update.getStartedAt());
+      current.setSince(update.getStartedAt());
     }
     return ServiceVersions.newBuilder().addFormer(ServiceVersion.newBuilder().setNumber(1).setSpec(previous))
-        .setPresent(present.setNumber(2)).build();
+        .setPresent(current.setNumber(2)).build();
   }
 }

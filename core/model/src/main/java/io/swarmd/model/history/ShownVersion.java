@@ -47,15 +47,15 @@ public record ShownVersion(long number, Timestamp since, String changes, String 
     return changed.isEmpty() && !ResolvedImages.of(before).equals(ResolvedImages.of(after)) ? "tag resolved again" : changed;
   }
 
-  private static String update(UpdateStatus update, boolean present) {
+  private static String update(UpdateStatus update, boolean current) {
     String[] parts = update.getMessage().split(ReasonCode.TASK_FAILED.toString(), 2);
     String why = parts.length == 2 ? ": " + parts[1]
         : ReasonCode.IMAGE_MISSING.isIn(update.getMessage()) ? ": missing image" : "";
     return switch (update.getState()) {
       case COMPLETED, ROLLBACK_COMPLETED -> "completed";
       case PAUSED, ROLLBACK_PAUSED -> "paused" + why;
-      case UPDATING -> present ? "under way" : "not finished";
-      case ROLLBACK_STARTED -> present ? "under way" : why.isEmpty() ? "not finished" : "failed" + why;
+      case UPDATING -> current ? "under way" : "not finished";
+      case ROLLBACK_STARTED -> current ? "under way" : why.isEmpty() ? "not finished" : "failed" + why;
       case UNKNOWN, UNRECOGNIZED -> "";
     };
   }

@@ -66,7 +66,7 @@ public record SpecDifference(String field, String before, String after, boolean 
   private record Fields(UnaryOperator<String> networkNames) {
 
     /** Names that differ from those on the wire. An empty one leaves out a level. */
-    private static final Map<String, String> WORDS = Map.ofEntries(
+    private static final Map<String, String> DISPLAY_NAMES = Map.ofEntries(
         Map.entry("ServiceSpec.annotations", ""), Map.entry("ServiceSpec.task", ""), Map.entry("ServiceSpec.endpoint", ""),
         Map.entry("ServiceSpec.replicated", ""), Map.entry("ServiceSpec.replicated_job", ""),
         Map.entry("ServiceSpec.networks", "network"), Map.entry("TaskSpec.networks", "network"),
@@ -92,7 +92,7 @@ public record SpecDifference(String field, String before, String after, boolean 
     }
 
     private void add(SortedMap<String, Text> fields, FieldDescriptor field, Object value) {
-      String word = WORDS.getOrDefault(field.getContainingType().getName() + "." + field.getName(),
+      String word = DISPLAY_NAMES.getOrDefault(field.getContainingType().getName() + "." + field.getName(),
           field.getName().replace('_', ' '));
       if (field.isMapField()) {
         for (Object entry : (List<?>) value) {

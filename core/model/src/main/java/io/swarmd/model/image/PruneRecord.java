@@ -27,9 +27,9 @@ public final class PruneRecord {
   public static final Extension EXTENSION =
       InternalResources.extension(ID, "Images that were removed from nodes with full disks, kept by managers");
 
-  private static final int KEPT = 200;
+  private static final int MAX_ENTRIES = 200;
   /** Far longer than a node works on a removal. */
-  private static final Duration MAY_STILL_GO = Duration.ofHours(1);
+  private static final Duration REMOVAL_WINDOW = Duration.ofHours(1);
 
   private PruneRecord() {}
 
@@ -44,14 +44,15 @@ public final class PruneRecord {
   }
 
   /** Whether a node that still lists the image may be removing it. */
-  public static boolean mayStillGo(PrunedImage image, Instant now) {
-    return !image.getConfirmed() && now.isBefore(WireTime.instant(image.getAt()).plus(MAY_STILL_GO));
+  public static boolean mayBeRemoving(PrunedImage image, Instant now) {
+    return !image.getConfirmed() && now.isBefore(WireTime.instant(image.getAt()).plus(REMOVAL_WINDOW));
   }
 
   /** The resource to store, without the oldest removals. */
   public static Resource with(List<PrunedImage> images, Optional<Resource> stored, Instant now) {
     PrunedImages kept = PrunedImages.newBuilder().addAllImages(IntStream.range(0, images.size())
-        .filter(at -> at >= images.size() - KEPT || mayStillGo(images.get(at), now)).mapToObj(images::get).toList()).build();
+        .filter(at -> at >= images.size() - MAX_ENTRIES || mayBeRemoving(images.get(at), now)).mapToObj(images::get).toList())
+        .build();
     return InternalResources.with(ID, ID, ID, kept, stored);
   }
 }

@@ -40,14 +40,14 @@ public final class RegistryLogin {
     try {
       JsonFormat.parser().merge(secret.getData().toStringUtf8(), login);
       if (text(login, "username").isEmpty() && text(login, "identitytoken").isEmpty()) {
-        throw wrong(secret);
+        throw invalid(secret);
       }
       // Some Engines use a login only if it names the registry.
       login.putFields("serveraddress", Value.newBuilder()
           .setStringValue(ImageName.of("image").host().equals(registry) ? DOCKER_HUB : registry).build());
       return encode(login);
     } catch (InvalidProtocolBufferException malformed) {
-      throw wrong(secret);
+      throw invalid(secret);
     }
   }
 
@@ -118,7 +118,7 @@ public final class RegistryLogin {
     return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStringValue();
   }
 
-  private static IllegalArgumentException wrong(SecretSpec secret) {
+  private static IllegalArgumentException invalid(SecretSpec secret) {
     return new IllegalArgumentException("secret " + secret.getAnnotations().getName() + " has the label " + LABEL
         + " and no login: it has to hold {\"username\":\"...\",\"password\":\"...\"}");
   }

@@ -23,10 +23,10 @@ public final class AdviceRule {
   /**
    * Returns the warnings for a service whose leader is of an earlier release, and so sent none with its response.
    *
-   * @param ask calls {@code AdviseOnService}
+   * @param query calls {@code AdviseOnService}
    */
-  public static List<String> withOlderLeader(ServiceSpec spec, Supplier<List<String>> ask) {
-    return Stream.concat(LabelWarnings.of(spec).stream(), concerns(spec) ? ask.get().stream() : Stream.empty()).toList();
+  public static List<String> withOlderLeader(ServiceSpec spec, Supplier<List<String>> query) {
+    return Stream.concat(LabelWarnings.of(spec).stream(), concerns(spec) ? query.get().stream() : Stream.empty()).toList();
   }
 
   /** Whether the service uses features that nodes may lack or not understand. */
@@ -36,7 +36,7 @@ public final class AdviceRule {
         + task.getPlacement().getPreferencesCount() + task.getPlacement().getConstraintsCount() > 0
         || task.getContainer().getMountsList().stream().anyMatch(mount -> mount.getType() == Mount.Type.CLUSTER)
         || spec.getAnnotations().containsLabels(SWARM_CRONJOB) || EngineNeed.of(task).isPresent()
-        || ExecJob.isEnabled(spec) || Scaling.isOfHelper(spec.getAnnotations())
+        || ExecJob.isEnabled(spec) || Scaling.usesHelperLabels(spec.getAnnotations())
         || NodeRequirement.of(spec.getAnnotations()).isPresent()
         || Label.anyIn(spec.getAnnotations().getLabelsMap()) && KnownLabels.in(spec.getAnnotations()).anyMatch(Label::isAdvised)
         || Available.asksForAny(Available.reservedBy(task));

@@ -30,8 +30,8 @@ import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.ranking.NodeRanking;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.route.Door;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.schedule.Schedule;
@@ -76,7 +76,7 @@ public final class KnownLabels {
           .members(FREE).since(Release.FOURTH, NODES).validatedBy(SecretVariables::validate),
       service(Route.LABEL, "`shop.example.com`, `shop.example.com:3000/api`", "gives it [host names](../services/routes.md)")
           .members(CHECKED).since(Release.FOURTH, MANAGERS).advised().validatedBy(Route::validate),
-      service(Door.LABEL, "", "marks the proxy service").since(Release.FOURTH, NODES),
+      service(RouteProxy.LABEL, "", "marks the proxy service").since(Release.FOURTH, NODES),
 
       service(OneOff.LABEL, "", "marks the job of a [one-off command](../services/one-off.md)")
           .members(FREE).since(Release.FOURTH, NODES).validatedBy(OneOff::validate),
@@ -186,7 +186,7 @@ public final class KnownLabels {
       reported(NodeDevices.FILES, "its device files"),
       reported(NodeDevices.CDI, "its CDI devices"),
       reported(DockerSocketMount.LABEL, "the socket that tasks get in place of Docker's"),
-      reported(Door.HAPROXY_LABEL, "`true` if HAProxy is installed"),
+      reported(RouteProxy.HAPROXY_LABEL, "`true` if HAProxy is installed"),
       reported(VolumeBackup.RESTIC_LABEL, "`true` if it can back volumes up with restic"),
       reported(Sticky.COPIES_LABEL, "`true` if it can move volumes"),
       new Label(ShownTask.REMOVED_NODE, Target.TASK, "", "the name of its node, after that was removed"),
@@ -194,7 +194,7 @@ public final class KnownLabels {
       new Label(ATTACHMENT, Target.CONTAINER, "", "links a standalone container to its network attachment"),
       new Label(COPIED_FOR, Target.VOLUME, "", "the task that a moved volume was copied for"));
 
-  private static final Map<String, Label> OF_SERVICES = ALL.stream().filter(label -> label.target() == Target.SERVICE)
+  private static final Map<String, Label> SERVICE_LABELS = ALL.stream().filter(label -> label.target() == Target.SERVICE)
       .collect(Collectors.toMap(Label::name, label -> label));
   private static final Comparator<Label> NEWEST_FIRST =
       Comparator.comparing((Label label) -> label.since()).reversed().thenComparing(Label::name);
@@ -247,7 +247,7 @@ public final class KnownLabels {
 
   /** Finds a label of services by its name. */
   public static Optional<Label> ofServices(String name) {
-    return Optional.ofNullable(OF_SERVICES.get(name));
+    return Optional.ofNullable(SERVICE_LABELS.get(name));
   }
 
   /** Returns the known labels that a service has, those of the newest release first. */

@@ -67,9 +67,9 @@ public final class Label {
     return this;
   }
 
-  Label since(Release release, NeededBy who) {
+  Label since(Release release, NeededBy scope) {
     since = release;
-    neededBy = who;
+    neededBy = scope;
     return this;
   }
 

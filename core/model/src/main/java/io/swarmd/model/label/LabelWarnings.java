@@ -57,9 +57,9 @@ public final class LabelWarnings {
     if (!mayBeOurs(name)) {
       return false;
     }
-    String meant = withPrefix(name);
-    return meant.startsWith(Label.PREFIX)
-        && KnownLabels.all().stream().anyMatch(label -> label.isSetByUsers() && label.name().equals(meant));
+    String suggested = withPrefix(name);
+    return suggested.startsWith(Label.PREFIX)
+        && KnownLabels.all().stream().anyMatch(label -> label.isSetByUsers() && label.name().equals(suggested));
   }
 
   private static String withPrefix(String name) {
@@ -87,17 +87,18 @@ public final class LabelWarnings {
   private static String suggestion(Target target, String name, Comparator<Label> order) {
     List<Label> settable = KnownLabels.all().stream().filter(Label::isSetByUsers).sorted(order).toList();
     List<String> words = settable.stream().map(label -> label.name().substring(Label.PREFIX.length())).toList();
-    String typed = quoted(name).substring(Label.PREFIX.length());
-    return ClosestWord.to(typed, words).or(() -> words.stream().filter(word -> isLongerFor(typed, word)).findFirst())
+    String input = quoted(name).substring(Label.PREFIX.length());
+    return ClosestWord.to(input, words).or(() -> words.stream().filter(word -> isLongFormOf(input, word)).findFirst())
         .map(word -> settable.get(words.indexOf(word)))
-        .map(meant -> ": did you mean " + meant.name() + (meant.target() == target ? "" : ", on " + place(meant)) + "?")
+        .map(suggested -> ": did you mean " + suggested.name() + (suggested.target() == target ? "" : ", on " + place(suggested))
+            + "?")
         .orElse("");
   }
 
   /** Such as {@code schedule.timezone} for {@code schedule.zone}. */
-  private static boolean isLongerFor(String typed, String word) {
+  private static boolean isLongFormOf(String input, String word) {
     int last = word.lastIndexOf('.') + 1;
-    return last > 0 && typed.startsWith(word.substring(0, last)) && typed.substring(last).contains(word.substring(last));
+    return last > 0 && input.startsWith(word.substring(0, last)) && input.substring(last).contains(word.substring(last));
   }
 
   private static String place(Label label) {

@@ -12,12 +12,12 @@ public final class UnversionedLabels {
 
   private UnversionedLabels() {}
 
-  public static boolean isOne(String label) {
+  public static boolean isUnversioned(String label) {
     return label.startsWith(Label.PREFIX) && KnownLabels.ofServices(label).filter(known -> !known.isVersioned()).isPresent();
   }
 
   /** Returns the spec with the unversioned labels of another one in place of its own. */
-  public static ServiceSpec as(ServiceSpec other, ServiceSpec spec) {
+  public static ServiceSpec copyFrom(ServiceSpec other, ServiceSpec spec) {
     Map<String, String> wanted = of(other);
     Map<String, String> own = of(spec);
     if (wanted.equals(own)) {
@@ -30,13 +30,13 @@ public final class UnversionedLabels {
   }
 
   public static ServiceSpec without(ServiceSpec spec) {
-    return as(ServiceSpec.getDefaultInstance(), spec);
+    return copyFrom(ServiceSpec.getDefaultInstance(), spec);
   }
 
   private static Map<String, String> of(ServiceSpec spec) {
     Map<String, String> labels = new TreeMap<>();
     spec.getAnnotations().getLabelsMap().forEach((name, value) -> {
-      if (isOne(name)) {
+      if (isUnversioned(name)) {
         labels.put(name, value);
       }
     });

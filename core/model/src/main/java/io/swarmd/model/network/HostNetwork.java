@@ -22,7 +22,7 @@ public final class HostNetwork {
    * Why a task cannot be reached as its service requires: it uses the machine's network, and its ports are published on every
    * node.
    */
-  public static Optional<String> contradiction(Task task) {
+  public static Optional<String> conflict(Task task) {
     boolean everywhere = task.getEndpoint().getPortsList().stream()
         .anyMatch(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS);
     return everywhere && task.getNetworksList().stream().map(NetworkAttachment::getNetwork).anyMatch(HostNetwork::is)

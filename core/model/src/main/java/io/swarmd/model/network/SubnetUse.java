@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public record SubnetUse(Subnet subnet, long taken, long left) {
 
-  private static final BigInteger MOST = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
+  private static final BigInteger MAX_COUNT = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
 
   /**
    * @param range from which addresses are allocated
@@ -35,7 +35,7 @@ public record SubnetUse(Subnet subnet, long taken, long left) {
     List<IpAddress> taken = Stream.concat(ends, held.stream()).filter(subnet::contains).distinct().toList();
     BigInteger all = BigInteger.ONE.shiftLeft((subnet.isIpv4() ? 32 : 128) - range.prefixLength());
     return new SubnetUse(subnet, taken.size(),
-        all.subtract(BigInteger.valueOf(taken.stream().filter(range::contains).count())).min(MOST).longValue());
+        all.subtract(BigInteger.valueOf(taken.stream().filter(range::contains).count())).min(MAX_COUNT).longValue());
   }
 
   public static Any packed(List<SubnetUse> uses) {

@@ -37,10 +37,10 @@ public final class OneOff {
   /** Its value is the name of the source service. */
   public static final String LABEL = "swarmd.one-off";
   /** How long a task that is ready waits for its client, and a client for a node. */
-  public static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final int LONGEST_NAME = 63;
+  public static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
+  private static final int MAX_NAME_LENGTH = 63;
   /** With the container settings, these labels define a task. All others control when tasks run and what traffic they get. */
-  private static final Set<String> KEPT = Set.of(Stack.LABEL, SecretVariables.LABEL, PackedFiles.LABEL,
+  private static final Set<String> INHERITED_LABELS = Set.of(Stack.LABEL, SecretVariables.LABEL, PackedFiles.LABEL,
       ServiceOption.BUILT_IMAGE.label(), ServiceOption.REGISTRY_ONLY.label(), ServiceOption.AVOID.label());
 
   private OneOff() {}
@@ -77,10 +77,11 @@ public final class OneOff {
     String name = origin.getAnnotations().getName();
     String end = "-run-" + suffix;
     ServiceSpec.Builder spec = ServiceSpec.newBuilder().setTask(expanded(service, slot));
-    spec.getAnnotationsBuilder().setName(name.substring(0, Math.min(name.length(), LONGEST_NAME - end.length())) + end)
+    spec.getAnnotationsBuilder().setName(name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH - end.length())) + end)
         .putLabels(LABEL, name);
     origin.getAnnotations().getLabelsMap().forEach((label, value) -> {
-      if (KEPT.contains(label) || ContainerSetting.all().stream().anyMatch(setting -> setting.label().equals(label))) {
+      if (INHERITED_LABELS.contains(label) || ContainerSetting.all().stream()
+          .anyMatch(setting -> setting.label().equals(label))) {
         spec.getAnnotationsBuilder().putLabels(label, value);
       }
     });
@@ -122,7 +123,7 @@ public final class OneOff {
   }
 
   /** Whether the mount's files are local to a node. */
-  public static boolean isOnOneNode(Mount mount) {
+  public static boolean isNodeLocal(Mount mount) {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
     return mount.getType() == Mount.Type.BIND || (mount.getType() == Mount.Type.VOLUME && !mount.getSource().isEmpty()
         && VolumeNames.isLocal(driver.getName(), driver.getOptionsMap()));

@@ -22,7 +22,7 @@ import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.route.Door;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.sticky.Sticky;
 import java.util.Comparator;
@@ -45,7 +45,7 @@ public enum NodeRules {
   VOLUME_COPIES, FOLDERS, SECRET_VARIABLES, DOOR, ONE_OFF, RELEASE, SETTINGS;
 
   /** Most nodes meet constraints with these keys, so the others explain more and come first. */
-  private static final List<String> USUAL_KEYS = List.of("node.role", "node.platform.");
+  private static final List<String> COMMON_KEYS = List.of("node.role", "node.platform.");
 
   /** Accepts the nodes that pass all rules. It parses the spec, so call it once for many nodes. */
   public static Predicate<Node> canRun(Service service, Optional<Team> team) {
@@ -72,13 +72,14 @@ public enum NodeRules {
       case NETWORKS -> RequestedNetworks.rule(task);
       case CONTAINER -> EngineNeed.of(task.getSpec()).map(need ->
           NodeRule.of("Docker Engine for " + need, "no Docker Engine", node -> EngineNeed.isMetBy(node.getDescription())));
-      case ENGINE_API -> Optional.of(NewerOption.of(task.getSpec())).filter(asked -> !asked.isEmpty()).map(NodeRules::engineApi);
+      case ENGINE_API -> Optional.of(NewerOption.of(task.getSpec())).filter(requested -> !requested.isEmpty())
+          .map(NodeRules::engineApi);
       // The container of an attachment already exists.
       case DISK -> when(!task.getSpec().hasAttachment(), () ->
           NodeRule.of("", "disk full", node -> DiskLabels.full(node.getDescription()).isEmpty())
               .withDetail(node -> DiskLabels.full(node.getDescription()).orElse("")));
       // A stock Docker Engine opens a port on all addresses.
-      case HOST_ADDRESSES -> when(HostAddresses.areNamed(labels, task.getEndpoint().getSpec().getPortsList()),
+      case HOST_ADDRESSES -> when(HostAddresses.areSpecified(labels, task.getEndpoint().getSpec().getPortsList()),
           () -> swarmd("label " + HostAddresses.LABEL));
       // A stock Engine pulls every image from a registry.
       case BUILT_IMAGE -> ServiceOption.BUILT_IMAGE.value(labels).filter(task.getSpec().getContainer().getImage()::equals)
@@ -89,12 +90,12 @@ public enum NodeRules {
           () -> NodeRule.of("swarmd for " + Sticky.LABEL + "=move", "no swarmd that copies volumes", Sticky::copies));
       // Others would mount the packed data as it is.
       case FOLDERS -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted directories",
-          "no swarmd with a Docker Engine", NodeRules::unpacksFolders));
+          "no swarmd with a Docker Engine", NodeRules::unpacksDirectories));
       // A stock Docker Engine would mount files.
       case SECRET_VARIABLES -> when(labels.containsLabels(SecretVariables.LABEL), () -> swarmd("label " + SecretVariables.LABEL));
       // A stock Engine would start the command although no client can attach.
       case ONE_OFF -> when(OneOff.is(labels), () -> swarmd("a one-off command"));
-      case DOOR -> when(Door.is(labels), () -> swarmd("a door"));
+      case DOOR -> when(RouteProxy.is(labels), () -> swarmd("a door"));
       // An older release would ignore the label.
       case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
           "swarmd too old", node -> !label.since().isUnknownTo(node.getDescription())));
@@ -104,12 +105,12 @@ public enum NodeRules {
   }
 
   /** Whether the node does, once it runs a release that knows the label. */
-  public static boolean unpacksFolders(Node node) {
+  public static boolean unpacksDirectories(Node node) {
     return NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE && EngineNeed.isMetBy(node.getDescription());
   }
 
-  private static Optional<NodeRule> when(boolean asked, Supplier<NodeRule> rule) {
-    return asked ? Optional.of(rule.get()) : Optional.empty();
+  private static Optional<NodeRule> when(boolean requested, Supplier<NodeRule> rule) {
+    return requested ? Optional.of(rule.get()) : Optional.empty();
   }
 
   private static NodeRule swarmd(String purpose) {
@@ -128,7 +129,7 @@ public enum NodeRules {
     List<Constraint> parsed = Constraint.parseOrNone(written);
     return parsed.stream().map(Constraint::asPredicate).reduce(Predicate::and).map(all -> NodeRule.of(
             written.stream().map(String::strip)
-                .sorted(Comparator.comparing(constraint -> USUAL_KEYS.stream().anyMatch(constraint::startsWith)))
+                .sorted(Comparator.comparing(constraint -> COMMON_KEYS.stream().anyMatch(constraint::startsWith)))
                 .collect(Collectors.joining(", ")), "scheduling constraints not satisfied", all)
         .withDetail(node -> parsed.stream().filter(constraint -> !constraint.matches(node)).map(Constraint::toString)
             .collect(Collectors.joining(", "))));
@@ -146,9 +147,9 @@ public enum NodeRules {
   }
 
   /** An older Engine would ignore the options. */
-  private static NodeRule engineApi(List<NewerOption> asked) {
+  private static NodeRule engineApi(List<NewerOption> requested) {
     return NodeRule.byCause("", "Docker Engine too old", node -> EngineApi.of(node.getDescription().getEngine())
-        .flatMap(engine -> NewerOption.missing(asked, engine, NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE)
+        .flatMap(engine -> NewerOption.missing(requested, engine, NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE)
             .map(missing -> missing + ", the Engine speaks " + engine))
         .orElse(""));
   }

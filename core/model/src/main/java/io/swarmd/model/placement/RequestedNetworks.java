@@ -18,7 +18,7 @@ import java.util.Optional;
 public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachment) {
 
   /** In characters. Nodes report these texts, and errors of tasks should stay short. */
-  private static final int LONGEST_CAUSE = 200;
+  private static final int MAX_CAUSE_LENGTH = 200;
 
   static Optional<NodeRule> rule(Task task) {
     RequestedNetworks asked = new RequestedNetworks(RequestedNetwork.of(task), task.getSpec().hasAttachment());
@@ -27,30 +27,30 @@ public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachm
   }
 
   private boolean passes(Node node) {
-    return attachment || carries(node) && unencrypted(node).isEmpty() && withoutFamily(node).isEmpty();
+    return attachment || supportsOverlay(node) && unencrypted(node).isEmpty() && unsupportedIpv6(node).isEmpty();
   }
 
   private String cause(Node node) {
-    if (!carries(node)) {
-      return whyNotCarried(labels(node));
+    if (!supportsOverlay(node)) {
+      return overlayProblem(labels(node));
     }
     Optional<RequestedNetwork> unencrypted = unencrypted(node);
     if (unencrypted.isPresent()) {
-      return "network " + unencrypted.get().name() + " needs " + whyNotEncrypted(unencrypted.get().encryption(), node);
+      return "network " + unencrypted.get().name() + " needs " + encryptionProblem(unencrypted.get().encryption(), node);
     }
-    return withoutFamily(node)
+    return unsupportedIpv6(node)
         .map(network -> "network " + network.name() + " has IPv6, which the kernel there does not support").orElse("");
   }
 
   private String failure() {
-    boolean publishes = networks.stream().anyMatch(RequestedNetwork::ofPorts);
-    boolean connects = networks.stream().anyMatch(network -> !network.ofPorts());
+    boolean publishes = networks.stream().anyMatch(RequestedNetwork::isIngress);
+    boolean connects = networks.stream().anyMatch(network -> !network.isIngress());
     String asked = !publishes ? "overlay networks" : connects ? "overlay networks and published ports"
         : "published ports";
     return asked + " not available";
   }
 
-  private static boolean carries(Node node) {
+  private static boolean supportsOverlay(Node node) {
     return NetworkCarrier.of(node) != NetworkCarrier.NOBODY;
   }
 
@@ -69,7 +69,7 @@ public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachm
   }
 
   /** Continues a sentence that ends with "needs". */
-  private static String whyNotEncrypted(Encryption encryption, Node node) {
+  private static String encryptionProblem(Encryption encryption, Node node) {
     if (encryption == Encryption.IPSEC) {
       return "IPsec, which only Docker Engines support";
     }
@@ -77,19 +77,19 @@ public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachm
       return "WireGuard, which Docker Engines do not support";
     }
     Map<String, String> labels = labels(node);
-    String refusal = node.getTunnel().getRefusal();
+    String rejection = node.getTunnel().getRefusal();
     return "WireGuard, and " + (!NetworkLabels.WIREGUARD.equals(labels.get(NetworkLabels.ENCRYPTS))
         ? reported(labels, NetworkLabels.ENCRYPTS_MISSING, "swarmd there does not support it")
-        : refusal.isEmpty() ? "the managers have not accepted its key yet" : firstLine(refusal));
+        : rejection.isEmpty() ? "the managers have not accepted its key yet" : firstLine(rejection));
   }
 
   /** The first network with IPv6 if this node has none. */
-  private Optional<RequestedNetwork> withoutFamily(Node node) {
+  private Optional<RequestedNetwork> unsupportedIpv6(Node node) {
     return networks.stream().filter(RequestedNetwork::ipv6)
         .filter(network -> NetworkLabels.NONE.equals(labels(node).get(NetworkLabels.IPV6))).findFirst();
   }
 
-  private static String whyNotCarried(Map<String, String> labels) {
+  private static String overlayProblem(Map<String, String> labels) {
     return labels.containsKey(NetworkLabels.CARRIES)
         ? reported(labels, NetworkLabels.MISSING, "swarmd there does not support networks")
         : "swarmd there is of a release without networks";
@@ -102,7 +102,7 @@ public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachm
 
   private static String firstLine(String text) {
     String line = text.lines().findFirst().orElse("");
-    return line.substring(0, Math.min(line.length(), LONGEST_CAUSE));
+    return line.substring(0, Math.min(line.length(), MAX_CAUSE_LENGTH));
   }
 
   private static Map<String, String> labels(Node node) {
@@ -115,9 +115,9 @@ public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachm
   /**
    * An overlay network that a task is attached to.
    *
-   * @param ofPorts whether it carries published ports
+   * @param isIngress whether it carries published ports
    */
-  public record RequestedNetwork(String name, boolean ofPorts, boolean ipv6, Encryption encryption) {
+  public record RequestedNetwork(String name, boolean isIngress, boolean ipv6, Encryption encryption) {
 
     /** Networks that exist on one node only do not count. */
     public static List<RequestedNetwork> of(Task task) {

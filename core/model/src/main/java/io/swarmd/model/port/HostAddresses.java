@@ -33,7 +33,7 @@ public final class HostAddresses {
    *
    * @param port the port it applies to; empty for every port that no other part names
    */
-  private record Part(IpAddress address, Optional<Chosen> port) {
+  private record Part(IpAddress address, Optional<PortSelector> port) {
 
     boolean names(PortConfig asked) {
       return port.filter(chosen -> chosen.is(asked)).isPresent();
@@ -41,7 +41,7 @@ public final class HostAddresses {
   }
 
   /** @param published zero for whatever number the port is published at */
-  private record Chosen(Protocol protocol, int published, int target) {
+  private record PortSelector(Protocol protocol, int published, int target) {
 
     boolean is(PortConfig port) {
       return protocol == port.getProtocol() && target == port.getTargetPort()
@@ -67,7 +67,7 @@ public final class HostAddresses {
   }
 
   /** Whether any of these ports is bound to specific addresses. */
-  public static boolean areNamed(Annotations service, List<PortConfig> ports) {
+  public static boolean areSpecified(Annotations service, List<PortConfig> ports) {
     return service.containsLabels(LABEL) && ports.stream().anyMatch(port -> !of(service, port).isEmpty());
   }
 
@@ -128,6 +128,6 @@ public final class HostAddresses {
     return Stream.of(Protocol.TCP, Protocol.UDP, Protocol.SCTP)
         .filter(known -> known.name().toLowerCase(Locale.ROOT).equals(protocol)).findFirst()
         .flatMap(known -> IpAddress.parse(port.group(1) == null ? port.group(2) : port.group(1)).map(address ->
-            new Part(address, Optional.of(new Chosen(known, published, Integer.parseInt(port.group(4)))))));
+            new Part(address, Optional.of(new PortSelector(known, published, Integer.parseInt(port.group(4)))))));
   }
 }

@@ -28,22 +28,22 @@ public final class ProblemRules {
   public static final String UPGRADE = "upgrade";
 
   /** A node that has just joined, or looks for a new leader, is not ready for a moment. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final int MOST_NAMED = 5;
-  private static final int LONGEST_NAME = 100;
-  private static final int LONGEST_TEXT = 300;
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
+  private static final int MAX_LISTED_NODES = 5;
+  private static final int MAX_NAME_LENGTH = 100;
+  private static final int MAX_TEXT_LENGTH = 300;
 
   private ProblemRules() {}
 
   /** Names and errors come from users and their programs, so each is made one short line. */
   public static Problem.Builder of(String kind, String id, String name, String text) {
-    return Problem.newBuilder().setKind(kind).setId(id).setName(line(name, LONGEST_NAME)).setText(line(text, LONGEST_TEXT));
+    return Problem.newBuilder().setKind(kind).setId(id).setName(line(name, MAX_NAME_LENGTH)).setText(line(text, MAX_TEXT_LENGTH));
   }
 
-  private static String line(String text, int longest) {
+  private static String line(String text, int maxLength) {
     String line = VisibleText.value(text.strip());
-    return line.codePointCount(0, line.length()) <= longest ? line
-        : line.substring(0, line.offsetByCodePoints(0, longest)) + "...";
+    return line.codePointCount(0, line.length()) <= maxLength ? line
+        : line.substring(0, line.offsetByCodePoints(0, maxLength)) + "...";
   }
 
   public static Optional<Problem> ofNode(Node node) {
@@ -54,7 +54,7 @@ public final class ProblemRules {
     }
     if (status.getState() != NodeStatus.State.READY) {
       return Optional.of(ofNode(node, "is " + status.getState().name().toLowerCase(Locale.ROOT))
-          .setCountsFrom(WireTime.timestamp(WireTime.instant(node.getMeta().getUpdatedAt()).plus(PATIENCE))).build());
+          .setCountsFrom(WireTime.timestamp(WireTime.instant(node.getMeta().getUpdatedAt()).plus(GRACE_PERIOD))).build());
     }
     return DiskLabels.full(node.getDescription()).map(why -> ofNode(node, "accepts no new tasks: " + why).build());
   }
@@ -96,8 +96,8 @@ public final class ProblemRules {
 
   private static String names(List<Node> nodes) {
     return nodes.stream().sorted(Comparator.comparing((Node node) -> !isManager(node)).thenComparing(node -> NodeName.of(node)))
-        .limit(MOST_NAMED).map(NodeName::of).collect(Collectors.joining(", "))
-        + (nodes.size() > MOST_NAMED ? " and " + (nodes.size() - MOST_NAMED) + " more" : "");
+        .limit(MAX_LISTED_NODES).map(NodeName::of).collect(Collectors.joining(", "))
+        + (nodes.size() > MAX_LISTED_NODES ? " and " + (nodes.size() - MAX_LISTED_NODES) + " more" : "");
   }
 
   /** A cluster volume has a reason only while something does not work. */

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 public final class ServiceProblems {
 
   /** How long a task may take to start. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration START_GRACE_PERIOD = Duration.ofSeconds(30);
   /** An older failure does not explain a task that starts now. */
   private static final Duration RECENT = Duration.ofMinutes(10);
 
@@ -41,7 +41,7 @@ public final class ServiceProblems {
   private final long held;
   private final long lost;
   private final long done;
-  private final long wanted;
+  private final long desired;
 
   private ServiceProblems(Service service, Collection<Task> all, Predicate<String> isDown) {
     this.service = service;
@@ -55,7 +55,7 @@ public final class ServiceProblems {
         .count();
     this.running = live.size() - missing.size() - lost - held;
     this.done = isJob ? tasks.stream().filter(TaskStates::completed).count() : 0;
-    this.wanted = switch (ServiceMode.of(service)) {
+    this.desired = switch (ServiceMode.of(service)) {
       case REPLICATED -> service.getSpec().getReplicated().getReplicas();
       case REPLICATED_JOB -> service.getSpec().getReplicatedJob().getTotalCompletions();
       case GLOBAL_JOB -> tasks.stream().filter(task -> TaskStates.wanted(task) || TaskStates.completed(task) || hasFailed(task))
@@ -78,7 +78,7 @@ public final class ServiceProblems {
     UpdateStatus update = service.getUpdateStatus();
     boolean waitsForPromotion = service.getRollout().hasTrial() && service.getRollout().getTrial().getFailure().isEmpty()
         && update.getState() == UpdateState.PAUSED;
-    if (waitsForPromotion && !isShort()) {
+    if (waitsForPromotion && !lacksTasks()) {
       return Optional.of(problem("waits for a promotion: " + update.getMessage()));
     }
     if (!waitsForPromotion && (update.getState() == UpdateState.PAUSED || update.getState() == UpdateState.ROLLBACK_PAUSED)) {
@@ -86,13 +86,13 @@ public final class ServiceProblems {
           + update.getMessage()));
     }
     return TimeLimit.failure(service).map(why -> problem(why).setSince(service.getLimitedRun().getExceededAt()))
-        .or(() -> isShort() ? Optional.of(shortage().setGrave(!isJob && running == 0)) : Optional.empty());
+        .or(() -> lacksTasks() ? Optional.of(shortage().setGrave(!isJob && running == 0)) : Optional.empty());
   }
 
   /** Tasks on a node that is down are that node's problem while others run. A job is short of tasks only when none runs. */
-  private boolean isShort() {
+  private boolean lacksTasks() {
     long well = running + held;
-    return isJob ? done < wanted && well == 0 : well == 0 ? wanted > 0 : well + lost < wanted;
+    return isJob ? done < desired && well == 0 : well == 0 ? desired > 0 : well + lost < desired;
   }
 
   private Problem.Builder shortage() {
@@ -103,7 +103,7 @@ public final class ServiceProblems {
     if (obstacle.isPresent()) {
       return problem(waiting.size() + (waiting.size() == 1 ? " task pending: " : " tasks pending: ") + obstacle.get());
     }
-    String count = (isJob ? done : running) + " of " + wanted + (isJob ? " are done" : " running");
+    String count = (isJob ? done : running) + " of " + desired + (isJob ? " are done" : " running");
     Optional<Task> failure = tasks.stream().filter(task -> hasFailed(task) || (!isJob && TaskStates.completed(task)))
         .max(TaskTime.OLDEST_FIRST)
         .filter(task -> startsSince.isEmpty() || (time(task).isAfter(startsSince.get().minus(RECENT))
@@ -115,7 +115,7 @@ public final class ServiceProblems {
           .setSince(WireTime.timestamp(time(failure.get())));
     }
     Instant since = startsSince.orElseGet(() -> WireTime.instant(service.getMeta().getUpdatedAt()));
-    return problem(count).setCountsFrom(WireTime.timestamp(since.plus(PATIENCE)));
+    return problem(count).setCountsFrom(WireTime.timestamp(since.plus(START_GRACE_PERIOD)));
   }
 
   private static boolean isHeld(Task task) {

@@ -19,10 +19,10 @@ public final class Webhook {
   public static final String STATE = PREFIX + "state";
 
   /** Discord accepts 2,000 characters, and ntfy 4,096 bytes. */
-  private static final int MOST_BYTES = 1800;
+  private static final int MAX_BYTES = 1800;
   /** The JSON has each notice in full, even if its line is short, and ntfy rejects a large body. */
-  private static final int MOST_NOTICES = 20;
-  private static final int MOST_NOTICE_BYTES = 8000;
+  private static final int MAX_NOTICES = 20;
+  private static final int MAX_NOTICE_BYTES = 8000;
 
   private Webhook() {}
 
@@ -44,19 +44,19 @@ public final class Webhook {
   }
 
   private static boolean fit(WebhookSettings to, List<Notice> notices) {
-    return notices.size() <= MOST_NOTICES && notices.stream().mapToInt(Notice::getSerializedSize).sum() <= MOST_NOTICE_BYTES
-        && text(to, notices).getBytes(StandardCharsets.UTF_8).length <= MOST_BYTES;
+    return notices.size() <= MAX_NOTICES && notices.stream().mapToInt(Notice::getSerializedSize).sum() <= MAX_NOTICE_BYTES
+        && text(to, notices).getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES;
   }
 
   /** One line for each. */
   public static String text(WebhookSettings to, List<Notice> notices) {
-    return notices.stream().map(notice -> line(to, notice.getEnded() ? "Resolved: " + endedSubject(notice.getProblem())
+    return notices.stream().map(notice -> line(to, notice.getEnded() ? "Resolved: " + resolvedSubject(notice.getProblem())
         : "Problem: " + subject(notice.getProblem()) + ": " + notice.getProblem().getText()))
         .collect(Collectors.joining("\n"));
   }
 
   /** Other managers may have failed since the problem began, so its resolution names none. */
-  private static String endedSubject(Problem problem) {
+  private static String resolvedSubject(Problem problem) {
     return problem.getKind().equals(ProblemRules.MANAGERS) ? "the managers" : subject(problem);
   }
 

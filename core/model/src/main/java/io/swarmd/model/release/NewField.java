@@ -34,12 +34,12 @@ import java.util.stream.Collectors;
  * but does not act on them: if that can harm a user, {@code Need.of} has to detect it.
  *
  * @param since the first release that has it
- * @param use what users know it as
+ * @param feature what users know it as
  */
-public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile, String use) {
+public record NewField(FieldDescriptor field, Release since, MixedVersionAction action, String feature) {
 
   /** What the leader does with a write of the field while some manager does not know it. */
-  public enum Meanwhile {
+  public enum MixedVersionAction {
     /** It rejects the write. */
     REFUSE,
     /** It writes the object without the field, and so works as the older release did. */
@@ -49,33 +49,33 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
   }
 
   public static final List<NewField> ALL = List.of(
-      refuse(Node.getDescriptor(), "swarmd_beside", SECOND, "a Docker Engine beside swarmd"),
-      refuse(Node.getDescriptor(), "manager_beside", SECOND, "a Docker Engine beside a manager"),
+      reject(Node.getDescriptor(), "swarmd_beside", SECOND, "a Docker Engine beside swarmd"),
+      reject(Node.getDescriptor(), "manager_beside", SECOND, "a Docker Engine beside a manager"),
       drop(Task.getDescriptor(), "restarts", SECOND, "a count of restarts"),
 
-      refuse(Cluster.getDescriptor(), "user_ca", THIRD, "a login"),
-      refuse(Config.getDescriptor(), "former", THIRD, "new data"),
-      refuse(Config.getDescriptor(), "still_to_replace", THIRD, "new data"),
-      refuse(Secret.getDescriptor(), "former", THIRD, "new data"),
-      refuse(Secret.getDescriptor(), "still_to_replace", THIRD, "new data"),
-      refuse(Node.getDescriptor(), "tunnel", THIRD, "a WireGuard key"),
-      refuse(Service.getDescriptor(), "waits_for_others", THIRD, "a start order"),
-      refuse(Service.getDescriptor(), "scheduled_runs", THIRD, "a schedule"),
-      refuse(Service.getDescriptor(), "scaling", THIRD, "autoscaling"),
-      refuse(Service.getDescriptor(), "rollout", THIRD, "an update with canaries or blue-green"),
-      refuse(Task.getDescriptor(), "waits_for_others", THIRD, "a start order"),
-      refuse(Task.getDescriptor(), "task_set", THIRD, "a blue-green update"),
-      refuse(Task.getDescriptor(), "copy_from_node_id", THIRD, "a move of volumes"),
+      reject(Cluster.getDescriptor(), "user_ca", THIRD, "a login"),
+      reject(Config.getDescriptor(), "former", THIRD, "new data"),
+      reject(Config.getDescriptor(), "still_to_replace", THIRD, "new data"),
+      reject(Secret.getDescriptor(), "former", THIRD, "new data"),
+      reject(Secret.getDescriptor(), "still_to_replace", THIRD, "new data"),
+      reject(Node.getDescriptor(), "tunnel", THIRD, "a WireGuard key"),
+      reject(Service.getDescriptor(), "waits_for_others", THIRD, "a start order"),
+      reject(Service.getDescriptor(), "scheduled_runs", THIRD, "a schedule"),
+      reject(Service.getDescriptor(), "scaling", THIRD, "autoscaling"),
+      reject(Service.getDescriptor(), "rollout", THIRD, "an update with canaries or blue-green"),
+      reject(Task.getDescriptor(), "waits_for_others", THIRD, "a start order"),
+      reject(Task.getDescriptor(), "task_set", THIRD, "a blue-green update"),
+      reject(Task.getDescriptor(), "copy_from_node_id", THIRD, "a move of volumes"),
       drop(Task.getDescriptor(), "gave_way", THIRD, "a rollback"),
-      refuse(Volume.getDescriptor(), "message", THIRD, "a cluster volume"),
+      reject(Volume.getDescriptor(), "message", THIRD, "a cluster volume"),
       write(NodeDescription.getDescriptor(), "tunnel", THIRD),
       write(NodeDescription.getDescriptor(), "csi_controllers", THIRD),
       write(NodeDescription.getDescriptor(), "knows_teams", THIRD),
       write(TaskStatus.getDescriptor(), "node_was_away", THIRD),
       write(VolumePublishStatus.getDescriptor(), "csi_node_id", THIRD),
 
-      refuse(Task.getDescriptor(), "copy_mounts", FOURTH, "a move of volumes"),
-      refuse(Service.getDescriptor(), "limited_run", FOURTH, "a time limit"),
+      reject(Task.getDescriptor(), "copy_mounts", FOURTH, "a move of volumes"),
+      reject(Service.getDescriptor(), "limited_run", FOURTH, "a time limit"),
       write(NodeDescription.getDescriptor(), "release", FOURTH),
       write(NodeDescription.getDescriptor(), "version", FOURTH),
       write(OidcProvider.getDescriptor(), "client_secret", FOURTH),
@@ -88,19 +88,20 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
       write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),
       drop(Service.getDescriptor(), "resolved_image", Release.FIFTH, "a resolved tag"));
 
-  private static final Map<Descriptor, List<NewField>> GATED = ALL.stream().filter(added -> added.meanwhile != Meanwhile.WRITE)
+  private static final Map<Descriptor, List<NewField>> GATED =
+      ALL.stream().filter(added -> added.action != MixedVersionAction.WRITE)
       .collect(Collectors.groupingBy(added -> added.field.getContainingType()));
 
-  private static NewField refuse(Descriptor type, String name, Release since, String use) {
-    return new NewField(find(type, name), since, Meanwhile.REFUSE, use);
+  private static NewField reject(Descriptor type, String name, Release since, String feature) {
+    return new NewField(find(type, name), since, MixedVersionAction.REFUSE, feature);
   }
 
-  private static NewField drop(Descriptor type, String name, Release since, String use) {
-    return new NewField(find(type, name), since, Meanwhile.DROP, use);
+  private static NewField drop(Descriptor type, String name, Release since, String feature) {
+    return new NewField(find(type, name), since, MixedVersionAction.DROP, feature);
   }
 
   private static NewField write(Descriptor type, String name, Release since) {
-    return new NewField(find(type, name), since, Meanwhile.WRITE, "");
+    return new NewField(find(type, name), since, MixedVersionAction.WRITE, "");
   }
 
   private static FieldDescriptor find(Descriptor type, String name) {
@@ -118,7 +119,7 @@ public record NewField(FieldDescriptor field, Release since, Meanwhile meanwhile
 
   /** Whether a change of the field may be dropped. An empty message is equivalent to an absent one. */
   public boolean mayBeDropped(Message before, Message after) {
-    return meanwhile == Meanwhile.DROP || hasSameValue(before, after);
+    return action == MixedVersionAction.DROP || hasSameValue(before, after);
   }
 
   private boolean hasSameValue(Message before, Message after) {

@@ -37,7 +37,7 @@ public final class Amounts {
   }
 
   /** As users type it, in the largest unit that gives a whole number: {@code 64m}. */
-  public static String typed(long bytes) {
+  public static String compactBytes(long bytes) {
     int unit = bytes == 0 ? 0 : Math.min(SUFFIXES.size() - 1, Long.numberOfTrailingZeros(bytes) / STEP_BITS);
     return (bytes >> unit * STEP_BITS) + SUFFIXES.get(unit);
   }

@@ -21,11 +21,12 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
   /** The label value that selects the proxies' counters, and its parsed form. */
   public static final String ROUTE = "route";
   private static final int MAX_REGEX_STEPS = 1_000_000;
-  private static final ErrorCounters OF_DOORS = new ErrorCounters(0, "", new Counter("", List.of()), new Counter("", List.of()));
+  private static final ErrorCounters FROM_PROXIES = new ErrorCounters(0, "", new Counter("", List.of()),
+      new Counter("", List.of()));
 
-  private static final int LONGEST = 1_000;
+  private static final int MAX_LENGTH = 1_000;
   private static final String COUNTER = "([a-zA-Z_:][\\w:]*+)(?:\\{((?:[^}\"]|\"[^\"]*+\")*+)})?";
-  private static final Pattern WHOLE = Pattern.compile("(\\d{1,5})(/[!-~]*+)\\s++" + COUNTER + "\\s++" + COUNTER);
+  private static final Pattern LABEL_PATTERN = Pattern.compile("(\\d{1,5})(/[!-~]*+)\\s++" + COUNTER + "\\s++" + COUNTER);
   private static final Pattern CONDITION =
       Pattern.compile("\\s*+([a-zA-Z_]\\w*+)\\s*+(=~|!~|!=|=)\\s*+(?:\"([^\"]*+)\"|([^\",\\s]++))\\s*+(?:,\\s*+|$)");
 
@@ -49,19 +50,19 @@ public record ErrorCounters(int port, String path, Counter bad, Counter all) {
 
   /** Empty if the service has no such label, or one that cannot be read. */
   public static Optional<ErrorCounters> of(Annotations service) {
-    return areOfDoors(service) ? Optional.of(OF_DOORS)
+    return areFromProxies(service) ? Optional.of(FROM_PROXIES)
         : Optional.ofNullable(service.getLabelsMap().get(RolloutPolicy.ERRORS)).flatMap(ErrorCounters::parse);
   }
 
   /** Whether proxies count the service's requests, so its tasks need no metrics endpoint. */
-  public static boolean areOfDoors(Annotations service) {
+  public static boolean areFromProxies(Annotations service) {
     return service.getLabelsOrDefault(RolloutPolicy.ERRORS, "").strip().equals(ROUTE);
   }
 
   /** Empty if the value of the label cannot be read. */
   public static Optional<ErrorCounters> parse(String text) {
-    Matcher parts = WHOLE.matcher(text.strip());
-    if (text.length() > LONGEST || !parts.matches()) {
+    Matcher parts = LABEL_PATTERN.matcher(text.strip());
+    if (text.length() > MAX_LENGTH || !parts.matches()) {
       return Optional.empty();
     }
     int port = Integer.parseInt(parts.group(1));

@@ -37,7 +37,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   public static final String BLUE_GREEN = "blue-green";
 
   private static final Duration DEFAULT_KEEP_OLD = Duration.ofMinutes(10);
-  private static final List<String> OF_TRIALS = List.of(FOR, ON_FAILURE, ERRORS);
+  private static final List<String> TRIAL_LABELS = List.of(FOR, ON_FAILURE, ERRORS);
 
   /** A number of slots, or a percentage of them. */
   public record Share(int amount, boolean percent) {
@@ -55,7 +55,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   /** Empty for a service that is updated in the usual way. */
   public static Optional<RolloutPolicy> of(ServiceSpec spec) {
     try {
-      return isAsked(spec.getAnnotations()) && !Schedule.isJobOrScheduled(spec)
+      return isRequested(spec.getAnnotations()) && !Schedule.isJobOrScheduled(spec)
           ? Optional.of(parse(spec.getAnnotations())) : Optional.empty();
     } catch (InvalidLabelException unreadable) {
       // It was stored by managers that did not know these labels.
@@ -73,8 +73,8 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     try {
       checkNames(spec.getAnnotations());
       oneOf(spec.getAnnotations(), PROMOTE, "true", "false");
-      if (isAsked(spec.getAnnotations())) {
-        checkFits(parse(spec.getAnnotations()), spec);
+      if (isRequested(spec.getAnnotations())) {
+        checkCompatible(parse(spec.getAnnotations()), spec);
       }
       return Optional.empty();
     } catch (InvalidLabelException invalid) {
@@ -82,16 +82,16 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     }
   }
 
-  private static boolean isAsked(Annotations service) {
+  private static boolean isRequested(Annotations service) {
     return service.containsLabels(CANARY) || service.containsLabels(UPDATE);
   }
 
   private static void checkNames(Annotations service) {
     service.getLabelsMap().keySet().stream().filter(label -> label.startsWith(CANARY + ".")).sorted().forEach(label -> {
-      if (!OF_TRIALS.contains(label)) {
-        throw new InvalidLabelException(label, "there is no such label, only " + String.join(", ", OF_TRIALS));
+      if (!TRIAL_LABELS.contains(label)) {
+        throw new InvalidLabelException(label, "there is no such label, only " + String.join(", ", TRIAL_LABELS));
       }
-      if (!isAsked(service)) {
+      if (!isRequested(service)) {
         throw new InvalidLabelException(label, "it needs the label " + CANARY + ", or " + UPDATE + "=" + BLUE_GREEN);
       }
     });
@@ -100,19 +100,19 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
     }
   }
 
-  private static void checkFits(RolloutPolicy policy, ServiceSpec spec) {
+  private static void checkCompatible(RolloutPolicy policy, ServiceSpec spec) {
     if (Schedule.isJobOrScheduled(spec)) {
       throw new InvalidLabelException(policy.blueGreen() ? UPDATE : CANARY,
           "jobs and services with a schedule have no updates: their next run has the new version");
     }
     if (policy.blueGreen()) {
-      againstSecondSet(spec).ifPresent(reason -> {
+      blueGreenConflict(spec).ifPresent(reason -> {
         throw new InvalidLabelException(UPDATE, BLUE_GREEN + " runs two sets of tasks, but " + reason + "; use " + CANARY);
       });
     }
   }
 
-  private static Optional<String> againstSecondSet(ServiceSpec spec) {
+  private static Optional<String> blueGreenConflict(ServiceSpec spec) {
     if (ServiceMode.of(spec) == ServiceMode.GLOBAL) {
       return Optional.of("a global service has one task on each node");
     }
@@ -122,49 +122,50 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
 
   private static RolloutPolicy parse(Annotations service) {
     if (service.containsLabels(UPDATE) && !value(service, UPDATE, "").equals(BLUE_GREEN)) {
-      throw unreadable(service, UPDATE, "is not " + BLUE_GREEN);
+      throw invalid(service, UPDATE, "is not " + BLUE_GREEN);
     }
     if (service.containsLabels(UPDATE) && service.containsLabels(CANARY)) {
       throw new InvalidLabelException(CANARY, "a service has either canaries or " + UPDATE + "=" + BLUE_GREEN);
     }
     Optional<ErrorCounters> errors = ErrorCounters.of(service);
     if (errors.isEmpty() && service.containsLabels(ERRORS)) {
-      throw unreadable(service, ERRORS, "is not PORT/PATH BAD ALL, such as 9090/metrics errors_total requests_total");
+      throw invalid(service, ERRORS, "is not PORT/PATH BAD ALL, such as 9090/metrics errors_total requests_total");
     }
-    if (ErrorCounters.areOfDoors(service) && !service.containsLabels(Route.LABEL)) {
-      throw unreadable(service, ERRORS, "needs the label " + Route.LABEL);
+    if (ErrorCounters.areFromProxies(service) && !service.containsLabels(Route.LABEL)) {
+      throw invalid(service, ERRORS, "needs the label " + Route.LABEL);
     }
-    return new RolloutPolicy(service.containsLabels(CANARY) ? Optional.of(share(service)) : Optional.empty(), span(service, FOR),
+    return new RolloutPolicy(service.containsLabels(CANARY) ? Optional.of(share(service)) : Optional.empty(),
+        duration(service, FOR),
         oneOf(service, ON_FAILURE, "rollback", "pause").equals("pause"), errors,
-        value(service, KEEP_OLD, "").matches("0[smh]?") ? Duration.ZERO : span(service, KEEP_OLD).orElse(DEFAULT_KEEP_OLD));
+        value(service, KEEP_OLD, "").matches("0[smh]?") ? Duration.ZERO : duration(service, KEEP_OLD).orElse(DEFAULT_KEEP_OLD));
   }
 
   private static Share share(Annotations service) {
     String text = value(service, CANARY, "");
     if (!text.matches("[1-9]\\d{0,6}|([1-9]\\d?|100) ?%")) {
-      throw unreadable(service, CANARY, "is neither a number of tasks from 1 nor a share from 1% to 100%");
+      throw invalid(service, CANARY, "is neither a number of tasks from 1 nor a share from 1% to 100%");
     }
     return new Share(Integer.parseInt(text.replace("%", "").strip()), text.endsWith("%"));
   }
 
-  private static Optional<Duration> span(Annotations service, String label) {
+  private static Optional<Duration> duration(Annotations service, String label) {
     try {
-      return Optional.ofNullable(service.getLabelsMap().get(label)).map(Cron::span);
+      return Optional.ofNullable(service.getLabelsMap().get(label)).map(Cron::parseDuration);
     } catch (InvalidScheduleException unreadable) {
       throw new InvalidLabelException(label, unreadable.getMessage());
     }
   }
 
-  private static String oneOf(Annotations service, String label, String usual, String other) {
-    return Stream.of(usual, other).filter(value(service, label, usual)::equals).findFirst()
-        .orElseThrow(() -> unreadable(service, label, "is neither " + usual + " nor " + other));
+  private static String oneOf(Annotations service, String label, String defaultValue, String other) {
+    return Stream.of(defaultValue, other).filter(value(service, label, defaultValue)::equals).findFirst()
+        .orElseThrow(() -> invalid(service, label, "is neither " + defaultValue + " nor " + other));
   }
 
-  private static String value(Annotations service, String label, String usual) {
-    return service.getLabelsOrDefault(label, usual).strip().toLowerCase(Locale.ROOT);
+  private static String value(Annotations service, String label, String defaultValue) {
+    return service.getLabelsOrDefault(label, defaultValue).strip().toLowerCase(Locale.ROOT);
   }
 
-  private static InvalidLabelException unreadable(Annotations service, String label, String why) {
+  private static InvalidLabelException invalid(Annotations service, String label, String why) {
     return new InvalidLabelException(label, "'" + service.getLabelsOrThrow(label) + "' " + why);
   }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class HostNames {
 
   private static final String WILDCARD = "*.";
-  private static final int LONGEST = 253;
+  private static final int MAX_LENGTH = 253;
   private static final Pattern PART = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
   private HostNames() {}
@@ -21,11 +21,11 @@ public final class HostNames {
    * @throws IllegalArgumentException with a sentence that names it
    */
   public static String parse(String text) {
-    if (text.length() > LONGEST) {
-      throw new IllegalArgumentException("a host name may have " + LONGEST + " characters, and this one has " + text.length());
+    if (text.length() > MAX_LENGTH) {
+      throw new IllegalArgumentException("a host name may have " + MAX_LENGTH + " characters, and this one has " + text.length());
     }
     String domain = ascii(domain(text).replaceFirst("\\.$", ""));
-    if (domain.length() > LONGEST || !Stream.of(domain.split("\\.", -1)).allMatch(PART.asMatchPredicate())) {
+    if (domain.length() > MAX_LENGTH || !Stream.of(domain.split("\\.", -1)).allMatch(PART.asMatchPredicate())) {
       throw new IllegalArgumentException("'" + VisibleText.value(text)
           + "' is not a host name: write letters, digits and - between dots, as in shop.example.com");
     }

@@ -28,10 +28,10 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     String users) {
 
   public static final String LABEL = "swarmd.route";
-  public static final int MOST_OF_SERVICE = 100;
+  public static final int MAX_ROUTES_PER_SERVICE = 100;
 
-  private static final int LONGEST_PATH = 200;
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PATH_LENGTH = 200;
+  private static final int MAX_PORT = 65_535;
   private static final Pattern ADDRESS = Pattern.compile("([^:/]*+)(?::([^/]*+))?(/.*)?");
   private static final Pattern PATH_PART = Pattern.compile("(?!\\.\\.?$)[\\w.~-]+");
   private static final Pattern SECRET = Pattern.compile("[a-zA-Z0-9][\\w.-]{0,63}");
@@ -76,7 +76,8 @@ public record Route(String host, int port, String path, boolean strip, boolean p
   /** @throws IllegalArgumentException with a sentence for users */
   public static List<Route> parseAll(String label) {
     List<String> texts = Stream.of(label.split(",", -1)).map(PastedText::trimmed).filter(text -> !text.isEmpty()).toList();
-    require(texts.size() <= MOST_OF_SERVICE, "a service may have " + MOST_OF_SERVICE + " routes, not " + texts.size());
+    require(texts.size() <= MAX_ROUTES_PER_SERVICE, "a service may have " + MAX_ROUTES_PER_SERVICE + " routes, not "
+        + texts.size());
     List<Route> routes = new ArrayList<>();
     for (String text : texts) {
       Route route = parse(text);
@@ -114,12 +115,13 @@ public record Route(String host, int port, String path, boolean strip, boolean p
 
   static int port(String text) {
     int port = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
-    require(port >= 1 && port <= LAST_PORT, "'" + VisibleText.value(text) + "' is not a port from 1 to " + LAST_PORT);
+    require(port >= 1 && port <= MAX_PORT, "'" + VisibleText.value(text) + "' is not a port from 1 to " + MAX_PORT);
     return port;
   }
 
   static String path(String text) {
-    require(text.length() <= LONGEST_PATH, "a path may have " + LONGEST_PATH + " characters, and this one has " + text.length());
+    require(text.length() <= MAX_PATH_LENGTH, "a path may have " + MAX_PATH_LENGTH + " characters, and this one has "
+        + text.length());
     String path = text.replaceFirst("/$", "");
     require(text.startsWith("/") && Stream.of(path.split("/", -1)).skip(1).allMatch(PATH_PART.asMatchPredicate()),
         "'" + VisibleText.value(text) + "' is not a path: write letters, digits and .-_~ between slashes");
@@ -143,9 +145,9 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     require(!HostNames.isWildcard(redirect) && (!redirect.equals(host) || plain), "redirect= needs one other host name");
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 

@@ -20,20 +20,20 @@ import java.util.Locale;
  */
 public final class RouteSecrets {
 
-  private static final int MOST_USERS = 1000;
+  private static final int MAX_USERS = 1000;
   /** HAProxy takes a command with its payload in one buffer of 32 KiB. */
-  private static final int MOST_PEM_BYTES = 24 << 10;
+  private static final int MAX_PEM_BYTES = 24 << 10;
 
   private RouteSecrets() {}
 
   /** The certificates and then the key, without other text. */
   public static String pem(byte[] data) {
-    byte[] chain = CertificateText.among(data);
+    byte[] chain = CertificateText.extract(data);
     if (chain.length == 0) {
       throw new IllegalArgumentException("holds no certificate in PEM form: it needs the certificates and the key");
     }
     String pem = new String(chain, StandardCharsets.US_ASCII) + new String(KeyText.require(data), StandardCharsets.US_ASCII);
-    if (pem.length() > MOST_PEM_BYTES) {
+    if (pem.length() > MAX_PEM_BYTES) {
       throw new IllegalArgumentException("has more than 24 KiB of certificates: give only the host's and its chain");
     }
     return pem;
@@ -43,7 +43,7 @@ public final class RouteSecrets {
   public static X509Certificate leaf(byte[] data) {
     try {
       return (X509Certificate) CertificateFactory.getInstance("X.509")
-          .generateCertificate(new ByteArrayInputStream(CertificateText.among(data)));
+          .generateCertificate(new ByteArrayInputStream(CertificateText.extract(data)));
     } catch (CertificateException malformed) {
       throw new IllegalArgumentException("holds no certificate in PEM form", malformed);
     }
@@ -67,8 +67,8 @@ public final class RouteSecrets {
       logins.add(Sha256.hex("Basic " + Base64.getEncoder().encodeToString(line.getBytes(StandardCharsets.UTF_8)))
           .toUpperCase(Locale.ROOT));
     }
-    if (logins.isEmpty() || logins.size() > MOST_USERS) {
-      throw new IllegalArgumentException("needs 1 to " + MOST_USERS + " lines name:password, and has " + logins.size());
+    if (logins.isEmpty() || logins.size() > MAX_USERS) {
+      throw new IllegalArgumentException("needs 1 to " + MAX_USERS + " lines name:password, and has " + logins.size());
     }
     return List.copyOf(logins);
   }

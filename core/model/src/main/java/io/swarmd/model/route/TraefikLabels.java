@@ -23,8 +23,8 @@ public final class TraefikLabels {
   private static final String ROUTERS = "traefik.http.routers.";
   private static final String SERVICES = "traefik.http.services.";
   private static final String MIDDLEWARES = "traefik.http.middlewares.";
-  private static final int LONGEST_RULE = 2000;
-  private static final int DEEPEST = 10;
+  private static final int MAX_RULE_LENGTH = 2000;
+  private static final int MAX_DEPTH = 10;
   private static final Pattern CALL = Pattern.compile("(\\w++)\\s*+\\(([^()]*+)\\)");
   private static final Pattern QUOTED = Pattern.compile("`([^`]*+)`|\"([^\"]*+)\"");
   private static final List<String> FOR_HTTP = List.of("web", "http");
@@ -54,8 +54,8 @@ public final class TraefikLabels {
         throw new IllegalArgumentException("Traefik's router " + VisibleText.value(router) + ": " + unknown.getMessage());
       }
     }
-    if (routes.size() > Route.MOST_OF_SERVICE) {
-      throw new IllegalArgumentException("a service may have " + Route.MOST_OF_SERVICE + " routes");
+    if (routes.size() > Route.MAX_ROUTES_PER_SERVICE) {
+      throw new IllegalArgumentException("a service may have " + Route.MAX_ROUTES_PER_SERVICE + " routes");
     }
     return List.copyOf(routes.values());
   }
@@ -78,16 +78,16 @@ public final class TraefikLabels {
     String own = ROUTERS + router + ".";
     keys(own).stream()
         .filter(key -> !key.matches("rule|entrypoints|middlewares|service|priority|tls(\\.(certresolver|domains.*))?"))
-        .findFirst().ifPresent(key -> refuse("the setting " + key));
+        .findFirst().ifPresent(key -> reject("the setting " + key));
     List<String> entries = items(own + "entrypoints");
     entries.stream().filter(entry -> !FOR_HTTP.contains(entry) && !FOR_HTTPS.contains(entry)).findFirst()
-        .ifPresent(entry -> refuse("the entry point " + entry + ", which may not be public,"));
+        .ifPresent(entry -> reject("the entry point " + entry + ", which may not be public,"));
     boolean tls = entries.stream().anyMatch(FOR_HTTPS::contains) || !keys(own + "tls.").isEmpty()
         || Boolean.parseBoolean(labels.get(own + "tls"));
     String server = SERVICES + service(own) + ".loadbalancer.server.";
     String scheme = labels.getOrDefault(server + "scheme", "http");
     if (!List.of("http", "h2c").contains(scheme)) {
-      refuse("the scheme " + scheme);
+      reject("the scheme " + scheme);
     }
     int port = labels.containsKey(server + "port") ? Route.port(labels.get(server + "port")) : 0;
     return new Rule(labels.getOrDefault(own + "rule", "")).matches().stream().map(match -> new Route(match.host(), port,
@@ -98,7 +98,7 @@ public final class TraefikLabels {
     List<String> own = names(SERVICES);
     Optional<String> named = items(router + "service").stream().findFirst();
     if (named.isPresent() ? !own.contains(named.get()) : own.size() > 1) {
-      refuse(named.map(name -> "the service " + name + " of somebody else").orElse("a choice among several services"));
+      reject(named.map(name -> "the service " + name + " of somebody else").orElse("a choice among several services"));
     }
     return named.orElse(own.isEmpty() ? "" : own.getFirst());
   }
@@ -113,13 +113,13 @@ public final class TraefikLabels {
           && List.of(path, path + "/").contains(labels.getOrDefault(own + "stripprefix.prefixes", ""))) {
         strips = true;
       } else if (!kinds.equals(List.of("redirectscheme")) && !kinds.equals(List.of("compress"))) {
-        refuse("the middleware " + name);
+        reject("the middleware " + name);
       }
     }
     return strips;
   }
 
-  private static void refuse(String what) {
+  private static void reject(String what) {
     throw new IllegalArgumentException(VisibleText.value(what) + " is not understood");
   }
 
@@ -128,7 +128,7 @@ public final class TraefikLabels {
 
     Match and(Match other) {
       if ((!host.isEmpty() && !other.host.isEmpty()) || (!path.isEmpty() && !other.path.isEmpty())) {
-        refuse("a rule that needs two hosts or paths at once");
+        reject("a rule that needs two hosts or paths at once");
       }
       return new Match(host + other.host, path + other.path);
     }
@@ -143,60 +143,60 @@ public final class TraefikLabels {
     }
 
     List<Match> matches() {
-      if (rest.length() > LONGEST_RULE) {
-        refuse("a rule of more than " + LONGEST_RULE + " characters");
+      if (rest.length() > MAX_RULE_LENGTH) {
+        reject("a rule of more than " + MAX_RULE_LENGTH + " characters");
       }
-      List<Match> all = either(0);
+      List<Match> all = parseOr(0);
       if (!rest.isBlank() || all.stream().anyMatch(match -> match.host().isEmpty())) {
-        refuse(rest.isBlank() ? "a rule without Host" : "the rule at " + rest.strip());
+        reject(rest.isBlank() ? "a rule without Host" : "the rule at " + rest.strip());
       }
       return all;
     }
 
-    private boolean skips(String word) {
+    private boolean consume(String word) {
       rest = rest.stripLeading();
       boolean found = rest.startsWith(word);
       rest = found ? rest.substring(word.length()) : rest;
       return found;
     }
 
-    private List<Match> either(int depth) {
-      List<Match> all = new ArrayList<>(both(depth));
-      while (skips("||")) {
-        all.addAll(both(depth));
+    private List<Match> parseOr(int depth) {
+      List<Match> all = new ArrayList<>(parseAnd(depth));
+      while (consume("||")) {
+        all.addAll(parseAnd(depth));
       }
       return all;
     }
 
-    private List<Match> both(int depth) {
-      List<Match> all = single(depth);
-      while (skips("&&")) {
-        List<Match> more = single(depth);
-        if (all.size() * more.size() > Route.MOST_OF_SERVICE) {
-          refuse("a rule for more than " + Route.MOST_OF_SERVICE + " routes");
+    private List<Match> parseAnd(int depth) {
+      List<Match> all = parseTerm(depth);
+      while (consume("&&")) {
+        List<Match> more = parseTerm(depth);
+        if (all.size() * more.size() > Route.MAX_ROUTES_PER_SERVICE) {
+          reject("a rule for more than " + Route.MAX_ROUTES_PER_SERVICE + " routes");
         }
         all = all.stream().flatMap(one -> more.stream().map(one::and)).toList();
       }
       return all;
     }
 
-    private List<Match> single(int depth) {
-      if (depth < DEEPEST && skips("(")) {
-        List<Match> inner = either(depth + 1);
-        if (!skips(")")) {
-          refuse("a rule without its closing parenthesis");
+    private List<Match> parseTerm(int depth) {
+      if (depth < MAX_DEPTH && consume("(")) {
+        List<Match> inner = parseOr(depth + 1);
+        if (!consume(")")) {
+          reject("a rule without its closing parenthesis");
         }
         return inner;
       }
       Matcher call = CALL.matcher(rest);
       if (!call.lookingAt() || !List.of("Host", "PathPrefix").contains(call.group(1))) {
-        refuse(rest.isEmpty() ? "a rule without Host" : "the rule at " + rest);
+        reject(rest.isEmpty() ? "a rule without Host" : "the rule at " + rest);
       }
       boolean isHost = call.group(1).equals("Host");
       List<Match> found = QUOTED.matcher(call.group(2)).results().map(word -> word.group(word.group(1) != null ? 1 : 2))
           .map(text -> isHost ? new Match(HostNames.parse(text), "") : new Match("", Route.path(text))).toList();
       if (found.isEmpty()) {
-        refuse("the rule at " + rest);
+        reject("the rule at " + rest);
       }
       rest = rest.substring(call.end());
       return found;

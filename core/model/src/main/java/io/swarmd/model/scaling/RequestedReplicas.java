@@ -24,12 +24,13 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
   /** For a new service. */
   public static RequestedReplicas first(ServiceSpec spec, CountSource source) {
     return Scaling.of(spec).map(scaling -> {
-      long asked = spec.getReplicated().getReplicas();
-      long count = asked == 0 ? 0 : scaling.bounded(asked);
-      ScalingStatus status = noted(ScalingStatus.getDefaultInstance(), source, asked).build();
+      long requested = spec.getReplicated().getReplicas();
+      long count = requested == 0 ? 0 : scaling.bounded(requested);
+      ScalingStatus status = recordSource(ScalingStatus.getDefaultInstance(), source, requested).build();
       // Many clients send 1 by default.
-      return new RequestedReplicas(spec, count, Optional.of(status), asked == 1 ? "" : warning(spec, scaling, asked, count));
-    }).orElseGet(() -> asItIs(spec, Optional.empty()));
+      return new RequestedReplicas(spec, count, Optional.of(status), requested == 1 ? ""
+          : warning(spec, scaling, requested, count));
+    }).orElseGet(() -> unchanged(spec, Optional.empty()));
   }
 
   /** For a change of a service. */
@@ -37,42 +38,42 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
     Optional<Scaling> scaling = Scaling.of(spec);
     ScalingStatus before = stored.getScaling();
     if (scaling.isEmpty() || !stored.getSpec().hasReplicated()) {
-      return asItIs(spec, Optional.empty());
+      return unchanged(spec, Optional.empty());
     }
-    if (scaling.get().ofHelper() && before.getReason() == ScalingStatus.Reason.LEFT_TO_HELPER) {
-      return asItIs(spec, Optional.of(before));
+    if (scaling.get().fromHelper() && before.getReason() == ScalingStatus.Reason.LEFT_TO_HELPER) {
+      return unchanged(spec, Optional.of(before));
     }
-    long present = stored.getSpec().getReplicated().getReplicas();
+    long current = stored.getSpec().getReplicated().getReplicas();
     long sent = spec.getReplicated().getReplicas();
     // Autoscaling is off at 0, so there is no conflict.
     boolean asBefore = source == CountSource.COUNT_OF_FILE && before.hasFileCount() && before.getFileCount() == sent
-        && sent != 0 && present != 0;
-    long asked = asBefore || source == CountSource.COUNT_NOT_GIVEN ? present : sent;
-    long count = asked == 0 ? 0 : scaling.get().bounded(asked);
+        && sent != 0 && current != 0;
+    long requested = asBefore || source == CountSource.COUNT_NOT_GIVEN ? current : sent;
+    long count = requested == 0 ? 0 : scaling.get().bounded(requested);
 
-    ScalingStatus.Builder status = noted(before, source, sent);
-    if (count != present) {
+    ScalingStatus.Builder status = recordSource(before, source, sent);
+    if (count != current) {
       Cause sender = source == CountSource.COUNT_OF_FILE ? Cause.FILE : Cause.HAND;
-      status.setLastChange(CountChange.newBuilder().setFrom(present).setTo(count).setAt(WireTime.timestamp(now))
-          .setCause(asked == present ? Cause.BOUNDS : sender));
+      status.setLastChange(CountChange.newBuilder().setFrom(current).setTo(count).setAt(WireTime.timestamp(now))
+          .setCause(requested == current ? Cause.BOUNDS : sender));
     }
-    String warning = asBefore && count == present && sent != present
-        ? name(spec) + " keeps its " + ScalingText.tasks(present) + ": it is autoscaled, and the file has replicas: " + sent
+    String warning = asBefore && count == current && sent != current
+        ? name(spec) + " keeps its " + ScalingText.tasks(current) + ": it is autoscaled, and the file has replicas: " + sent
             + " as before"
-        : warning(spec, scaling.get(), asked, count);
-    return new RequestedReplicas(withCount(spec, asked), count, Optional.of(status.build()), warning);
+        : warning(spec, scaling.get(), requested, count);
+    return new RequestedReplicas(withCount(spec, requested), count, Optional.of(status.build()), warning);
   }
 
   /** While some manager lacks autoscaling, the count is left to clients and helpers. */
   public static RequestedReplicas unscaled(ServiceSpec spec) {
-    return asItIs(spec, Optional.empty());
+    return unchanged(spec, Optional.empty());
   }
 
-  private static RequestedReplicas asItIs(ServiceSpec spec, Optional<ScalingStatus> status) {
+  private static RequestedReplicas unchanged(ServiceSpec spec, Optional<ScalingStatus> status) {
     return new RequestedReplicas(spec, spec.getReplicated().getReplicas(), status, "");
   }
 
-  private static ScalingStatus.Builder noted(ScalingStatus status, CountSource source, long sent) {
+  private static ScalingStatus.Builder recordSource(ScalingStatus status, CountSource source, long sent) {
     return switch (source) {
       case COUNT_OF_FILE -> status.toBuilder().setFileCount(sent);
       case COUNT_NOT_GIVEN -> status.toBuilder().clearFileCount();
@@ -80,11 +81,11 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
     };
   }
 
-  private static String warning(ServiceSpec spec, Scaling scaling, long asked, long count) {
+  private static String warning(ServiceSpec spec, Scaling scaling, long requested, long count) {
     if (count == 0) {
       return name(spec) + " has 0 tasks: it is not autoscaled until you set more";
     }
-    return count == asked ? "" : name(spec) + " gets " + ScalingText.tasks(count) + ", not " + asked
+    return count == requested ? "" : name(spec) + " gets " + ScalingText.tasks(count) + ", not " + requested
         + ": it is autoscaled from " + scaling.min() + " to " + scaling.max();
   }
 

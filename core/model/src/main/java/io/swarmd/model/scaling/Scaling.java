@@ -17,9 +17,9 @@ import java.util.Optional;
  * docker-swarm-autoscaler.
  *
  * @param targets at least one
- * @param ofHelper whether docker-swarm-autoscaler may be running too
+ * @param fromHelper whether docker-swarm-autoscaler may be running too
  */
-public record Scaling(List<ScalingTarget> targets, long min, long max, boolean ofHelper) {
+public record Scaling(List<ScalingTarget> targets, long min, long max, boolean fromHelper) {
 
   public static final String MIN = "swarmd.scale.min";
   public static final String MAX = "swarmd.scale.max";
@@ -32,13 +32,13 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
   private static final String HELPER_MIN = "swarm.autoscaler.minimum";
   private static final String HELPER_MAX = "swarm.autoscaler.maximum";
   private static final ScalingTarget HELPER_TARGET = new ScalingTarget(ScalingTarget.Kind.CPU, 70);
-  private static final int MOST_TASKS = 1_000_000;
+  private static final int MAX_TASKS = 1_000_000;
   /** A task may use many times what it reserves. */
-  private static final int MOST_PERCENT = 10_000;
+  private static final int MAX_PERCENT = 10_000;
 
   /** Whether the service has scaling labels, valid or not. */
   public static boolean isSet(Annotations service) {
-    return isOurs(service) || isOfHelper(service);
+    return isOurs(service) || usesHelperLabels(service);
   }
 
   private static boolean isOurs(Annotations service) {
@@ -48,7 +48,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
   }
 
   /** Whether only docker-swarm-autoscaler's labels enable it. */
-  public static boolean isOfHelper(Annotations service) {
+  public static boolean usesHelperLabels(Annotations service) {
     return Boolean.parseBoolean(service.getLabelsOrDefault(HELPER, "")) && !isOurs(service);
   }
 
@@ -71,11 +71,11 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     return spec.getAnnotations().getLabelsMap().keySet().stream()
         .filter(label -> (label + ".").startsWith(PREFIX + ".") && !LABELS.contains(label)).sorted().findFirst()
         .map(label -> "label " + label + ": there is no such label, only " + String.join(", ", LABELS))
-        .or(() -> isOurs(spec.getAnnotations()) ? unreadable(spec) : Optional.empty());
+        .or(() -> isOurs(spec.getAnnotations()) ? parseError(spec) : Optional.empty());
   }
 
   /** Returns why the labels in effect are invalid. Managers reject a service only for ours, not for the autoscaler's. */
-  public static Optional<String> unreadable(ServiceSpec spec) {
+  public static Optional<String> parseError(ServiceSpec spec) {
     try {
       if (isSet(spec.getAnnotations())) {
         parse(spec);
@@ -88,7 +88,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
 
   private static Scaling parse(ServiceSpec spec) {
     Annotations service = spec.getAnnotations();
-    boolean helper = isOfHelper(service);
+    boolean helper = usesHelperLabels(service);
     String named = helper ? HELPER : LABELS.stream().filter(service::containsLabels).findFirst().orElseThrow();
     if (!spec.hasReplicated()) {
       throw new InvalidLabelException(named, "only replicated services can be autoscaled, not global ones or jobs");
@@ -107,8 +107,8 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     if (!service.containsLabels(most)) {
       throw new InvalidLabelException(named, "there is no label " + most + " with the maximum number of tasks");
     }
-    int min = service.containsLabels(least) ? number(service, least, "", MOST_TASKS) : 1;
-    int max = number(service, most, "", MOST_TASKS);
+    int min = service.containsLabels(least) ? number(service, least, "", MAX_TASKS) : 1;
+    int max = number(service, most, "", MAX_TASKS);
     if (min > max) {
       throw new InvalidLabelException(least, min + " is more than " + most + ", which is " + max);
     }
@@ -120,17 +120,17 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean o
     List<ScalingTarget> targets = new ArrayList<>();
     for (ScalingTarget.Kind kind : ScalingTarget.Kind.values()) {
       if (spec.getAnnotations().containsLabels(kind.label())) {
-        boolean ofDoors = kind == ScalingTarget.Kind.REQUESTS;
-        int percent = number(spec.getAnnotations(), kind.label(), ofDoors ? "" : " *%?", MOST_PERCENT);
-        if (ofDoors && !spec.getAnnotations().containsLabels(Route.LABEL)) {
+        boolean ofProxies = kind == ScalingTarget.Kind.REQUESTS;
+        int percent = number(spec.getAnnotations(), kind.label(), ofProxies ? "" : " *%?", MAX_PERCENT);
+        if (ofProxies && !spec.getAnnotations().containsLabels(Route.LABEL)) {
           throw new InvalidLabelException(kind.label(), "it needs the label " + Route.LABEL + ", as proxies count the requests");
         }
-        if (kind.whole(resources) == 0) {
+        if (kind.baseline(resources) == 0) {
           throw new InvalidLabelException(kind.label(),
               "the service has no reservation or limit of memory that this is a share of");
         }
         double limit = kind.amount(resources.getLimits());
-        long highest = (long) Math.ceil(100 * limit / kind.whole(resources) / (1 + ScalingRule.TOLERANCE)) - 1;
+        long highest = (long) Math.ceil(100 * limit / kind.baseline(resources) / (1 + ScalingRule.TOLERANCE)) - 1;
         if (limit > 0 && percent > highest) {
           throw new InvalidLabelException(kind.label(),
               "the service would never grow, as the limit keeps a task from using a tenth more"

@@ -20,7 +20,7 @@ public final class ScalingRule {
 
   private static final Duration SHRINK_WINDOW = Duration.ofMinutes(5);
   private static final Duration GROWTH_WINDOW = Duration.ofSeconds(60);
-  private static final long LEAST_GROWTH = 4;
+  private static final long MIN_GROWTH = 4;
   /** Sums of rates are not exact, and 3.0000001 must not become 4. */
   private static final double ROUNDING = 1e-6;
 
@@ -33,10 +33,10 @@ public final class ScalingRule {
    * The leader's state for a service.
    *
    * @param count the last decision's count; any other was set externally
-   * @param answers recent recommendations
+   * @param recommendations recent recommendations
    * @param grownFrom the counts before recent scale-ups
    */
-  public record Memory(long count, List<Count> answers, List<Count> grownFrom) {
+  public record Memory(long count, List<Count> recommendations, List<Count> grownFrom) {
 
     public static final Memory NONE = new Memory(-1, List.of(), List.of());
   }
@@ -49,7 +49,7 @@ public final class ScalingRule {
    */
   public record Decision(long count, Reason reason, Cause cause, double percent, boolean ofRequests, Memory memory) {}
 
-  private record Answer(Load load, long tasks) {}
+  private record Recommendation(Load load, long tasks) {}
 
   /**
    * Decides for a service that has at least one task.
@@ -57,58 +57,60 @@ public final class ScalingRule {
    * @param loads one for each target
    * @param updating whether an update runs or is paused
    */
-  public static Decision decide(Scaling scaling, long present, List<Load> loads, boolean updating, Memory before, Instant now) {
+  public static Decision decide(Scaling scaling, long current, List<Load> loads, boolean updating, Memory before, Instant now) {
     // A count new to this leader holds for five minutes, like a recommendation: it was set manually or by the previous leader.
-    Memory known = before.count == present ? before : new Memory(present, List.of(new Count(now, present)), List.of());
-    Answer answer = loads.stream().map(load -> new Answer(load, needed(load, present)))
-        .max(Comparator.comparingLong(Answer::tasks).thenComparingDouble(one -> one.load.percent() / one.load.target().percent()))
+    Memory known = before.count == current ? before : new Memory(current, List.of(new Count(now, current)), List.of());
+    Recommendation recommendation = loads.stream().map(load -> new Recommendation(load, needed(load, current)))
+        .max(Comparator.comparingLong(Recommendation::tasks).thenComparingDouble(one -> one.load.percent() / one.load.target()
+            .percent()))
         .orElseThrow();
-    List<Count> answers = plus(recent(known.answers, SHRINK_WINDOW, now), new Count(now, answer.tasks));
+    List<Count> recommendations = plus(recent(known.recommendations, SHRINK_WINDOW, now), new Count(now, recommendation.tasks));
     List<Count> grownFrom = recent(known.grownFrom, GROWTH_WINDOW, now);
 
     long wanted;
-    if (answer.tasks > present) {
-      long base = grownFrom.isEmpty() ? present : grownFrom.getFirst().tasks;
-      wanted = Math.max(present, Math.min(answer.tasks, Math.max(2 * base, base + LEAST_GROWTH)));
+    if (recommendation.tasks > current) {
+      long base = grownFrom.isEmpty() ? current : grownFrom.getFirst().tasks;
+      wanted = Math.max(current, Math.min(recommendation.tasks, Math.max(2 * base, base + MIN_GROWTH)));
     } else {
-      wanted = updating ? present : Math.min(present, answers.stream().mapToLong(Count::tasks).max().orElseThrow());
+      wanted = updating ? current : Math.min(current, recommendations.stream().mapToLong(Count::tasks).max().orElseThrow());
     }
     long count = scaling.bounded(wanted);
-    return new Decision(count, reason(scaling, answer, present, count, updating),
-        scaling.bounded(present) == present ? answer.load.target().kind().cause() : Cause.BOUNDS, answer.load.percent(),
-        answer.load.target().kind() == ScalingTarget.Kind.REQUESTS,
-        new Memory(count, answers, count > present ? plus(grownFrom, new Count(now, present)) : grownFrom));
+    return new Decision(count, reason(scaling, recommendation, current, count, updating),
+        scaling.bounded(current) == current ? recommendation.load.target().kind().cause() : Cause.BOUNDS,
+        recommendation.load.percent(),
+        recommendation.load.target().kind() == ScalingTarget.Kind.REQUESTS,
+        new Memory(count, recommendations, count > current ? plus(grownFrom, new Count(now, current)) : grownFrom));
   }
 
   /** Missing metrics are assumed to dampen the step in either direction, but must not prevent scaling up. */
-  private static long needed(Load load, long present) {
+  private static long needed(Load load, long current) {
     double ratio = load.percent() / load.target().percent();
     if (load.measured() == 0 || Math.abs(ratio - 1) <= TOLERANCE) {
-      return present;
+      return current;
     }
     if (ratio > 1) {
       double tasks = ratio * (load.measured() + load.silent());
-      return tasks <= present * (1 + TOLERANCE) ? present : roundedUp(tasks);
+      return tasks <= current * (1 + TOLERANCE) ? current : roundedUp(tasks);
     }
-    return Math.min(present, roundedUp(ratio * load.measured()) + Math.max(0, present - load.measured()));
+    return Math.min(current, roundedUp(ratio * load.measured()) + Math.max(0, current - load.measured()));
   }
 
   private static long roundedUp(double tasks) {
     return (long) Math.ceil(tasks - ROUNDING);
   }
 
-  private static Reason reason(Scaling scaling, Answer answer, long present, long count, boolean updating) {
-    double ratio = answer.load.percent() / answer.load.target().percent();
-    if (answer.load.measured() == 0) {
+  private static Reason reason(Scaling scaling, Recommendation recommendation, long current, long count, boolean updating) {
+    double ratio = recommendation.load.percent() / recommendation.load.target().percent();
+    if (recommendation.load.measured() == 0) {
       return Reason.NO_FIGURES;
     }
-    if (count == scaling.max() && answer.tasks > count) {
+    if (count == scaling.max() && recommendation.tasks > count) {
       return Reason.AT_MAX;
     }
-    if (count > present || ratio > 1 + TOLERANCE) {
+    if (count > current || ratio > 1 + TOLERANCE) {
       return Reason.GROWS;
     }
-    if (answer.tasks >= count) {
+    if (recommendation.tasks >= count) {
       return Reason.FITS;
     }
     if (count == scaling.min()) {

@@ -56,7 +56,7 @@ public record ScalingTarget(Kind kind, int percent) {
     }
 
     /** The value of 100%, in CPUs or bytes; 0 for memory without a reservation or limit. */
-    public double whole(ResourceRequirements resources) {
+    public double baseline(ResourceRequirements resources) {
       double reserved = amount(resources.getReservations());
       double set = reserved > 0 ? reserved : amount(resources.getLimits());
       return this == REQUESTS ? 100 : set == 0 && this == CPU ? 1 : set;

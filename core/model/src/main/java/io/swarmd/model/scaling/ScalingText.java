@@ -26,7 +26,7 @@ public final class ScalingText {
     if (!Scaling.isSet(service.getSpec().getAnnotations())) {
       return Optional.empty();
     }
-    return Scaling.unreadable(service.getSpec()).map(fault -> "not scaled: " + fault).or(() -> Optional.of(state(service)));
+    return Scaling.parseError(service.getSpec()).map(fault -> "not scaled: " + fault).or(() -> Optional.of(state(service)));
   }
 
   private static String state(Service service) {

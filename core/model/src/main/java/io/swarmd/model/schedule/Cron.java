@@ -21,7 +21,7 @@ public final class Cron {
   private static final Map<String, String> NAMED = Map.of(
       "@yearly", "0 0 1 1 *", "@annually", "0 0 1 1 *", "@monthly", "0 0 1 * *", "@weekly", "0 0 * * 0",
       "@daily", "0 0 * * *", "@midnight", "0 0 * * *", "@hourly", "0 * * * *");
-  private static final int LONGEST = 1000;
+  private static final int MAX_LENGTH = 1000;
   private static final Pattern ZONE = Pattern.compile("(?:CRON_)?TZ=(\\S*)\\s+(.*)");
   private static final Pattern EVERY = Pattern.compile("@every\\s+(.*)");
   private static final Pattern SPAN = Pattern.compile("(\\d+h)?(\\d+m)?(\\d+s)?");
@@ -47,8 +47,8 @@ public final class Cron {
    */
   public static Cron parse(String expression, ZoneId zone) {
     String text = expression.strip();
-    if (text.length() > LONGEST) {
-      throw new InvalidScheduleException("it is longer than " + LONGEST + " characters");
+    if (text.length() > MAX_LENGTH) {
+      throw new InvalidScheduleException("it is longer than " + MAX_LENGTH + " characters");
     }
     Matcher withZone = ZONE.matcher(text);
     if (withZone.matches()) {
@@ -59,7 +59,7 @@ public final class Cron {
     }
     Matcher every = EVERY.matcher(text);
     if (every.matches()) {
-      return new Cron(new Times.Interval(span(every.group(1))));
+      return new Cron(new Times.Interval(parseDuration(every.group(1))));
     }
     if (text.startsWith("@") && !NAMED.containsKey(text.toLowerCase(Locale.ROOT))) {
       throw new InvalidScheduleException(
@@ -78,7 +78,7 @@ public final class Cron {
   }
 
   /** Parses a duration such as {@code 1h30m}, of at least a second. */
-  public static Duration span(String text) {
+  public static Duration parseDuration(String text) {
     String span = text.strip();
     try {
       if (!span.isEmpty() && SPAN.matcher(span).matches()) {

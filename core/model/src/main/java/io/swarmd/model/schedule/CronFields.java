@@ -57,15 +57,15 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
     private long parsePart(String part) {
       Matcher match = PART.matcher(part);
       if (!match.matches()) {
-        throw wrong("'" + part + "'");
+        throw invalid("'" + part + "'");
       }
       boolean any = isAny(match.group(1));
       if (any && match.group(2) != null) {
-        throw wrong("'" + part + "'");
+        throw invalid("'" + part + "'");
       }
       int step = match.group(3) == null ? 1 : Integer.parseInt(match.group(3));
       int from = any ? first : value(match.group(1));
-      int to = match.group(2) != null ? value(match.group(2)) : any || match.group(3) != null ? largest() : from;
+      int to = match.group(2) != null ? value(match.group(2)) : any || match.group(3) != null ? maxValue() : from;
       if (from > to || step == 0) {
         throw new InvalidScheduleException(
             "'" + part + "' in the " + text() + (step == 0 ? " has the step 0" : " ends before it begins"));
@@ -77,7 +77,7 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
       return bits;
     }
 
-    private int largest() {
+    private int maxValue() {
       return this == WEEKDAYS ? 6 : last;
     }
 
@@ -88,12 +88,12 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
       }
       int value = text.matches("\\d{1,4}") ? Integer.parseInt(text) : -1;
       if (value < first || value > last) {
-        throw wrong("'" + text + "'");
+        throw invalid("'" + text + "'");
       }
       return value;
     }
 
-    private InvalidScheduleException wrong(String what) {
+    private InvalidScheduleException invalid(String what) {
       return new InvalidScheduleException(what + " is not in the " + text() + ", " + first + " to " + last
           + (names.isEmpty() ? "" : " or " + names.getFirst() + " to " + names.getLast()));
     }
@@ -133,7 +133,7 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
   /** The first time that is not before this one, which has whole seconds. */
   Optional<LocalDateTime> from(LocalDateTime earliest) {
     LocalDate day = earliest.toLocalDate();
-    Optional<LocalTime> time = fits(day) ? from(earliest.toLocalTime()) : Optional.empty();
+    Optional<LocalTime> time = matchesDay(day) ? from(earliest.toLocalTime()) : Optional.empty();
     if (time.isPresent()) {
       return Optional.of(day.atTime(time.get()));
     }
@@ -142,7 +142,7 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
     while (day.isBefore(end)) {
       if (!has(months, day.getMonthValue())) {
         day = day.withDayOfMonth(1).plusMonths(1);
-      } else if (fits(day)) {
+      } else if (matchesDay(day)) {
         return Optional.of(day.atTime(from(LocalTime.MIDNIGHT).orElseThrow()));
       } else {
         day = day.plusDays(1);
@@ -151,7 +151,7 @@ record CronFields(long seconds, long minutes, long hours, long days, long months
     return Optional.empty();
   }
 
-  private boolean fits(LocalDate day) {
+  private boolean matchesDay(LocalDate day) {
     boolean ofMonth = has(days, day.getDayOfMonth());
     boolean ofWeek = has(weekdays, day.getDayOfWeek().getValue() % 7);
     return has(months, day.getMonthValue()) && (eitherDay ? ofMonth || ofWeek : ofMonth && ofWeek);

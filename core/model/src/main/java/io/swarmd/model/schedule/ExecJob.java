@@ -34,7 +34,7 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
   private static final String IMAGE = "/ofelia";
   private static final Pattern LABEL = Pattern.compile("ofelia\\.(job-[^.]+)\\.([^.]+)\\.(.+)");
   /** All jobs of a service are stored in one object. */
-  private static final int MOST = 50;
+  private static final int MAX_JOBS = 50;
   /** Ofelia ignores {@code container} on other containers than its own. */
   private static final Set<String> KEYS =
       Set.of("schedule", "command", "user", "no-overlap", "tty", "environment", "workdir", "working-dir", "container");
@@ -68,8 +68,8 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
     if (isEnabled(spec)) {
       settings(spec, warnings).forEach((name, settings) -> {
         try {
-          if (jobs.size() == MOST) {
-            warnings.accept("labels " + PREFIX + "*: only the first " + MOST + " jobs of a service run");
+          if (jobs.size() == MAX_JOBS) {
+            warnings.accept("labels " + PREFIX + "*: only the first " + MAX_JOBS + " jobs of a service run");
           } else {
             jobs.add(parse(name, settings));
           }
@@ -145,7 +145,7 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
   private static List<String> environment(String text) {
     List<String> variables = text.isEmpty() ? List.of() : text.startsWith("[") ? strings(text) : List.of(text);
     if (variables.stream().anyMatch(variable -> variable.indexOf('=') < 1)) {
-      throw wrongEnvironment();
+      throw invalidEnvironment();
     }
     return variables;
   }
@@ -155,12 +155,12 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
     try {
       JsonFormat.parser().merge(json, list);
     } catch (InvalidProtocolBufferException unreadable) {
-      throw wrongEnvironment();
+      throw invalidEnvironment();
     }
     return list.getValuesList().stream().map(Value::getStringValue).toList();
   }
 
-  private static InvalidScheduleException wrongEnvironment() {
+  private static InvalidScheduleException invalidEnvironment() {
     return new InvalidScheduleException("environment: write NAME=VALUE, or a list such as [\"A=1\", \"B=2\"]");
   }
 

@@ -10,16 +10,16 @@ import java.util.Optional;
  * Computes which time of a schedule is due, from its stored state (docs/reference/orchestration/nodes-order-and-schedules.md,
  * 21.1). Pure.
  *
- * @param noted what to store before a run begins; with that, the due time is never due again
+ * @param updatedRuns what to store before a run begins; with that, the due time is never due again
  * @param due the time to run now
  */
-public record PlannedTimes(ScheduledRuns noted, Optional<Instant> due, Optional<Instant> next) {
+public record PlannedTimes(ScheduledRuns updatedRuns, Optional<Instant> due, Optional<Instant> next) {
 
   /** What is stored while a helper runs the schedule. */
   public static final ScheduledRuns LEFT_TO_HELPER = ScheduledRuns.newBuilder().setLeftToHelper(true).build();
 
   /** A stored time further in the future was written with a wrong clock. */
-  private static final Duration FURTHEST_AHEAD = Duration.ofHours(1);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
 
   public static PlannedTimes of(ScheduledRuns stored, Schedule schedule, Instant now) {
     ScheduledRuns.Builder runs = upToDate(stored, schedule, now);
@@ -35,7 +35,7 @@ public record PlannedTimes(ScheduledRuns noted, Optional<Instant> due, Optional<
   private static ScheduledRuns.Builder upToDate(ScheduledRuns stored, Schedule schedule, Instant now) {
     ScheduledRuns.Builder runs = stored.toBuilder().setSchedule(schedule.text()).clearLeftToHelper();
     boolean anew = !stored.getSchedule().equals(schedule.text()) || stored.getLeftToHelper();
-    Instant furthest = now.plus(FURTHEST_AHEAD);
+    Instant furthest = now.plus(MAX_CLOCK_SKEW);
     if (anew || WireTime.instant(stored.getPlanned()).isAfter(furthest)) {
       runs.setPlanned(WireTime.timestamp(now));
     }

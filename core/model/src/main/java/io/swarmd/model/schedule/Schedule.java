@@ -20,9 +20,9 @@ import java.util.Set;
  * @param replaces whether a run stops a previous one still in progress; otherwise the new one is skipped
  * @param late how late a missed run may start
  * @param replicas for services that are not jobs, if a label sets the tasks per run
- * @param ofHelper whether swarm-cronjob may be running too
+ * @param fromHelper whether swarm-cronjob may be running too
  */
-public record Schedule(String text, Cron times, boolean replaces, Duration late, OptionalLong replicas, boolean ofHelper) {
+public record Schedule(String text, Cron times, boolean replaces, Duration late, OptionalLong replicas, boolean fromHelper) {
 
   public static final String LABEL = "swarmd.schedule";
   public static final String ZONE = "swarmd.schedule.zone";
@@ -31,7 +31,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
 
   static final Duration DEFAULT_LATE = Duration.ofHours(1);
   /** Allows for a busy manager. */
-  private static final Duration LEAST_LATE = Duration.ofMinutes(1);
+  private static final Duration MIN_LATE = Duration.ofMinutes(1);
   private static final String REPLACE = "replace";
   private static final String SKIP = "skip";
 
@@ -51,7 +51,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
 
   /** Whether the service has schedule labels, valid or not. */
   public static boolean isSet(Annotations service) {
-    return isOurs(service) || isOfHelper(service);
+    return isOurs(service) || usesHelperLabels(service);
   }
 
   /** Whether the service's tasks run to completion. Such a service has no rolling updates. */
@@ -64,7 +64,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   }
 
   /** Whether the schedule is in the labels of swarm-cronjob. */
-  public static boolean isOfHelper(Annotations service) {
+  public static boolean usesHelperLabels(Annotations service) {
     return !isOurs(service) && Helper.isOn(service, Helper.ENABLE)
         && service.containsLabels(Helper.SCHEDULE);
   }
@@ -75,12 +75,12 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
   }
 
   /** Whether the service has tasks of an image whose name has this ending. */
-  public static boolean runsImage(Service service, String ending) {
+  public static boolean runsImage(Service service, String suffix) {
     boolean runs = !service.getSpec().hasReplicated() || service.getSpec().getReplicated().getReplicas() > 0;
     String image = service.getSpec().getTask().getContainer().getImage();
     // Called on every service change, so most names are not parsed.
-    return runs && image.contains(ending.substring(1)) && !ServiceOption.STOPPED.isOn(service.getSpec())
-        && ImageName.of(image).path().endsWith(ending);
+    return runs && image.contains(suffix.substring(1)) && !ServiceOption.STOPPED.isOn(service.getSpec())
+        && ImageName.of(image).path().endsWith(suffix);
   }
 
   /** The schedule of a service; empty if it has none, or one that cannot be read. */
@@ -94,7 +94,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
 
   private static Schedule parse(Annotations service) {
     String zone = service.getLabelsOrDefault(ZONE, "UTC");
-    if (isOfHelper(service)) {
+    if (usesHelperLabels(service)) {
       String text = service.getLabelsOrThrow(Helper.SCHEDULE);
       String replicas = service.getLabelsOrDefault(Helper.REPLICAS, "1");
       return new Schedule(service.containsLabels(ZONE) ? text + " " + zone : text, Cron.parse(text, Cron.zone(zone)),
@@ -106,9 +106,9 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
     if (!List.of(SKIP, REPLACE).contains(overlap)) {
       throw new InvalidScheduleException("'" + overlap + "' is neither " + SKIP + " nor " + REPLACE);
     }
-    Duration late = service.containsLabels(LATE) ? Cron.span(service.getLabelsOrThrow(LATE)) : DEFAULT_LATE;
+    Duration late = service.containsLabels(LATE) ? Cron.parseDuration(service.getLabelsOrThrow(LATE)) : DEFAULT_LATE;
     return new Schedule(text + " " + zone, Cron.parse(text, Cron.zone(zone)), overlap.equals(REPLACE),
-        late.compareTo(LEAST_LATE) < 0 ? LEAST_LATE : late, OptionalLong.empty(), false);
+        late.compareTo(MIN_LATE) < 0 ? MIN_LATE : late, OptionalLong.empty(), false);
   }
 
   /** Returns why our labels of a service are invalid, as a message for users. */
@@ -118,15 +118,15 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
     if (alone.isPresent()) {
       return Optional.of("label " + alone.get() + ": there is no label " + LABEL + " with the times, such as '0 3 * * *'");
     }
-    return isOurs(service) || isOfHelper(service) && service.containsLabels(ZONE) ? unreadable(service) : Optional.empty();
+    return isOurs(service) || usesHelperLabels(service) && service.containsLabels(ZONE) ? parseError(service) : Optional.empty();
   }
 
   /** Returns why the labels of swarm-cronjob are invalid. Managers accept such a service anyway. */
   public static Optional<String> warning(Annotations service) {
-    return isOfHelper(service) ? unreadable(service) : Optional.empty();
+    return usesHelperLabels(service) ? parseError(service) : Optional.empty();
   }
 
-  private static Optional<String> unreadable(Annotations service) {
+  private static Optional<String> parseError(Annotations service) {
     try {
       parse(service);
       return Optional.empty();

@@ -16,7 +16,7 @@ public record TimeLimit(String text, Duration span) {
 
   public static final String LABEL = "swarmd.timeout";
 
-  private static final Duration MOST = Duration.ofDays(365);
+  private static final Duration MAX_DURATION = Duration.ofDays(365);
 
   /** Empty also if the label cannot be read, which a manager of an earlier release may have stored. */
   public static Optional<TimeLimit> of(ServiceSpec spec) {
@@ -26,7 +26,7 @@ public record TimeLimit(String text, Duration span) {
 
   private static Optional<TimeLimit> parse(String text) {
     try {
-      return Optional.of(new TimeLimit(text, Cron.span(text))).filter(limit -> limit.span.compareTo(MOST) <= 0);
+      return Optional.of(new TimeLimit(text, Cron.parseDuration(text))).filter(limit -> limit.span.compareTo(MAX_DURATION) <= 0);
     } catch (InvalidScheduleException wrong) {
       return Optional.empty();
     }

@@ -5,7 +5,7 @@ public final class InvalidLabelException extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
-  public InvalidLabelException(String label, String why) {
-    super("label " + label + ": " + why, null, false, false);
+  public InvalidLabelException(String label, String reason) {
+    super("label " + label + ": " + reason, null, false, false);
   }
 }

@@ -51,8 +51,8 @@ public final class StartOrder {
   public record Dependency(String service, Condition condition, boolean restart, boolean required) {
 
     /** The name of the service in the swarm. */
-    public String name(Annotations ofWaiting) {
-      String stack = Stack.of(ofWaiting);
+    public String name(Annotations dependent) {
+      String stack = Stack.of(dependent);
       return stack.isEmpty() ? service : stack + "_" + service;
     }
 
@@ -130,11 +130,11 @@ public final class StartOrder {
    *
    * @param services finds other services by their names
    */
-  public static Optional<List<String>> circle(Annotations service, Function<String, Optional<Annotations>> services) {
-    return circle(service, List.of(service.getName()), new HashSet<>(), services);
+  public static Optional<List<String>> findCycle(Annotations service, Function<String, Optional<Annotations>> services) {
+    return findCycle(service, List.of(service.getName()), new HashSet<>(), services);
   }
 
-  private static Optional<List<String>> circle(Annotations service, List<String> path, Set<String> seen,
+  private static Optional<List<String>> findCycle(Annotations service, List<String> path, Set<String> seen,
       Function<String, Optional<Annotations>> services) {
     for (Dependency dependency : of(service)) {
       String name = dependency.name(service);
@@ -144,7 +144,7 @@ public final class StartOrder {
         return Optional.of(longer);
       }
       Optional<List<String>> found = seen.add(name.toLowerCase(Locale.ROOT))
-          ? services.apply(name).flatMap(next -> circle(next, longer, seen, services)) : Optional.empty();
+          ? services.apply(name).flatMap(next -> findCycle(next, longer, seen, services)) : Optional.empty();
       if (found.isPresent()) {
         return found;
       }

@@ -105,7 +105,7 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
    * @param tasks all tasks of the slot
    * @param nodes finds a node by its id
    */
-  public static Optional<SlotHome> present(Optional<Resource> stored, Collection<Task> tasks,
+  public static Optional<SlotHome> current(Optional<Resource> stored, Collection<Task> tasks,
       Function<String, Optional<Node>> nodes) {
     return ofNewest(tasks, task -> TaskStates.onAgent(task) && TaskStates.wanted(task), nodes)
         .or(() -> stored.flatMap(SlotHome::of))
@@ -127,7 +127,7 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
   }
 
   /** The resource of a slot that a user pins to this node. The data there gets a new data id. */
-  public Resource given(Resource stored) {
+  public Resource pinnedByUser(Resource stored) {
     return resource(Optional.of(forgotten().resource(Optional.of(stored))));
   }
 

@@ -12,7 +12,7 @@ import java.util.zip.CRC32;
 public final class SlotVolumes {
 
   /** An Engine uses the name of a volume as that of a directory. */
-  private static final int PART_LENGTH_MAX = 64;
+  private static final int MAX_PART_LENGTH = 64;
 
   private SlotVolumes() {}
 
@@ -23,16 +23,16 @@ public final class SlotVolumes {
   public static Task named(Task task) {
     List<Mount> mounts = task.getSpec().getContainer().getMountsList();
     if (mounts.isEmpty() || Sticky.of(task.getServiceAnnotations()) == Sticky.OFF
-        || mounts.stream().noneMatch(SlotVolumes::isNameless)) {
+        || mounts.stream().noneMatch(SlotVolumes::isAnonymous)) {
       return task;
     }
     Task.Builder named = task.toBuilder();
     named.getSpecBuilder().getContainerBuilder().clearMounts().addAllMounts(mounts.stream()
-        .map(mount -> isNameless(mount) ? mount.toBuilder().setSource(name(task, mount.getTarget())).build() : mount).toList());
+        .map(mount -> isAnonymous(mount) ? mount.toBuilder().setSource(name(task, mount.getTarget())).build() : mount).toList());
     return named.build();
   }
 
-  public static boolean isNameless(Mount mount) {
+  public static boolean isAnonymous(Mount mount) {
     return mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty();
   }
 
@@ -43,7 +43,7 @@ public final class SlotVolumes {
   private static String name(Task task, String target) {
     String path = plainPath(target);
     return String.join(".", part(task.getServiceAnnotations().getName()), Long.toUnsignedString(task.getSlot()), part(path),
-        sum(task.getServiceId() + path));
+        hash(task.getServiceId() + path));
   }
 
   /**
@@ -52,14 +52,14 @@ public final class SlotVolumes {
    */
   public static String template(String serviceName, String target) {
     String path = plainPath(target);
-    return String.join(".", serviceName, VolumeNames.SLOT_TEMPLATE, part(path), sum(path));
+    return String.join(".", serviceName, VolumeNames.SLOT_TEMPLATE, part(path), hash(path));
   }
 
   private static String plainPath(String target) {
     return target.replaceAll("/+", "/").replaceAll("/$", "");
   }
 
-  private static String sum(String text) {
+  private static String hash(String text) {
     CRC32 sum = new CRC32();
     sum.update(text.getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().toHexDigits((int) sum.getValue());
@@ -67,7 +67,7 @@ public final class SlotVolumes {
 
   private static String part(String text) {
     String plain = text.replaceAll("[^a-zA-Z0-9_]+", "-").replaceAll("^[-_]+", "");
-    return plain.substring(0, Math.min(plain.length(), PART_LENGTH_MAX));
+    return plain.substring(0, Math.min(plain.length(), MAX_PART_LENGTH));
   }
 
   /** Whether a task that has a node to copy from copies the mount at this position. */

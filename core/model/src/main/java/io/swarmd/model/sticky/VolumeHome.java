@@ -87,7 +87,7 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
   }
 
   /** The same data on the node of another volume. */
-  public VolumeHome beside(VolumeHome other) {
+  public VolumeHome coLocatedWith(VolumeHome other) {
     return new VolumeHome(name, other.nodeId, other.nodeName, "", "", generation);
   }
 

@@ -35,7 +35,7 @@ public final class VolumeNames {
   private static final Pattern SERVICE = Pattern.compile("\\{\\{ *\\.Service\\.Name *}}");
   private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9][\\w.-]{0,254}(:/\\P{Cc}{0,1024})?");
   /** Further slots get no homes. */
-  private static final int MOST_SLOTS = 1000;
+  private static final int MAX_SLOTS = 1000;
 
   private VolumeNames() {}
 
@@ -44,7 +44,7 @@ public final class VolumeNames {
     return VALID.matcher(name).matches();
   }
 
-  public static boolean isFolder(String name) {
+  public static boolean isDirectory(String name) {
     return name.contains(":");
   }
 
@@ -55,12 +55,12 @@ public final class VolumeNames {
 
   /** Such as "volume shop_db" or "folder /srv/shop/data". */
   public static String describe(String name) {
-    return (isFolder(name) ? "directory " : "volume ") + source(name);
+    return (isDirectory(name) ? "directory " : "volume ") + source(name);
   }
 
   /** The annotations that determine the owning team. */
   public static Annotations owner(String name) {
-    return (isFolder(name) ? Annotations.newBuilder().putLabels(Stack.LABEL, name.substring(0, name.indexOf(':')))
+    return (isDirectory(name) ? Annotations.newBuilder().putLabels(Stack.LABEL, name.substring(0, name.indexOf(':')))
         : Annotations.newBuilder().setName(name)).build();
   }
 
@@ -87,13 +87,13 @@ public final class VolumeNames {
   /** The names of a mount for all slots of a service. */
   public static List<String> mounted(Mount mount, ServiceSpec service) {
     Annotations labels = service.getAnnotations();
-    long slots = !isOfSlot(mount) ? 1
-        : Schedule.isSet(labels) ? 0 : Math.clamp(service.getReplicated().getReplicas(), 0, MOST_SLOTS);
+    long slots = !isPerSlot(mount) ? 1
+        : Schedule.isSet(labels) ? 0 : Math.clamp(service.getReplicated().getReplicas(), 0, MAX_SLOTS);
     return LongStream.rangeClosed(1, slots).mapToObj(slot -> mounted(mount, labels, slot)).flatMap(Optional::stream).toList();
   }
 
   /** Whether each slot has its own. */
-  public static boolean isOfSlot(Mount mount) {
+  public static boolean isPerSlot(Mount mount) {
     return SLOT.matcher(mount.getSource()).find();
   }
 
@@ -105,7 +105,7 @@ public final class VolumeNames {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
     return (mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND) && !hasOptedOut(mount)
         && isLocal(driver.getName(), driver.getOptionsMap()) && !ServiceMode.of(service).everyNode()
-        && !(Sticky.isOn(service) && Sticky.hasSeveralSlots(service) && !mount.getReadonly() && !isOfSlot(mount));
+        && !(Sticky.isOn(service) && Sticky.hasSeveralSlots(service) && !mount.getReadonly() && !isPerSlot(mount));
   }
 
   public static boolean hasOptedOut(Mount mount) {
@@ -131,7 +131,7 @@ public final class VolumeNames {
       service.getTask().getContainer().getMountsList().stream().filter(mount -> followsHome(mount, service)).forEach(mount -> {
         List<String> names = mounted(mount, service);
         IntStream.range(0, names.size()).filter(at -> counts.test(names.get(at))).forEach(at ->
-            (isOfSlot(mount) ? slots.computeIfAbsent(at, _ -> new TreeSet<>()) : shared).add(names.get(at)));
+            (isPerSlot(mount) ? slots.computeIfAbsent(at, _ -> new TreeSet<>()) : shared).add(names.get(at)));
       });
       join(shared, groups);
       slots.values().forEach(own -> {

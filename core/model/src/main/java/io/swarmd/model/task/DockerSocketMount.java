@@ -20,12 +20,12 @@ public final class DockerSocketMount {
    */
   public static final String LABEL = "swarmd.docker-socket";
 
-  private static final Set<Path> USUAL = Set.of(Path.of("/var/run/docker.sock"), Path.of("/run/docker.sock"));
+  private static final Set<Path> DEFAULT_PATHS = Set.of(Path.of("/var/run/docker.sock"), Path.of("/run/docker.sock"));
 
   private DockerSocketMount() {}
 
   public static boolean isIn(Task task) {
-    return task.getSpec().getContainer().getMountsList().stream().anyMatch(DockerSocketMount::isUsual);
+    return task.getSpec().getContainer().getMountsList().stream().anyMatch(DockerSocketMount::isDockerSocket);
   }
 
   /** The task with Docker's socket replaced by another one. */
@@ -37,12 +37,12 @@ public final class DockerSocketMount {
     ContainerSpec.Builder container = changed.getSpecBuilder().getContainerBuilder();
     List<Mount> mounts = container.getMountsList();
     container.clearMounts().addAllMounts(mounts.stream()
-        .map(mount -> isUsual(mount) ? mount.toBuilder().setSource(socket).build() : mount).toList());
+        .map(mount -> isDockerSocket(mount) ? mount.toBuilder().setSource(socket).build() : mount).toList());
     return changed.build();
   }
 
-  private static boolean isUsual(Mount mount) {
-    return mount.getType() == Mount.Type.BIND && USUAL.contains(Path.of(mount.getSource()).normalize());
+  private static boolean isDockerSocket(Mount mount) {
+    return mount.getType() == Mount.Type.BIND && DEFAULT_PATHS.contains(Path.of(mount.getSource()).normalize());
   }
 
   /** The socket that a node reports for containers on its machine; empty when there is none. */

@@ -11,11 +11,11 @@ public final class PastedText {
 
   private static final String QUOTES = "\"'`\u2018\u2019\u201a\u201c\u201d\u201e\u00ab\u00bb";
   /** All kinds of blanks, line ends and invisible characters. */
-  private static final String UNSEEN = "[\\p{Z}\\p{C}]++";
+  private static final String INVISIBLE = "[\\p{Z}\\p{C}]++";
   /** The markers that a terminal puts around pasted text, for programs that request them. */
   private static final Pattern PASTE_MARK = Pattern.compile("\u001b\\[20[01]~");
-  private static final Pattern AROUND = Pattern.compile("^" + UNSEEN + "|" + UNSEEN + "$");
-  private static final Pattern INSIDE = Pattern.compile(UNSEEN);
+  private static final Pattern AROUND = Pattern.compile("^" + INVISIBLE + "|" + INVISIBLE + "$");
+  private static final Pattern INSIDE = Pattern.compile(INVISIBLE);
   private static final Pattern QUOTED = Pattern.compile("[" + QUOTES + "]*([^" + QUOTES + "]*)[" + QUOTES + "]*");
   /** Characters that word processors use in place of a hyphen. */
   private static final Pattern DASH = Pattern.compile("[\u2010-\u2015\u2212]");

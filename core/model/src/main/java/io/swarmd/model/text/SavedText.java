@@ -41,7 +41,7 @@ public final class SavedText {
 
   /** Converts marked files to UTF-8 without a mark; returns all others unchanged. */
   public static byte[] inUtf8(byte[] file) {
-    if (isWide(file)) {
+    if (isUtf16(file)) {
       String text = new String(file, charset(file));
       return (text.startsWith("\ufeff") ? text.substring(1) : text).getBytes(StandardCharsets.UTF_8);
     }
@@ -49,7 +49,7 @@ public final class SavedText {
   }
 
   /** Whether it was saved as UTF-16. */
-  public static boolean isWide(byte[] file) {
+  public static boolean isUtf16(byte[] file) {
     return !charset(file).equals(StandardCharsets.UTF_8);
   }
 

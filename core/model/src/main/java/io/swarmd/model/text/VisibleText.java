@@ -13,15 +13,15 @@ public final class VisibleText {
 
   /** A value in a message or table, in one line. */
   public static String value(String text) {
-    return written(text, character -> false);
+    return escape(text, character -> false);
   }
 
   /** A complete message, which may contain line ends and tabs. JSON stays equivalent JSON. */
   public static String message(String text) {
-    return written(text, character -> character == '\n' || character == '\t');
+    return escape(text, character -> character == '\n' || character == '\t');
   }
 
-  private static String written(String text, IntPredicate isKept) {
+  private static String escape(String text, IntPredicate isKept) {
     int at = 0;
     while (at < text.length() && isShown(text.codePointAt(at), isKept)) {
       at += Character.charCount(text.codePointAt(at));
@@ -41,7 +41,7 @@ public final class VisibleText {
   }
 
   private static boolean isShown(int character, IntPredicate isKept) {
-    return character >= ' ' && character < '\u007f' || isKept.test(character) || !isUnseen(character);
+    return character >= ' ' && character < '\u007f' || isKept.test(character) || !isInvisible(character);
   }
 
   private static String name(int character) {
@@ -54,7 +54,7 @@ public final class VisibleText {
     };
   }
 
-  private static boolean isUnseen(int character) {
+  private static boolean isInvisible(int character) {
     return switch (Character.getType(character)) {
       case Character.CONTROL, Character.FORMAT, Character.SURROGATE, Character.LINE_SEPARATOR,
           Character.PARAGRAPH_SEPARATOR -> true;

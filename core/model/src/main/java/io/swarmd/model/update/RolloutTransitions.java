@@ -32,7 +32,7 @@ public final class RolloutTransitions {
   }
 
   /** @param changed the service with its new spec */
-  static Service.Builder asked(Service before, Service.Builder changed, boolean promotes) {
+  static Service.Builder requested(Service before, Service.Builder changed, boolean promotes) {
     boolean tried = before.getRollout().hasTrial();
     Optional<RolloutPolicy> policy = RolloutPolicy.of(changed.getSpec());
     if (policy.isEmpty() || Schedule.isJobOrScheduled(before.getSpec())) {
@@ -55,9 +55,9 @@ public final class RolloutTransitions {
     if (replaces || policy.get().blueGreen() != hasNextSet(before.getRollout())) {
       begin(changed, policy.get());
     } else {
-      goOn(before, changed, policy.get());
+      continueTrial(before, changed, policy.get());
     }
-    return promotes ? askedToPromote(changed, policy.get()) : changed;
+    return promotes ? promotionRequested(changed, policy.get()) : changed;
   }
 
   /** A version whose update is paused must not reach more slots because the next one is tried. */
@@ -91,7 +91,7 @@ public final class RolloutTransitions {
   }
 
   /** Waiting clients exit based on the status, so it is kept unless other tasks must start. */
-  private static void goOn(Service before, Service.Builder changed, RolloutPolicy policy) {
+  private static void continueTrial(Service before, Service.Builder changed, RolloutPolicy policy) {
     if (!RolloutPolicy.of(before.getSpec()).flatMap(RolloutPolicy::canaries).equals(policy.canaries())) {
       changed.getRolloutBuilder().getTrialBuilder().clearSlots();
     } else if (before.hasUpdateStatus() && !EffectiveService.isStopped(before.getSpec())) {
@@ -99,7 +99,7 @@ public final class RolloutTransitions {
     }
   }
 
-  private static Service.Builder askedToPromote(Service.Builder changed, RolloutPolicy policy) {
+  private static Service.Builder promotionRequested(Service.Builder changed, RolloutPolicy policy) {
     if (!policy.blueGreen()) {
       return promoted(changed, policy);
     }
@@ -127,23 +127,23 @@ public final class RolloutTransitions {
     return service;
   }
 
-  /** @param back the service with its previous spec as its spec */
-  public static Service.Builder rolledBack(Service before, Service.Builder back) {
+  /** @param reverted the service with its previous spec as its spec */
+  public static Service.Builder rolledBack(Service before, Service.Builder reverted) {
     Rollout rollout = before.getRollout();
     if (rollout.hasTrial()) {
-      return ended(back).clearPreviousSpec().clearPreviousSpecVersion();
+      return ended(reverted).clearPreviousSpec().clearPreviousSpecVersion();
     }
     if (rollout.hasKept()) {
-      back.getRolloutBuilder().setServingSet(rollout.getKept().getSet()).getKeptBuilder().setSet(rollout.getServingSet());
-      return back.hasPreviousSpec() ? back : ended(back);
+      reverted.getRolloutBuilder().setServingSet(rollout.getKept().getSet()).getKeptBuilder().setSet(rollout.getServingSet());
+      return reverted.hasPreviousSpec() ? reverted : ended(reverted);
     }
-    RolloutPolicy.of(back.getSpec()).filter(RolloutPolicy::blueGreen)
-        .filter(policy -> back.hasPreviousSpec() && !Schedule.isJobOrScheduled(before.getSpec()))
-        .filter(policy -> SpecChange.replacesTasks(before, back.build())).ifPresent(policy -> {
-          begin(back, policy);
-          askedToPromote(back, policy);
+    RolloutPolicy.of(reverted.getSpec()).filter(RolloutPolicy::blueGreen)
+        .filter(policy -> reverted.hasPreviousSpec() && !Schedule.isJobOrScheduled(before.getSpec()))
+        .filter(policy -> SpecChange.replacesTasks(before, reverted.build())).ifPresent(policy -> {
+          begin(reverted, policy);
+          promotionRequested(reverted, policy);
         });
-    return back;
+    return reverted;
   }
 
   /** Only the serving set stays, and all its slots get the spec. */

@@ -30,34 +30,34 @@ public final class SpecChange {
    *
    * @param version the version of the service that the user has seen
    */
-  public static Service.Builder asked(Service service, ServiceSpec spec, Version version) {
-    return RolloutTransitions.asked(service, usual(service, RolloutTransitions.stored(spec), version),
+  public static Service.Builder requested(Service service, ServiceSpec spec, Version version) {
+    return RolloutTransitions.requested(service, ordinaryChange(service, RolloutTransitions.stored(spec), version),
         RolloutPolicy.promotes(spec));
   }
 
-  private static Service.Builder usual(Service service, ServiceSpec spec, Version version) {
+  private static Service.Builder ordinaryChange(Service service, ServiceSpec spec, Version version) {
     Service.Builder changed = to(spec, service, version).clearUpdateStatus();
-    boolean onlySteered = !spec.equals(service.getSpec()) && spec.equals(UnversionedLabels.as(spec, service.getSpec()));
+    boolean onlySteered = !spec.equals(service.getSpec()) && spec.equals(UnversionedLabels.copyFrom(spec, service.getSpec()));
     return onlySteered ? changed
         : changed.setPreviousSpec(service.getSpec()).setPreviousSpecVersion(service.getSpecVersion());
   }
 
   /** The rollback target: the previous spec, with the current control labels and autoscaled count. */
-  public static ServiceSpec back(Service service) {
+  public static ServiceSpec rollbackSpec(Service service) {
     return RolloutTransitions.concerns(service) || Scaling.of(service.getSpec()).isPresent() ? SlotVersions.previousSpec(service)
-        : UnversionedLabels.as(service.getSpec(), service.getPreviousSpec());
+        : UnversionedLabels.copyFrom(service.getSpec(), service.getPreviousSpec());
   }
 
   /** Whether managers may start tasks of the previous spec without a user-requested rollback. */
-  public static boolean mayReturnByItself(Service service) {
+  public static boolean mayRevertAutomatically(Service service) {
     return service.hasPreviousSpec() && (RolloutTransitions.concerns(service)
         || service.getSpec().getUpdate().getFailureAction() == UpdateConfig.FailureAction.ROLLBACK);
   }
 
   /** A rollback after a failure. It leaves no previous spec. */
-  public static Service.Builder takenBack(Service service) {
+  public static Service.Builder autoRolledBack(Service service) {
     Service.Builder back =
-        service.toBuilder().setSpec(back(service)).clearSpecVersion().clearPreviousSpec().clearPreviousSpecVersion();
+        service.toBuilder().setSpec(rollbackSpec(service)).clearSpecVersion().clearPreviousSpec().clearPreviousSpecVersion();
     if (service.hasPreviousSpecVersion()) {
       back.setSpecVersion(service.getPreviousSpecVersion());
     }
@@ -89,10 +89,10 @@ public final class SpecChange {
       // A plain restart has nothing new to try, and nobody would promote it.
       boolean promotes = !service.getRollout().hasTrial()
           && spec.getTask().getForceUpdate() != service.getSpec().getTask().getForceUpdate();
-      return RolloutTransitions.asked(service, usual(service, spec, version), promotes).build();
+      return RolloutTransitions.requested(service, ordinaryChange(service, spec, version), promotes).build();
     }
     return ServiceMode.of(service).job() || isUpdating(service)
-        ? to(spec, service, version).build() : asked(service, spec, version).build();
+        ? to(spec, service, version).build() : requested(service, spec, version).build();
   }
 
   /** Whether an update or a rollback runs or is paused. */

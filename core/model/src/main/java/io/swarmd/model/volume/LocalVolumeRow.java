@@ -14,27 +14,27 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
   /** Returns a row for each node that has the volume. The home comes first, also if its node reports no volume. */
   public static List<LocalVolumeRow> of(LocalVolume volume) {
     List<LocalVolumeRow> rows = new ArrayList<>(volume.getCopiesList().stream().map(copy -> new LocalVolumeRow(volume, copy))
-        .sorted(Comparator.comparing(LocalVolumeRow::isBesideHome)).toList());
-    if (rows.stream().allMatch(LocalVolumeRow::isBesideHome)) {
+        .sorted(Comparator.comparing(LocalVolumeRow::isAwayFromHome)).toList());
+    if (rows.stream().allMatch(LocalVolumeRow::isAwayFromHome)) {
       rows.addFirst(new LocalVolumeRow(volume,
           VolumeCopy.newBuilder().setNodeId(volume.getNodeId()).setNodeName(volume.getNodeName()).build()));
     }
     return rows;
   }
 
-  private boolean isBesideHome() {
+  private boolean isAwayFromHome() {
     return !volume.getNodeId().isEmpty() && !volume.getNodeId().equals(copy.getNodeId());
   }
 
   /** The names of the services that use this copy. */
   public String users() {
-    return volume.getUsersList().stream().filter(user -> !isBesideHome()
+    return volume.getUsersList().stream().filter(user -> !isAwayFromHome()
             && (volume.getHasHome() || copy.getNodeId().isEmpty() || user.getNodeIdsList().contains(copy.getNodeId())))
         .map(VolumeUser::getServiceName).collect(Collectors.joining(", "));
   }
 
   public String status() {
-    return isBesideHome() ? "unused copy; its home is " + volume.getNodeName()
+    return isAwayFromHome() ? "unused copy; its home is " + volume.getNodeName()
         : volume.getState() + (volume.getBackup().isEmpty() ? "" : "; " + volume.getBackup());
   }
 }

@@ -26,7 +26,7 @@ public final class VolumeStates {
   }
 
   /** Whether the volume is being unpublished from the node. This is irreversible. */
-  public static boolean isLeaving(VolumePublishStatus status) {
+  public static boolean isUnpublishing(VolumePublishStatus status) {
     return status.getState() == State.PENDING_NODE_UNPUBLISH || status.getState() == State.PENDING_UNPUBLISH;
   }
 

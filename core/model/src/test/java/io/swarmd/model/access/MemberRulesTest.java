@@ -116,15 +116,15 @@ class MemberRulesTest {
     return service("task { container { " + more + " } }");
   }
 
-  private static Optional<String> refusal(Message spec) {
-    return MemberRules.refusal(POLICY, POLICY.message().getTeams(0), spec, OBJECTS);
+  private static Optional<String> rejection(Message spec) {
+    return MemberRules.rejection(POLICY, POLICY.message().getTeams(0), spec, OBJECTS);
   }
 
   private static void expect(Message spec, String mayNot) {
     if (mayNot == null) {
-      assertThat(refusal(spec)).isEmpty();
+      assertThat(rejection(spec)).isEmpty();
     } else {
-      assertThat(refusal(spec).orElse("allowed")).startsWith("team shop may not " + mayNot);
+      assertThat(rejection(spec).orElse("allowed")).startsWith("team shop may not " + mayNot);
     }
   }
 
@@ -146,7 +146,7 @@ class MemberRulesTest {
       type: VOLUME source: 'shop_cache' volume_options { labels { key: 'swarmd.copied-for' value: 't' } } | set the label swarmd.
       type: TMPFS tmpfs_options { options: 'dev,suid' } | set the tmpfs options dev,suid
       """)
-  void foldersAreMountedExactlyAsAllowed(String mount, String mayNot) {
+  void directoriesAreMountedExactlyAsAllowed(String mount, String mayNot) {
     expect(container("mounts { target: '/data' " + mount + " }"), mayNot);
   }
 
@@ -189,7 +189,7 @@ class MemberRulesTest {
       group:pay_all | use the volume group:pay_all
       pay_data | use the volume pay_data
       """)
-  void clusterVolumesGoByNameOrGroup(String source, String mayNot) {
+  void clusterVolumesAreCheckedByNameOrGroup(String source, String mayNot) {
     expect(container("mounts { target: '/data' type: CLUSTER source: '" + source + "' }"), mayNot);
   }
 
@@ -210,7 +210,7 @@ class MemberRulesTest {
       pay-web:0123456789ab | use the image pay-web:0123456789ab: it is named after
       pay_web@sha256:ab | use the image pay_web@sha256:ab: it is named after
       """)
-  void imagesNeverMeanTheMachineOrWhatIsAnothers(String image, String mayNot) {
+  void rejectsHostImageAndImagesOfOtherTeams(String image, String mayNot) {
     expect(container("image: '" + image + "'"), mayNot);
   }
 
@@ -309,7 +309,7 @@ class MemberRulesTest {
       swarmd.sticky | true |
       swarmd.sticky | Move | move the volume media
       """)
-  void labelsOfServicesAreClassedToo(String label, String value, String mayNot) {
+  void serviceLabelsAreClassified(String label, String value, String mayNot) {
     ServiceSpec.Builder spec = container("mounts { type: VOLUME source: 'media' }").toBuilder();
     spec.getAnnotationsBuilder().putLabels(label, value);
     expect(spec.build(), mayNot);
@@ -326,7 +326,7 @@ class MemberRulesTest {
 
   @Test
   void aTeamWithoutAllowancesHasNoPortsAndNoGpus() {
-    Function<String, Optional<String>> ofPay = fields -> MemberRules.refusal(POLICY, POLICY.message().getTeams(1),
+    Function<String, Optional<String>> ofPay = fields -> MemberRules.rejection(POLICY, POLICY.message().getTeams(1),
         parse(ServiceSpec.newBuilder(), "task { container { image: 'nginx' } } " + fields).build(), OBJECTS);
 
     assertThat(ofPay.apply("endpoint { ports { published_port: 8001 } }"))
@@ -387,7 +387,7 @@ class MemberRulesTest {
   }
 
   @Test
-  void whatIsUnknownOrMissingIsRefused() {
+  void rejectsUnknownOrMissingValues() {
     UnknownFieldSet unknown = UnknownFieldSet.newBuilder().mergeVarintField(77, 1).build();
     ServiceSpec.Builder field = web();
     field.getTaskBuilder().getContainerBuilder().setUnknownFields(unknown);
@@ -405,7 +405,7 @@ class MemberRulesTest {
 
   @Tag("teams-14")
   @Test
-  void everyForbiddenFieldIsRefusedByItsPath() {
+  void everyForbiddenFieldIsRejectedByItsPath() {
     List<String> paths = MemberFields.ROWS.stream().filter(row -> row.use() == MemberFields.Use.FORBIDDEN)
         .flatMap(row -> row.fields().stream().map(field -> row.path() + "." + field)).toList();
 
@@ -419,7 +419,7 @@ class MemberRulesTest {
         default -> ConfigSpec.newBuilder();
       };
       expect(spec.build(), null);
-      assertThat(refusal(with(spec, names.subList(1, names.size())))).contains("team shop may not set " + path);
+      assertThat(rejection(with(spec, names.subList(1, names.size())))).contains("team shop may not set " + path);
     });
   }
 

@@ -59,7 +59,7 @@ class PolicyTest {
       TEAM_TASK       | erin     |           |
       UNKNOWN         | erin     | ou:shop   |
       """)
-  void rolesAddUpAndNoNamePassesForAnother(User.Way way, String name, String group, String roles) {
+  void rolesAreAdditiveAndNamesCannotBeSpoofed(User.Way way, String name, String group, String roles) {
     Rights rights = POLICY.rightsOf(User.newBuilder().setWay(way).setName(name).addGroups(group == null ? "" : group).build());
     String found = (rights.admin() ? "admin " : "") + (rights.operator() ? "operator " : "") + (rights.viewer() ? "viewer " : "")
         + String.join(" ", rights.teams().stream().map(Team::getName).toList());
@@ -67,7 +67,7 @@ class PolicyTest {
   }
 
   @Test
-  void aPolicyThatCannotBeReadLeavesOnlyTheMachinesOwner() {
+  void unreadablePolicyAllowsOnlyHostOwner() {
     Resource stored = POLICY.toResource(Optional.empty());
     assertThat(Policy.of(stored).message()).isEqualTo(POLICY.message());
     Policy broken = Policy.of(stored.toBuilder().setPayload(Any.newBuilder().setValue(ByteString.copyFromUtf8("?"))).build());

@@ -19,41 +19,41 @@ class QuotaRulesTest {
 
   @Test
   void missingLimitsAreNamedWithTheLinesToAdd() {
-    assertThat(refusal(SHOP, spec -> spec.getTaskBuilder().clearResources()))
+    assertThat(rejection(SHOP, spec -> spec.getTaskBuilder().clearResources()))
         .contains("deploy: {resources: {limits: {cpus: \"0.5\", memory: 256m}}}", "--limit-cpu 0.5 --limit-memory 256m");
-    assertThat(refusal(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setMemoryBytes(-1)))
+    assertThat(rejection(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setMemoryBytes(-1)))
         .contains("{memory: 256m}").doesNotContain("cpu");
-    assertThat(refusal(Team.getDefaultInstance(), spec -> spec.getTaskBuilder().clearResources())).isEmpty();
+    assertThat(rejection(Team.getDefaultInstance(), spec -> spec.getTaskBuilder().clearResources())).isEmpty();
   }
 
   @Test
   @Tag("teams-27")
-  void taskLargerThanTheQuotaIsRefused() {
-    assertThat(refusal(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(8 * CPU)))
+  void taskLargerThanTheQuotaIsRejected() {
+    assertThat(rejection(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(8 * CPU)))
         .isEmpty();
-    assertThat(refusal(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(9 * CPU)))
+    assertThat(rejection(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(9 * CPU)))
         .isEqualTo("have a task with a limit of 9 CPUs: its whole quota is 8 CPUs");
-    assertThat(refusal(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setMemoryBytes(17 * GIB)))
+    assertThat(rejection(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setMemoryBytes(17 * GIB)))
         .endsWith("its whole quota is 16 GiB of memory");
-    assertThat(refusal(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setNanoCpus(2 * CPU)))
+    assertThat(rejection(SHOP, spec -> spec.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setNanoCpus(2 * CPU)))
         .isEqualTo("reserve 2 CPUs for a task with a limit of 1 CPUs");
   }
 
   @Test
-  void noNumberFloodsTheStore() {
-    assertThat(refusal(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(108))).isEmpty();
-    assertThat(refusal(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(109)))
+  void taskCountsAreBounded() {
+    assertThat(rejection(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(108))).isEmpty();
+    assertThat(rejection(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(109)))
         .isEqualTo("have 109 replicas: its quota holds 8 such tasks, and 100 more may wait");
-    assertThat(refusal(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(-1))).startsWith("have 18446744073709551615");
-    assertThat(refusal(Team.getDefaultInstance(), spec -> spec.getReplicatedBuilder().setReplicas(10_001)))
+    assertThat(rejection(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(-1))).startsWith("have 18446744073709551615");
+    assertThat(rejection(Team.getDefaultInstance(), spec -> spec.getReplicatedBuilder().setReplicas(10_001)))
         .isEqualTo("have 10001 replicas: 10000 is the maximum");
-    assertThat(refusal(SHOP, spec -> spec.getReplicatedJobBuilder().setMaxConcurrent(8).setTotalCompletions(10_000))).isEmpty();
-    assertThat(refusal(SHOP, spec -> spec.getReplicatedJobBuilder().setMaxConcurrent(8).setTotalCompletions(10_001)))
+    assertThat(rejection(SHOP, spec -> spec.getReplicatedJobBuilder().setMaxConcurrent(8).setTotalCompletions(10_000))).isEmpty();
+    assertThat(rejection(SHOP, spec -> spec.getReplicatedJobBuilder().setMaxConcurrent(8).setTotalCompletions(10_001)))
         .contains("10001 completions");
-    assertThat(refusal(SHOP, spec -> spec.getReplicatedJobBuilder().setTotalCompletions(109))).contains("job at once");
-    assertThat(refusal(SHOP, spec -> spec.getAnnotationsBuilder().putLabels("swarmd.scale.cpu", "50")
+    assertThat(rejection(SHOP, spec -> spec.getReplicatedJobBuilder().setTotalCompletions(109))).contains("job at once");
+    assertThat(rejection(SHOP, spec -> spec.getAnnotationsBuilder().putLabels("swarmd.scale.cpu", "50")
         .putLabels("swarmd.scale.max", "109"))).contains("by scaling");
-    assertThat(refusal(SHOP, spec -> spec.getAnnotationsBuilder().putLabels("swarm.cronjob.enable", "true")
+    assertThat(rejection(SHOP, spec -> spec.getAnnotationsBuilder().putLabels("swarm.cronjob.enable", "true")
         .putLabels("swarm.cronjob.schedule", "* * * * *").putLabels("swarm.cronjob.replicas", "109"))).contains("by a schedule");
   }
 
@@ -63,16 +63,16 @@ class QuotaRulesTest {
     assertThat(small.addedTo(List.of(small))).isEqualTo(QuotaUse.NONE);
     assertThat(new QuotaUse(3 * CPU, GIB, 1).addedTo(List.of(small))).isEqualTo(new QuotaUse(2 * CPU, 0, 0));
     assertThat(small.addedTo(List.of(small, small))).isEqualTo(small);
-    assertThat(new QuotaUse(9 * CPU, 0, 9).refusal(SHOP, QuotaUse.NONE)).isEmpty();
-    assertThat(new QuotaUse(0, 16 * GIB, 1).refusal(SHOP, small)).contains("team shop: 16 GiB of 16 GiB of memory used");
+    assertThat(new QuotaUse(9 * CPU, 0, 9).rejection(SHOP, QuotaUse.NONE)).isEmpty();
+    assertThat(new QuotaUse(0, 16 * GIB, 1).rejection(SHOP, small)).contains("team shop: 16 GiB of 16 GiB of memory used");
   }
 
   /** Of one replica with 1 CPU and 1 GiB; empty if it is allowed. */
-  private static String refusal(Team team, Consumer<ServiceSpec.Builder> change) {
+  private static String rejection(Team team, Consumer<ServiceSpec.Builder> change) {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getReplicatedBuilder().setReplicas(1);
     spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(CPU).setMemoryBytes(GIB);
     change.accept(spec);
-    return QuotaRules.refusal(team, spec.build()).orElse("");
+    return QuotaRules.rejection(team, spec.build()).orElse("");
   }
 }

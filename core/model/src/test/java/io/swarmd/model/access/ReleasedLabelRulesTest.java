@@ -43,7 +43,7 @@ class ReleasedLabelRulesTest {
         "members " + when(label, spec -> MemberLabels.ofService(member(spec), spec.getAnnotations()).isEmpty()),
         MemberLabels.ofService(member(onHost), onHost.getAnnotations()).orElse("-"),
         MemberLabels.ofOthers(member(onHost), onHost.getAnnotations().getLabelsMap()).orElse("-"),
-        UnversionedLabels.isOne(label) ? "no version" : "version",
+        UnversionedLabels.isUnversioned(label) ? "no version" : "version",
         "replaces " + when(label, spec -> new TaskDrift(plain.toBuilder().setSpec(spec).build(), _ -> Optional.empty())
             .dirty(running)),
         "advice " + when(label, spec -> AdviceRule.concerns(spec.toBuilder().clearEndpoint().clearTask().build())),

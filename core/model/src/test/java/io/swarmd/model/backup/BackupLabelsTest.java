@@ -31,13 +31,13 @@ class BackupLabelsTest {
       swarmd.backup.how  | ' '     | swarmd.backup.how:
       swarmd.home        | false   | swarmd.backup: only a named local volume with a home
       """)
-  void wrongLabelIsNamed(String label, String value, String problem) {
+  void reportsInvalidLabel(String label, String value, String problem) {
     assertThat(BackupLabels.validate(with(label, value)).orElseThrow()).startsWith("volume db: label " + problem);
     assertThat(BackupLabels.of(with(label, value))).isEmpty();
   }
 
   @Test
-  void allOfTheLastDayStayUnlessANumberSaysHowMany() {
+  void keepsLastDayUnlessCountIsGiven() {
     assertThat(BackupLabels.keep(BackupLabels.of(with(BackupLabels.HOW, "live")).get("db")))
         .containsExactly("--keep-within=24h", "--keep-daily=7", "--keep-weekly=4");
     assertThat(BackupLabels.keep(BackupLabels.of(with(BackupLabels.KEEP, " 3, 6m ")).get("db")))

@@ -27,13 +27,13 @@ class CertificateFieldsTest {
   }
 
   @Test
-  void everyFieldForCertificatesLosesWhatIsNone() {
+  void stripsNonCertificatesFromEveryField() {
     assertThat(CertificateFields.withoutKeys(cluster(CERTIFICATE + KEY))).isEqualTo(cluster(CERTIFICATE));
     assertThat(CertificateFields.withoutKeys(node(CERTIFICATE + KEY))).isEqualTo(node(CERTIFICATE));
   }
 
   @Test
-  void whatIsCleanStaysTheSameObject() {
+  void returnsCleanObjectUnchanged() {
     for (Cluster clean : new Cluster[] {cluster(CERTIFICATE), Cluster.getDefaultInstance()}) {
       assertThat(CertificateFields.withoutKeys(clean)).isSameAs(clean);
     }

@@ -55,7 +55,7 @@ class CertificateTextTest {
 
   @ParameterizedTest
   @MethodSource("refused")
-  void whatIsNoCertificateIsRefusedByName(String given, String what) {
+  void rejectsAndNamesNonCertificates(String given, String what) {
     assertThatThrownBy(() -> CertificateText.require(bytes(given))).isInstanceOf(IllegalArgumentException.class)
         .hasMessage("holds " + what + REMEDY);
   }
@@ -76,7 +76,7 @@ class CertificateTextTest {
 
   @ParameterizedTest
   @MethodSource("taken")
-  void whatToolsWriteAroundIsDropped(String given) {
+  void dropsSurroundingComments(String given) {
     assertThat(text(CertificateText.require(bytes(given)))).isEqualTo(CERTIFICATE);
     assertThat(text(CertificateText.require(bytes(given + "\n" + given)))).isEqualTo(CERTIFICATE + CERTIFICATE);
     assertThat(text(CertificateText.publicPart(bytes(given)))).as("its digest is in join tokens").isEqualTo(given);
@@ -90,7 +90,7 @@ class CertificateTextTest {
   }
 
   @Test
-  void oneCertificateMayComeWithoutItsText() {
+  void acceptsSingleDerCertificate() {
     byte[] bare = Samples.content();
     assertThat(text(CertificateText.require(bare))).isEqualTo(CERTIFICATE);
     assertThatThrownBy(() -> CertificateText.require(Arrays.copyOf(bare, bare.length + 32)))
@@ -98,20 +98,20 @@ class CertificateTextTest {
   }
 
   @Test
-  void whereNothingLooksLikeACertificateThereIsNone() {
+  void returnsEmptyWithoutCertificates() {
     for (String given : List.of("", "x", "no PEM text\n")) {
       assertThat(CertificateText.require(bytes(given))).isEmpty();
     }
   }
 
   @Test
-  void ofWhatIsStoredOnlyCertificatesAreShown() {
+  void showsOnlyCertificatesOfStoredText() {
     ByteString clean = ByteString.copyFromUtf8(CERTIFICATE);
     assertThat(CertificateText.publicPart(clean)).isSameAs(clean);
     assertThat(CertificateText.publicPart(ByteString.copyFromUtf8(CERTIFICATE + KEY))).isEqualTo(clean);
     assertThat(CertificateText.publicPart(ByteString.copyFromUtf8(KEY))).isEmpty();
-    assertThat(CertificateText.holdsKey(bytes(CERTIFICATE + KEY))).isTrue();
-    assertThat(CertificateText.holdsKey(bytes(CERTIFICATE))).isFalse();
+    assertThat(CertificateText.containsKey(bytes(CERTIFICATE + KEY))).isTrue();
+    assertThat(CertificateText.containsKey(bytes(CERTIFICATE))).isFalse();
   }
 
   @Provide
@@ -125,7 +125,7 @@ class CertificateTextTest {
   @Property(tries = 2000)
   void nothingButCertificatesComesOut(@ForAll("mixtures") String given) {
     String secret = KEY.lines().skip(1).findFirst().orElseThrow();
-    assertThat(text(CertificateText.among(bytes(given))).replace(CERTIFICATE, "")).isEmpty();
+    assertThat(text(CertificateText.extract(bytes(given))).replace(CERTIFICATE, "")).isEmpty();
     assertThat(text(CertificateText.publicPart(bytes(given)))).doesNotContain(secret);
     try {
       assertThat(text(CertificateText.require(bytes(given))).replace(CERTIFICATE, "")).isEmpty();

@@ -32,7 +32,7 @@ class KeyTextTest {
   }
 
   @Test
-  void whatNobodyCanUseIsRefusedWithTheRemedy() {
+  void rejectsUnusableKeyWithRemedy() {
     String headers = "BEGIN PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\n";
     for (String locked : new String[] {Samples.key("ENCRYPTED PRIVATE KEY"),
         KEY.replace("BEGIN PRIVATE KEY-----\n", headers)}) {

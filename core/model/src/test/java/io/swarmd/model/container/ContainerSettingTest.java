@@ -44,7 +44,7 @@ class ContainerSettingTest {
       "blkio-config        | weight=300,device_read_bps=/dev/sda:1k | [weight=300, device_read_bps=/dev/sda:1024]",
       "cpuset              | 0-3,5                                | 0-3,5",
       "cpu-quota           | -1                                   | -1"})
-  void valuesAreReadAsComposeFilesHaveThem(String attribute, String value, String read) {
+  void parsesComposeSyntax(String attribute, String value, String read) {
     assertThat(read(attribute, value)).isEqualTo(read.replace("['", "[").replace("']", "]"));
   }
 
@@ -66,7 +66,7 @@ class ContainerSettingTest {
       "cpuset              | one            | \"one\" is not a CPU list: write 0-3 or 0,2",
       "cpu-shares          | 1.5            | \"1.5\" is not an integer",
       "selinux             | /data          | \"/data\" is invalid: write z for all mounts, or /data:z for the one at /data"})
-  void aWrongValueIsNamed(String attribute, String value, String fault) {
+  void reportsInvalidValue(String attribute, String value, String fault) {
     assertThat(ContainerSetting.validate(service(attribute, value))).contains("label swarmd." + attribute + ": " + fault);
   }
 

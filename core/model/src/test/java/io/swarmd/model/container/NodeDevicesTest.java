@@ -67,7 +67,7 @@ class NodeDevicesTest {
 
   @ParameterizedTest
   @CsvSource({"fpga=2,0", "gpu=GPU-a,GPU-a", "GPU=GPU-a,''"})
-  void whatTheUserSaysOfGpusWins(String said, String ids) {
+  void configuredGpusTakePrecedence(String said, String ids) {
     assertThat(String.join(" ", TaskGpus.ids(GenericResources.overridden(
         described(List.of("/dev/nvidia0")).getResources().getGenericList(), GenericResourceText.parse(said))))).isEqualTo(ids);
   }

@@ -26,7 +26,7 @@ class SameMeaningTest {
       "container {}; container {} restart { condition: ANY delay { seconds: 5 } window {} }",
       "container { mounts { target: '/a' } }; container { mounts { target: '/a' volume_options { driver_config {} } } }"
   })
-  void leftOutIsAsZeroAsEmptyAndAsTheUsualValue(String one, String other) throws TextFormat.ParseException {
+  void omittedEqualsZeroEmptyAndDefault(String one, String other) throws TextFormat.ParseException {
     assertThat(replaced(one, other)).isFalse();
     assertThat(replaced(other, one)).isFalse();
   }
@@ -46,7 +46,7 @@ class SameMeaningTest {
       "placement { constraints: 'node.id!=b' constraints: 'node.id!=a' };"
           + "placement { constraints: 'node.id!=a' constraints: 'node.id!=b' }"
   })
-  void anOrderThatSaysNothingDoesNotCount(String one, String other) throws TextFormat.ParseException {
+  void ignoresInsignificantOrder(String one, String other) throws TextFormat.ParseException {
     assertThat(replaced(one, other)).isFalse();
   }
 
@@ -64,7 +64,7 @@ class SameMeaningTest {
       "container {} restart { condition: ANY }; container {} restart { condition: ANY delay {} }",
       "container { healthcheck { interval {} } }; container { healthcheck { interval { seconds: 1 } } }"
   })
-  void whatMeansSomethingElseDoes(String one, String other) throws TextFormat.ParseException {
+  void detectsSemanticChanges(String one, String other) throws TextFormat.ParseException {
     assertThat(replaced(one, other)).isTrue();
   }
 

@@ -20,38 +20,38 @@ class PackedFilesTest {
     return PackedFile.newBuilder().setName(name).setContent(ByteString.EMPTY).build();
   }
 
-  private static PackedFile folder(List<PackedFile> files) {
+  private static PackedFile directory(List<PackedFile> files) {
     return PackedFile.newBuilder().setName("a").setFolder(PackedFolder.newBuilder().addAllFiles(files)).build();
   }
 
-  private static void isRefused(PackedFile file) {
+  private static void assertRejected(PackedFile file) {
     assertThatIllegalArgumentException().isThrownBy(() -> PackedFiles.unpack(PackedFiles.pack(file)));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".", "..", "%2E%2E", "a/b", "a%2Fb", "../a", "a%00", "a?b", "a b"})
-  void aNameIsOneStepIntoItsFolder(String name) {
-    isRefused(folder(List.of(folder(List.of(file(name))))));
+  void nameIsSinglePathSegment(String name) {
+    assertRejected(directory(List.of(directory(List.of(file(name))))));
   }
 
   @Test
   void noFileIsWrittenThroughALink() {
     PackedFile link = PackedFile.newBuilder().setName("a").setLink("../..").build();
 
-    isRefused(link);
-    isRefused(folder(List.of(link, file("%61"))));
+    assertRejected(link);
+    assertRejected(directory(List.of(link, file("%61"))));
   }
 
   @Test
-  void theLimitsAreKept() {
+  void enforcesLimits() {
     PackedFile deep = file("a");
-    for (int level = 0; level < PackedFiles.DEEPEST; level++) {
-      deep = folder(List.of(deep));
+    for (int level = 0; level < PackedFiles.MAX_DEPTH; level++) {
+      deep = directory(List.of(deep));
     }
     assertThat(PackedFiles.unpack(PackedFiles.pack(deep))).isEqualTo(deep);
-    isRefused(folder(List.of(deep)));
-    isRefused(folder(IntStream.range(0, PackedFiles.MOST_FILES).mapToObj(number -> file("f" + number)).toList()));
-    isRefused(PackedFile.newBuilder().setContent(ByteString.copyFrom(new byte[2 * PackedFiles.MOST_BYTES])).build());
+    assertRejected(directory(List.of(deep)));
+    assertRejected(directory(IntStream.range(0, PackedFiles.MAX_FILES).mapToObj(number -> file("f" + number)).toList()));
+    assertRejected(PackedFile.newBuilder().setContent(ByteString.copyFrom(new byte[2 * PackedFiles.MAX_BYTES])).build());
     assertThatIllegalArgumentException().isThrownBy(() -> PackedFiles.unpack(ByteString.copyFromUtf8("plain")));
   }
 
@@ -62,12 +62,14 @@ class PackedFilesTest {
   }
 
   @Test
-  void aLongPathGetsANameThatManagersTake() {
-    String name = SentName.of("shop", "deep/".repeat(30) + "my nginx.conf", false);
+  void longPathGetsValidName() {
+    String name = UploadedFileName.of("shop", "deep/".repeat(30) + "my nginx.conf", false);
 
     assertThat(name).hasSize(64).matches("shop_mount\\.[\\w-]+my-nginx\\.conf\\.[0-9a-f]{8}");
-    assertThat(SentName.isOf(Annotations.newBuilder().setName(name).putLabels(Stack.LABEL, "shop").build())).isTrue();
-    assertThat(SentName.isOf(Annotations.newBuilder().setName("shop_mount.conf").putLabels(Stack.LABEL, "shop").build()))
+    assertThat(UploadedFileName.isUploadedFile(Annotations.newBuilder().setName(name).putLabels(Stack.LABEL, "shop").build()))
+        .isTrue();
+    assertThat(UploadedFileName.isUploadedFile(Annotations.newBuilder().setName("shop_mount.conf").putLabels(Stack.LABEL, "shop")
+        .build()))
         .isFalse();
   }
 }

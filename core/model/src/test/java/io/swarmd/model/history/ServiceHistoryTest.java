@@ -34,7 +34,7 @@ class ServiceHistoryTest {
   }
 
   @Test
-  void eachChangeOfWhatRunsIsAVersionWithItsTimeAndOutcome() {
+  void specChangeCreatesVersionWithTimeAndOutcome() {
     change(image("web:2"));
     ends(UpdateState.COMPLETED, "update completed");
     change(image("web:3"));
@@ -50,7 +50,7 @@ class ServiceHistoryTest {
   }
 
   @Test
-  void scalingForcingAndStoppingMakeNoVersionAndWriteNothing() {
+  void scalingForcingAndStoppingCreateNoVersion() {
     ServiceSpec.Builder more = image("web:1").toBuilder();
     more.getReplicatedBuilder().setReplicas(9);
     more.getTaskBuilder().setForceUpdate(4);
@@ -79,7 +79,7 @@ class ServiceHistoryTest {
   }
 
   @Test
-  void aVersionThatManagersTookBackSaysWhy() {
+  void automaticRollbackRecordsReason() {
     change(image("web:2"));
     Service back = service.toBuilder().setSpec(service.getPreviousSpec()).clearPreviousSpec()
         .setUpdateStatus(status(UpdateState.ROLLBACK_STARTED, "update rolled back due to failure")).build();
@@ -91,7 +91,7 @@ class ServiceHistoryTest {
   }
 
   @Test
-  void servicesFromBeforeBeginWithThePreviousSpec() {
+  void legacyServicesStartWithPreviousSpec() {
     service = service.toBuilder().setPreviousSpec(image("web:0")).build();
 
     assertThat(images()).containsExactly("1 web:0", "2 web:1");
@@ -100,26 +100,26 @@ class ServiceHistoryTest {
   }
 
   @Test
-  void theOldestGoFirstAndNumbersGoOn() {
+  void evictsOldestAndContinuesNumbering() {
     for (int number = 2; number <= 20; number++) {
       change(image("web:" + number));
     }
-    assertThat(images()).hasSize(ServiceHistory.MOST + 1).startsWith("10 web:10").endsWith("20 web:20");
+    assertThat(images()).hasSize(ServiceHistory.MAX_VERSIONS + 1).startsWith("10 web:10").endsWith("20 web:20");
   }
 
   @Test
-  void largeSpecsAreFewer() {
+  void keepsFewerLargeSpecs() {
     for (int number = 2; number <= 8; number++) {
       ServiceSpec.Builder large = image("web:" + number).toBuilder();
-      large.getTaskBuilder().getContainerBuilder().addEnv("A=" + "x".repeat(ServiceHistory.MOST_BYTES / 3));
+      large.getTaskBuilder().getContainerBuilder().addEnv("A=" + "x".repeat(ServiceHistory.MAX_BYTES / 3));
       change(large.build());
     }
     assertThat(images()).containsExactly("6 web:6", "7 web:7", "8 web:8");
-    assertThat(stored.orElseThrow().getSerializedSize()).isLessThan(ServiceHistory.MOST_BYTES + 200);
+    assertThat(stored.orElseThrow().getSerializedSize()).isLessThan(ServiceHistory.MAX_BYTES + 200);
   }
 
   @Test
-  void credentialsAreNotKeptAndStayOnTheWayBack() {
+  void credentialsAreNotStoredAndSurviveRollback() {
     ServiceSpec.Builder first = image("web:1").toBuilder();
     first.getTaskBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistryAuth("old-password");
     service = service.toBuilder().setSpec(first).build();
@@ -130,7 +130,7 @@ class ServiceHistoryTest {
     change(second.build());
 
     assertThat(stored.orElseThrow().toString()).contains("web:1").doesNotContain("password");
-    ServiceSpec back = ServiceHistory.back(service.getSpec(), ServiceHistory.of(service, stored).getFirst().getSpec());
+    ServiceSpec back = ServiceHistory.rollbackSpec(service.getSpec(), ServiceHistory.of(service, stored).getFirst().getSpec());
     second.getTaskBuilder().getContainerBuilder().setImage("web:1");
     assertThat(back).isEqualTo(second.build());
   }
@@ -146,7 +146,7 @@ class ServiceHistoryTest {
 
   /** Returns whether the resource was written. */
   private boolean change(ServiceSpec spec) {
-    Service after = SpecChange.asked(service, spec, Version.getDefaultInstance()).build();
+    Service after = SpecChange.requested(service, spec, Version.getDefaultInstance()).build();
     Optional<Resource> next = ServiceHistory.changed(service, after, stored, START.plusSeconds(++changes));
     stored = next.or(() -> stored);
     service = after;

@@ -27,7 +27,7 @@ class SpecDifferenceTest {
   }
 
   @Test
-  void fieldsHaveTheWordsOfDockersFlags() {
+  void fieldsAreNamedAfterDockerFlags() {
     after.getAnnotationsBuilder().putLabels("tier", "front");
     after.getTaskBuilder().getContainerBuilder().setImage("web:2").addEnv("VERSION=2").addEnv("URL=http://a/?b=c")
         .addArgs("sleep").addArgs("10").setDir("/srv").setInit(BoolValue.of(true))
@@ -50,7 +50,7 @@ class SpecDifferenceTest {
 
   /** The web UI shows summaries, and never environments and commands. */
   @Test
-  void summariesNameWhatMayBeSecretWithoutItsValue() {
+  void summariesOmitSensitiveValues() {
     before.getTaskBuilder().getContainerBuilder().setImage("web:1").addEnv("PASSWORD=abc").addEnv("OLD=1").addCommand("one");
     after.getTaskBuilder().getContainerBuilder().setImage("web:2").addEnv("PASSWORD=def").addCommand("two");
 

@@ -19,12 +19,12 @@ class ImageNameTest {
       "localhost:5000/team/app:2, localhost:5000, team/app, 2",
       "registry.example/a/b/c, registry.example, a/b/c, latest",
   })
-  void aShortNameStandsForAWholeOne(String text, String host, String path, String tag) {
+  void expandsShortName(String text, String host, String path, String tag) {
     assertThat(ImageName.of(text)).isEqualTo(new ImageName(host, path, tag, ""));
   }
 
   @Test
-  void aDigestStandsBesideATagOrAlone() {
+  void parsesDigestWithOrWithoutTag() {
     assertThat(ImageName.of("app:1@sha256:ab")).isEqualTo(new ImageName("docker.io", "library/app", "1", "sha256:ab"));
     assertThat(ImageName.of("app@sha256:ab")).isEqualTo(new ImageName("docker.io", "library/app", "", "sha256:ab"));
     assertThat(ImageName.of("app:1@sha256:ab").withoutDigest()).isEqualTo(ImageName.of("app:1"));

@@ -22,19 +22,20 @@ class UnversionedLabelsTest {
     return spec.build();
   }
 
-  private static ServiceSpec backAfter(String label) {
-    return SpecChange.back(SpecChange.asked(UPDATED, spec("web:2", Map.of(label, "1")), Version.getDefaultInstance()).build());
+  private static ServiceSpec rollbackAfter(String label) {
+    return SpecChange.rollbackSpec(SpecChange.requested(UPDATED, spec("web:2", Map.of(label, "1")), Version.getDefaultInstance())
+        .build());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"swarmd.stopped", "swarmd.scale.max", "swarmd.canary", "swarmd.canary.for", "swarmd.sticky"})
-  void aRollbackLeadsPastThemAndKeepsThem(String label) {
-    assertThat(backAfter(label)).isEqualTo(spec("web:1", Map.of(label, "1")));
+  void rollbackSkipsAndKeepsUnversionedLabels(String label) {
+    assertThat(rollbackAfter(label)).isEqualTo(spec("web:1", Map.of(label, "1")));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"team", "swarmd.rebalance", "swarmd.scaled", "swarmd.updates"})
-  void aRollbackTakesOtherLabelsBackAsDockerDoes(String label) {
-    assertThat(backAfter(label)).isEqualTo(UPDATED.getSpec());
+  void rollbackRevertsOtherLabelsLikeDocker(String label) {
+    assertThat(rollbackAfter(label)).isEqualTo(UPDATED.getSpec());
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class EngineCopyTest {
 
   @Test
-  void aCopyTellsOfItsNetwork() {
+  void copyDescribesItsNetwork() {
     Network.Builder network = Network.newBuilder().setId("n1");
     network.getSpecBuilder().setAttachable(true).getAnnotationsBuilder().setName("front").putLabels("of", "shop");
     network.getDriverStateBuilder().setName("overlay");

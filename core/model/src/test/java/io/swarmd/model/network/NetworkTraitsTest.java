@@ -24,7 +24,7 @@ class NetworkTraitsTest {
 
   @ParameterizedTest
   @CsvSource({"'encrypted','',true", "'encrypted',false,true", "'com.docker.network.driver.mtu',1400,false"})
-  void theOptionAloneAsksForEncryption(String option, String value, boolean encrypted) {
+  void optionAloneEnablesEncryption(String option, String value, boolean encrypted) {
     Network.Builder asked = Network.newBuilder();
     asked.getSpecBuilder().getDriverConfigBuilder().putOptions(option, value);
     assertThat(NetworkTraits.encrypted(asked.build())).isEqualTo(encrypted);

@@ -26,7 +26,7 @@ class SubnetUseTest {
       "10.0.1.4/31, 10.0.1.4/31, 10.0.1.4, 1, 1",
       "fd00::/64, fd00::/64, fd00::1, 2, 18446744073709551614",
       "fd00::/48, fd00::/48, fd00::1, 2, 18446744073709551615"})
-  void whatIsTakenAndWhatIsLeft(String subnet, String range, String held, String taken, String left) {
+  void countsUsedAndFreeAddresses(String subnet, String range, String held, String taken, String left) {
     Set<IpAddress> addresses =
         Stream.of(held.split(" ")).flatMap(text -> IpAddress.parse(text).stream()).collect(Collectors.toSet());
     SubnetUse use = SubnetUse.of(Subnet.parse(subnet).orElseThrow(), Subnet.parse(range).orElseThrow(), addresses);
@@ -37,7 +37,7 @@ class SubnetUseTest {
 
   /** The bytes of Go's netip.Prefix, within a message type that Docker Engines know. */
   @Test
-  void theFormIsThatOfEngines() throws Exception {
+  void matchesEngineEncoding() throws Exception {
     Any packed = SubnetUse.packed(List.of(new SubnetUse(Subnet.parse("10.0.1.0/24").orElseThrow(), 3, 253)));
     assertThat(packed.getTypeUrl()).isEqualTo("type.googleapis.com/docker.engine.netextra.Extra");
     assertThat(packed.unpack(Extra.class).getIpamStatus(0).getSubnet().toByteArray()).containsExactly(10, 0, 1, 0, 24);

@@ -20,7 +20,7 @@ class NetworkCarrierTest {
   }
 
   @Test
-  void labelsThatUsersGaveTheNodeDoNot() {
+  void ignoresUserLabels() {
     Node.Builder node = Node.newBuilder();
     node.getSpecBuilder().getAnnotationsBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker");
     assertThat(NetworkCarrier.of(node.build())).isEqualTo(NetworkCarrier.DOCKER_ENGINE);

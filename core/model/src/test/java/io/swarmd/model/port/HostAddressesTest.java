@@ -34,7 +34,7 @@ class HostAddressesTest {
   }
 
   @Test
-  void anAddressHoldsForAllPorts() {
+  void addressAppliesToAllPorts() {
     assertThat(of("127.0.0.1", WEB)).containsExactly("127.0.0.1");
     assertThat(of("127.0.0.1, ::1", NAMES)).containsExactlyInAnyOrder("127.0.0.1", "::1");
     assertThat(HostAddresses.of(ServiceSpec.getDefaultInstance().getAnnotations(), WEB)).isEmpty();
@@ -59,13 +59,13 @@ class HostAddressesTest {
       "::1:443:443|'label swarmd.host-ip: \"::1:443:443\" is one IPv6 address: write [::1]:443:443 for the port'",
       "127.0.0.1:80:80|'label swarmd.host-ip: the service does not publish the port of \"127.0.0.1:80:80\": write one of "
           + "8080:80/tcp, 443:443/tcp, 53:53/udp after the address'"})
-  void aFaultSaysWhatToWrite(String label, String fault) {
+  void errorSuggestsSyntax(String label, String fault) {
     assertThat(HostAddresses.validate(service(label))).contains(fault);
   }
 
   @ParameterizedTest
   @CsvSource({"8080:80", "127.0.0.1:80", "127.0.0.1:8080:80/http", "::1:8080:80x", "127.0.0.1:8080-8081:80-81"})
-  void whatIsNoAddressIsRefused(String label) {
+  void rejectsInvalidAddress(String label) {
     assertThat(HostAddresses.validate(service(label))).isPresent();
   }
 }

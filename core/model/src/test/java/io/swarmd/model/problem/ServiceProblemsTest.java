@@ -24,7 +24,7 @@ class ServiceProblemsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"waits for the backup of volume media", "waits for the restore of volume media"})
-  void taskThatWaitsForItsVolumeNeedsNoLookAndHidesNoOther(String held) {
+  void taskWaitingForVolumeIsNoProblemAndHidesNone(String held) {
     assertThat(withWaitingTasks(held)).isEmpty();
     assertThat(withWaitingTasks(held, "no suitable node")).contains("1 task pending: no suitable node");
   }

@@ -76,7 +76,7 @@ class NodeRankingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "true", "a b", "zone=", "zone!=east", "node.role==manager", "node.labels.", "a,b"})
-  void whatNamesNoLabelAvoidsNothing(String avoid) {
+  void invalidLabelAvoidsNothing(String avoid) {
     assertThat(NodeRanking.Avoided.parse(avoid)).isEmpty();
     assertThat(ranking(Map.of("swarmd.avoid", avoid)).levels()).isEqualTo(ranking(Map.of()).levels());
   }

@@ -75,12 +75,12 @@ class RolloutPolicyTest {
       update=blue-green;canary=1                 | swarmd.canary: a service has either canaries or
       canary=1;schedule=@daily                   | swarmd.canary: jobs and services with a schedule have no updates
       """)
-  void refusesLabelsWithTheReason(String labels, String reason) {
+  void rejectsLabelsWithReason(String labels, String reason) {
     assertThat(RolloutPolicy.validate(spec(labels).build()).orElseThrow()).startsWith("label " + reason);
   }
 
   @Test
-  void refusesServicesThatCannotHaveASecondSet() {
+  void rejectsServicesThatCannotHaveASecondSet() {
     ServiceSpec.Builder global = spec("update=blue-green");
     global.getGlobalBuilder();
     ServiceSpec.Builder job = spec("update=blue-green");

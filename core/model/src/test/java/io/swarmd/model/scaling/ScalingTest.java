@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ScalingTest {
 
-  private static final String USUAL = ".cpu=70 .min=2 .max=20";
+  private static final String DEFAULT_LABELS = ".cpu=70 .min=2 .max=20";
   private static final ScalingTarget CPU = new ScalingTarget(ScalingTarget.Kind.CPU, 70);
   private static final ScalingTarget MEMORY = new ScalingTarget(ScalingTarget.Kind.MEMORY, 50);
   private static final Scaling SCALING = new Scaling(List.of(CPU), 1, 100, false);
@@ -51,14 +51,14 @@ class ScalingTest {
       swarmd.scale=true        | swarmd.scale: there is no such label
       .cpu=70 .max=5 swarmd.schedule=@daily | swarmd.scale.cpu: a scheduled service cannot be autoscaled
       """)
-  void wrongLabelsAreRefusedWithTheReason(String labels, String fault) {
+  void rejectsInvalidLabelsWithReason(String labels, String fault) {
     assertThat(Scaling.validate(spec(labels, 1).build()).orElseThrow()).startsWith("label " + fault);
     assertThat(Scaling.of(spec(labels, 1).build())).isEmpty();
   }
 
   @Test
-  void onlyReplicatedServicesWithAnAimBelowTheirLimitAreScaled() {
-    ServiceSpec.Builder global = spec(USUAL, 1);
+  void scalesOnlyReplicatedServicesWithTargetBelowLimit() {
+    ServiceSpec.Builder global = spec(DEFAULT_LABELS, 1);
     global.getGlobalBuilder();
     assertThat(Scaling.validate(global.build()).orElseThrow()).contains("only replicated services");
 
@@ -71,13 +71,13 @@ class ScalingTest {
   }
 
   @Test
-  void theHelpersLabelsCountAndAreNeverRefused() {
+  void helperLabelsApplyAndAreNeverRejected() {
     String helper = "swarm.autoscaler=true swarm.autoscaler.minimum=3";
     assertThat(Scaling.of(spec(helper + " swarm.autoscaler.maximum=8", 1).build()))
         .contains(new Scaling(List.of(CPU), 3, 8, true));
-    assertThat(Scaling.of(spec(helper + " " + USUAL, 1).build())).contains(new Scaling(List.of(CPU), 2, 20, false));
+    assertThat(Scaling.of(spec(helper + " " + DEFAULT_LABELS, 1).build())).contains(new Scaling(List.of(CPU), 2, 20, false));
     assertThat(Scaling.validate(spec(helper, 1).build())).isEmpty();
-    assertThat(Scaling.unreadable(spec(helper, 1).build()).orElseThrow()).contains("no label swarm.autoscaler.maximum");
+    assertThat(Scaling.parseError(spec(helper, 1).build()).orElseThrow()).contains("no label swarm.autoscaler.maximum");
     assertThat(Scaling.isSet(spec("swarm.autoscaler=false", 1).getAnnotations())).isFalse();
   }
 
@@ -115,7 +115,7 @@ class ScalingTest {
   }
 
   @Test
-  void ofTwoAimsTheLargerAnswerWins() {
+  void largerRecommendationOfTwoTargetsWins() {
     Decision decision = ScalingRule.decide(SCALING, 4, List.of(new Load(CPU, 40, 4, 0), new Load(MEMORY, 300, 4, 0)), false,
         Memory.NONE, NOON);
     assertThat(decision.count()).isEqualTo(6);
@@ -124,7 +124,7 @@ class ScalingTest {
   }
 
   private static Service deployedWith3(long present) {
-    ServiceSpec file = spec(USUAL, 3).build();
+    ServiceSpec file = spec(DEFAULT_LABELS, 3).build();
     return RequestedReplicas.first(file, CountSource.COUNT_OF_FILE).applyTo(Service.newBuilder().setSpec(file))
         .setSpec(RequestedReplicas.withCount(file, present)).build();
   }
@@ -148,7 +148,7 @@ class ScalingTest {
       0 | COUNT_OF_FILE   |  3 |  3 |
       """)
   void deploysDoNotFightWithScaling(long present, CountSource source, long sent, long count, String warning) {
-    RequestedReplicas asked = RequestedReplicas.of(deployedWith3(present), spec(USUAL, sent).build(), source, NOON);
+    RequestedReplicas asked = RequestedReplicas.of(deployedWith3(present), spec(DEFAULT_LABELS, sent).build(), source, NOON);
     assertThat(asked.count()).isEqualTo(count);
     assertThat(asked.warning()).isEqualTo(warning == null ? "" : "service web " + warning);
   }
@@ -166,8 +166,8 @@ class ScalingTest {
   }
 
   @Test
-  void aRollbackKeepsThePresentCount() {
+  void rollbackKeepsCurrentCount() {
     Service service = deployedWith3(8).toBuilder().setPreviousSpec(spec("old=true", 3)).build();
-    assertThat(SpecChange.back(service)).isEqualTo(spec(USUAL + " old=true", 8).build());
+    assertThat(SpecChange.rollbackSpec(service)).isEqualTo(spec(DEFAULT_LABELS + " old=true", 8).build());
   }
 }

@@ -80,7 +80,7 @@ class CronTest {
       @every 0s     | '0s' is not a duration: write one such as 90s, 10m or 1h30m
       TZ=Moon 0 3 * * * | 'Moon' is not a time zone: write one such as Europe/Berlin or UTC
       """)
-  void refusesWithTheReason(String expression, String reason) {
+  void rejectsWithReason(String expression, String reason) {
     assertThatThrownBy(() -> Cron.parse(expression, ZoneOffset.UTC)).isInstanceOf(InvalidScheduleException.class)
         .hasMessage(reason);
   }

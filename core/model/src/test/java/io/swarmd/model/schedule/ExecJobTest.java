@@ -36,7 +36,7 @@ class ExecJobTest {
   }
 
   @Test
-  void labelsOfTheServiceCountAfterThoseOfTheContainer() {
+  void containerLabelsOverrideServiceLabels() {
     ServiceSpec.Builder spec = spec("User", "www", "tty", "1", "environment", "[\"A=1\", \"B=2 3\"]");
     spec.getAnnotationsBuilder().putLabels("ofelia.job-exec.tidy.command", "other")
         .putLabels("ofelia.job-exec.tidy.workdir", "/srv").putLabels("ofelia.job-exec.tidy.no-overlap", "true");

@@ -22,14 +22,14 @@ class HelperLabelsTest {
   }
 
   @Test
-  void aScheduleHasOneZoneAndALongestLength() {
+  void scheduleHasOneZoneAndMaxLength() {
     assertThat(Schedule.warning(labels("1", "TZ=UTC TZ=UTC @daily")).orElseThrow()).endsWith("more than one time zone");
     assertThat(Schedule.warning(labels("1", "TZ=UTC ".repeat(15_000) + "@daily")).orElseThrow())
         .endsWith("longer than 1000 characters");
   }
 
   @Test
-  void theZoneLabelCountsForThemToo() {
+  void zoneLabelAlsoApplies() {
     Annotations tokyo = labels("true", "0 3 * * *").toBuilder().putLabels(Schedule.ZONE, "Asia/Tokyo").build();
     Instant noon = Instant.parse("2026-03-01T12:00:00Z");
 

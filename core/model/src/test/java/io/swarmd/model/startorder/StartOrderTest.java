@@ -61,12 +61,12 @@ class StartOrderTest {
   }
 
   @Test
-  void aCircleIsFoundFromTheServiceThatClosesIt() {
+  void detectsCycleFromClosingService() {
     Map<String, Annotations> services = Map.of("b", service("b", "x,c"), "c", service("c", "A"), "x", service("x", "c"),
         "loop", service("loop", "end"), "end", service("end", "loop"));
-    assertThat(StartOrder.circle(service("a", "b"), name -> Optional.ofNullable(services.get(name))))
+    assertThat(StartOrder.findCycle(service("a", "b"), name -> Optional.ofNullable(services.get(name))))
         .contains(List.of("a", "b", "x", "c", "A"));
-    assertThat(StartOrder.circle(service("a", "loop,gone"), name -> Optional.ofNullable(services.get(name)))).isEmpty();
-    assertThat(StartOrder.circle(service("a", "a"), name -> Optional.empty())).contains(List.of("a", "a"));
+    assertThat(StartOrder.findCycle(service("a", "loop,gone"), name -> Optional.ofNullable(services.get(name)))).isEmpty();
+    assertThat(StartOrder.findCycle(service("a", "a"), name -> Optional.empty())).contains(List.of("a", "a"));
   }
 }

@@ -41,7 +41,7 @@ class StickyTest {
   }
 
   @Test
-  void refusesWhatHasNoLastingSlotsOrTwoWriters() {
+  void rejectsTransientSlotsAndTwoWriters() {
     assertThat(validate("true", ServiceSpec.Builder::getReplicatedJobBuilder)).contains("no persistent slots");
     assertThat(validate("true", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.schedule", "@daily")))
         .contains("schedule");
@@ -78,7 +78,7 @@ class StickyTest {
   }
 
   @Test
-  void rollbackToRefusedSpecNeitherMovesNorStartsFirst() {
+  void rollbackToRejectedSpecNeitherMovesNorStartsFirst() {
     ServiceSpec spec = spec("move", old -> {
       volume(old, "data");
       old.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST);
@@ -88,7 +88,7 @@ class StickyTest {
   }
 
   @Test
-  void aNodeWithContainersCopiesOnlyIfItSaysSo() {
+  void containerNodeCopiesOnlyIfItReportsSupport() {
     Node.Builder node = Node.newBuilder();
     assertThat(Sticky.copies(node.build())).isFalse();
     node.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "docker");

@@ -25,7 +25,7 @@ class ShownTaskTest {
   }
 
   @Test
-  void aTaskThatIsBeingStoppedSaysForHowLongItMayTakeItsTime() {
+  void stoppingTaskShowsRemainingGracePeriod() {
     Task stopping = task(TaskState.RUNNING, TaskState.SHUTDOWN).build();
     assertThat(ShownTask.error(stopping, UP, NOON.plusMillis(1))).isEqualTo("stopping, killed in 30 s");
     assertThat(ShownTask.error(stopping, UP, NOON.plusSeconds(29))).isEqualTo("stopping, killed in 2 s");
@@ -44,7 +44,7 @@ class ShownTaskTest {
   }
 
   @Test
-  void whereAnImageComesFromIsShownWhileItComes() {
+  void showsImageSourceDuringTransfer() {
     Task.Builder task = Task.newBuilder().setDesiredState(TaskState.RUNNING);
     task.getStatusBuilder().setState(TaskState.PREPARING).setMessage("preparing");
     assertThat(ShownTask.error(task.build(), UP, Instant.EPOCH)).isEmpty();
@@ -57,7 +57,7 @@ class ShownTaskTest {
   }
 
   @Test
-  void nobodyKnowsWhatATaskDoesOnANodeThatIsDown() {
+  void taskStateIsUnknownOnDownNode() {
     Task stopping = task(TaskState.RUNNING, TaskState.SHUTDOWN).build();
     assertThat(ShownTask.error(stopping, DOWN, NOON)).isEqualTo("its node is down");
     assertThat(ShownTask.error(stopping, DOWN, NOON.plusSeconds(95))).isEqualTo("its node is down");

@@ -15,7 +15,7 @@ class PastedTextTest {
   @ValueSource(strings = {ADDRESS, ADDRESS + "\r", " \t" + ADDRESS + "\r\n", "\"" + ADDRESS + "\"", "' " + ADDRESS + " '",
       "\u201c" + ADDRESS + "\u201d", "\ufeff" + ADDRESS + "\u00a0\u200b", "\u001b[200~" + ADDRESS + "\u001b[201~",
       "\"" + ADDRESS})
-  void whatStandsAroundDoesNotCount(String pasted) {
+  void trimsSurroundingCharacters(String pasted) {
     assertThat(PastedText.trimmed(pasted)).isEqualTo(ADDRESS);
   }
 
@@ -27,7 +27,7 @@ class PastedTextTest {
   }
 
   @Test
-  void whatStandsInsideAValueStays() {
+  void keepsInnerCharacters() {
     assertThat(PastedText.trimmed("\"protocol=cfssl\",\"url=https://ca/a,b\""))
         .isEqualTo("\"protocol=cfssl\",\"url=https://ca/a,b\"");
     assertThat(PastedText.trimmed("two words")).isEqualTo("two words");
@@ -35,7 +35,7 @@ class PastedTextTest {
   }
 
   @Test
-  void messagesShowWhatATerminalWouldObey() {
+  void messagesEscapeControlCharacters() {
     assertThat(VisibleText.value("a\r\nb\t\u001b[31mé\u200b😀")).isEqualTo("a\\r\\nb\\t\\u001b[31mé\\u200b😀");
     assertThat(VisibleText.message("one\n\ttwo\r")).isEqualTo("one\n\ttwo\\r");
     assertThat(VisibleText.value("\udb40\udc41")).as("as JSON writes it").isEqualTo("\\udb40\\udc41");

@@ -32,7 +32,7 @@ class SavedTextTest {
   }
 
   @Test
-  void whatIsNoTextIsRefusedWithItsLine() {
+  void rejectsInvalidTextWithLineNumber() {
     assertThatThrownBy(() -> SavedText.of(TEXT.getBytes(Charset.forName("windows-1252"))))
         .hasMessage("is not text in UTF-8 (line 2): save it as UTF-8");
     assertThatThrownBy(() -> SavedText.of("a\nb\nc\0d\n".getBytes(StandardCharsets.UTF_8)))

@@ -10,7 +10,7 @@ class DriverNameTest {
   @ParameterizedTest
   @CsvSource({"folders, folders:latest, true", "folders:latest, folders:latest, true", "team/folders, team/folders, true",
       "folders:1.2, folders, false", "folders, other, false"})
-  void latestIsLeftOutOrNot(String one, String other, boolean same) {
+  void latestTagIsOptional(String one, String other, boolean same) {
     assertThat(DriverName.isSame(one, other)).isEqualTo(same);
     assertThat(DriverName.isSame(other, one)).isEqualTo(same);
   }

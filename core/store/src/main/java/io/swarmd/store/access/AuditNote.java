@@ -38,7 +38,7 @@ public record AuditNote(AuditEvent event, Instant at) {
    * Returns the closure with its author. The note is written if the closure changes something, and there is a policy before or
    * after it. Give the result to the store itself, not to a transaction that wraps the store's.
    */
-  public static <R> Function<Transaction, R> signed(Function<Transaction, R> closure, Supplier<AuditEvent> author) {
+  public static <R> Function<Transaction, R> withAuthor(Function<Transaction, R> closure, Supplier<AuditEvent> author) {
     return tx -> {
       boolean wasOn = isOn(tx);
       R result = closure.apply(tx);
@@ -58,14 +58,14 @@ public record AuditNote(AuditEvent event, Instant at) {
   }
 
   /** Whether the change creates or deletes a note. Users do not see such changes. */
-  public static boolean isPart(Change<?> change) {
+  public static boolean isNoteChange(Change<?> change) {
     return change.table() == Table.EXTENSION && change.id().equals(ID);
   }
 
   /** The note of a transaction, if it has one. */
   public static Optional<AuditNote> of(ChangeSet transaction) {
     Change<?> last = transaction.changes().getLast();
-    if (!isPart(last)) {
+    if (!isNoteChange(last)) {
       return Optional.empty();
     }
     Extension note = (Extension) last.object();

@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 /** Limits a team's use of manager memory and of the address pool (docs/reference/teams/quotas.md, 7.4). Pure. */
 public final class TeamHoldings {
 
-  private static final long USUAL_BYTES = 64L << 20;
-  private static final long USUAL_ADDRESSES = 1 << 18;
+  private static final long DEFAULT_BYTES = 64L << 20;
+  private static final long DEFAULT_ADDRESSES = 1 << 18;
   /** Even a small object costs memory in indexes. */
-  private static final int LEAST_BYTES = 1024;
-  private static final int USUAL_PREFIX = 24;
-  private static final String USUAL_POOL = "10.0.0.0/8";
+  private static final int MIN_OBJECT_BYTES = 1024;
+  private static final int DEFAULT_PREFIX = 24;
+  private static final String DEFAULT_POOL = "10.0.0.0/8";
 
   private TeamHoldings() {}
 
@@ -37,14 +37,14 @@ public final class TeamHoldings {
    * @param old an empty object if it is new
    * @param view the whole store before the write
    */
-  public static Optional<String> refusal(Policy policy, Team team, Message old, Message object, StoreView view) {
+  public static Optional<String> rejection(Policy policy, Team team, Message old, Message object, StoreView view) {
     String start = "team " + team.getName() + " may not have more than ";
     if (object instanceof Network network && !((Network) old).hasSpec()) {
       Cluster cluster = view.all(Table.CLUSTER).stream().findFirst().orElse(Cluster.getDefaultInstance());
-      long most = team.getQuota().getAddresses() > 0 ? team.getQuota().getAddresses() : usualAddresses(policy, cluster);
+      long limit = team.getQuota().getAddresses() > 0 ? team.getQuota().getAddresses() : defaultAddresses(policy, cluster);
       long held = view.all(Table.NETWORK).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations()))
           .mapToLong(each -> addresses(each, cluster)).sum();
-      return held + addresses(network, cluster) <= most ? Optional.empty() : Optional.of(start + most + " addresses in its "
+      return held + addresses(network, cluster) <= limit ? Optional.empty() : Optional.of(start + limit + " addresses in its "
           + "networks, and would have " + (held + addresses(network, cluster))
           + ": remove a network, choose a smaller subnet, or have quota.addresses raised");
     }
@@ -52,14 +52,14 @@ public final class TeamHoldings {
     if (more <= 0) {
       return Optional.empty();
     }
-    long most = team.getQuota().getStoreBytes() > 0 ? team.getQuota().getStoreBytes() : USUAL_BYTES;
+    long limit = team.getQuota().getStoreBytes() > 0 ? team.getQuota().getStoreBytes() : DEFAULT_BYTES;
     long held = Stream.of(
             view.all(Table.SERVICE).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
             view.all(Table.CONFIG).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
             view.all(Table.SECRET).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
             view.all(Table.VOLUME).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())))
         .flatMap(objects -> objects).mapToLong(TeamHoldings::bytes).sum();
-    return held + more <= most ? Optional.empty() : Optional.of(start + Amounts.bytes(most)
+    return held + more <= limit ? Optional.empty() : Optional.of(start + Amounts.bytes(limit)
         + " of services, configs and secrets, and would have " + Amounts.bytes(held + more)
         + ": remove some, or have quota.store raised");
   }
@@ -76,18 +76,18 @@ public final class TeamHoldings {
       case Volume volume -> volume.getSpec().getSerializedSize();
       default -> 0;
     };
-    return size == 0 ? 0 : Math.max(size, LEAST_BYTES);
+    return size == 0 ? 0 : Math.max(size, MIN_OBJECT_BYTES);
   }
 
   /** A small pool must suffice for the other teams, too. */
-  private static long usualAddresses(Policy policy, Cluster cluster) {
-    List<String> pools = cluster.getDefaultAddressPoolCount() > 0 ? cluster.getDefaultAddressPoolList() : List.of(USUAL_POOL);
-    return policy.message().getTeamsCount() > 1 ? Math.min(USUAL_ADDRESSES, size(pools.stream()) / 2) : USUAL_ADDRESSES;
+  private static long defaultAddresses(Policy policy, Cluster cluster) {
+    List<String> pools = cluster.getDefaultAddressPoolCount() > 0 ? cluster.getDefaultAddressPoolList() : List.of(DEFAULT_POOL);
+    return policy.message().getTeamsCount() > 1 ? Math.min(DEFAULT_ADDRESSES, size(pools.stream()) / 2) : DEFAULT_ADDRESSES;
   }
 
   /** A network counts as at least the size of an automatic subnet. */
   private static long addresses(Network network, Cluster cluster) {
-    long usual = 1L << (Integer.SIZE - (cluster.getSubnetSize() > 0 ? cluster.getSubnetSize() : USUAL_PREFIX));
+    long usual = 1L << (Integer.SIZE - (cluster.getSubnetSize() > 0 ? cluster.getSubnetSize() : DEFAULT_PREFIX));
     return Math.max(usual, size(network.getSpec().getIpam().getConfigsList().stream().map(IPAMConfig::getSubnet)));
   }
 

@@ -64,18 +64,19 @@ public final class Teams {
    * Why the task's team may not run commands in it. An admin may have given the task more than the team may have, such as a mount
    * of the machine. Empty for a task of no team.
    */
-  public static Optional<String> refusalInside(Task task, StoreView view) {
-    return of(task, view).flatMap(team -> refusalWithoutQuota(team,
+  public static Optional<String> execRejection(Task task, StoreView view) {
+    return of(task, view).flatMap(team -> rejectionIgnoringQuota(team,
         ServiceSpec.newBuilder().setTask(task.getSpec()).setAnnotations(task.getServiceAnnotations()).build(), view));
   }
 
   /** Whether a member could have written the spec of the service, whatever the quota. */
-  public static boolean mayBeOfMember(Service service, StoreView view) {
-    return of(service, view).filter(team -> refusalWithoutQuota(team, service.getSpec(), view).isEmpty()).isPresent();
+  public static boolean isAllowedForMember(Service service, StoreView view) {
+    return of(service, view).filter(team -> rejectionIgnoringQuota(team, service.getSpec(), view).isEmpty()).isPresent();
   }
 
-  private static Optional<String> refusalWithoutQuota(Team team, ServiceSpec spec, StoreView view) {
-    return MemberRules.refusal(policy(view).orElseThrow(), team.toBuilder().clearQuota().build(), spec, new StoredObjects(view));
+  private static Optional<String> rejectionIgnoringQuota(Team team, ServiceSpec spec, StoreView view) {
+    return MemberRules.rejection(policy(view).orElseThrow(), team.toBuilder().clearQuota().build(), spec,
+        new StoredObjects(view));
   }
 
   /** The constraints that the service's team adds to its own. */
@@ -84,7 +85,7 @@ public final class Teams {
   }
 
   /** Each team's quota usage, by name in policy order. Reads all tasks, unless there is no policy. */
-  public static Map<String, QuotaUse> uses(StoreView view) {
+  public static Map<String, QuotaUse> usageByTeam(StoreView view) {
     Map<String, QuotaUse> uses = new LinkedHashMap<>();
     policy(view).ifPresent(policy -> {
       policy.message().getTeamsList().forEach(team -> uses.put(team.getName(), QuotaUse.NONE));

@@ -23,7 +23,7 @@ public record InterestCheck(String loop, Interest interest) {
 
   /** The view as the loop may see it. */
   public StoreView checked(StoreView view) {
-    return ON ? new NamedKinds(view) : view;
+    return ON ? new DeclaredKinds(view) : view;
   }
 
   public ChangeSet checked(ChangeSet changes) {
@@ -40,16 +40,16 @@ public record InterestCheck(String loop, Interest interest) {
 
   private void check(Unit.Write write) {
     switch (write) {
-      case Unit.Create<?> create -> named(create.table());
-      case Unit.Update<?> update -> named(update.table());
-      case Unit.Edit<?> edit -> named(edit.table());
-      case Unit.Delete<?> delete -> named(delete.table());
-      case Unit.Expect<?> expect -> named(expect.table());
+      case Unit.Create<?> create -> requireDeclared(create.table());
+      case Unit.Update<?> update -> requireDeclared(update.table());
+      case Unit.Edit<?> edit -> requireDeclared(edit.table());
+      case Unit.Delete<?> delete -> requireDeclared(delete.table());
+      case Unit.Expect<?> expect -> requireDeclared(expect.table());
       case Unit.Require require -> { /* checked by the store, on the head */ }
     }
   }
 
-  private <T extends Message> Table<T> named(Table<T> table) {
+  private <T extends Message> Table<T> requireDeclared(Table<T> table) {
     if (!interest.covers(table)) {
       throw new AssertionError("control loop " + loop + " accesses a " + table
           + " without declaring it: its interest() must list the kinds that wake it and those it looks up");
@@ -58,11 +58,11 @@ public record InterestCheck(String loop, Interest interest) {
   }
 
   /** Exposes only the declared kinds. */
-  private final class NamedKinds implements StoreView {
+  private final class DeclaredKinds implements StoreView {
 
     private final StoreView view;
 
-    NamedKinds(StoreView view) {
+    DeclaredKinds(StoreView view) {
       this.view = view;
     }
 
@@ -73,33 +73,33 @@ public record InterestCheck(String loop, Interest interest) {
 
     @Override
     public <T extends Message> Optional<T> get(Table<T> table, String id) {
-      return view.get(named(table), id);
+      return view.get(requireDeclared(table), id);
     }
 
     @Override
     public <T extends Message> Collection<T> all(Table<T> table) {
-      return view.all(named(table));
+      return view.all(requireDeclared(table));
     }
 
     @Override
     public <T extends Message> Collection<T> find(Index<T> index, String key) {
-      named(index.table());
+      requireDeclared(index.table());
       return view.find(index, key);
     }
 
     @Override
     public <T extends Message> Collection<T> byName(Table<T> table, String name) {
-      return view.byName(named(table), name);
+      return view.byName(requireDeclared(table), name);
     }
 
     @Override
     public <T extends Message> Collection<T> byNamePrefix(Table<T> table, String prefix) {
-      return view.byNamePrefix(named(table), prefix);
+      return view.byNamePrefix(requireDeclared(table), prefix);
     }
 
     @Override
     public <T extends Message> Collection<T> byIdPrefix(Table<T> table, String prefix) {
-      return view.byIdPrefix(named(table), prefix);
+      return view.byIdPrefix(requireDeclared(table), prefix);
     }
   }
 }

@@ -19,7 +19,7 @@ public final class ObjectFailures {
   public static final Duration RETRY = Duration.ofMinutes(1);
 
   private static final Logger log = LoggerFactory.getLogger(ObjectFailures.class);
-  private static final Duration REMEMBERED = Duration.ofMinutes(10);
+  private static final Duration FAILURE_WINDOW = Duration.ofMinutes(10);
 
   private final Map<Object, Instant> logged = new HashMap<>();
   private Instant lastFailure = Instant.MIN;
@@ -49,7 +49,7 @@ public final class ObjectFailures {
   }
 
   private boolean isFirstFailure(Instant now) {
-    boolean isFirst = lastFailure.isBefore(now.minus(REMEMBERED));
+    boolean isFirst = lastFailure.isBefore(now.minus(FAILURE_WINDOW));
     lastFailure = now;
     return isFirst;
   }

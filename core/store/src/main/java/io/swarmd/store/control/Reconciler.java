@@ -51,10 +51,10 @@ public abstract class Reconciler<K> implements ControlLoop {
   }
 
   private <T extends Message> void created(Table<T> table, StoreView view, Instant now) {
-    view.all(table).forEach(object -> note(new Change.Created<>(table, object), view, now));
+    view.all(table).forEach(object -> handleChange(new Change.Created<>(table, object), view, now));
   }
 
-  private void note(Change<?> change, StoreView after, Instant now) {
+  private void handleChange(Change<?> change, StoreView after, Instant now) {
     failures.attempt(change.id(), now, () -> changed(change, after, now));
   }
 
@@ -96,14 +96,14 @@ public abstract class Reconciler<K> implements ControlLoop {
 
   @Override
   public final List<Unit> onCommit(ChangeSet committed, Instant now) {
-    committed.changes().forEach(change -> note(change, committed.after(), now));
-    return turn(committed.after(), now);
+    committed.changes().forEach(change -> handleChange(change, committed.after(), now));
+    return drainQueue(committed.after(), now);
   }
 
   @Override
   public final List<Unit> onTimer(StoreView snapshot, Instant now) {
     calls.deliver(now);
-    return turn(snapshot, now);
+    return drainQueue(snapshot, now);
   }
 
   @Override
@@ -112,11 +112,11 @@ public abstract class Reconciler<K> implements ControlLoop {
       log.warn("a change of {} was rejected: {}", unit.key(), refused.text());
     }
     work.settle(unit, outcome, now, key -> settled(key, outcome, now));
-    return turn(snapshot, now);
+    return drainQueue(snapshot, now);
   }
 
-  private List<Unit> turn(StoreView view, Instant now) {
-    return work.turn(now, key -> {
+  private List<Unit> drainQueue(StoreView view, Instant now) {
+    return work.drain(now, key -> {
       if (!failures.attempt(key, now, () -> reconcile(key, view, now))) {
         enqueueAt(key, now.plus(ObjectFailures.RETRY));
       }

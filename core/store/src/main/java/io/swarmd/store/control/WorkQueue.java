@@ -23,7 +23,7 @@ final class WorkQueue<K> {
   private static final int MAX_IN_FLIGHT = 4_000;
 
   /** No chain of keys that enqueue each other is as long as this. */
-  private static final int ENDLESS = 1_000;
+  private static final int MAX_ROUNDS = 1_000;
 
   /** How long a key waits after a unit of it was not written: twice as long each time, within bounds. */
   private enum Backoff {
@@ -32,12 +32,12 @@ final class WorkQueue<K> {
     /** The same unit would be rejected again until something else changes. */
     REFUSAL(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
-    private final Duration shortest;
-    private final Duration longest;
+    private final Duration minDelay;
+    private final Duration maxDelay;
 
-    Backoff(Duration shortest, Duration longest) {
-      this.shortest = shortest;
-      this.longest = longest;
+    Backoff(Duration minDelay, Duration maxDelay) {
+      this.minDelay = minDelay;
+      this.maxDelay = maxDelay;
     }
 
     static Optional<Backoff> after(Outcome outcome) {
@@ -50,7 +50,7 @@ final class WorkQueue<K> {
     }
 
     Duration next(Duration last) {
-      return Collections.max(List.of(shortest, Collections.min(List.of(last.multipliedBy(2), longest))));
+      return Collections.max(List.of(minDelay, Collections.min(List.of(last.multipliedBy(2), maxDelay))));
     }
   }
 
@@ -117,10 +117,10 @@ final class WorkQueue<K> {
   }
 
   /** Reconciles the keys that are due, in queue order, and returns the units that were written. */
-  List<Unit> turn(Instant now, Consumer<K> reconcile) {
+  List<Unit> drain(Instant now, Consumer<K> reconcile) {
     enqueueDue(now);
     for (int round = 0; !ready.isEmpty() && hasRoom(); round++) {
-      if (round == ENDLESS) {
+      if (round == MAX_ROUNDS) {
         throw new IllegalStateException("reconciling " + ready.getFirst() + " enqueues keys endlessly");
       }
       for (int left = ready.size(); left > 0 && hasRoom(); left--) {

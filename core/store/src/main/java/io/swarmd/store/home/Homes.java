@@ -33,7 +33,7 @@ public final class Homes {
 
   /** A replica that was added after the deploy gets a home if the first one has one. The scheduler stores it. */
   private static Optional<VolumeHome> ofAddedSlot(String name, Task task, Mount mount, StoreView view) {
-    return task.getSlot() < 2 || task.hasJobIteration() || !VolumeNames.isOfSlot(mount) || !VolumeNames.isValid(name)
+    return task.getSlot() < 2 || task.hasJobIteration() || !VolumeNames.isPerSlot(mount) || !VolumeNames.isValid(name)
         ? Optional.empty()
         : VolumeNames.mounted(mount, task.getServiceAnnotations(), 1).flatMap(first -> named(first, view))
             .map(_ -> VolumeHome.undecided(name));

@@ -67,7 +67,7 @@ public final class UpgradeGate {
       if (added.mayBeDropped(before, after) && !isOpen(view, added.since())) {
         allowed = added.unchanged(before, allowed);
       } else if (!isHarmlessInLog(added, table, before)) {
-        Need need = new Need(added.since(), added.use() + " for " + table + " " + nameOf(table, after));
+        Need need = new Need(added.since(), added.feature() + " for " + table + " " + nameOf(table, after));
         require(view, need);
         newest = newest.filter(other -> !other.release().isBefore(need.release())).or(() -> Optional.of(need));
       }
@@ -79,7 +79,7 @@ public final class UpgradeGate {
 
   /** Older managers read a new object whole, whatever fields it has. */
   private static <T extends Message> boolean isHarmlessInLog(NewField added, Table<T> table, T before) {
-    return added.meanwhile() == NewField.Meanwhile.DROP && table.id(before).isEmpty();
+    return added.action() == NewField.MixedVersionAction.DROP && table.id(before).isEmpty();
   }
 
   private static <T extends Message> String nameOf(Table<T> table, T object) {
@@ -95,14 +95,14 @@ public final class UpgradeGate {
   }
 
   private static void require(StoreView view, Need need) {
-    refusal(view, need).ifPresent(why -> {
+    rejection(view, need).ifPresent(why -> {
       throw new StoreException(StoreException.Reason.OLDER_MANAGERS, why);
     });
   }
 
   /** Why something cannot be used yet, with the managers to upgrade; empty if it can. */
-  public static Optional<String> refusal(StoreView view, Need need) {
-    return need.refusal(olderManagers(view, need.release()));
+  public static Optional<String> rejection(StoreView view, Need need) {
+    return need.rejection(olderManagers(view, need.release()));
   }
 
   /** Whether the release's features may be used. */
@@ -122,15 +122,15 @@ public final class UpgradeGate {
   }
 
   /** Why a swarmd of this release cannot become a manager; empty if it can. */
-  public static Optional<String> refusalAsManager(StoreView view, Release release) {
+  public static Optional<String> rejectionAsManager(StoreView view, Release release) {
     Need used = used(view);
-    return refusalUnderPolicy(view, release).or(() -> !release.isBefore(used.release()) ? Optional.empty()
+    return rejectionUnderPolicy(view, release).or(() -> !release.isBefore(used.release()) ? Optional.empty()
         : Optional.of("its swarmd is of an older release, and this swarm has used what managers know since release "
-            + used.release() + " (" + used.what() + "); upgrade it first"));
+            + used.release() + " (" + used.feature() + "); upgrade it first"));
   }
 
-  /** The part of {@link #refusalAsManager} that also holds for a node that is a manager already and was downgraded. */
-  public static Optional<String> refusalUnderPolicy(StoreView view, Release release) {
+  /** The part of {@link #rejectionAsManager} that also holds for a node that is a manager already and was downgraded. */
+  public static Optional<String> rejectionUnderPolicy(StoreView view, Release release) {
     return release.isBefore(Release.THIRD) && view.get(Table.RESOURCE, Policy.ID).isPresent()
         ? Optional.of("its swarmd is of an older release, which would not enforce the access policy; upgrade it first")
         : Optional.empty();
@@ -145,7 +145,7 @@ public final class UpgradeGate {
   /** Records that managers need this release from now on. */
   public static void record(Transaction transaction, Need need) {
     Records.delete(transaction, Table.EXTENSION, RECORD);
-    transaction.create(Table.EXTENSION, Extension.newBuilder().setId(RECORD).setDescription(need.what())
+    transaction.create(Table.EXTENSION, Extension.newBuilder().setId(RECORD).setDescription(need.feature())
         .setAnnotations(Annotations.newBuilder().putLabels(NUMBER, Integer.toString(need.release().number()))).build());
   }
 
@@ -163,7 +163,7 @@ public final class UpgradeGate {
     }
     // The third release writes new fields unprompted, and some of its objects are short-lived. The second writes its own in only
     // one case.
-    if (oldest.equals(Release.THIRD) || hasEndedOlderManagers(transaction)) {
+    if (oldest.equals(Release.THIRD) || hasFieldsFatalToOlderManagers(transaction)) {
       record(transaction, new Need(Release.THIRD, "managers of that release have led it"));
     } else if (used.isBefore(oldest)
         && transaction.all(Table.NODE).stream().anyMatch(node -> !node.getSwarmdBeside().isEmpty())) {
@@ -172,7 +172,7 @@ public final class UpgradeGate {
   }
 
   /** The third release has written these by updates. An older manager that is still listed must not stop what runs by now. */
-  private static boolean hasEndedOlderManagers(StoreView view) {
+  private static boolean hasFieldsFatalToOlderManagers(StoreView view) {
     return view.all(Table.NODE).stream().anyMatch(Node::hasTunnel) || view.all(Table.SERVICE).stream()
         .anyMatch(service -> service.hasScheduledRuns() || service.getScaling().hasLastChange());
   }

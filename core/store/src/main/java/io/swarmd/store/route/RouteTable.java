@@ -10,10 +10,10 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.network.NetworkTraits;
-import io.swarmd.model.route.Door;
-import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 public final class RouteTable {
 
   /** While several teams share the proxies. */
-  private static final int MOST_OF_TEAM = 250;
+  private static final int MAX_ROUTES_PER_TEAM = 250;
 
   /**
    * One route.
@@ -54,7 +54,7 @@ public final class RouteTable {
     public int port() {
       List<Integer> own = service.getSpec().getEndpoint().getPortsList().stream()
           .filter(port -> port.getProtocol() == PortConfig.Protocol.TCP).map(PortConfig::getTargetPort).distinct().toList();
-      return route.port() != 0 ? route.port() : own.size() == 1 ? own.getFirst() : Door.HTTP;
+      return route.port() != 0 ? route.port() : own.size() == 1 ? own.getFirst() : RouteProxy.HTTP;
     }
   }
 
@@ -74,7 +74,7 @@ public final class RouteTable {
             .thenComparing(service -> WireTime.instant(service.getMeta().getCreatedAt()))).toList();
     services.stream().filter(service -> labels(service).containsLabels(Route.LABEL)).forEach(this::addOwn);
     services.stream().filter(service -> settings.getTraefikLabels() && !labels(service).containsLabels(Route.LABEL))
-        .forEach(this::addTraefiks);
+        .forEach(this::addTraefikRoutes);
   }
 
   /** If two services claim one name, the older wins. */
@@ -88,7 +88,7 @@ public final class RouteTable {
   }
 
   public static DoorSettings settings(StoreView view) {
-    return DoorSecrets.settings(view.get(Table.SECRET, DoorSecrets.SETTINGS));
+    return ProxySecrets.settings(view.get(Table.SECRET, ProxySecrets.SETTINGS));
   }
 
   /** Whether the change may affect the table. Fast, and always false in a swarm without routes. */
@@ -96,7 +96,7 @@ public final class RouteTable {
     return switch (change.object()) {
       case Service service -> change.wasOrIs(Service.class, RouteTable::isRouted)
           && !(change instanceof Change.Updated<?> updated && ((Service) updated.old()).getSpec().equals(service.getSpec()));
-      case Secret secret -> DoorSecrets.is(secret) ? secret.getId().equals(DoorSecrets.SETTINGS) : hasRoutes(after);
+      case Secret secret -> ProxySecrets.is(secret) ? secret.getId().equals(ProxySecrets.SETTINGS) : hasRoutes(after);
       case Network _ -> hasRoutes(after);
       default -> Teams.changesPolicy(change) && hasRoutes(after);
     };
@@ -110,8 +110,8 @@ public final class RouteTable {
     return !view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).isEmpty();
   }
 
-  public static Optional<Service> door(StoreView view) {
-    return view.byName(Table.SERVICE, Door.NAME).stream().filter(service -> Door.is(labels(service))).findFirst();
+  public static Optional<Service> proxy(StoreView view) {
+    return view.byName(Table.SERVICE, RouteProxy.NAME).stream().filter(service -> RouteProxy.is(labels(service))).findFirst();
   }
 
   private static Annotations labels(Service service) {
@@ -123,7 +123,7 @@ public final class RouteTable {
   }
 
   /** Members may write any such label, so their hosts are checked here. */
-  private void addTraefiks(Service service) {
+  private void addTraefikRoutes(Service service) {
     try {
       TraefikLabels.routes(labels(service)).forEach(route -> add(route, service, Teams.of(service, view)
           .filter(team -> team.getHostsList().stream().noneMatch(allowed -> HostNames.includes(allowed, route.host())))
@@ -174,12 +174,12 @@ public final class RouteTable {
   }
 
   private Optional<String> limit(Optional<String> team) {
-    if (served >= Door.MOST_ROUTES) {
-      return Optional.of("a swarm may have " + Door.MOST_ROUTES + " routes: remove some, or use a wildcard");
+    if (served >= RouteProxy.MAX_ROUTES) {
+      return Optional.of("a swarm may have " + RouteProxy.MAX_ROUTES + " routes: remove some, or use a wildcard");
     }
-    return team.filter(name -> servedByTeam.getOrDefault(name, 0) >= MOST_OF_TEAM
+    return team.filter(name -> servedByTeam.getOrDefault(name, 0) >= MAX_ROUTES_PER_TEAM
             && Teams.policy(view).orElseThrow().message().getTeamsCount() > 1)
-        .map(name -> "team " + name + " may have " + MOST_OF_TEAM + " routes: remove some, or use a wildcard");
+        .map(name -> "team " + name + " may have " + MAX_ROUTES_PER_TEAM + " routes: remove some, or use a wildcard");
   }
 
   /** The first overlay network of the spec, or its first encrypted one. */

@@ -66,7 +66,7 @@ final class FeedSubscription implements Subscription {
     boolean waking = false;
     StoreView state = before;
     for (Feed.Published next : published) {
-      if (next.kinds().meet(kinds) && wakes(next.set())) {
+      if (next.kinds().intersects(kinds) && wakes(next.set())) {
         waking |= take(state, next.set());
       }
       state = next.set().after();
@@ -103,7 +103,7 @@ final class FeedSubscription implements Subscription {
 
   /** Queues past changes, whatever their size, as the history holds them anyway. Returns the same as {@link #offer}. */
   boolean replay(List<ChangeSet> past) {
-    past.stream().filter(set -> Kinds.in(set).meet(kinds) && wakes(set)).forEach(queue::add);
+    past.stream().filter(set -> Kinds.in(set).intersects(kinds) && wakes(set)).forEach(queue::add);
     return !queue.isEmpty() && schedule(start);
   }
 

@@ -33,17 +33,17 @@ record Kinds(int bits) {
     return (bits & bit(table)) != 0;
   }
 
-  boolean meet(Kinds others) {
+  boolean intersects(Kinds others) {
     return (bits & others.bits) != 0;
   }
 
-  boolean contain(Kinds others) {
+  boolean containsAll(Kinds others) {
     return (others.bits & ~bits) == 0;
   }
 
   /** The change set without changes of other kinds. */
   ChangeSet of(ChangeSet changes) {
-    return contain(in(changes)) ? changes : new ChangeSet(changes.version(),
+    return containsAll(in(changes)) ? changes : new ChangeSet(changes.version(),
         changes.changes().stream().filter(change -> has(change.table())).toList(), changes.after());
   }
 }

@@ -40,7 +40,7 @@ class ReconcilerTest {
   }
 
   /** How long the loop waits after each of several failures in a row. */
-  private List<Duration> pauses(Outcome outcome, int failures) {
+  private List<Duration> backoffs(Outcome outcome, int failures) {
     List<Duration> pauses = new ArrayList<>();
     for (int i = 0; i < failures; i++) {
       failNext(outcome);
@@ -51,7 +51,7 @@ class ReconcilerTest {
   }
 
   @Test
-  void aKeyWithUnitsInFlightComesAfterTheLastOutcome() {
+  void keyWithUnitsInFlightWaitsForLastOutcome() {
     loop.onLook = key -> {
       loop.writeFor(key);
       loop.writeFor(key);
@@ -67,7 +67,7 @@ class ReconcilerTest {
   }
 
   @Test
-  void aKeyNobodyAskedForDoesNotComeAgain() {
+  void keyIsNotReconciledAgainUnlessEnqueued() {
     loop.onLook = loop::writeFor;
     change("a");
     store.writeNext();
@@ -76,7 +76,7 @@ class ReconcilerTest {
   }
 
   @Test
-  void allChangesOfACommitAreNotedBeforeTheFirstKeyComes() {
+  void handlesWholeCommitBeforeReconciling() {
     loop.onChange = id -> loop.calls.add("changed " + id);
     change("a", "b");
     assertThat(loop.calls).containsExactly("changed a", "changed b", "a", "b");
@@ -95,7 +95,7 @@ class ReconcilerTest {
   }
 
   @Test
-  void aLookAtAKeyCancelsItsTimer() {
+  void reconcilingKeyCancelsItsTimer() {
     loop.onLook = key -> loop.enqueueAt(key, store.now().plusSeconds(3));
     change("a", "b");
     loop.onLook = key -> { };
@@ -105,39 +105,39 @@ class ReconcilerTest {
   }
 
   @Test
-  void afterAConflictAKeyComesAgainSoonAndThenLessOften() {
+  void retriesConflictWithShortBackoff() {
     loop.onLook = loop::writeFor;
     change("a", "b");
-    assertThat(pauses(CONFLICT, 1)).as("of another key").containsExactly(Duration.ofMillis(10));
+    assertThat(backoffs(CONFLICT, 1)).as("of another key").containsExactly(Duration.ofMillis(10));
     store.writeNext();
-    assertThat(pauses(UNKNOWN, 6)).extracting(Duration::toMillis).containsExactly(20L, 40L, 80L, 100L, 100L, 100L);
+    assertThat(backoffs(UNKNOWN, 6)).extracting(Duration::toMillis).containsExactly(20L, 40L, 80L, 100L, 100L, 100L);
   }
 
   @Test
-  void afterARefusalAKeyComesAgainMuchLater() {
+  void retriesRejectionWithLongBackoff() {
     loop.onLook = loop::writeFor;
     change("a");
-    assertThat(pauses(REFUSED, 8)).extracting(Duration::toSeconds).containsExactly(10L, 20L, 40L, 80L, 160L, 320L, 600L, 600L);
+    assertThat(backoffs(REFUSED, 8)).extracting(Duration::toSeconds).containsExactly(10L, 20L, 40L, 80L, 160L, 320L, 600L, 600L);
   }
 
   @Test
-  void pausesBeginAnewOnceAllIsWrittenOrNothingIsLacking() {
+  void backoffResetsAfterSuccessOrNoOp() {
     loop.onLook = loop::writeFor;
     change("a");
-    assertThat(pauses(CONFLICT, 2)).last().isEqualTo(Duration.ofMillis(20));
+    assertThat(backoffs(CONFLICT, 2)).last().isEqualTo(Duration.ofMillis(20));
     store.writeNext();
     change("a");
-    assertThat(pauses(CONFLICT, 1)).containsExactly(Duration.ofMillis(10));
+    assertThat(backoffs(CONFLICT, 1)).containsExactly(Duration.ofMillis(10));
     failNext(CONFLICT);
     loop.onLook = key -> { };
     store.pass(SECOND);
     loop.onLook = loop::writeFor;
     change("a");
-    assertThat(pauses(CONFLICT, 1)).containsExactly(Duration.ofMillis(10));
+    assertThat(backoffs(CONFLICT, 1)).containsExactly(Duration.ofMillis(10));
   }
 
   @Test
-  void aKeyThatWasAskedForMeanwhileComesAtOnceAfterAFailure() {
+  void keyEnqueuedMeanwhileSkipsBackoff() {
     loop.onLook = loop::writeFor;
     change("a");
     change("a");
@@ -148,7 +148,7 @@ class ReconcilerTest {
   }
 
   @Test
-  void theOutcomeIsKnownToTheLoopBeforeTheNextKeyComes() {
+  void reportsOutcomeBeforeNextReconcile() {
     loop.onLook = loop::writeFor;
     loop.onSettled = key -> {
       loop.calls.add("settled " + key);
@@ -162,7 +162,7 @@ class ReconcilerTest {
   }
 
   @Test
-  void whatTheLoopAsksOfItsKeyAfterAFailureWaitsForThePause() {
+  void selfEnqueueAfterFailureWaitsForBackoff() {
     loop.onLook = loop::writeFor;
     loop.onSettled = loop::enqueue;
     change("a");
@@ -173,7 +173,7 @@ class ReconcilerTest {
   }
 
   @Test
-  void aLookThatWritesCanAskForTheNextOne() {
+  void reconcileThatWritesCanRequeue() {
     loop.onLook = key -> {
       loop.enqueue(key);
       loop.writeFor(key);
@@ -187,13 +187,13 @@ class ReconcilerTest {
   }
 
   @Test
-  void aKeyThatAsksForItselfWithoutEndIsNamed() {
+  void reportsEndlessRequeue() {
     loop.onLook = key -> loop.enqueue(key.equals("a") ? "b" : "a");
     assertThatThrownBy(() -> change("a")).isInstanceOf(IllegalStateException.class).hasMessageContaining("reconciling a");
   }
 
   @Test
-  void keysBeyondTheBoundComeOnceHalfOfTheUnitsAreDone() {
+  void resumesOnceHalfOfTheUnitsAreDone() {
     loop.onLook = loop::writeFor;
     change(IntStream.range(0, 5_000).mapToObj("n%04d"::formatted).toArray(String[]::new));
     assertThat(store.proposed()).hasSize(4_000);
@@ -229,7 +229,7 @@ class ReconcilerTest {
   }
 
   @Test
-  void aStartForgetsWhatWasAndLooksAtEverything() {
+  void startClearsStateAndReconcilesAll() {
     loop.onLook = loop::writeFor;
     change("a", "b");
     loop.calls.clear();

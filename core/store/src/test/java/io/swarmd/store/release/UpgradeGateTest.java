@@ -58,8 +58,8 @@ class UpgradeGateTest {
     return service.build();
   }
 
-  private Optional<String> refusalAsManager(Release release) {
-    return UpgradeGate.refusalAsManager(store.view(), release);
+  private Optional<String> rejectionAsManager(Release release) {
+    return UpgradeGate.rejectionAsManager(store.view(), release);
   }
 
   private void newLeader() {
@@ -70,7 +70,7 @@ class UpgradeGateTest {
   }
 
   static Stream<NewField> gatedFields() {
-    return NewField.ALL.stream().filter(added -> added.meanwhile() != NewField.Meanwhile.WRITE);
+    return NewField.ALL.stream().filter(added -> added.action() != NewField.MixedVersionAction.WRITE);
   }
 
   private static Message.Builder withSomeValue(Message.Builder object, FieldDescriptor field) {
@@ -101,23 +101,23 @@ class UpgradeGateTest {
     Release older = new Release(added.since().number() - 1);
     store.commit(manager("m1", Release.CURRENT), manager("m2", older));
 
-    if (added.meanwhile() == NewField.Meanwhile.REFUSE) {
+    if (added.action() == NewField.MixedVersionAction.REFUSE) {
       assertThatThrownBy(() -> store.commit(changed)).hasMessageContaining("upgrade m2 (" + older + ") first");
     } else {
       store.commit(changed);
     }
     assertThat(store.get(table, "x").getAllFields().containsKey(added.field())).isFalse();
-    assertThat(refusalAsManager(older)).isEmpty();
+    assertThat(rejectionAsManager(older)).isEmpty();
 
     store.commit(manager("m2", added.since()));
     store.commit(changed);
     assertThat(store.get(table, "x").getAllFields().containsKey(added.field())).isTrue();
-    assertThat(refusalAsManager(older)).isPresent();
-    assertThat(refusalAsManager(added.since())).isEmpty();
+    assertThat(rejectionAsManager(older)).isPresent();
+    assertThat(rejectionAsManager(added.since())).isEmpty();
   }
 
   @Test
-  void aRefusalNamesTheLabelAndTheManagersButNoWorker() {
+  void rejectionNamesLabelAndManagersButNoWorker() {
     Node promoted = node("w2", NodeRole.WORKER, Release.SECOND);
     store.commit(manager("m1", Release.CURRENT), manager("m2", Release.FIRST), manager("m3", Release.THIRD),
         node("w1", NodeRole.WORKER, Release.FIRST),
@@ -140,18 +140,18 @@ class UpgradeGateTest {
     assertThatThrownBy(() -> store.commit(trusting)).hasMessageContainingAll("oidc.trust_email", "upgrade m2 (0.3)");
     store.commit(manager("m2", Release.CURRENT));
     store.commit(trusting);
-    assertThat(refusalAsManager(Release.THIRD)).isPresent();
+    assertThat(rejectionAsManager(Release.THIRD)).isPresent();
   }
 
   @Test
-  void labelsThatClientsSetUnaskedAndThoseOfHelpersPass() {
+  void implicitAndHelperLabelsPass() {
     store.commit(manager("m2", Release.FIRST));
     store.commit(service("swarmd.built-image", "swarmd.create-host-path", "swarmd.rebalance", "swarm.cronjob.enable"));
-    assertThat(refusalAsManager(Release.FIRST)).isEmpty();
+    assertThat(rejectionAsManager(Release.FIRST)).isEmpty();
   }
 
   @Test
-  void aLabelThatAnOlderLeaderAcceptedCanStayAndGo() {
+  void labelAcceptedByOlderLeaderCanBeKeptOrRemoved() {
     store.commit(service("swarmd.canary"));
     store.commit(manager("m2", Release.SECOND));
     store.commit(service("swarmd.canary", "other"));
@@ -176,19 +176,19 @@ class UpgradeGateTest {
     store.commit(manager("m1", Release.CURRENT),
         Task.newBuilder().setId("t").setRestarts(Restarts.newBuilder().setCount(1)).build());
     assertThat(store.get(Table.TASK, "t").hasRestarts()).isTrue();
-    assertThat(refusalAsManager(Release.FIRST)).isEmpty();
+    assertThat(rejectionAsManager(Release.FIRST)).isEmpty();
   }
 
   @Test
-  void whatWasRemovedStillKeepsOlderManagersOutAsTheLogHasIt() {
+  void removedFeatureInLogStillExcludesOlderManagers() {
     store.commit(manager("m1", Release.CURRENT), service("swarmd.stopped"));
     store.delete(Table.SERVICE, "s");
-    assertThat(refusalAsManager(Release.SECOND)).contains("its swarmd is of an older release, and this swarm has used what "
+    assertThat(rejectionAsManager(Release.SECOND)).contains("its swarmd is of an older release, and this swarm has used what "
         + "managers know since release 0.3 (label swarmd.stopped of service nightly); upgrade it first");
   }
 
   @Test
-  void aNodeThatWasRefusedAsManagerStopsNothing() {
+  void nodeRejectedAsManagerBlocksNothing() {
     store.commit(manager("m1", Release.CURRENT), service("swarmd.stopped"));
     store.commit(manager("late", Release.SECOND));
     store.commit(service("swarmd.schedule"));
@@ -210,8 +210,8 @@ class UpgradeGateTest {
 
     store.commit(manager("m3", Release.CURRENT));
     newLeader();
-    assertThat(refusalAsManager(Release.SECOND)).isPresent();
-    assertThat(refusalAsManager(Release.THIRD)).isEmpty();
+    assertThat(rejectionAsManager(Release.SECOND)).isPresent();
+    assertThat(rejectionAsManager(Release.THIRD)).isEmpty();
   }
 
   @Test
@@ -227,14 +227,14 @@ class UpgradeGateTest {
     store.commit(Node.newBuilder().setId("e1").setSwarmdBeside("m1").build());
     store.commit(manager("m1", Release.SECOND));
     newLeader();
-    assertThat(refusalAsManager(Release.FIRST)).isPresent();
-    assertThat(refusalAsManager(Release.SECOND)).isEmpty();
+    assertThat(rejectionAsManager(Release.FIRST)).isPresent();
+    assertThat(rejectionAsManager(Release.SECOND)).isEmpty();
   }
 
   @Test
-  void aNewSwarmTakesManagersOfAnyRelease() {
+  void newSwarmAcceptsManagersOfAnyRelease() {
     store.commit(manager("m1", Release.CURRENT));
     newLeader();
-    assertThat(refusalAsManager(Release.FIRST)).isEmpty();
+    assertThat(rejectionAsManager(Release.FIRST)).isEmpty();
   }
 }

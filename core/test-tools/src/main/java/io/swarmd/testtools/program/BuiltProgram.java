@@ -56,7 +56,7 @@ public record BuiltProgram(Path root, String name, String options) {
    * Starts the program so that the JVM records the classes it loads and the profiles of their methods, and saves them when it
    * ends. The output is written to {@code rehearsal.log} next to the cache.
    */
-  public Process rehearse(Path jar, String main, List<String> arguments) throws IOException {
+  public Process startTrainingRun(Path jar, String main, List<String> arguments) throws IOException {
     CacheableJars.prepare(jar.resolveSibling("lib"));
     NativeCode.unpack(jar.resolveSibling("lib"));
     Path start = Files.createDirectories(jar.resolveSibling("start"));
@@ -73,7 +73,7 @@ public record BuiltProgram(Path root, String name, String options) {
    * Moves the recorded cache to where the program loads it. A program that starts meanwhile finds either the old or the new file
    * complete.
    */
-  public void keep(Path jar) throws IOException {
+  public void installCache(Path jar) throws IOException {
     Path start = jar.resolveSibling("start");
     Files.move(start.resolve("new.aot"), start.resolve(name + ".aot"), StandardCopyOption.ATOMIC_MOVE,
         StandardCopyOption.REPLACE_EXISTING);
@@ -81,19 +81,19 @@ public record BuiltProgram(Path root, String name, String options) {
   }
 
   /**
-   * The same as {@link #keep}, for long-running programs. If a file was written in one piece, Linux loads it into memory in large
-   * pieces as soon as one byte is read. Such pieces of 2 MiB, as the JVM writes them, use 25 MiB more than a node needs. Reading
-   * smaller pieces takes a little longer.
+   * The same as {@link #installCache}, for long-running programs. If a file was written in one piece, Linux loads it into memory
+   * in large pieces as soon as one byte is read. Such pieces of 2 MiB, as the JVM writes them, use 25 MiB more than a node needs.
+   * Reading smaller pieces takes a little longer.
    */
-  public void keepInPieces(Path jar) throws IOException {
+  public void installCacheInChunks(Path jar) throws IOException {
     Path made = jar.resolveSibling("start").resolve("new.aot");
     Path whole = Files.move(made, made.resolveSibling("whole.aot"), StandardCopyOption.REPLACE_EXISTING);
-    copyInPieces(whole, made);
+    copyInChunks(whole, made);
     Files.delete(whole);
-    keep(jar);
+    installCache(jar);
   }
 
-  private static void copyInPieces(Path from, Path to) throws IOException {
+  private static void copyInChunks(Path from, Path to) throws IOException {
     byte[] piece = new byte[16 << 10];
     try (InputStream whole = Files.newInputStream(from); OutputStream pieces = Files.newOutputStream(to)) {
       for (int read = whole.read(piece); read >= 0; read = whole.read(piece)) {

@@ -34,8 +34,8 @@ final class CacheableJars {
 
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]+\\.(SF|RSA|DSA|EC)");
   private static final int JAVA_6 = 50;
-  private static final int VERSION_AT = 7;
-  private static final ClassTransform RENEWED = ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)
+  private static final int VERSION_OFFSET = 7;
+  private static final ClassTransform UPGRADE_FORMAT = ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)
       .andThen((made, part) -> made.with(part instanceof ClassFileVersion ? ClassFileVersion.of(JAVA_6, 0) : part));
 
   private CacheableJars() {}
@@ -64,7 +64,7 @@ final class CacheableJars {
       return false;
     }
     try (InputStream content = jar.getInputStream(entry)) {
-      return content.readNBytes(VERSION_AT + 1)[VERSION_AT] < JAVA_6;
+      return content.readNBytes(VERSION_OFFSET + 1)[VERSION_OFFSET] < JAVA_6;
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
@@ -78,7 +78,7 @@ final class CacheableJars {
       for (ZipEntry entry : from.stream().filter(each -> !isSignature(each)).toList()) {
         to.putNextEntry(new ZipEntry(entry.getName()));
         byte[] content = from.getInputStream(entry).readAllBytes();
-        to.write(isOld(from, entry) ? classes.transformClass(classes.parse(content), RENEWED)
+        to.write(isOld(from, entry) ? classes.transformClass(classes.parse(content), UPGRADE_FORMAT)
             : entry.getName().equals(JarFile.MANIFEST_NAME) ? withoutDigests(content) : content);
       }
     }

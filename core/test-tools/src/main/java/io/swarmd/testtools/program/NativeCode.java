@@ -16,7 +16,7 @@ import java.util.zip.ZipFile;
 final class NativeCode {
 
   /** The paths that RocksDB, JNA, Conscrypt and zstd-jni use. */
-  private static final Map<String, Pattern> OF_MACHINES = Map.of(
+  private static final Map<String, Pattern> PATHS_BY_ARCHITECTURE = Map.of(
       "amd64", Pattern.compile(".*linux(64|-x86[-_]64|/amd64)[./].*so"),
       "aarch64", Pattern.compile(".*linux[-/]aarch_?64[./].*so"));
 
@@ -27,7 +27,7 @@ final class NativeCode {
    * itself.
    */
   static void unpack(Path libraries) throws IOException {
-    Pattern here = OF_MACHINES.get(System.getProperty("os.arch"));
+    Pattern here = PATHS_BY_ARCHITECTURE.get(System.getProperty("os.arch"));
     if (here == null || !System.getProperty("os.name").equals("Linux")) {
       return;
     }

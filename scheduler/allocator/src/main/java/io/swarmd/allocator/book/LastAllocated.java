@@ -27,8 +27,8 @@ public final class LastAllocated {
   /** Sets the book's positions to the last allocated addresses and ports. */
   public static void continueAfter(StoreView state, Book book) {
     LastAllocated last = new LastAllocated();
-    state.all(Table.SERVICE).forEach(last::see);
-    state.all(Table.TASK).forEach(last::see);
+    state.all(Table.SERVICE).forEach(last::observe);
+    state.all(Table.TASK).forEach(last::observe);
     last.byNetwork.forEach(
         (networkId, address) -> StoredClaims.address(networkId, address.text).ifPresent(book::continueAfter));
     state.all(Table.SERVICE).stream().sorted(Comparator.comparing(service -> WireTime.instant(service.getMeta().getCreatedAt())))
@@ -36,26 +36,26 @@ public final class LastAllocated {
         .forEach(book::continueAfter);
   }
 
-  private void see(Service service) {
+  private void observe(Service service) {
     Instant at = WireTime.instant(service.getMeta().getCreatedAt());
     for (VirtualIP vip : service.getEndpoint().getVirtualIpsList()) {
-      see(vip.getNetworkId(), new Address(at, vip.getAddr()));
+      observe(vip.getNetworkId(), new Address(at, vip.getAddr()));
     }
   }
 
-  private void see(Task task) {
+  private void observe(Task task) {
     if (task.getSpec().getNetworksList().stream().anyMatch(asked -> asked.getAddressesCount() > 0)) {
       return;
     }
     Instant at = WireTime.instant(task.getMeta().getCreatedAt());
     for (NetworkAttachment attachment : task.getNetworksList()) {
       if (attachment.getAddressesCount() > 0) {
-        see(attachment.getNetwork().getId(), new Address(at, attachment.getAddresses(0)));
+        observe(attachment.getNetwork().getId(), new Address(at, attachment.getAddresses(0)));
       }
     }
   }
 
-  private void see(String networkId, Address address) {
+  private void observe(String networkId, Address address) {
     byNetwork.merge(networkId, address, (known, other) -> other.at.isBefore(known.at) ? known : other);
   }
 }

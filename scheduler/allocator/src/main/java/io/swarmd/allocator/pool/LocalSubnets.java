@@ -22,7 +22,7 @@ public final class LocalSubnets {
 
   /** The prefix fd00::/8 for local addresses, followed by 40 bits that each site chooses itself. */
   private static final long UNIQUE_LOCAL = 0xfdL << 56;
-  private static final int OWN_BITS = 40;
+  private static final int GLOBAL_ID_BITS = 40;
   private static final int BLOCK_BITS = 16;
   private static final int PREFIX_LENGTH = 48;
   private static final int BLOCK_LENGTH = PREFIX_LENGTH + BLOCK_BITS;
@@ -32,20 +32,20 @@ public final class LocalSubnets {
   private final List<Subnet> excluded;
   private final TreeMap<IpAddress, Subnet> taken = new TreeMap<>();
   /** Released blocks, the oldest first. They are used again only when there are no others. */
-  private final Set<Subnet> resting = new LinkedHashSet<>();
+  private final Set<Subnet> released = new LinkedHashSet<>();
 
   /**
    * @param clusterId determines the prefix
    * @param excluded no automatic block overlaps these; a network may still ask for one by name
    */
   public LocalSubnets(String clusterId, List<Subnet> excluded) {
-    long own = drawnFrom(clusterId, OWN_BITS);
+    long own = hashBits(clusterId, GLOBAL_ID_BITS);
     this.prefix = new Subnet(new IpAddress(UNIQUE_LOCAL | own << BLOCK_BITS, 0), PREFIX_LENGTH);
     this.excluded = List.copyOf(excluded);
   }
 
   /** A pseudo-random number that depends only on the text. */
-  private static long drawnFrom(String text, int bits) {
+  private static long hashBits(String text, int bits) {
     return ByteBuffer.wrap(Sha256.of(text)).getLong() >>> Long.SIZE - bits;
   }
 
@@ -59,16 +59,16 @@ public final class LocalSubnets {
       return false;
     }
     taken.put(subnet.base(), subnet);
-    resting.remove(subnet);
+    released.remove(subnet);
     return true;
   }
 
   /** Takes a free block for a network; empty if there is none. */
   public Optional<Subnet> takeNext(String networkId) {
-    int start = (int) drawnFrom(networkId, BLOCK_BITS);
+    int start = (int) hashBits(networkId, BLOCK_BITS);
     Stream<Subnet> fresh = IntStream.range(0, BLOCKS).mapToObj(step -> block((start + step) % BLOCKS))
-        .filter(block -> !resting.contains(block));
-    Optional<Subnet> chosen = Stream.concat(fresh, List.copyOf(resting).stream())
+        .filter(block -> !released.contains(block));
+    Optional<Subnet> chosen = Stream.concat(fresh, List.copyOf(released).stream())
         .filter(block -> isFree(block) && excluded.stream().noneMatch(block::overlaps)).findFirst();
     chosen.ifPresent(this::take);
     return chosen;
@@ -85,7 +85,7 @@ public final class LocalSubnets {
 
   public void release(Subnet subnet) {
     if (taken.remove(subnet.base(), subnet) && prefix.contains(subnet.base()) && subnet.prefixLength() == BLOCK_LENGTH) {
-      resting.add(subnet);
+      released.add(subnet);
     }
   }
 

@@ -6,8 +6,8 @@ final class UnavailableException extends RuntimeException {
   private final String shortOf;
 
   /** @param shortOf a name from {@link Lack} */
-  UnavailableException(String shortOf, String why) {
-    super(why, null, false, false);
+  UnavailableException(String shortOf, String reason) {
+    super(reason, null, false, false);
     this.shortOf = shortOf;
   }
 

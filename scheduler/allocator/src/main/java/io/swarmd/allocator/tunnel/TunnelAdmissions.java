@@ -59,7 +59,7 @@ public final class TunnelAdmissions extends Reconciler<String> {
     Set<ByteString> before = change instanceof Change.Created<?> ? Set.of()
         : keys(change instanceof Change.Updated<?> updated ? updated.old() : change.object());
     Set<ByteString> current = change instanceof Change.Deleted<?> ? Set.of() : keys(change.object());
-    before.stream().filter(key -> !current.contains(key)).forEach(key -> leave(key, change.id()));
+    before.stream().filter(key -> !current.contains(key)).forEach(key -> releaseKey(key, change.id()));
     current.forEach(key -> nodesByKey.computeIfAbsent(key, any -> new LinkedHashSet<>()).add(change.id()));
     if (change instanceof Change.Deleted<?>) {
       addresses.release(change.id());
@@ -77,7 +77,7 @@ public final class TunnelAdmissions extends Reconciler<String> {
   }
 
   /** The key may now belong to one of the other nodes that report it. */
-  private void leave(ByteString key, String nodeId) {
+  private void releaseKey(ByteString key, String nodeId) {
     Set<String> others = nodesByKey.get(key);
     others.remove(nodeId);
     others.forEach(this::enqueue);
@@ -101,13 +101,13 @@ public final class TunnelAdmissions extends Reconciler<String> {
     TunnelAdmission.Builder decision = TunnelAdmission.newBuilder();
     if (node.getDescription().hasTunnel()) {
       ByteString key = node.getDescription().getTunnel().getPublicKey();
-      refusal(key, node.getId(), view).ifPresentOrElse(decision::setRefusal, () -> decision.setPublicKey(key));
+      rejectionReason(key, node.getId(), view).ifPresentOrElse(decision::setRefusal, () -> decision.setPublicKey(key));
     }
     return decision.getPublicKey().isEmpty() && node.getTunnel().getAddress().isEmpty() ? decision.build()
         : decision.setAddress(addresses.of(node.getId())).build();
   }
 
-  private Optional<String> refusal(ByteString key, String nodeId, StoreView view) {
+  private Optional<String> rejectionReason(ByteString key, String nodeId, StoreView view) {
     if (key.size() != KEY_BYTES) {
       return Optional.of("its WireGuard key has " + key.size() + " bytes instead of " + KEY_BYTES);
     }
@@ -151,17 +151,17 @@ public final class TunnelAdmissions extends Reconciler<String> {
       if (known != null) {
         return known;
       }
-      long place = Integer.toUnsignedLong(nodeId.hashCode());
-      String address = at(place);
+      long index = Integer.toUnsignedLong(nodeId.hashCode());
+      String address = at(index);
       while (!taken.add(address)) {
-        address = at(++place);
+        address = at(++index);
       }
       byNode.put(nodeId, address);
       return address;
     }
 
-    private static String at(long place) {
-      return BASE.plus(1 + place % COUNT).toString();
+    private static String at(long index) {
+      return BASE.plus(1 + index % COUNT).toString();
     }
 
     void release(String nodeId) {

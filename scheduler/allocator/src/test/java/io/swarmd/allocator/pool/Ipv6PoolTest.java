@@ -25,7 +25,7 @@ class Ipv6PoolTest {
 
   /** Each step takes the next address, takes a given one, or releases the oldest, in subnets of all sizes and both families. */
   @Property(tries = 300)
-  void anAddressIsInTheSubnetAndGivenOnce(@ForAll @IntRange(min = 1, max = 126) int length, @ForAll boolean ipv4,
+  void addressesAreUniqueAndInSubnet(@ForAll @IntRange(min = 1, max = 126) int length, @ForAll boolean ipv4,
       @ForAll @Size(max = 80) List<@IntRange(min = 0, max = 299) Integer> steps) {
     Subnet subnet = ipv4 ? subnet("10.9.8.7/" + (8 + length % 25)) : subnet("fd00:9:8:7:6:5:4:3/" + length);
     AddressPool pool = new AddressPool(subnet, Optional.empty());
@@ -59,7 +59,7 @@ class Ipv6PoolTest {
   }
 
   @Test
-  void onlyTheFirstAddressOfIpv6IsKeptBack() {
+  void onlyFirstIpv6AddressIsReserved() {
     AddressPool pool = new AddressPool(subnet("fd00::/126"), Optional.empty());
     assertThat(IntStream.range(0, 4).mapToObj(i -> pool.takeNext().map(IpAddress::toString).orElse("none")))
         .containsExactly("fd00::1", "fd00::2", "fd00::3", "none");
@@ -68,7 +68,7 @@ class Ipv6PoolTest {
   }
 
   @Test
-  void aRangeMayLieAnywhere() {
+  void rangeMayStartAnywhere() {
     AddressPool pool = new AddressPool(subnet("fd00::/64"), Subnet.parse("fd00::ffff:0:0:0/127"));
     assertThat(pool.takeNext()).hasToString("Optional[fd00::ffff:0:0:0]");
     assertThat(pool.take(IpAddress.parse("fd00::1").orElseThrow())).isTrue();
@@ -79,7 +79,7 @@ class Ipv6PoolTest {
 
   /** Networks are created and removed, some with their own subnets that may overlap many automatic blocks. */
   @Property(tries = 200)
-  void subnetsNeverOverlapAndRestBeforeTheyAreGivenAgain(
+  void subnetsNeverOverlapAndReuseIsDelayed(
       @ForAll @Size(max = 60) List<@IntRange(min = 0, max = 199) Integer> steps) {
     LocalSubnets pool = new LocalSubnets("cluster", List.of());
     Set<Subnet> taken = new HashSet<>();
@@ -109,7 +109,7 @@ class Ipv6PoolTest {
   }
 
   @Test
-  void whatRestsIsGivenWhenNothingElseIsLeft() {
+  void reusesRecentlyReleasedWhenExhausted() {
     LocalSubnets pool = new LocalSubnets("cluster", List.of());
     long prefix = pool.prefix().base().high();
     IntStream.rangeClosed(49, 62).forEach(length ->
@@ -124,7 +124,7 @@ class Ipv6PoolTest {
   }
 
   @Test
-  void excludedBlocksAreGivenOnlyWhenAskedFor() {
+  void excludedBlocksAreAllocatedOnlyOnRequest() {
     Subnet wanted = new LocalSubnets("cluster", List.of()).takeNext("a").orElseThrow();
     LocalSubnets pool = new LocalSubnets("cluster", List.of(wanted));
     assertThat(pool.takeNext("a")).isPresent().isNotEqualTo(Optional.of(wanted));

@@ -64,7 +64,7 @@ class TunnelAdmissionsTest {
 
   @Test
   @Tag("encrypted-networks-16")
-  void theSecondNodeWithAKeyIsRefusedUntilTheFirstIsGone() {
+  void duplicateKeyIsRejectedUntilOwnerIsRemoved() {
     cluster.put(Table.NODE, node("a", key(1)), node("b", key(2))).settle();
     String address = of("b").getAddress();
     report("b", key(1)).settle();
@@ -78,7 +78,7 @@ class TunnelAdmissionsTest {
 
   @Test
   @Tag("encrypted-networks-16")
-  void ofTwoNodesThatComeTogetherWithOneKeyTheFirstIsAdmitted() {
+  void admitsFirstOfTwoConcurrentNodesWithSameKey() {
     cluster.put(Table.NODE, node("a", key(1)), node("b", key(1))).settle();
     assertThat(of("a").getPublicKey()).isEqualTo(key(1));
     assertThat(of("b").getPublicKey()).isEmpty();
@@ -102,7 +102,7 @@ class TunnelAdmissionsTest {
   @CsvSource({"32, its WireGuard key is all zeros", "31, its WireGuard key has 31 bytes instead of 32",
       "0, its WireGuard key has 0 bytes instead of 32"})
   @Tag("encrypted-networks-17")
-  void aKeyThatIsNoneIsRefusedAndReplacesTheEarlierOne(int length, String refusal) {
+  void invalidKeyIsRejectedAndReplacesPreviousKey(int length, String refusal) {
     cluster.put(Table.NODE, node("a", key(1))).settle();
     Node.Builder invalid = cluster.get(Table.NODE, "a").toBuilder();
     invalid.getDescriptionBuilder().getTunnelBuilder().setPublicKey(ByteString.copyFrom(new byte[length]));
@@ -148,7 +148,7 @@ class TunnelAdmissionsTest {
   }
 
   @Test
-  void anAddressThatTwoNodesHaveIsMended() {
+  void duplicateAddressIsReassigned() {
     cluster.put(Table.NODE, node("a", key(1)), node("b", key(2))).settle();
     Node copy = cluster.get(Table.NODE, "b").toBuilder().setTunnel(of("a").toBuilder().setPublicKey(key(2))).build();
     cluster.put(Table.NODE, copy);

@@ -43,11 +43,11 @@ import java.util.stream.Stream;
 public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRotation.Key> {
 
   /** A stack deploy changes objects one by one. Services get all changes together after this quiet time. */
-  static final Duration QUIET = Duration.ofSeconds(1);
+  static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
   /** A task that ended may get a replacement that needs the same object. */
-  static final Duration REPLACEMENT = Duration.ofSeconds(10);
+  static final Duration REPLACEMENT_GRACE = Duration.ofSeconds(10);
   /** Services wait no longer than this, even if changes keep coming. */
-  static final Duration LONGEST = Duration.ofSeconds(10);
+  static final Duration MAX_DELAY = Duration.ofSeconds(10);
 
   /** The work to do for an old version. */
   sealed interface Key {
@@ -88,14 +88,14 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
   }
 
   private <T extends Message> void restart(Kind<T> kind, StoreView view, Instant now) {
-    view.all(kind.table).stream().filter(kind.table::isFormer).forEach(former -> take(kind, former, now));
+    view.all(kind.table).stream().filter(kind.table::isFormer).forEach(former -> track(kind, former, now));
   }
 
-  private <T extends Message> void take(Kind<T> kind, T former, Instant now) {
+  private <T extends Message> void track(Kind<T> kind, T former, Instant now) {
     String id = kind.table.id(former);
     if (kind.isStillToReplace.test(former)) {
       lastChange = now;
-      enqueueAt(new Key.Replace(id), now.plus(QUIET));
+      enqueueAt(new Key.Replace(id), now.plus(QUIET_PERIOD));
     } else {
       enqueue(new Key.Delete(id));
     }
@@ -105,13 +105,13 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
   protected void changed(Change<?> change, StoreView after, Instant now) {
     boolean gone = change instanceof Change.Deleted<?>;
     switch (change.object()) {
-      case Secret secret when secret.getFormer() && !gone -> take(Kind.SECRET, secret, now);
-      case Config config when config.getFormer() && !gone -> take(Kind.CONFIG, config, now);
-      case Service service -> before(change, service).map(Index.SERVICE_BY_DEPENDENCY.keys()).ifPresent(this::lookAtUnused);
-      case Resource history -> before(change, history).map(Index.HISTORY_BY_DEPENDENCY.keys()).ifPresent(this::lookAtUnused);
-      case Volume volume -> before(change, volume).map(Index.VOLUME_BY_SECRET.keys()).ifPresent(this::lookAtUnused);
+      case Secret secret when secret.getFormer() && !gone -> track(Kind.SECRET, secret, now);
+      case Config config when config.getFormer() && !gone -> track(Kind.CONFIG, config, now);
+      case Service service -> before(change, service).map(Index.SERVICE_BY_DEPENDENCY.keys()).ifPresent(this::enqueueDeletions);
+      case Resource history -> before(change, history).map(Index.HISTORY_BY_DEPENDENCY.keys()).ifPresent(this::enqueueDeletions);
+      case Volume volume -> before(change, volume).map(Index.VOLUME_BY_SECRET.keys()).ifPresent(this::enqueueDeletions);
       case Task task when gone || TaskStates.terminal(task) -> {
-        Instant later = now.plus(REPLACEMENT);
+        Instant later = now.plus(REPLACEMENT_GRACE);
         Index.TASK_BY_SECRET.keys().apply(task).forEach(id -> enqueueAt(new Key.Delete(id), later));
         Index.TASK_BY_CONFIG.keys().apply(task).forEach(id -> enqueueAt(new Key.Delete(id), later));
       }
@@ -129,7 +129,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
     };
   }
 
-  private void lookAtUnused(List<String> ids) {
+  private void enqueueDeletions(List<String> ids) {
     ids.forEach(id -> enqueue(new Key.Delete(id)));
   }
 
@@ -141,8 +141,8 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
   private <T extends Message> void reconcile(Key key, Kind<T> kind, StoreView view, Instant now) {
     switch (key) {
       case Key.Replace(String id) -> kind.former(id, view).filter(kind.isStillToReplace).ifPresent(former -> {
-        Instant latest = WireTime.instant(kind.table.meta(former).getUpdatedAt()).plus(LONGEST);
-        Instant quiet = lastChange.plus(QUIET);
+        Instant latest = WireTime.instant(kind.table.meta(former).getUpdatedAt()).plus(MAX_DELAY);
+        Instant quiet = lastChange.plus(QUIET_PERIOD);
         if (now.isBefore(quiet) && now.isBefore(latest)) {
           enqueueAt(key, quiet.isBefore(latest) ? quiet : latest);
         } else {
@@ -180,7 +180,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
   }
 
   private static boolean isOfVersion(String id, Message former, StoreView view) {
-    return (!(former instanceof Secret secret) || ServiceHistory.bringsBack(secret))
+    return (!(former instanceof Secret secret) || ServiceHistory.isRestoredByRollback(secret))
         && !view.find(Index.HISTORY_BY_DEPENDENCY, id).isEmpty();
   }
 
@@ -206,7 +206,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
      * @param stack the consumer's stack; its objects are skipped, as a client is about to update it
      * @param mayUse whether the consumer may use the object
      */
-    String present(String id, Optional<String> stack, Predicate<Message> mayUse, StoreView view) {
+    String currentId(String id, Optional<String> stack, Predicate<Message> mayUse, StoreView view) {
       return former(id, view).filter(isStillToReplace)
           .flatMap(former -> view.byName(table, table.objectName(former)).stream().findFirst())
           .filter(present -> !stack.equals(Optional.of(Stack.of(annotations.apply(present)))))
@@ -226,13 +226,13 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
       ServiceSpec.Builder spec = service.getSpec().toBuilder();
       ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
       container.getSecretsBuilderList()
-          .forEach(secret -> secret.setSecretId(Kind.SECRET.present(secret.getSecretId(), stack, mayUse, view)));
+          .forEach(secret -> secret.setSecretId(Kind.SECRET.currentId(secret.getSecretId(), stack, mayUse, view)));
       container.getConfigsBuilderList()
-          .forEach(config -> config.setConfigId(Kind.CONFIG.present(config.getConfigId(), stack, mayUse, view)));
+          .forEach(config -> config.setConfigId(Kind.CONFIG.currentId(config.getConfigId(), stack, mayUse, view)));
       String credentials = container.getPrivileges().getCredentialSpec().getConfig();
       if (!credentials.isEmpty()) {
         container.getPrivilegesBuilder().getCredentialSpecBuilder()
-            .setConfig(Kind.CONFIG.present(credentials, stack, mayUse, view));
+            .setConfig(Kind.CONFIG.currentId(credentials, stack, mayUse, view));
       }
       return Optional.of(spec.build()).filter(changed -> !changed.equals(service.getSpec()))
           .map(changed -> SpecChange.byManagers(service, changed));
@@ -251,7 +251,7 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
       Predicate<Message> mayUse = usableBy(volume.getSpec().getAnnotations(), view);
       Volume.Builder changed = volume.toBuilder();
       changed.getSpecBuilder().getSecretsBuilderList()
-          .forEach(secret -> secret.setSecret(Kind.SECRET.present(secret.getSecret(), Optional.empty(), mayUse, view)));
+          .forEach(secret -> secret.setSecret(Kind.SECRET.currentId(secret.getSecret(), Optional.empty(), mayUse, view)));
       return Optional.of(changed.build()).filter(after -> !after.equals(volume));
     }
   }

@@ -32,7 +32,7 @@ public final class Rejection {
   }
 
   /** Whether an enforcer, not its agent, terminated the task. */
-  public static boolean isOf(Task task) {
+  public static boolean wasRejected(Task task) {
     return task.getStatus().getState() == TaskState.REJECTED
         && ReasonCode.REJECTED_BY_MANAGER.isIn(task.getStatus().getMessage());
   }

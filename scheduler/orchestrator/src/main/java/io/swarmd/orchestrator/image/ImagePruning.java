@@ -45,10 +45,10 @@ public final class ImagePruning extends Reconciler<String> {
   private static final Logger log = LoggerFactory.getLogger(ImagePruning.class);
   private static final String KEY = PruneRecord.ID;
   /** Between rounds while a disk stays full. */
-  private static final Duration PAUSE = Duration.ofMinutes(10);
-  private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(PAUSE);
+  private static final Duration ROUND_INTERVAL = Duration.ofMinutes(10);
+  private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(ROUND_INTERVAL);
 
-  private record Removal(List<PrunedImage> asked, NodeImages removed) {}
+  private record Removal(List<PrunedImage> requested, NodeImages removed) {}
 
   private final ImagesOnNodes nodes;
   /** Disk usage of the nodes eligible for pruning, by id. */
@@ -76,11 +76,11 @@ public final class ImagePruning extends Reconciler<String> {
 
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
-    return change.table() == Table.CLUSTER || change.wasOrIs(Node.class, node -> use(node).isPresent());
+    return change.table() == Table.CLUSTER || change.wasOrIs(Node.class, node -> diskUsage(node).isPresent());
   }
 
   /** The node's disk usage, if it needs pruning. */
-  private static Optional<String> use(Node node) {
+  private static Optional<String> diskUsage(Node node) {
     return Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(DiskLabels.USED))
         .filter(_ -> node.getStatus().getState() == NodeStatus.State.READY && !NetworkCarrier.runsProcesses(node.getDescription())
             && PruneRecord.isAllowedBy(node.getSpec().getAnnotations()));
@@ -96,7 +96,7 @@ public final class ImagePruning extends Reconciler<String> {
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (change.table() == Table.NODE) {
-      Optional<String> use = after.get(Table.NODE, change.id()).flatMap(ImagePruning::use);
+      Optional<String> use = after.get(Table.NODE, change.id()).flatMap(ImagePruning::diskUsage);
       if (use.isEmpty()) {
         full.remove(change.id());
       } else if (!use.get().equals(full.put(change.id(), use.get()))) {
@@ -125,7 +125,7 @@ public final class ImagePruning extends Reconciler<String> {
     } else if (now.isBefore(nextRound)) {
       enqueueAt(KEY, nextRound);
     } else if (listing.isReady()) {
-      nextRound = now.plus(PAUSE);
+      nextRound = now.plus(ROUND_INTERVAL);
       recordBeforeListing = stored;
       listing.start(now, nodes.list());
     }
@@ -155,11 +155,11 @@ public final class ImagePruning extends Reconciler<String> {
     List<PrunedImage> after = new ArrayList<>(recorded);
     for (Removal removal : ended) {
       NodeImages gone = removal.removed;
-      for (PrunedImage asked : removal.asked) {
-        if (gone.getImagesList().stream().anyMatch(image -> image.getId().equals(asked.getImage().getId()))) {
-          Collections.replaceAll(after, asked, asked.toBuilder().setConfirmed(true).build());
+      for (PrunedImage requested : removal.requested) {
+        if (gone.getImagesList().stream().anyMatch(image -> image.getId().equals(requested.getImage().getId()))) {
+          Collections.replaceAll(after, requested, requested.toBuilder().setConfirmed(true).build());
         } else if (gone.getError().isEmpty()) {
-          after.remove(asked);
+          after.remove(requested);
         }
       }
     }

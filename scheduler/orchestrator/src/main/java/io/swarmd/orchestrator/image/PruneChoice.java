@@ -18,8 +18,8 @@ import java.util.Set;
 final class PruneChoice {
 
   /** They are stored in one object. The rest waits for the next round. */
-  private static final int MOST_AT_ONCE = 200;
-  private static final int MOST_NAMES = 3;
+  private static final int MAX_IMAGES_PER_ROUND = 200;
+  private static final int MAX_NAMES = 3;
 
   private PruneChoice() {}
 
@@ -34,13 +34,13 @@ final class PruneChoice {
     Map<String, Set<String>> holders = new HashMap<>();
     lists.forEach(node -> node.getImagesList().forEach(
         image -> holders.computeIfAbsent(image.getId(), _ -> new HashSet<>()).add(node.getNodeId())));
-    earlier.stream().filter(pruned -> PruneRecord.mayStillGo(pruned, now) && holders.containsKey(pruned.getImage().getId()))
+    earlier.stream().filter(pruned -> PruneRecord.mayBeRemoving(pruned, now) && holders.containsKey(pruned.getImage().getId()))
         .forEach(pruned -> holders.get(pruned.getImage().getId()).remove(pruned.getNodeId()));
     List<PrunedImage> chosen = new ArrayList<>();
     for (NodeImages node : lists.stream().filter(list -> full.contains(list.getNodeId())).toList()) {
       for (StoredImage image : node.getImagesList()) {
         Set<String> copies = holders.get(image.getId());
-        if (chosen.size() < MOST_AT_ONCE && !image.getIsBase() && unneeded.has(image)
+        if (chosen.size() < MAX_IMAGES_PER_ROUND && !image.getIsBase() && unneeded.has(image)
             && (image.getInRegistry() || copies.size() > 1) && copies.remove(node.getNodeId())) {
           chosen.add(PrunedImage.newBuilder().setNodeId(node.getNodeId()).setNodeName(node.getNodeName()).setImage(brief(image))
               .setAt(WireTime.timestamp(now)).build());
@@ -51,7 +51,7 @@ final class PruneChoice {
   }
 
   private static StoredImage brief(StoredImage image) {
-    return image.toBuilder().clearDigests().clearNames().addAllNames(image.getNamesList().stream().limit(MOST_NAMES).toList())
+    return image.toBuilder().clearDigests().clearNames().addAllNames(image.getNamesList().stream().limit(MAX_NAMES).toList())
         .build();
   }
 }

@@ -28,9 +28,9 @@ import java.util.Optional;
 public final class AbandonedOneOffs extends Reconciler<String> {
 
   /** Time for a connected client to read its task's result and remove the job itself. */
-  static final Duration AFTER_END = Duration.ofSeconds(10);
+  static final Duration GRACE_AFTER_EXIT = Duration.ofSeconds(10);
   /** By then a client has given up. */
-  static final Duration WITHOUT_NODE = OneOff.PATIENCE.multipliedBy(2);
+  static final Duration UNASSIGNED_TIMEOUT = OneOff.CONNECT_TIMEOUT.multipliedBy(2);
 
   @Override
   public String name() {
@@ -68,7 +68,7 @@ public final class AbandonedOneOffs extends Reconciler<String> {
   @Override
   protected void reconcile(String id, StoreView view, Instant now) {
     view.get(Table.SERVICE, id).filter(service -> OneOff.is(service.getSpec())).ifPresent(job ->
-        end(job, view.find(Index.TASK_BY_SERVICE, id)).ifPresent(end -> {
+        removalTime(job, view.find(Index.TASK_BY_SERVICE, id)).ifPresent(end -> {
           if (now.isBefore(end)) {
             enqueueAt(id, end);
             return;
@@ -80,10 +80,10 @@ public final class AbandonedOneOffs extends Reconciler<String> {
   }
 
   /** When to remove the job; empty while a node has its task. */
-  private static Optional<Instant> end(Service job, Collection<Task> tasks) {
+  private static Optional<Instant> removalTime(Service job, Collection<Task> tasks) {
     Optional<Instant> ended = tasks.stream().filter(task -> TaskStates.terminal(task) || !TaskStates.wanted(task))
-        .map(task -> WireTime.instant(task.getMeta().getUpdatedAt()).plus(AFTER_END)).min(Comparator.naturalOrder());
+        .map(task -> WireTime.instant(task.getMeta().getUpdatedAt()).plus(GRACE_AFTER_EXIT)).min(Comparator.naturalOrder());
     return ended.isPresent() || tasks.stream().anyMatch(TaskStates::onAgent) ? ended
-        : Optional.of(WireTime.instant(job.getMeta().getCreatedAt()).plus(WITHOUT_NODE));
+        : Optional.of(WireTime.instant(job.getMeta().getCreatedAt()).plus(UNASSIGNED_TIMEOUT));
   }
 }

@@ -16,38 +16,38 @@ import java.util.Optional;
  */
 final class ErrorRate {
 
-  private static final int LEAST_REQUESTS = 100;
+  private static final int MIN_REQUESTS = 100;
   private static final double MARGIN = 0.01;
   /** Keeps rounding errors from turning a difference of exactly one point into a failure. */
   private static final double ROUNDING = 1e-9;
   private static final Counts NOTHING = new Counts(0, 0);
 
   private Map<String, Counts> last = Map.of();
-  private Counts ofTrial = NOTHING;
-  private Counts ofOthers = NOTHING;
-  private Optional<String> silent = Optional.empty();
+  private Counts trialCounts = NOTHING;
+  private Counts baselineCounts = NOTHING;
+  private Optional<String> missingCounters = Optional.empty();
 
   void read(List<Task> onTrial, List<Task> others, RequestCounts counts) {
     Map<String, Counts> now = new HashMap<>();
-    Optional<Counts> trialRise = rise(onTrial, counts, now);
+    Optional<Counts> trialRise = increase(onTrial, counts, now);
     int reporting = now.size();
-    Optional<Counts> othersRise = others.isEmpty() ? Optional.of(NOTHING) : rise(others, counts, now);
+    Optional<Counts> othersRise = others.isEmpty() ? Optional.of(NOTHING) : increase(others, counts, now);
     if (trialRise.isPresent() && othersRise.isPresent()) {
-      ofTrial = ofTrial.plus(trialRise.get());
-      ofOthers = ofOthers.plus(othersRise.get());
+      trialCounts = trialCounts.plus(trialRise.get());
+      baselineCounts = baselineCounts.plus(othersRise.get());
     }
     if (reporting < onTrial.size()) {
-      silent = Optional.of("tasks of the new version report no error counters");
+      missingCounters = Optional.of("tasks of the new version report no error counters");
     } else if (reporting == now.size() && !others.isEmpty()) {
-      silent = Optional.of("the other tasks report no error counters");
+      missingCounters = Optional.of("the other tasks report no error counters");
     } else {
-      silent = Optional.empty();
+      missingCounters = Optional.empty();
     }
     last = now;
   }
 
   /** Empty if none of the tasks was read twice. */
-  private Optional<Counts> rise(List<Task> tasks, RequestCounts counts, Map<String, Counts> read) {
+  private Optional<Counts> increase(List<Task> tasks, RequestCounts counts, Map<String, Counts> read) {
     Optional<Counts> all = Optional.empty();
     for (Task task : tasks) {
       Optional<Counts> now = counts.of(task.getId());
@@ -60,23 +60,23 @@ final class ErrorRate {
     return all;
   }
 
-  private static double share(Counts counts) {
+  private static double errorRatio(Counts counts) {
     return counts.all() == 0 ? 0 : (double) counts.bad() / counts.all();
   }
 
   /** Why the new version is worse, if it is. */
   Optional<String> failure() {
-    if (ofTrial.all() < LEAST_REQUESTS || share(ofTrial) <= share(ofOthers) + MARGIN + ROUNDING) {
+    if (trialCounts.all() < MIN_REQUESTS || errorRatio(trialCounts) <= errorRatio(baselineCounts) + MARGIN + ROUNDING) {
       return Optional.empty();
     }
     return Optional.of(String.format(Locale.ROOT,
         "errors in %.1f%% of %d requests to the new version, and in %.1f%% of %d to the other tasks",
-        100 * share(ofTrial), ofTrial.all(), 100 * share(ofOthers), ofOthers.all()));
+        100 * errorRatio(trialCounts), trialCounts.all(), 100 * errorRatio(baselineCounts), baselineCounts.all()));
   }
 
   /** Explains why the new version cannot be judged yet. */
-  Optional<String> doubt() {
-    return silent.or(() -> ofTrial.all() >= LEAST_REQUESTS ? Optional.empty()
-        : Optional.of("it has had fewer than " + LEAST_REQUESTS + " requests"));
+  Optional<String> inconclusiveReason() {
+    return missingCounters.or(() -> trialCounts.all() >= MIN_REQUESTS ? Optional.empty()
+        : Optional.of("it has had fewer than " + MIN_REQUESTS + " requests"));
   }
 }

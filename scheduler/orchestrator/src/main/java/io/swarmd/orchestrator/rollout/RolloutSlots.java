@@ -67,7 +67,8 @@ record RolloutSlots(Rollout.Trial trial, long all, long wanted, long up, List<Ta
     Predicate<Task> tried = task -> SlotVersions.isNewest(chosen, Slot.of(task), task.getTaskSet());
     Predicate<Task> runs = task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
         && !Slots.lostItsNode(task, view);
-    List<Task> up = tasks.stream().filter(tried.and(runs.or(TaskEnd::hasDoneItsWork)).and(task -> !drift.dirty(task))).toList();
+    List<Task> up = tasks.stream().filter(tried.and(runs.or(TaskEnd::completedWithoutRestart)).and(task -> !drift.dirty(task)))
+        .toList();
     return new RolloutSlots(trial.build(), all, wanted, Math.min(wanted, up.stream().map(Slot::of).distinct().count()),
         up.stream().filter(runs).toList(),
         tasks.stream().filter(tried.negate().and(runs).and(task -> TaskRole.of(chosen, task).getsTraffic())).toList());

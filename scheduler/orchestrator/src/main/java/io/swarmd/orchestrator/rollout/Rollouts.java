@@ -42,8 +42,8 @@ import java.util.TreeMap;
 public final class Rollouts extends Reconciler<String> {
 
   /** A service's tasks often change together. This delay lets one reconcile handle them all. */
-  private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final Duration BETWEEN_READINGS = Duration.ofSeconds(5);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(100);
+  private static final Duration READING_INTERVAL = Duration.ofSeconds(5);
   /** A task's first counters take a while, so the status does not mention them before this time. */
   private static final Duration FIRST_COUNTERS = Duration.ofSeconds(30);
 
@@ -97,11 +97,11 @@ public final class Rollouts extends Reconciler<String> {
   @Override
   protected void restart(StoreView view, Instant now) {
     watches.clear();
-    view.all(Table.SERVICE).forEach(this::take);
-    watches.keySet().forEach(id -> view.find(Index.TASK_BY_SERVICE, id).forEach(task -> noteFailure(task, view)));
+    view.all(Table.SERVICE).forEach(this::track);
+    watches.keySet().forEach(id -> view.find(Index.TASK_BY_SERVICE, id).forEach(task -> recordFailure(task, view)));
   }
 
-  private void take(Service service) {
+  private void track(Service service) {
     if (!SlotVersions.differ(service)) {
       watches.remove(service.getId());
       return;
@@ -118,18 +118,18 @@ public final class Rollouts extends Reconciler<String> {
   protected void changed(Change<?> change, StoreView after, Instant now) {
     switch (change.object()) {
       case Service service when change instanceof Change.Deleted<?> -> watches.remove(service.getId());
-      case Service service -> take(service);
+      case Service service -> track(service);
       case Task task when watches.containsKey(task.getServiceId()) -> {
-        noteFailure(task, after);
-        enqueueAt(task.getServiceId(), now.plus(PAUSE));
+        recordFailure(task, after);
+        enqueueAt(task.getServiceId(), now.plus(BATCH_DELAY));
       }
-      case Node node -> watches.keySet().forEach(id -> enqueueAt(id, now.plus(PAUSE)));
+      case Node node -> watches.keySet().forEach(id -> enqueueAt(id, now.plus(BATCH_DELAY)));
       default -> { }
     }
   }
 
   /** Only the change shows a failure: the task is soon replaced, and then looks as if managers stopped it. */
-  private void noteFailure(Task task, StoreView view) {
+  private void recordFailure(Task task, StoreView view) {
     Watch watch = watches.get(task.getServiceId());
     if (watch.failure.isEmpty() && TaskEnd.hasFailed(task, view)
         && view.get(Table.SERVICE, task.getServiceId()).filter(service -> TaskRole.of(service, task).isOnTrial()).isPresent()) {
@@ -148,7 +148,8 @@ public final class Rollouts extends Reconciler<String> {
     Service service = found.get();
     boolean hasTrial = service.getRollout().hasTrial();
     Service next = RolloutPolicy.of(service.getSpec())
-        .map(policy -> hasTrial ? tried(service, policy, watch, view, now) : kept(service, policy, watch, now))
+        .map(policy -> hasTrial ? reconcileTrial(service, policy, watch, view, now)
+            : reconcileKeptSet(service, policy, watch, now))
         .orElseGet(() -> RolloutTransitions.ended(service.toBuilder())).build();
     if (!next.equals(service)) {
       List<Unit.Write> writes = new ArrayList<>(List.of(new Unit.Update<>(Table.SERVICE, next)));
@@ -159,7 +160,7 @@ public final class Rollouts extends Reconciler<String> {
     }
   }
 
-  private Service.Builder kept(Service service, RolloutPolicy policy, Watch watch, Instant now) {
+  private Service.Builder reconcileKeptSet(Service service, RolloutPolicy policy, Watch watch, Instant now) {
     return isOver(service.getId(), watch.since(now).plus(policy.keepOld()), now) ? RolloutTransitions.ended(service.toBuilder())
         : service.toBuilder();
   }
@@ -172,7 +173,7 @@ public final class Rollouts extends Reconciler<String> {
     return !now.isBefore(end);
   }
 
-  private Service.Builder tried(Service service, RolloutPolicy policy, Watch watch, StoreView view, Instant now) {
+  private Service.Builder reconcileTrial(Service service, RolloutPolicy policy, Watch watch, StoreView view, Instant now) {
     Rollout.Trial trial = service.getRollout().getTrial();
     if (!trial.getFailure().isEmpty()) {
       return failed(service, trial.getFailure(), policy, now);
@@ -199,7 +200,7 @@ public final class Rollouts extends Reconciler<String> {
       return next;
     }
     boolean waits = state == UpdateState.PAUSED || slots.areUp();
-    return saying(next, waits ? UpdateState.PAUSED : UpdateState.UPDATING, waits ? slots.text(policy)
+    return withStatus(next, waits ? UpdateState.PAUSED : UpdateState.UPDATING, waits ? slots.text(policy)
         : policy.blueGreen() ? "the next set of tasks starts" : "the canaries start", now);
   }
 
@@ -207,7 +208,7 @@ public final class Rollouts extends Reconciler<String> {
     if (!now.isBefore(watch.nextReading)) {
       watch.errors.read(slots.onTrial(), slots.others(), counts);
       watch.failure = watch.failure.or(watch.errors::failure);
-      watch.nextReading = now.plus(BETWEEN_READINGS);
+      watch.nextReading = now.plus(READING_INTERVAL);
     }
     enqueueAt(service.getId(), watch.nextReading);
   }
@@ -216,27 +217,27 @@ public final class Rollouts extends Reconciler<String> {
   private Service.Builder waiting(Service.Builder service, String text, RolloutPolicy policy, Watch watch, Instant now) {
     Instant since = watch.since(now);
     boolean due = policy.promoteAfter().filter(time -> isOver(service.getId(), since.plus(time), now)).isPresent();
-    Optional<String> doubt = policy.errors().flatMap(asked -> watch.errors.doubt());
+    Optional<String> doubt = policy.errors().flatMap(asked -> watch.errors.inconclusiveReason());
     if (due && doubt.isEmpty()) {
       return RolloutTransitions.promoted(service, policy);
     }
     String why = doubt.filter(it -> due || !now.isBefore(since.plus(FIRST_COUNTERS)))
         .map(it -> (policy.promoteAfter().isPresent() ? "; not promoted automatically, as " : "; ") + it).orElse("");
-    return saying(service, UpdateState.PAUSED, text + why, now);
+    return withStatus(service, UpdateState.PAUSED, text + why, now);
   }
 
   private static Service.Builder failed(Service service, String why, RolloutPolicy policy, Instant now) {
     if (!policy.pausesOnFailure()) {
-      return saying(SpecChange.takenBack(service), UpdateState.ROLLBACK_STARTED,
+      return withStatus(SpecChange.autoRolledBack(service), UpdateState.ROLLBACK_STARTED,
           "update rolled back" + ReasonCode.UPDATE_FAILED + why, now);
     }
     Service.Builder paused = service.toBuilder();
     paused.getRolloutBuilder().getTrialBuilder().setFailure(why).clearPromote();
-    return saying(paused, UpdateState.PAUSED, "update paused" + ReasonCode.UPDATE_FAILED + why, now);
+    return withStatus(paused, UpdateState.PAUSED, "update paused" + ReasonCode.UPDATE_FAILED + why, now);
   }
 
   /** The status of a stopped service says that it is stopped. */
-  private static Service.Builder saying(Service.Builder service, UpdateState state, String message, Instant now) {
+  private static Service.Builder withStatus(Service.Builder service, UpdateState state, String message, Instant now) {
     if (EffectiveService.isStopped(service.getSpec())) {
       return service;
     }

@@ -65,11 +65,11 @@ public final class TaskSetPlans {
   private static ReplicatedPlan keepingCanaries(Service service, List<Task> tasks, Planner planner) {
     long replicas = service.getSpec().getReplicated().getReplicas();
     Rollout rollout = service.getRollout();
-    ReplicatedPlan usual = planner.of(replicas, tasks);
+    ReplicatedPlan defaultPlan = planner.of(replicas, tasks);
     // Sticky slot numbers identify data, so they alone decide which slots stay.
-    if (rollout.getTrial().getCanarySlotsCount() == 0 || usual.remove().isEmpty() || !usual.create().isEmpty()
+    if (rollout.getTrial().getCanarySlotsCount() == 0 || defaultPlan.remove().isEmpty() || !defaultPlan.create().isEmpty()
         || Sticky.isOn(service.getSpec())) {
-      return usual;
+      return defaultPlan;
     }
     Map<Boolean, List<Task>> canary =
         tasks.stream().collect(Collectors.partitioningBy(task -> TaskRole.isCanary(rollout, Slot.of(task))));
@@ -77,7 +77,7 @@ public final class TaskSetPlans {
     long stay = Math.min(Math.max(share, replicas - slots(canary.get(false), planner)), slots(canary.get(true), planner));
     ReplicatedPlan canaries = planner.of(stay, canary.get(true));
     ReplicatedPlan others = planner.of(replicas - stay, canary.get(false));
-    return new ReplicatedPlan(List.of(), both(canaries.keep(), others.keep()), both(canaries.remove(), others.remove()));
+    return new ReplicatedPlan(List.of(), merge(canaries.keep(), others.keep()), merge(canaries.remove(), others.remove()));
   }
 
   /** How many slots of these tasks count as replicas. */
@@ -111,8 +111,8 @@ public final class TaskSetPlans {
     Predicate<String> canary = node -> TaskRole.isCanary(service.getRollout(), Slot.onNode(service.getId(), node));
     GlobalPlan canaries = global(service, canary, nodes, tasks, updatable);
     GlobalPlan others = global(SlotVersions.previous(service, 0), canary.negate(), nodes, tasks, updatable);
-    return new GlobalPlan(both(canaries.create(), others.create()), both(canaries.update(), others.update()),
-        both(canaries.shutDown(), others.shutDown()));
+    return new GlobalPlan(merge(canaries.create(), others.create()), merge(canaries.update(), others.update()),
+        merge(canaries.shutDown(), others.shutDown()));
   }
 
   private static GlobalPlan global(Service version, Predicate<String> nodeIds, Collection<Node> nodes, Collection<Task> tasks,
@@ -122,11 +122,11 @@ public final class TaskSetPlans {
         ServiceConstraints.of(version.getSpec().getTask()), updatable);
   }
 
-  private static <T> List<T> both(List<T> one, List<T> other) {
+  private static <T> List<T> merge(List<T> one, List<T> other) {
     return Stream.concat(one.stream(), other.stream()).toList();
   }
 
-  private static <K, V> Map<K, V> both(Map<K, V> one, Map<K, V> other) {
+  private static <K, V> Map<K, V> merge(Map<K, V> one, Map<K, V> other) {
     Map<K, V> all = new LinkedHashMap<>(one);
     all.putAll(other);
     return all;

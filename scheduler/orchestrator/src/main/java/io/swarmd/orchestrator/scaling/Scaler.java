@@ -50,7 +50,7 @@ public final class Scaler extends Reconciler<String> {
   private final TaskUse use;
   private final Map<String, Watched> watched = new HashMap<>();
   private final ThirdPartyController autoscaler =
-      new ThirdPartyController(Scaling::runsHelper, service -> Scaling.isOfHelper(service.getSpec().getAnnotations()));
+      new ThirdPartyController(Scaling::runsHelper, service -> Scaling.usesHelperLabels(service.getSpec().getAnnotations()));
 
   /** This leader's state for one active service. */
   private static final class Watched {
@@ -91,7 +91,7 @@ public final class Scaler extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    autoscaler.take(change).forEach(this::enqueue);
+    autoscaler.update(change).forEach(this::enqueue);
     if (isScaled(change)) {
       enqueue(change.id());
     }
@@ -110,7 +110,7 @@ public final class Scaler extends Reconciler<String> {
       return;
     }
     Service service = stored.orElseThrow();
-    boolean left = scaling.get().ofHelper() && autoscaler.runs();
+    boolean left = scaling.get().fromHelper() && autoscaler.isRunning();
     if (left != (service.getScaling().getReason() == Reason.LEFT_TO_HELPER)) {
       watched.remove(serviceId);
       store(service.toBuilder()
@@ -121,7 +121,8 @@ public final class Scaler extends Reconciler<String> {
       Watched known = watched.computeIfAbsent(serviceId, id -> new Watched());
       if (!now.isBefore(known.due)) {
         known.due = now.plus(ScalingRule.PERIOD);
-        follow(service, known, ScalingRule.decide(scaling.get(), count(service), loads(service, scaling.get(), known, view, now),
+        applyDecision(service, known, ScalingRule.decide(scaling.get(), count(service),
+            loads(service, scaling.get(), known, view, now),
             SpecChange.isUpdating(service) || service.getRollout().hasTrial(), known.memory, now), now);
       }
       enqueueAt(serviceId, known.due);
@@ -132,7 +133,7 @@ public final class Scaler extends Reconciler<String> {
     return service.getSpec().getReplicated().getReplicas();
   }
 
-  private void follow(Service service, Watched known, Decision decision, Instant now) {
+  private void applyDecision(Service service, Watched known, Decision decision, Instant now) {
     ScalingStatus.Builder status = service.getScaling().toBuilder().setReason(decision.reason());
     known.reconcilesWithOtherReason = decision.reason() == service.getScaling().getReason() ? 0 : known.reconcilesWithOtherReason
         + 1;
@@ -191,8 +192,8 @@ public final class Scaler extends Reconciler<String> {
       Optional<TaskUse.Use> used = use.of(task.getId(), age.minus(ScalingRule.WARM_UP));
       if (used.isPresent()) {
         // During an update a task may have other resources than the service asks for, or none.
-        double own = target.kind().whole(task.getSpec().getResources());
-        load = load.with(used.get(), own > 0 ? own : target.kind().whole(service.getSpec().getTask().getResources()));
+        double own = target.kind().baseline(task.getSpec().getResources());
+        load = load.with(used.get(), own > 0 ? own : target.kind().baseline(service.getSpec().getTask().getResources()));
       } else if (age.compareTo(SILENT_AFTER) > 0) {
         load = load.withSilent();
       }

@@ -50,7 +50,7 @@ import java.util.Optional;
 public final class ExecJobs extends Reconciler<String> {
 
   /** Commands that hang must not use up the connections of their node. */
-  private static final int MOST_AT_ONCE = 10;
+  private static final int MAX_CONCURRENT_RUNS = 10;
 
   private record Run(String serviceId, String job, Timestamp started, String taskId, TaskCommand command) {
 
@@ -100,7 +100,7 @@ public final class ExecJobs extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    ofelia.take(change).forEach(this::enqueue);
+    ofelia.update(change).forEach(this::enqueue);
     if (change.wasOrIs(Service.class, ExecJobs::hasJobs)) {
       enqueue(change.id());
     }
@@ -116,7 +116,7 @@ public final class ExecJobs extends Reconciler<String> {
     List<ScheduledCommand> before = stored.map(ExecRuns::read).orElse(List.of());
     List<ScheduledCommand> after = new ArrayList<>();
     view.get(Table.SERVICE, serviceId).ifPresent(service -> ExecJob.of(service.getSpec()).forEach(job ->
-        after.add(planned(service, job, withEnd(serviceId, ExecRuns.of(job.name(), stored)), view, now))));
+        after.add(planned(service, job, withResult(serviceId, ExecRuns.of(job.name(), stored)), view, now))));
     if (after.isEmpty()) {
       ended.remove(serviceId);
       stored.ifPresent(old -> write(serviceId, new Unit(serviceId, Records.deleting(view, Table.RESOURCE, old.getId()))));
@@ -128,7 +128,7 @@ public final class ExecJobs extends Reconciler<String> {
   }
 
   /** Adds the result of the last run, if it has ended. */
-  private ScheduledCommand.Builder withEnd(String serviceId, ScheduledCommand stored) {
+  private ScheduledCommand.Builder withResult(String serviceId, ScheduledCommand stored) {
     boolean goesOn = running.getOrDefault(serviceId, List.of()).stream().anyMatch(run -> run.isAwaitedBy(stored));
     if (!stored.hasStarted() || stored.hasEnd() || goesOn) {
       return stored.toBuilder();
@@ -139,7 +139,7 @@ public final class ExecJobs extends Reconciler<String> {
   }
 
   private ScheduledCommand planned(Service service, ExecJob job, ScheduledCommand.Builder command, StoreView view, Instant now) {
-    if (ofelia.runs()) {
+    if (ofelia.isRunning()) {
       return command.setTimes(PlannedTimes.LEFT_TO_HELPER).build();
     }
     if (EffectiveService.isStopped(service.getSpec())) {
@@ -148,10 +148,10 @@ public final class ExecJobs extends Reconciler<String> {
     PlannedTimes times = PlannedTimes.of(command.getTimes(), job.schedule(), now);
     times.next().ifPresent(next -> enqueueAt(service.getId(), next));
     long goOn = running.getOrDefault(service.getId(), List.of()).stream().filter(run -> run.job().equals(job.name())).count();
-    if (times.due().isPresent() && goOn < (job.noOverlap() ? 1 : MOST_AT_ONCE)) {
+    if (times.due().isPresent() && goOn < (job.noOverlap() ? 1 : MAX_CONCURRENT_RUNS)) {
       claim(service, job, command.setStarted(WireTime.timestamp(now)).clearTask().clearEnd(), view);
     }
-    return command.setTimes(times.noted()).build();
+    return command.setTimes(times.updatedRuns()).build();
   }
 
   /** Chooses the task: the same one each time, if possible. */
@@ -169,19 +169,19 @@ public final class ExecJobs extends Reconciler<String> {
       return;
     }
     // The command comes from the current spec, but the task may have an older spec that is forbidden to its team.
-    Optional<String> refusal = Teams.refusalInside(chosen.get(), view).filter(why -> Teams.mayBeOfMember(service, view));
-    if (refusal.isPresent()) {
-      command.setEnd(error("not run in a task of an earlier version: " + refusal.get()));
+    Optional<String> rejection = Teams.execRejection(chosen.get(), view).filter(why -> Teams.isAllowedForMember(service, view));
+    if (rejection.isPresent()) {
+      command.setEnd(error("not run in a task of an earlier version: " + rejection.get()));
       return;
     }
-    TaskCommand.Builder asked = job.command().toBuilder();
+    TaskCommand.Builder request = job.command().toBuilder();
     // Ofelia's default. For a process task that would be root on the host.
-    if (asked.getUser().isEmpty() && !NetworkCarrier.runsProcesses(node(chosen.get(), view).getDescription())) {
-      asked.setUser("root");
+    if (request.getUser().isEmpty() && !NetworkCarrier.runsProcesses(node(chosen.get(), view).getDescription())) {
+      request.setUser("root");
     }
     command.setTask(TaskName.of(chosen.get()));
     claimed.computeIfAbsent(service.getId(), id -> new ArrayList<>())
-        .add(new Run(service.getId(), job.name(), command.getStarted(), chosen.get().getId(), asked.build()));
+        .add(new Run(service.getId(), job.name(), command.getStarted(), chosen.get().getId(), request.build()));
   }
 
   private static Node node(Task task, StoreView view) {

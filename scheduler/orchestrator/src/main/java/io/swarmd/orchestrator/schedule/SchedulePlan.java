@@ -39,18 +39,19 @@ record SchedulePlan(Service service, Optional<Instant> next) {
     boolean stopped = EffectiveService.isStopped(service.getSpec());
     if (!Schedule.isSet(service.getSpec().getAnnotations())) {
       Service plain = service.hasScheduledRuns() ? service.toBuilder().clearScheduledRuns().build() : service;
-      return new SchedulePlan(stopped ? saying(plain, STOPPED) : plain, Optional.empty());
+      return new SchedulePlan(stopped ? withStatus(plain, STOPPED) : plain, Optional.empty());
     }
     if (stopped) {
       // After a restart, times missed while stopped count as never planned.
-      return new SchedulePlan(saying(service.toBuilder().setScheduledRuns(ScheduledRuns.getDefaultInstance()).build(), STOPPED),
+      return new SchedulePlan(withStatus(service.toBuilder().setScheduledRuns(ScheduledRuns.getDefaultInstance()).build(),
+          STOPPED),
           Optional.empty());
     }
     Optional<Schedule> schedule = Schedule.of(service.getSpec().getAnnotations());
     if (schedule.isEmpty()) {
-      return new SchedulePlan(saying(service, "never runs: its schedule cannot be read"), Optional.empty());
+      return new SchedulePlan(withStatus(service, "never runs: its schedule cannot be read"), Optional.empty());
     }
-    if (schedule.get().ofHelper() && helperRuns) {
+    if (schedule.get().fromHelper() && helperRuns) {
       ScheduledRuns left = PlannedTimes.LEFT_TO_HELPER;
       return new SchedulePlan(service.getScheduledRuns().equals(left) ? service
           : service.toBuilder().setScheduledRuns(left).clearUpdateStatus().build(), Optional.empty());
@@ -63,14 +64,14 @@ record SchedulePlan(Service service, Optional<Instant> next) {
     PlannedTimes times = PlannedTimes.of(runs, schedule, now);
     long forced = service.getSpec().getTask().getForceUpdate();
     boolean asked = !runs.getSchedule().isEmpty() && forced > runs.getForced();
-    Service.Builder changed = service.toBuilder().setScheduledRuns(times.noted().toBuilder().setForced(forced));
+    Service.Builder changed = service.toBuilder().setScheduledRuns(times.updatedRuns().toBuilder().setForced(forced));
     boolean givesWay = last == LastRun.FAILING && (asked || EffectiveService.isRunOutdated(service));
     if ((times.due().isPresent() || asked) && (last == LastRun.ENDED || schedule.replaces() || givesWay)) {
       changed = EffectiveService.begin(changed.build(), schedule);
       changed.getJobStatusBuilder().setLastExecution(WireTime.timestamp(times.due().orElse(now)));
     }
     String next = times.next().map(time -> "next run " + time.atOffset(ZoneOffset.UTC)).orElse("never runs again");
-    return new SchedulePlan(saying(changed.build(), next + skipped(changed.build(), last)), times.next());
+    return new SchedulePlan(withStatus(changed.build(), next + skipped(changed.build(), last)), times.next());
   }
 
   /** Says that the last planned time was skipped, and why. Empty if it was not. */
@@ -87,7 +88,7 @@ record SchedulePlan(Service service, Optional<Instant> next) {
   }
 
   /** Clients that wait for the tasks of an update stop waiting when they see this status. */
-  private static Service saying(Service service, String message) {
+  private static Service withStatus(Service service, String message) {
     UpdateStatus status = UpdateStatus.newBuilder().setState(UpdateState.COMPLETED).setMessage(message).build();
     return service.toBuilder().setUpdateStatus(status).build();
   }

@@ -27,7 +27,7 @@ import java.util.List;
 public final class Schedules extends Reconciler<String> {
 
   private final ThirdPartyController cronjob =
-      new ThirdPartyController(Schedule::runsHelper, service -> Schedule.isOfHelper(service.getSpec().getAnnotations()));
+      new ThirdPartyController(Schedule::runsHelper, service -> Schedule.usesHelperLabels(service.getSpec().getAnnotations()));
 
   @Override
   public String name() {
@@ -52,7 +52,7 @@ public final class Schedules extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    cronjob.take(change).forEach(this::enqueue);
+    cronjob.update(change).forEach(this::enqueue);
     if (isScheduledOrStopped((Service) change.object())) {
       enqueue(change.id());
     }
@@ -66,7 +66,7 @@ public final class Schedules extends Reconciler<String> {
   @Override
   protected void reconcile(String serviceId, StoreView view, Instant now) {
     view.get(Table.SERVICE, serviceId).ifPresent(service -> {
-      SchedulePlan plan = SchedulePlan.of(service, lastRun(service, view), cronjob.runs(), now);
+      SchedulePlan plan = SchedulePlan.of(service, lastRun(service, view), cronjob.isRunning(), now);
       if (!plan.service().equals(service)) {
         write(serviceId, Unit.of(serviceId, new Unit.Update<>(Table.SERVICE, plan.service())));
       }

@@ -25,7 +25,7 @@ public final class ThirdPartyController {
     this.hasLabels = hasLabels;
   }
 
-  public boolean runs() {
+  public boolean isRunning() {
     return !helpers.isEmpty();
   }
 
@@ -35,14 +35,14 @@ public final class ThirdPartyController {
   }
 
   /** Applies a service change. Returns the ids of the labelled services if it added or removed the program. */
-  public List<String> take(Change<?> change) {
-    boolean ran = runs();
-    note(helpers, runsHelper, change);
-    note(labelled, hasLabels, change);
-    return ran == runs() ? List.of() : List.copyOf(labelled);
+  public List<String> update(Change<?> change) {
+    boolean ran = isRunning();
+    track(helpers, runsHelper, change);
+    track(labelled, hasLabels, change);
+    return ran == isRunning() ? List.of() : List.copyOf(labelled);
   }
 
-  private static void note(Set<String> ids, Predicate<Service> belongs, Change<?> change) {
+  private static void track(Set<String> ids, Predicate<Service> belongs, Change<?> change) {
     if (!(change instanceof Change.Deleted<?>) && belongs.test((Service) change.object())) {
       ids.add(change.id());
     } else {

@@ -29,7 +29,7 @@ import java.util.Optional;
 public final class TimeLimits extends Reconciler<String> {
 
   /** Each reconciliation reads all tasks of a job, so task changes are batched for this long. */
-  private static final Duration GATHER = Duration.ofMillis(250);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(250);
 
   @Override
   public String name() {
@@ -60,7 +60,7 @@ public final class TimeLimits extends Reconciler<String> {
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (isWokenBy(change, after)) {
-      enqueueAt(change.object() instanceof Task task ? task.getServiceId() : change.id(), now.plus(GATHER));
+      enqueueAt(change.object() instanceof Task task ? task.getServiceId() : change.id(), now.plus(BATCH_DELAY));
     }
   }
 

@@ -35,11 +35,11 @@ public final class DependentRestarts {
     String name = updated.getSpec().getAnnotations().getName();
     Instant start = WireTime.instant(updated.getUpdateStatus().getStartedAt());
     return view.find(Index.SERVICE_BY_START_ORDER, Index.nameKey(name)).stream()
-        .filter(service -> follows(service, name) && isOlder(service, start, view))
+        .filter(service -> restartsWith(service, name) && isOlder(service, start, view))
         .<Unit.Write>map(service -> new Unit.Update<>(Table.SERVICE, restarted(service))).toList();
   }
 
-  private static boolean follows(Service service, String name) {
+  private static boolean restartsWith(Service service, String name) {
     return !ServiceMode.of(service).job() && StartOrder.of(service.getSpec().getAnnotations()).stream()
         .anyMatch(other -> other.restart() && other.name(service.getSpec().getAnnotations()).equalsIgnoreCase(name));
   }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /** Decides whether a service's dependencies are ready (docs/reference/orchestration/nodes-order-and-schedules.md, 20.2). Pure. */
 public final class Readiness {
 
-  private static final int LONGEST_REASON = 200;
+  private static final int MAX_REASON_LENGTH = 200;
 
   private Readiness() {}
 
@@ -78,7 +78,8 @@ public final class Readiness {
 
     /** One started task suffices, whatever its outcome. An intentionally stopped service is not awaited. */
     Optional<String> lacksStart(Dependency dependency, String name) {
-      boolean started = EffectiveService.isStopped(service.getSpec()) || EffectiveService.isScheduled(service) || atOnce() == 0
+      boolean started = EffectiveService.isStopped(service.getSpec()) || EffectiveService.isScheduled(service)
+          || concurrency() == 0
           || tasks.stream().anyMatch(Readiness::hasStarted);
       Optional<String> failure = started ? Optional.empty() : failure();
       return started || !dependency.required() && failure.isPresent() ? Optional.empty()
@@ -87,7 +88,7 @@ public final class Readiness {
 
     Optional<String> lacks(Dependency dependency, String name) {
       boolean complete = dependency.condition() == Condition.SERVICE_COMPLETED_SUCCESSFULLY;
-      long wanted = complete ? all() : atOnce();
+      long wanted = complete ? all() : concurrency();
       long ready = slots(complete ? TaskStates::completed
           : task -> isUp(task) || mode.job() && TaskStates.completed(task));
       Optional<String> failure = ready < wanted ? failure() : Optional.empty();
@@ -108,10 +109,10 @@ public final class Readiness {
     }
 
     private long all() {
-      return mode == ServiceMode.REPLICATED_JOB ? service.getSpec().getReplicatedJob().getTotalCompletions() : atOnce();
+      return mode == ServiceMode.REPLICATED_JOB ? service.getSpec().getReplicatedJob().getTotalCompletions() : concurrency();
     }
 
-    private long atOnce() {
+    private long concurrency() {
       return switch (service.getSpec().getModeCase()) {
         case REPLICATED -> service.getSpec().getReplicated().getReplicas();
         case REPLICATED_JOB -> Math.min(service.getSpec().getReplicatedJob().getMaxConcurrent(), all());
@@ -124,7 +125,7 @@ public final class Readiness {
       return tasks.stream().filter(task -> !TaskStates.completed(task) && TaskStates.terminal(task))
           .filter(task -> !task.getStatus().getErr().isEmpty()).max(TaskTime.FIRST_MADE_FIRST)
           .map(task -> task.getStatus().getErr().replaceFirst("^task: ", ""))
-          .map(reason -> reason.length() <= LONGEST_REASON ? reason : reason.substring(0, LONGEST_REASON) + "...");
+          .map(reason -> reason.length() <= MAX_REASON_LENGTH ? reason : reason.substring(0, MAX_REASON_LENGTH) + "...");
     }
   }
 }

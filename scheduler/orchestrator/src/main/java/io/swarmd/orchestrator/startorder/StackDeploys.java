@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 final class StackDeploys {
 
   /** A deploy is over when it has written no service for this long. Clients may query a registry between writes. */
-  static final Duration QUIET = Duration.ofSeconds(5);
+  static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
   /** Maximum hold time, even if changes keep coming. */
-  static final Duration LONGEST = Duration.ofMinutes(2);
+  static final Duration MAX_HOLD = Duration.ofMinutes(2);
 
   /** @param written the names of its services so far */
   private record Deploy(Instant last, Set<String> written) {}
@@ -62,7 +62,7 @@ final class StackDeploys {
 
   /** @param dependents the services that wait for this one */
   void written(Service service, Collection<Service> dependents, Instant now) {
-    while (!deploys.isEmpty() && !now.isBefore(deploys.firstEntry().getValue().last().plus(QUIET))) {
+    while (!deploys.isEmpty() && !now.isBefore(deploys.firstEntry().getValue().last().plus(QUIET_PERIOD))) {
       deploys.pollFirstEntry();
     }
     Annotations annotations = service.getSpec().getAnnotations();
@@ -75,7 +75,7 @@ final class StackDeploys {
     dependents.stream().map(other -> holds.get(other.getId())).filter(Objects::nonNull)
         .forEach(hold -> hold.unwritten().remove(name));
     if (service.getWaitsForOthers()) {
-      holds.put(service.getId(), new Hold(now.plus(LONGEST), StartOrder.of(annotations).stream()
+      holds.put(service.getId(), new Hold(now.plus(MAX_HOLD), StartOrder.of(annotations).stream()
           .map(other -> other.name(annotations)).filter(other -> !written.contains(other))
           .collect(Collectors.toCollection(TreeSet::new))));
     }
@@ -88,7 +88,7 @@ final class StackDeploys {
     if (hold == null || deploy == null || hold.unwritten().isEmpty()) {
       return Optional.empty();
     }
-    Instant until = Collections.min(List.of(hold.until(), deploy.last().plus(QUIET)));
+    Instant until = Collections.min(List.of(hold.until(), deploy.last().plus(QUIET_PERIOD)));
     return now.isBefore(until) ? Optional.of(new Hold(until, hold.unwritten())) : Optional.empty();
   }
 }

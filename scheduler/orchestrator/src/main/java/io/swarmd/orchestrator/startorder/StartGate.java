@@ -29,9 +29,9 @@ import java.util.Optional;
 public final class StartGate extends Reconciler<String> {
 
   /** A service's tasks often start together. This delay lets one reconcile handle them all. */
-  static final Duration PAUSE = Duration.ofMillis(100);
+  static final Duration BATCH_DELAY = Duration.ofMillis(100);
   /** Per waiting task, the minimum time between two messages that differ only in numbers. */
-  static final Duration TEXT_PAUSE = Duration.ofMillis(10);
+  static final Duration MESSAGE_INTERVAL_PER_TASK = Duration.ofMillis(10);
 
   /** The waiting services, and when their tasks may get the next message. */
   private final Map<String, Instant> waiting = new HashMap<>();
@@ -65,10 +65,10 @@ public final class StartGate extends Reconciler<String> {
   protected void restart(StoreView view, Instant now) {
     waiting.clear();
     deploys.clear();
-    view.all(Table.SERVICE).forEach(service -> take(service, now));
+    view.all(Table.SERVICE).forEach(service -> track(service, now));
   }
 
-  private void take(Service service, Instant now) {
+  private void track(Service service, Instant now) {
     if (service.getWaitsForOthers()) {
       waiting.putIfAbsent(service.getId(), now);
       enqueue(service.getId());
@@ -88,7 +88,7 @@ public final class StartGate extends Reconciler<String> {
       if (change instanceof Change.Deleted<?>) {
         forget(service);
       } else {
-        take(service, now);
+        track(service, now);
       }
       if (StackDeploys.isWrite(change)) {
         deploys.written(service, dependents(service.getSpec().getAnnotations().getName(), after), now);
@@ -98,22 +98,22 @@ public final class StartGate extends Reconciler<String> {
       return;
     }
     switch (change.object()) {
-      case Service service -> lookAtDependents(service.getSpec().getAnnotations().getName(), after, now);
+      case Service service -> enqueueDependents(service.getSpec().getAnnotations().getName(), after, now);
       case Task task -> {
-        lookAtDependents(task.getServiceAnnotations().getName(), after, now);
+        enqueueDependents(task.getServiceAnnotations().getName(), after, now);
         if (task.getWaitsForOthers() && waiting.containsKey(task.getServiceId())) {
-          enqueueAt(task.getServiceId(), now.plus(PAUSE));
+          enqueueAt(task.getServiceId(), now.plus(BATCH_DELAY));
         }
       }
       // A global service may be complete without a node that is gone.
-      case Node node -> waiting.keySet().forEach(id -> enqueueAt(id, now.plus(PAUSE)));
+      case Node node -> waiting.keySet().forEach(id -> enqueueAt(id, now.plus(BATCH_DELAY)));
       default -> { }
     }
   }
 
-  private void lookAtDependents(String name, StoreView view, Instant now) {
+  private void enqueueDependents(String name, StoreView view, Instant now) {
     dependents(name, view).stream().map(Service::getId).filter(waiting::containsKey)
-        .forEach(id -> enqueueAt(id, now.plus(PAUSE)));
+        .forEach(id -> enqueueAt(id, now.plus(BATCH_DELAY)));
   }
 
   @Override
@@ -148,8 +148,8 @@ public final class StartGate extends Reconciler<String> {
     if (explained.size() < outdated.size()) {
       enqueueAt(serviceId, next);
     } else if (!explained.isEmpty()) {
-      Duration pause = TEXT_PAUSE.multipliedBy(explained.size());
-      waiting.put(serviceId, now.plus(pause.compareTo(PAUSE) < 0 ? PAUSE : pause));
+      Duration pause = MESSAGE_INTERVAL_PER_TASK.multipliedBy(explained.size());
+      waiting.put(serviceId, now.plus(pause.compareTo(BATCH_DELAY) < 0 ? BATCH_DELAY : pause));
     }
   }
 }

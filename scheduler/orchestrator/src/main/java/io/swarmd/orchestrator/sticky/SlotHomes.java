@@ -79,16 +79,16 @@ public final class SlotHomes extends Reconciler<Slot> {
       case Task task when isOfStickySlot(task, after) -> enqueue(Slot.of(task));
       case Service service when changesLabel(service, change) -> {
         after.find(Index.TASK_BY_SERVICE, service.getId()).forEach(task -> enqueue(Slot.of(task)));
-        StickyPlan.homes(service.getId(), after).forEach(this::lookAtSlot);
+        StickyPlan.homes(service.getId(), after).forEach(this::enqueueSlot);
       }
       case Resource resource when resource.getKind().equals(VolumeHome.KIND) -> moving.forEach(this::enqueue);
-      case Resource resource -> SlotHome.of(resource).ifPresent(this::lookAtSlot);
+      case Resource resource -> SlotHome.of(resource).ifPresent(this::enqueueSlot);
       case Node node -> moving.forEach(this::enqueue);
       default -> { }
     }
   }
 
-  private void lookAtSlot(SlotHome home) {
+  private void enqueueSlot(SlotHome home) {
     enqueue(Slot.numbered(home.serviceId(), home.slot()));
   }
 
@@ -103,7 +103,7 @@ public final class SlotHomes extends Reconciler<Slot> {
     Sticky mode = mode(slot, view);
     Optional<Resource> stored = view.get(Table.RESOURCE, id);
     Collection<Task> tasks = Slots.tasks(slot, view);
-    Optional<Task> copying = tasks.stream().filter(SlotHomes::copies).findFirst();
+    Optional<Task> copying = tasks.stream().filter(SlotHomes::isCopying).findFirst();
     List<Unit.Write> writes = new ArrayList<>();
     if (copying.isPresent()) {
       moving.add(slot);
@@ -114,7 +114,7 @@ public final class SlotHomes extends Reconciler<Slot> {
     if (mode == Sticky.OFF) {
       writes.addAll(Records.deleting(view, Table.RESOURCE, id));
     } else if (writes.isEmpty()) {
-      SlotHome.present(stored, tasks, nodeId -> view.get(Table.NODE, nodeId))
+      SlotHome.current(stored, tasks, nodeId -> view.get(Table.NODE, nodeId))
           .filter(home -> !home.nodeId().equals(SlotHome.nodeWithData(stored).orElse("")))
           .ifPresent(home -> writes.addAll(Records.putting(view, Table.RESOURCE, home.resource(stored))));
     }
@@ -128,7 +128,7 @@ public final class SlotHomes extends Reconciler<Slot> {
     return view.get(Table.SERVICE, slot.serviceId()).map(service -> Sticky.of(service.getSpec())).orElse(Sticky.OFF);
   }
 
-  private static boolean copies(Task task) {
+  private static boolean isCopying(Task task) {
     return !task.getCopyFromNodeId().isEmpty() && TaskStates.wanted(task) && TaskStates.onAgent(task);
   }
 

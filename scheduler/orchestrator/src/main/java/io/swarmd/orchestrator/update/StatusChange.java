@@ -61,7 +61,7 @@ sealed interface StatusChange {
   }
 
   private static Service rolledBack(Service service, Task failed) {
-    return failed(SpecChange.takenBack(service).build(), UpdateState.ROLLBACK_STARTED, "update rolled back", failed);
+    return failed(SpecChange.autoRolledBack(service).build(), UpdateState.ROLLBACK_STARTED, "update rolled back", failed);
   }
 
   private static Service completed(Service service, UpdateState state, String message, Instant at) {

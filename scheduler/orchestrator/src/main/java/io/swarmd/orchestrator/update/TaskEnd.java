@@ -16,13 +16,14 @@ public final class TaskEnd {
 
   /** The error of a Docker Engine when a task changes while the Engine prepares it. */
   private static final String INTERRUPTED = "node is missing network attachments";
-  private static final int LONGEST_REASON = 1_000;
+  private static final int MAX_REASON_LENGTH = 1_000;
 
   private TaskEnd() {}
 
   /** Whether the task has just ended, and that counts against its version. */
   public static boolean hasFailed(Task task, StoreView view) {
-    return TaskStates.terminal(task) && isFaultOfVersion(task) && !hasDoneItsWork(task) && !Slots.lostItsNode(task, view);
+    return TaskStates.terminal(task) && isFaultOfVersion(task) && !completedWithoutRestart(task)
+        && !Slots.lostItsNode(task, view);
   }
 
   /**
@@ -30,7 +31,7 @@ public final class TaskEnd {
    * failure of the new version.
    */
   static boolean isFaultOfVersion(Task task) {
-    return TaskStates.wanted(task) && !lostWithNode(task.getStatus()) && !Rejection.isOf(task)
+    return TaskStates.wanted(task) && !lostWithNode(task.getStatus()) && !Rejection.wasRejected(task)
         && !task.getStatus().getErr().contains(INTERRUPTED);
   }
 
@@ -40,7 +41,7 @@ public final class TaskEnd {
   }
 
   /** Whether the task succeeded and its policy requires no restart. */
-  public static boolean hasDoneItsWork(Task task) {
+  public static boolean completedWithoutRestart(Task task) {
     return TaskStates.completed(task) && RestartRule.of(task.getSpec()).condition() != RestartCondition.ANY;
   }
 
@@ -51,6 +52,6 @@ public final class TaskEnd {
       error = "it ended with state " + failed.getStatus().getState();
     }
     return ReasonCode.TASK_FAILED + "task " + failed.getId() + ": "
-        + (error.length() <= LONGEST_REASON ? error : error.substring(0, LONGEST_REASON) + "...");
+        + (error.length() <= MAX_REASON_LENGTH ? error : error.substring(0, MAX_REASON_LENGTH) + "...");
   }
 }

@@ -313,7 +313,7 @@ public final class UpdateSupervisor {
     }
     if (ended) {
       tasks.remove(task.getId());
-      if (TaskEnd.hasDoneItsWork(task)) {
+      if (TaskEnd.completedWithoutRestart(task)) {
         update.tally().forget(task.getId());
       } else {
         countEnd(update, task, now);

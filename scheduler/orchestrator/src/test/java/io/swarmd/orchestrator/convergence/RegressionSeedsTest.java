@@ -34,7 +34,7 @@ class RegressionSeedsTest {
   @ParameterizedTest
   @ValueSource(longs = -1_495_210_678_352_097_401L)
   @Tag("convergence")
-  void anUpdateGoesOnWithSlotsThatTurnOutDirtyWhileItIsWatched(long seed) {
+  void updateResumesForSlotsOutdatedDuringMonitoring(long seed) {
     new ServiceConvergenceTest().replicatedServices(seed);
   }
 }

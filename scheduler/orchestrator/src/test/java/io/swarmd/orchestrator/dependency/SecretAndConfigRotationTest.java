@@ -15,7 +15,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeSecret;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.files.SentName;
+import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.service.Stack;
 import io.swarmd.orchestrator.LoopRig;
@@ -100,7 +100,7 @@ class SecretAndConfigRotationTest {
 
   @Test
   void configsAndMountedFilesStayWhileAFormerVersionHasThem() {
-    Secret.Builder mounted = secret("m1", SentName.of("shop", "key", false)).toBuilder();
+    Secret.Builder mounted = secret("m1", UploadedFileName.of("shop", "key", false)).toBuilder();
     mounted.getSpecBuilder().getAnnotationsBuilder().putLabels(Stack.LABEL, "shop");
     Service plain = TestObjects.replicated("web", 1);
     Service first = using(using(plain, "shop", "c1", "s1"), "shop", "c1", "m1");
@@ -119,7 +119,7 @@ class SecretAndConfigRotationTest {
   }
 
   @Test
-  void teamsGetNewDataOnlyOfWhatTheyMayUse() {
+  void teamsGetNewDataOnlyFromPermittedObjects() {
     AccessPolicy.Builder policy = AccessPolicy.newBuilder();
     policy.addTeamsBuilder().setName("shop").addStacks("shop").getAllowBuilder().addSecrets("key");
     policy.addTeamsBuilder().setName("pay").addStacks("pay");
@@ -136,7 +136,7 @@ class SecretAndConfigRotationTest {
 
   @Test
   @Tag("compose-files-36")
-  void aServiceIsUpdatedOnceForAllOfOneDeploy() {
+  void serviceIsUpdatedOncePerDeploy() {
     rig.given(config("c1", "conf", "shop"), secret("s1", "key"),
         using(TestObjects.replicated("web", 1), "", "c1", "s1")).start().settle();
     changeSecret("s1", "s2");
@@ -153,7 +153,7 @@ class SecretAndConfigRotationTest {
 
   @Test
   @Tag("compose-files-33")
-  void formerDataGoesWhenNothingNeedsIt() {
+  void unusedOldDataIsDeleted() {
     Service web = using(TestObjects.replicated("web", 1), "", "c1", "s1");
     rig.given(config("c1", "conf", ""), secret("s1", "key"), web, TestObjects.running(web, "t", 1, "n")).start().settle();
     changeConfig("c1", "c2");
@@ -167,7 +167,7 @@ class SecretAndConfigRotationTest {
 
     rig.report("t", TaskState.SHUTDOWN).settle();
     assertThat(isStored("c1")).as("for its replacement").isTrue();
-    rig.pass(SecretAndConfigRotation.REPLACEMENT);
+    rig.pass(SecretAndConfigRotation.REPLACEMENT_GRACE);
     assertThat(isStored("c1")).isFalse();
     assertThat(isStored("c2")).isTrue();
     rig.write(tx -> tx.delete(Table.SERVICE, "web")).settle();
@@ -194,7 +194,7 @@ class SecretAndConfigRotationTest {
   }
 
   @Test
-  void theNextLeaderGoesOn() {
+  void newLeaderResumes() {
     rig.given(config("c1", "conf", ""), secret("s1", "key"), using(TestObjects.replicated("web", 1), "", "c1", "s1"))
         .start().settle();
     changeConfig("c1", "c2");

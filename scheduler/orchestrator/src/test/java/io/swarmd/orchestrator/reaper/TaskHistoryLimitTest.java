@@ -41,7 +41,7 @@ class TaskHistoryLimitTest {
 
   @Test
   @Tag("orchestration-78")
-  void theOldestGoFirstAndTheLiveTaskCounts() {
+  void deletesOldestFirstAndCountsLiveTask() {
     List<Task> slot = List.of(ended("b", 2), ended("c", 1), ended("a", 3), running(SERVICE, "live", 1, "n"));
     assertThat(TaskReaper.surplus(slot, 2, SERVICE)).extracting(Task::getId).containsExactly("a", "b");
     assertThat(TaskReaper.surplus(slot, 4, SERVICE)).isEmpty();
@@ -59,7 +59,7 @@ class TaskHistoryLimitTest {
     "SHUTDOWN, RUNNING, false", "SHUTDOWN, COMPLETE, true", "SHUTDOWN, SHUTDOWN, true", "SHUTDOWN, ORPHANED, true",
     "REMOVE, NEW, true", "REMOVE, ASSIGNED, false", "REMOVE, RUNNING, false", "REMOVE, SHUTDOWN, true",
   })
-  void whatMayBeDeleted(TaskState desired, TaskState observed, boolean deleted) {
+  void selectsDeletableTasks(TaskState desired, TaskState observed, boolean deleted) {
     Task task = task(SERVICE, "t", 1, "n", desired, observed);
     assertThat(TaskReaper.surplus(List.of(task), 0, SERVICE)).hasSize(deleted ? 1 : 0);
   }
@@ -104,7 +104,7 @@ class TaskHistoryLimitTest {
   }
 
   @Test
-  void theTaskThatTheUpdatesStatusNamesStays() {
+  void keepsTaskNamedInUpdateStatus() {
     Service paused = SERVICE.toBuilder().setUpdateStatus(
         UpdateStatus.newBuilder().setMessage("update paused due to failure of task bad: no such image")).build();
     List<Task> slot = List.of(ended("bad", 9), ended("X1", 2), ended("X2", 1), running(SERVICE, "live", 1, "n"));
@@ -114,7 +114,7 @@ class TaskHistoryLimitTest {
   }
 
   @Test
-  void theFinalTaskOfASlotStaysBesideYoungerStoppedOnes() {
+  void keepsFinalTaskDespiteNewerStoppedTasks() {
     Task last = ended("last", 9);
     Task failed = ended("failed", 2).toBuilder().setGaveWay(true).build();
     assertThat(TaskReaper.surplus(List.of(last, failed), 1, SERVICE)).containsExactly(failed);

@@ -18,7 +18,7 @@ class DelayedStartTest {
   @ParameterizedTest
   @CsvSource({"0, 60", "10, 60", "90, 90"})
   @Tag("orchestration-54")
-  void whereTheOldTaskNeverStopsTheLongerOfDelayAndWaitCounts(long delaySeconds, long startsAfter) {
+  void usesLongerOfDelayAndTimeoutIfOldTaskNeverStops(long delaySeconds, long startsAfter) {
     DelayedStart start = DelayedStart.of(Task.getDefaultInstance(), Slot.numbered("s", 1), Duration.ofSeconds(delaySeconds),
         Optional.of(Task.getDefaultInstance()), NOW);
     assertThat(start.dueAt()).isEqualTo(NOW.plusSeconds(startsAfter));

@@ -34,14 +34,14 @@ class RolloutSlotsTest {
     old = labelled.build();
     ServiceSpec.Builder spec = withImage(old, "image:2").getSpec().toBuilder();
     change.accept(spec);
-    tried = SpecChange.asked(old, spec.build(), Version.newBuilder().setIndex(7).build()).build();
+    tried = SpecChange.requested(old, spec.build(), Version.newBuilder().setIndex(7).build()).build();
   }
 
   private RolloutSlots slots(Message... objects) {
     return RolloutSlots.of(tried, RolloutPolicy.of(tried.getSpec()).orElseThrow(), StoreState.EMPTY.with(objects));
   }
 
-  private static Node able(String id) {
+  private static Node capableNode(String id) {
     Node.Builder node = node(id).toBuilder();
     node.getDescriptionBuilder().getPlatformBuilder().setOs("linux").setArchitecture("aarch64");
     node.getDescriptionBuilder().getEngineBuilder().putLabels("executor", "docker").putLabels("swarmd.engine.runtimes", "runc")
@@ -49,7 +49,7 @@ class RolloutSlotsTest {
     return node.build();
   }
 
-  private static Task refused(Service version, String nodeId) {
+  private static Task rejected(Service version, String nodeId) {
     Task.Builder task = observed(running(version, "refused", 0, nodeId), TaskState.PENDING).toBuilder();
     task.getStatusBuilder().setErr("no suitable node");
     return task.build();
@@ -58,26 +58,26 @@ class RolloutSlotsTest {
   @Test
   void aNodeWithoutTheGpuIsNoCanary() {
     deploy("1", spec -> spec.getAnnotationsBuilder().putLabels("swarmd.gpus", "1"));
-    assertThat(slots(node("n1"), able("n2")).trial().getCanaryNodesList()).containsExactly("n2");
+    assertThat(slots(node("n1"), capableNode("n2")).trial().getCanaryNodesList()).containsExactly("n2");
     assertThat(slots(node("n1")).areUp()).as("no node fits, so nothing was tried").isFalse();
   }
 
   @Test
   void aNodeOfAnotherPlatformIsNoCanary() {
     deploy("100%", spec -> spec.getTaskBuilder().getPlacementBuilder().addPlatformsBuilder().setArchitecture("aarch64"));
-    assertThat(slots(node("n1"), able("n2"), running(tried, "new", 0, "n2")).areUp()).isTrue();
+    assertThat(slots(node("n1"), capableNode("n2"), running(tried, "new", 0, "n2")).areUp()).isTrue();
   }
 
   @Test
-  void aNodeThatRefusesTheServiceComesLastAndIsNotWaitedFor() {
+  void rejectingNodeComesLastAndIsNotAwaited() {
     deploy("1", spec -> { });
-    assertThat(slots(node("n1"), node("n2"), refused(old, "n1")).trial().getCanaryNodesList()).containsExactly("n2");
+    assertThat(slots(node("n1"), node("n2"), rejected(old, "n1")).trial().getCanaryNodesList()).containsExactly("n2");
 
     deploy("100%", spec -> { });
     Task up = running(tried, "new", 0, "n2");
-    assertThat(slots(node("n1"), node("n2"), refused(tried, "n1"), up).areUp()).isTrue();
+    assertThat(slots(node("n1"), node("n2"), rejected(tried, "n1"), up).areUp()).isTrue();
     Task ended = observed(running(old, "ended", 0, "n1"), TaskState.SHUTDOWN);
-    assertThat(slots(node("n1"), node("n2"), refused(tried, "n1"), ended, up).areUp()).as("it ran the old version").isFalse();
+    assertThat(slots(node("n1"), node("n2"), rejected(tried, "n1"), ended, up).areUp()).as("it ran the old version").isFalse();
   }
 
   @Test

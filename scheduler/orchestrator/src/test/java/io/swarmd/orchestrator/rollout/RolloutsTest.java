@@ -36,7 +36,8 @@ class RolloutsTest {
     labelled.getSpecBuilder().getAnnotationsBuilder().putLabels(RolloutPolicy.CANARY, "1").putLabels(RolloutPolicy.FOR, "2m")
         .putLabels(RolloutPolicy.ERRORS, "9090/metrics bad all");
     Service old = labelled.build();
-    Service tried = SpecChange.asked(old, withImage(old, "image:2").getSpec(), Version.newBuilder().setIndex(7).build()).build();
+    Service tried = SpecChange.requested(old, withImage(old, "image:2").getSpec(), Version.newBuilder().setIndex(7).build())
+        .build();
     rig.given(tried, node("n1"), running(tried, CANARY, 1, "n1"), running(old, OLD, 2, "n1")).start().settle();
   }
 
@@ -60,7 +61,7 @@ class RolloutsTest {
 
   @Test
   @Tag("looks-after-itself-30")
-  void aHigherShareOfErrorsTakesTheVersionBackAfter100Requests() {
+  void higherErrorRateRollsBackAfter100Requests() {
     counts.put(OLD, new Counts(500_000, 1_000_000));
 
     serve(40, Map.of(CANARY, new Counts(1, 25), OLD, new Counts(1, 100)));
@@ -83,7 +84,7 @@ class RolloutsTest {
   }
 
   @Test
-  void silentCountersPromoteNothingAndTheStatusSaysWhy() {
+  void missingCountersBlockPromotionAndAreReported() {
     serve(300, Map.of());
     assertThat(message()).endsWith("; not promoted automatically, as tasks of the new version report no error counters");
 
@@ -98,7 +99,7 @@ class RolloutsTest {
   }
 
   @Test
-  void countersThatBeginAnewTakeNoErrorsAway() {
+  void counterResetKeepsCountedErrors() {
     serve(20, Map.of(CANARY, new Counts(10, 60), OLD, new Counts(0, 100)));
 
     counts.remove(CANARY);

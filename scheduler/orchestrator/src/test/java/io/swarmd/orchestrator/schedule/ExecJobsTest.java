@@ -76,7 +76,7 @@ class ExecJobsTest {
   }
 
   /** A new leader has a new loop, and the state. */
-  private void anotherLeads(Duration later) {
+  private void changeLeader(Duration later) {
     LoopRig next = new LoopRig(new ExecJobs(tasks));
     next.pass(Duration.between(next.now(), rig.now()).plus(later));
     Table.ALL.forEach(table -> rig.view().all(table).forEach(next::given));
@@ -103,10 +103,10 @@ class ExecJobsTest {
   @CsvSource({"true, 0", "false, 1"})
   void aLeaderThatDiesWhileItWritesTheTimeCausesNoSecondRun(boolean written, int runs) {
     given();
-    anotherLeads(HOUR);
+    changeLeader(HOUR);
     assertThat(sent).as("nothing is sent before the time is stored").isEmpty();
     rig.loseOutcome(rig.inFlight().getFirst(), written);
-    anotherLeads(Duration.ZERO);
+    changeLeader(Duration.ZERO);
     rig.pass(Duration.ofMinutes(59));
     assertThat(sent).hasSize(runs);
     assertThat(stored().getEnd().getError()).isEqualTo(written ? "not known: the leader was interrupted" : "");
@@ -135,9 +135,9 @@ class ExecJobsTest {
   }
 
   @Test
-  void ofManyMissedTimesOneIsMadeUpFor() {
+  void catchesUpOnceAfterMissedRuns() {
     given();
-    anotherLeads(HOUR.multipliedBy(200).plusMinutes(5));
+    changeLeader(HOUR.multipliedBy(200).plusMinutes(5));
     rig.pass(Duration.ofMinutes(50));
     assertThat(sent).hasSize(1);
   }
@@ -156,7 +156,7 @@ class ExecJobsTest {
   }
 
   @Test
-  void aTaskOnAStockEngineIsPassedOverAndAProcessKeepsItsUser() {
+  void skipsStockEngineTasksAndKeepsProcessUser() {
     given(TestObjects.node("engine"), node("n2", "process"));
     rig.pass(HOUR);
     assertThat(sent).containsExactly("t2  [rm, a b]");
@@ -174,7 +174,7 @@ class ExecJobsTest {
   }
 
   @Test
-  void theLabelsSleepWhileOfeliaRunsOrTheServiceIsStopped() {
+  void ignoresLabelsWhileOfeliaRunsOrServiceIsStopped() {
     given();
     rig.create(TestObjects.withImage(TestObjects.replicated("helper", 1), "mcuadros/ofelia")).pass(HOUR.plusMinutes(5));
     rig.write(tx -> tx.delete(Table.SERVICE, "helper")).pass(Duration.ofMinutes(5));
@@ -188,12 +188,12 @@ class ExecJobsTest {
 
   @ParameterizedTest
   @CsvSource({"true", "false"})
-  void theRecordGoesWithItsService(boolean leaderChanges) {
+  void recordIsDeletedWithService(boolean leaderChanges) {
     given();
     assertThat(rig.view().all(Table.RESOURCE)).hasSize(1);
     rig.write(tx -> tx.delete(Table.SERVICE, "db"));
     if (leaderChanges) {
-      anotherLeads(Duration.ZERO);
+      changeLeader(Duration.ZERO);
     }
     assertThat(rig.settle().view().all(Table.RESOURCE)).isEmpty();
   }

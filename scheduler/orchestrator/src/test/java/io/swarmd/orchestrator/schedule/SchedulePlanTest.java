@@ -25,7 +25,7 @@ class SchedulePlanTest {
   }
 
   /** Reconciles at this time and returns the number of runs so far. */
-  private long look(Instant now) {
+  private long reconcileAt(Instant now) {
     SchedulePlan plan = SchedulePlan.of(job, LastRun.ENDED, false, now);
     assertThat(SchedulePlan.of(plan.service(), LastRun.ENDED, false, now).service()).as("nothing is left to do")
         .isEqualTo(plan.service());
@@ -39,50 +39,50 @@ class SchedulePlanTest {
 
   @Test
   @Tag("looks-after-itself-4")
-  void ofManyMissedRunsOnlyTheLatestIsMadeUpFor() {
+  void catchesUpOnlyLatestMissedRun() {
     job = job("*/5 * * * *");
-    look(NOON);
-    assertThat(look(NOON.plus(Duration.ofMinutes(1004)))).isEqualTo(1);
+    reconcileAt(NOON);
+    assertThat(reconcileAt(NOON.plus(Duration.ofMinutes(1004)))).isEqualTo(1);
     assertThat(lastExecution()).isEqualTo(NOON.plus(Duration.ofMinutes(1000)));
   }
 
   @Test
   @Tag("looks-after-itself-4")
-  void aRunThatIsTooLateIsLeftOut() {
+  void skipsRunThatIsTooLate() {
     job = job("0 13 * * *");
-    look(NOON);
-    assertThat(look(NOON.plus(Duration.ofMinutes(121)))).isZero();
-    assertThat(look(NOON.plus(Duration.ofHours(25)))).isEqualTo(1);
+    reconcileAt(NOON);
+    assertThat(reconcileAt(NOON.plus(Duration.ofMinutes(121)))).isZero();
+    assertThat(reconcileAt(NOON.plus(Duration.ofHours(25)))).isEqualTo(1);
   }
 
   @Test
   @Tag("looks-after-itself-5")
   void aClockThatIsSetBackRepeatsNothing() {
-    look(NOON);
-    assertThat(look(NOON.plus(Duration.ofHours(1)))).isEqualTo(1);
-    assertThat(look(NOON.plus(Duration.ofMinutes(55)))).isEqualTo(1);
-    assertThat(look(NOON.plus(Duration.ofHours(1)))).isEqualTo(1);
-    assertThat(look(NOON.plus(Duration.ofHours(2)))).isEqualTo(2);
+    reconcileAt(NOON);
+    assertThat(reconcileAt(NOON.plus(Duration.ofHours(1)))).isEqualTo(1);
+    assertThat(reconcileAt(NOON.plus(Duration.ofMinutes(55)))).isEqualTo(1);
+    assertThat(reconcileAt(NOON.plus(Duration.ofHours(1)))).isEqualTo(1);
+    assertThat(reconcileAt(NOON.plus(Duration.ofHours(2)))).isEqualTo(2);
   }
 
   @Test
   @Tag("looks-after-itself-6")
   void aClockThatWasAYearAheadStopsNothing() {
-    look(NOON);
-    long runs = look(NOON.plus(Duration.ofDays(365)));
+    reconcileAt(NOON);
+    long runs = reconcileAt(NOON.plus(Duration.ofDays(365)));
     assertThat(runs).isEqualTo(1);
-    assertThat(look(NOON.plus(Duration.ofMinutes(1)))).isEqualTo(1);
-    assertThat(look(NOON.plus(Duration.ofHours(1)))).isEqualTo(2);
-    assertThat(look(NOON.plus(Duration.ofHours(2)))).isEqualTo(3);
+    assertThat(reconcileAt(NOON.plus(Duration.ofMinutes(1)))).isEqualTo(1);
+    assertThat(reconcileAt(NOON.plus(Duration.ofHours(1)))).isEqualTo(2);
+    assertThat(reconcileAt(NOON.plus(Duration.ofHours(2)))).isEqualTo(3);
   }
 
   @Test
-  void anotherScheduleBeginsAnew() {
-    look(NOON);
+  void changedScheduleStartsOver() {
+    reconcileAt(NOON);
     Service.Builder changed = job.toBuilder();
     changed.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.schedule", "30 * * * *");
     job = changed.build();
-    assertThat(look(NOON.plus(Duration.ofMinutes(45)))).as("half past was not planned").isZero();
-    assertThat(look(NOON.plus(Duration.ofMinutes(90)))).isEqualTo(1);
+    assertThat(reconcileAt(NOON.plus(Duration.ofMinutes(45)))).as("half past was not planned").isZero();
+    assertThat(reconcileAt(NOON.plus(Duration.ofMinutes(90)))).isEqualTo(1);
   }
 }

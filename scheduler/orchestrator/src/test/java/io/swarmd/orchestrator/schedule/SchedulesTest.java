@@ -42,15 +42,15 @@ class SchedulesTest {
 
   private static final String JOB = "j";
 
-  final LoopRig rig = new LoopRig(new Together(new Schedules(), new TaskOrchestrator(new SimulatedEnvironment(1))));
+  final LoopRig rig = new LoopRig(new CombinedLoop(new Schedules(), new TaskOrchestrator(new SimulatedEnvironment(1))));
 
   /** Two control loops as one. */
-  private static final class Together implements ControlLoop {
+  private static final class CombinedLoop implements ControlLoop {
 
     private final List<ControlLoop> loops;
     private final IdentityHashMap<Unit, ControlLoop> owners = new IdentityHashMap<>();
 
-    Together(ControlLoop... loops) {
+    CombinedLoop(ControlLoop... loops) {
       this.loops = List.of(loops);
     }
 
@@ -163,7 +163,7 @@ class SchedulesTest {
   @Tag("looks-after-itself-3")
   void aLeaderThatIsLostWithItsWriteLeavesOneRun() {
     for (boolean written : new boolean[] {true, false}) {
-      LoopRig rig = new LoopRig(new Together(new Schedules(), new TaskOrchestrator(new SimulatedEnvironment(1))));
+      LoopRig rig = new LoopRig(new CombinedLoop(new Schedules(), new TaskOrchestrator(new SimulatedEnvironment(1))));
       rig.given(TestObjects.node("n1")).start().create(nightly()).settle();
       rig.pass(Duration.ofHours(15).minusMillis(1));
       rig.tick();
@@ -178,7 +178,7 @@ class SchedulesTest {
 
   @Test
   @Tag("looks-after-itself-7")
-  void aRunThatGoesOnIsLeftOrReplaced() {
+  void activeRunIsKeptOrReplaced() {
     given(labelled(nightly(), "swarmd.schedule", "@hourly"));
     rig.pass(Duration.ofMinutes(61));
     String first = live().findFirst().orElseThrow().getId();
@@ -204,7 +204,7 @@ class SchedulesTest {
     assertThat(live()).hasSize(1).allMatch(task -> task.getSpec().getContainer().getImage().equals("image:2"));
   }
 
-  private void mend() {
+  private void fix() {
     rig.update(Table.SERVICE, JOB, service -> TestObjects.withImage(service, "image:2")).settle();
   }
 
@@ -223,7 +223,7 @@ class SchedulesTest {
     rig.pass(Duration.ofSeconds(duringTheRestartDelay ? 1 : 10));
     assertThat(liveImages()).containsExactly("image:1", "image:1");
 
-    mend();
+    fix();
     assertThat(live()).hasSize(duringTheRestartDelay ? 0 : 2);
     end(TaskState.FAILED);
     rig.start().pass(Duration.ofMinutes(10));
@@ -247,7 +247,7 @@ class SchedulesTest {
   }
 
   @Test
-  void aRunThatCannotStartIsNamedAndGivesWayToAMendedOne() {
+  void stuckRunIsReportedAndReplacedAfterFix() {
     given(labelled(nightly(), "swarmd.schedule", "@hourly"));
     rig.pass(Duration.ofMinutes(61));
     rig.update(Table.TASK, live().findFirst().orElseThrow().getId(), task -> task.toBuilder()
@@ -256,7 +256,7 @@ class SchedulesTest {
     assertThat(rig.service(JOB).getUpdateStatus().getMessage()).isEqualTo("next run 2026-03-01T15:00Z; skipped"
         + " 2026-03-01T14:00Z, as the run of 2026-03-01T13:00Z had not ended: its tasks fail or cannot start");
 
-    mend();
+    fix();
     rig.pass(Duration.ofHours(1));
 
     assertThat(liveImages()).containsExactly("image:2");
@@ -340,7 +340,7 @@ class SchedulesTest {
 
   @Test
   @Tag("looks-after-itself-11")
-  void theyAreLeftToTheHelperWhileItRuns() {
+  void ignoresLabelsWhileSwarmCronjobRuns() {
     Service helper = TestObjects.withImage(TestObjects.replicated("helper", 1), "crazymax/swarm-cronjob:1.14");
     rig.given(helper);
     given(labelled(TestObjects.replicatedJob(JOB, 1, 1), "swarm.cronjob.enable", "true", "swarm.cronjob.schedule", "@hourly"));
@@ -354,7 +354,7 @@ class SchedulesTest {
 
   @Test
   @Tag("looks-after-itself-33")
-  void aStoppedServiceKeepsWhatItIsGivenForItsStart() {
+  void stoppedServiceKeepsUpdatesUntilStarted() {
     given(TestObjects.replicated(JOB, 5));
     rig.update(Table.SERVICE, JOB, service -> labelled(service, "swarmd.stopped", "true")).settle();
     assertThat(live()).isEmpty();

@@ -133,7 +133,7 @@ class HeldTasksTest {
 
   @Test
   @Tag("compose-files-46")
-  void theNextLeaderHoldsThemBackAndLetsThemGo() {
+  void newLeaderHoldsAndReleasesTasks() {
     givenRunning(replicated("s", 1), 1);
     updateThatWaits("image:2");
     rig.start().pass(Duration.ofMinutes(1));
@@ -164,7 +164,7 @@ class HeldTasksTest {
   }
 
   @Test
-  void tasksOfAGlobalServiceGoOnWhenTheirNodeChanges() {
+  void globalTasksContinueWhenTheirNodeChanges() {
     Service service = TestObjects.global("s");
     rig.given(service, node("n1"), running(service, "old", 0, "n1")).start().settle();
     updateThatWaits("image:2");
@@ -207,7 +207,7 @@ class HeldTasksTest {
   }
 
   @Test
-  void aCrashOfADependencyRestartsNobody() {
+  void dependencyCrashRestartsNoDependents() {
     Service web = following("web", "name-s:restart");
     rig.given(web, running(web, "w", 1, "n1"));
     givenRunning(replicated("s", 1), 1);

@@ -48,7 +48,7 @@ class StartGateTest {
     return !rig.service("web").getWaitsForOthers();
   }
 
-  private String says() {
+  private String statusMessage() {
     return rig.task("t").getStatus().getErr();
   }
 
@@ -58,7 +58,7 @@ class StartGateTest {
   void itWaitsUntilAllTasksAreHealthy() {
     Service db = named(replicated("db", 2));
     given("db:service_healthy", db, running(db, "d1", 1, "n"), task(db, "d2", 2, "n", TaskState.RUNNING, TaskState.STARTING));
-    assertThat(says()).isEqualTo("waits for db: 1 of 2 healthy");
+    assertThat(statusMessage()).isEqualTo("waits for db: 1 of 2 healthy");
 
     rig.report("d2", TaskState.RUNNING).pass(Duration.ofMillis(200));
     assertThat(mayStart()).isTrue();
@@ -68,22 +68,22 @@ class StartGateTest {
   void aServiceThatIsUpdatedIsNotReadyYet() {
     Service db = named(replicated("db", 1));
     given("db:service_healthy", TestObjects.withImage(db, "image:2"), running(db, "d1", 1, "n"));
-    assertThat(says()).isEqualTo("waits for db: 0 of 1 healthy");
+    assertThat(statusMessage()).isEqualTo("waits for db: 0 of 1 healthy");
   }
 
   @Test
   void itWaitsForServicesThatDoNotExistYet() {
     given("db,cache:service_healthy");
-    assertThat(says()).isEqualTo("waits for db: there is no such service yet; cache: there is no such service yet");
+    assertThat(statusMessage()).isEqualTo("waits for db: there is no such service yet; cache: there is no such service yet");
     rig.create(named(replicated("db", 0))).pass(Duration.ofSeconds(1));
-    assertThat(says()).isEqualTo("waits for cache: there is no such service yet");
+    assertThat(statusMessage()).isEqualTo("waits for cache: there is no such service yet");
     rig.create(named(replicated("cache", 0))).pass(Duration.ofSeconds(1));
     assertThat(mayStart()).isTrue();
   }
 
   @Test
   @Tag("compose-files-40")
-  void nobodyWaitsForAServiceWithoutTasks() {
+  void serviceWithoutTasksIsNotAwaited() {
     given("db:service_healthy,init:service_completed_successfully", named(replicated("db", 0)), named(replicated("init", 0)));
     assertThat(mayStart()).isTrue();
   }
@@ -108,13 +108,13 @@ class StartGateTest {
 
   @Test
   @Tag("compose-files-42")
-  void itSaysWhyAMigrationFailed() {
+  void reportsMigrationFailure() {
     Service init = named(TestObjects.replicatedJob("init", 1, 1));
     given("init:service_completed_successfully", init, task(init, "i1", 0, "n", TaskState.COMPLETE, TaskState.RUNNING));
-    assertThat(says()).isEqualTo("waits for init: 0 of 1 completed");
+    assertThat(statusMessage()).isEqualTo("waits for init: 0 of 1 completed");
 
     rig.update(Table.TASK, "i1", task -> failed(task, "task: non-zero exit (1)")).pass(Duration.ofSeconds(1));
-    assertThat(says()).isEqualTo("waits for init: 0 of 1 completed, the last one failed: non-zero exit (1)");
+    assertThat(statusMessage()).isEqualTo("waits for init: 0 of 1 completed, the last one failed: non-zero exit (1)");
     rig.create(task(init, "i2", 0, "n", TaskState.COMPLETE, TaskState.COMPLETE)).pass(Duration.ofMillis(200));
     assertThat(mayStart()).isTrue();
   }
@@ -133,7 +133,7 @@ class StartGateTest {
   void aGlobalServiceIsReadyWhenItRunsOnAllItsNodes() {
     Service db = named(TestObjects.global("db"));
     given("db:service_healthy", db, node("m"), running(db, "d1", 0, "n"));
-    assertThat(says()).isEqualTo("waits for db: 1 of 2 healthy");
+    assertThat(statusMessage()).isEqualTo("waits for db: 1 of 2 healthy");
     rig.write(tx -> tx.delete(Table.NODE, "m")).pass(Duration.ofMillis(200));
     assertThat(mayStart()).isTrue();
   }
@@ -150,7 +150,7 @@ class StartGateTest {
 
   @Test
   @Tag("compose-files-46")
-  void theNextLeaderGoesOn() {
+  void newLeaderResumes() {
     Service db = named(replicated("db", 1));
     given("db:service_healthy", db, task(db, "d", 1, "n", TaskState.RUNNING, TaskState.STARTING));
     rig.given(running(db, "d", 1, "n")).start().pass(Duration.ofMillis(200));
@@ -159,7 +159,7 @@ class StartGateTest {
 
   /** Otherwise each task that becomes ready would change each task that waits. */
   @Test
-  void textsOfManyTasksChangeRarely() {
+  void throttlesStatusMessages() {
     Service db = named(replicated("db", 50));
     Service web = waiting("db:service_healthy");
     for (int slot = 1; slot <= 200; slot++) {
@@ -181,7 +181,7 @@ class StartGateTest {
     Service db = named(replicated("db", 2));
     Service next = TestObjects.withImage(db, "image:2");
     given("db", next, running(db, "old", 1, "n"), task(next, "new", 1, "n", TaskState.RUNNING, TaskState.PREPARING));
-    assertThat(says()).isEqualTo("waits for db: no task has started");
+    assertThat(statusMessage()).isEqualTo("waits for db: no task has started");
 
     rig.report("new", TaskState.STARTING).pass(Duration.ofMillis(200));
     assertThat(mayStart()).isTrue();
@@ -241,12 +241,12 @@ class StartGateTest {
   @Test
   void anUpdateOfOneServiceStartsWhenNoDeployFollows() {
     givenAStack();
-    deploy("web").pass(StackDeploys.QUIET.plusMillis(200));
+    deploy("web").pass(StackDeploys.QUIET_PERIOD.plusMillis(200));
     assertThat(mayStart()).isTrue();
   }
 
   @Test
-  void nothingIsDoneWhileNobodyWaits() {
+  void idleWithoutWaitingServices() {
     Service db = named(replicated("db", 1));
     rig.given(db, running(db, "d", 1, "n")).start().settle().report("d", TaskState.FAILED).pass(Duration.ofMinutes(1));
     assertThat(rig.unitsSeen()).isZero();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class StatusChangeTest {
 
   @Test
-  void anUpdateWithNothingToGoBackToPauses() {
+  void updateWithoutPreviousSpecPauses() {
     Service updating = Service.newBuilder().setUpdateStatus(UpdateStatus.newBuilder().setState(UpdateState.UPDATING)).build();
     UpdateStatus status = new StatusChange.RollBack(Task.newBuilder().setId("t1").build()).applyTo(updating).orElseThrow()
         .getUpdateStatus();

@@ -8,7 +8,7 @@ import java.util.Map;
 /** Suggests a correction for an unknown attribute. */
 final class AttributeHints {
 
-  private static final Map<String, String> FORMER = Map.of("net", "network_mode", "log_driver", "driver below logging",
+  private static final Map<String, String> LEGACY_NAMES = Map.of("net", "network_mode", "log_driver", "driver below logging",
       "log_opt", "options below logging", "volume_driver", "driver of the volume", "cpuset_cpus", "cpuset", "envfile",
       "env_file");
 
@@ -27,8 +27,8 @@ final class AttributeHints {
     if (ComposeSchema.attributesOfFile().containsKey(name)) {
       return ": it belongs to the top level, so do not indent it";
     }
-    if (FORMER.containsKey(name)) {
-      return ": write " + FORMER.get(name);
+    if (LEGACY_NAMES.containsKey(name)) {
+      return ": write " + LEGACY_NAMES.get(name);
     }
     String close = closest(name, schema.attributes().keySet());
     return close == null ? ": remove it, or begin its name with x- if it is your own" : ": did you mean " + close + "?";

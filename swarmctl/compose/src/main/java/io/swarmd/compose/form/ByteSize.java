@@ -9,10 +9,10 @@ import java.util.regex.Pattern;
 public record ByteSize(long bytes) {
 
 
-  private static final Pattern WHOLE = Pattern.compile("[-+]?\\d{1,18}");
+  private static final Pattern INTEGER_PATTERN = Pattern.compile("[-+]?\\d{1,18}");
 
   static ByteSize parse(String text) {
-    if (WHOLE.matcher(text).matches()) {
+    if (INTEGER_PATTERN.matcher(text).matches()) {
       return new ByteSize(Long.parseLong(text));
     }
     Optional<BigDecimal> bytes = Amounts.parseExactBytes(text.strip());

@@ -26,7 +26,7 @@ final class CommandSchema extends Schema {
   }
 
   @Override
-  protected Value nothing(Place place) {
+  protected Value nullValue(Place place) {
     return new Reset(place);
   }
 

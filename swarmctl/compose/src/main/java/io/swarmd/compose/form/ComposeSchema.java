@@ -87,7 +87,7 @@ public final class ComposeSchema {
         .with("labels", ServiceSchema.LABELS)
         .with("enable_ipv4", BOOLEAN)
         .with("enable_ipv6", BOOLEAN)
-        .orNothing()
+        .orNull()
         .rule(ComposeSchema::named);
   }
 
@@ -98,7 +98,7 @@ public final class ComposeSchema {
         .with("driver_opts", ServiceSchema.OPTIONS)
         .with("external", new ExternalSchema())
         .with("labels", ServiceSchema.LABELS)
-        .orNothing()
+        .orNull()
         .rule(ComposeSchema::named)
         .rule((volume, at) -> {
           if (isExternal(volume)) {

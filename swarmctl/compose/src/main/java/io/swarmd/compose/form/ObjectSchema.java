@@ -25,7 +25,7 @@ final class ObjectSchema extends Schema {
   private final List<Rule> rules = new ArrayList<>();
   private BiFunction<Scalar, Attribute, Value> shortForm;
   /** The value of an attribute that has none; null if it is dropped. */
-  private Value forNothing;
+  private Value whenNull;
 
   /** Adds an attribute. Attributes are written in the order in which they are added. */
   ObjectSchema with(String name, Schema schema) {
@@ -58,14 +58,14 @@ final class ObjectSchema extends Schema {
   }
 
   /** Also accepts a key without a value, as for a service's network. */
-  ObjectSchema orNothing() {
-    forNothing = new Scalar(null, null);
+  ObjectSchema orNull() {
+    whenNull = new Scalar(null, null);
     return this;
   }
 
   /** Treats a key without a value as an empty object, whose required attributes are then missing. */
   ObjectSchema orEmpty() {
-    forNothing = new Fields(new LinkedHashMap<>(), null);
+    whenNull = new Fields(new LinkedHashMap<>(), null);
     return this;
   }
 
@@ -74,8 +74,8 @@ final class ObjectSchema extends Schema {
   }
 
   @Override
-  protected Value nothing(Place place) {
-    return switch (forNothing) {
+  protected Value nullValue(Place place) {
+    return switch (whenNull) {
       case null -> null;
       case Fields empty -> new Fields(empty.fields(), place);
       default -> new Scalar(null, place);
@@ -119,16 +119,16 @@ final class ObjectSchema extends Schema {
     SequencedMap<String, Value> fields = new LinkedHashMap<>(base.fields());
     over.fields().forEach((name, field) -> {
       Schema schema = attributes.get(name);
-      fields.put(name, schema == null ? mergedOwn(fields.get(name), field) : schema.merged(fields.get(name), field));
+      fields.put(name, schema == null ? mergeExtensions(fields.get(name), field) : schema.merged(fields.get(name), field));
     });
     return new Fields(fields, over.place());
   }
 
   /** Merges extension attributes: maps by key, lists by appending. */
-  private static Value mergedOwn(Value earlier, Value later) {
+  private static Value mergeExtensions(Value earlier, Value later) {
     if (earlier instanceof Fields base && later instanceof Fields over) {
       SequencedMap<String, Value> fields = new LinkedHashMap<>(base.fields());
-      over.fields().forEach((name, field) -> fields.put(name, mergedOwn(fields.get(name), field)));
+      over.fields().forEach((name, field) -> fields.put(name, mergeExtensions(fields.get(name), field)));
       return new Fields(fields, over.place());
     }
     if (earlier instanceof Items base && later instanceof Items over) {

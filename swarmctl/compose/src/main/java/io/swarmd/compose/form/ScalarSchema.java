@@ -18,7 +18,7 @@ final class ScalarSchema extends Schema {
     Object read(Object content, Place place, Attribute at);
   }
 
-  private static final Pattern WHOLE = Pattern.compile("[-+]?\\d{1,18}");
+  private static final Pattern INTEGER_PATTERN = Pattern.compile("[-+]?\\d{1,18}");
   private static final List<String> TRUE = List.of("true", "y", "yes", "on");
   private static final List<String> FALSE = List.of("false", "n", "no", "off");
 
@@ -49,7 +49,7 @@ final class ScalarSchema extends Schema {
   static final Schema FLAG = BOOLEAN.unsetBy(false);
 
   static final ScalarSchema INTEGER = new ScalarSchema((content, _, _) -> {
-    if (content instanceof Long || content instanceof String text && WHOLE.matcher(text).matches()) {
+    if (content instanceof Long || content instanceof String text && INTEGER_PATTERN.matcher(text).matches()) {
       return Long.valueOf(content.toString());
     }
     throw new IllegalArgumentException("must be a whole number, not \"" + Value.text(content) + "\"");
@@ -82,12 +82,12 @@ final class ScalarSchema extends Schema {
 
   private final Reader reader;
   /** The value of an attribute that has none; empty if it is dropped. */
-  private final List<Scalar> forNothing;
+  private final List<Scalar> whenNull;
   private final Object unset;
 
-  private ScalarSchema(Reader reader, List<Scalar> forNothing, Object unset) {
+  private ScalarSchema(Reader reader, List<Scalar> whenNull, Object unset) {
     this.reader = reader;
-    this.forNothing = forNothing;
+    this.whenNull = whenNull;
     this.unset = unset;
   }
 
@@ -95,13 +95,13 @@ final class ScalarSchema extends Schema {
     this(reader, List.of(), null);
   }
 
-  private ScalarSchema(Reader reader, String forNothing) {
-    this(reader, List.of(new Scalar(forNothing, null)), null);
+  private ScalarSchema(Reader reader, String whenNull) {
+    this(reader, List.of(new Scalar(whenNull, null)), null);
   }
 
   /** @param content the value that counts as unset, once all files are merged */
   private ScalarSchema unsetBy(Object content) {
-    return new ScalarSchema(reader, forNothing, content);
+    return new ScalarSchema(reader, whenNull, content);
   }
 
   static Schema oneOf(String... values) {
@@ -131,8 +131,8 @@ final class ScalarSchema extends Schema {
   }
 
   @Override
-  protected Value nothing(Place place) {
-    return forNothing.isEmpty() ? null : new Scalar(forNothing.getFirst().content(), place);
+  protected Value nullValue(Place place) {
+    return whenNull.isEmpty() ? null : new Scalar(whenNull.getFirst().content(), place);
   }
 
   @Override

@@ -19,7 +19,7 @@ public abstract class Schema {
         Value value = normalize(by, at);
         yield value == null || value instanceof Reset ? new Reset(by.place()) : new Replacement(value);
       }
-      case Scalar(Object content, Place place) when content == null -> nothing(place);
+      case Scalar(Object content, Place place) when content == null -> nullValue(place);
       default -> read(written, at);
     };
   }
@@ -49,7 +49,7 @@ public abstract class Schema {
   }
 
   /** The meaning of an attribute without a value. By default it is ignored. */
-  protected Value nothing(Place place) {
+  protected Value nullValue(Place place) {
     return null;
   }
 

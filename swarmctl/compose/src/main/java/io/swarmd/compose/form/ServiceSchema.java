@@ -99,7 +99,7 @@ final class ServiceSchema {
         .with("memswap_limit", SIZE)
         .with("mem_swappiness", SIZE)
         .with("mac_address", TEXT)
-        .with("models", MapSchema.of(new ObjectSchema().with("endpoint_var", TEXT).with("model_var", TEXT).orNothing())
+        .with("models", MapSchema.of(new ObjectSchema().with("endpoint_var", TEXT).with("model_var", TEXT).orNull())
             .named().orListOfNames(name -> new Scalar(null, name.place())))
         .with("network_mode", TEXT)
         .with("networks", networks())
@@ -162,20 +162,20 @@ final class ServiceSchema {
   /**
    * Secrets or configs of a service.
    *
-   * @param folder where they are mounted by default; empty where that is left to the engine
+   * @param directory where they are mounted by default; empty where that is left to the engine
    */
-  static Schema files(String folder) {
+  static Schema files(String directory) {
     ObjectSchema file = new ObjectSchema()
         .with("source", TEXT).with("target", TEXT).with("uid", TEXT).with("gid", TEXT).with("mode", MODE)
         .orShort((name, at) -> object("source", TEXT.normalize(name, at), name.place()))
         .required("source", "source: NAME");
-    if (!folder.isEmpty()) {
+    if (!directory.isEmpty()) {
       file.rule((object, _) -> object.get("target") != null ? object
-          : object.with("target", Value.text(folder + member(object, "source", ""), object.place())));
+          : object.with("target", Value.text(directory + member(object, "source", ""), object.place())));
     }
     return ListSchema.of(file).uniqueBy(value -> {
       String target = member(value, "target", "");
-      return target.isEmpty() ? (folder.isEmpty() ? "/" : folder) + member(value, "source", "") : target;
+      return target.isEmpty() ? (directory.isEmpty() ? "/" : directory) + member(value, "source", "") : target;
     });
   }
 
@@ -284,7 +284,7 @@ final class ServiceSchema {
         .with("link_local_ips", NAMES)
         .with("mac_address", TEXT)
         .with("priority", AMOUNT)
-        .orNothing())
+        .orNull())
         .named().orListOfNames(name -> new Scalar(null, name.place()));
   }
 }

@@ -17,14 +17,14 @@ import java.util.Set;
 final class Consistency {
 
   /** Service attributes that have an equivalent under deploy. */
-  private static final Map<String, List<String>> SAME = Map.of(
+  private static final Map<String, List<String>> DEPLOY_EQUIVALENTS = Map.of(
       "scale", List.of("replicas"),
       "cpus", List.of("resources", "limits", "cpus"),
       "mem_limit", List.of("resources", "limits", "memory"),
       "pids_limit", List.of("resources", "limits", "pids"),
       "mem_reservation", List.of("resources", "reservations", "memory"));
 
-  private static final int LONGEST_CHAIN = 500;
+  private static final int MAX_CHAIN_LENGTH = 500;
 
   private final Fields project;
   private final Fields services;
@@ -46,7 +46,7 @@ final class Consistency {
     Consistency consistency = new Consistency(project, inactive, root);
     consistency.services.fields().forEach((name, service) ->
         consistency.service((Fields) service, root.child("services").child(name)));
-    consistency.circles();
+    consistency.checkCycles();
   }
 
   private void service(Fields service, Attribute at) {
@@ -56,18 +56,18 @@ final class Consistency {
     if (service.get("network_mode") != null && service.get("networks") instanceof Fields) {
       at.error(service.get("network_mode").place(), "has network_mode and networks: write one of them");
     }
-    names(service, "networks").forEach((name, place) -> declared("networks", name, place, at));
-    names(service, "models").forEach((name, place) -> declared("models", name, place, at));
+    names(service, "networks").forEach((name, place) -> checkDeclared("networks", name, place, at));
+    names(service, "models").forEach((name, place) -> checkDeclared("models", name, place, at));
     for (String kind : List.of("configs", "secrets")) {
-      Defaults.items(service.get(kind)).forEach(file -> declared(kind, text(file, "source"), file.place(), at));
+      Defaults.items(service.get(kind)).forEach(file -> checkDeclared(kind, text(file, "source"), file.place(), at));
     }
     if (service.get("build") instanceof Fields build) {
       Defaults.items(build.get("secrets"))
-          .forEach(file -> declared("secrets", text(file, "source"), file.place(), at.child("build")));
+          .forEach(file -> checkDeclared("secrets", text(file, "source"), file.place(), at.child("build")));
     }
     mounts(service, at);
     names(service, "depends_on").forEach((name, place) -> dependency(service, name, place, at.child("depends_on")));
-    same(service, at);
+    checkEquivalents(service, at);
   }
 
   private static Map<String, Place> names(Fields service, String attribute) {
@@ -82,7 +82,7 @@ final class Consistency {
     return object instanceof Fields fields && fields.get(name) instanceof Scalar(String text, Place _) ? text : "";
   }
 
-  private void declared(String kind, String name, Place place, Attribute at) {
+  private void checkDeclared(String kind, String name, Place place, Attribute at) {
     if (!(project.get(kind) instanceof Fields declared) || !declared.fields().containsKey(name)) {
       at.child(kind).error(place, "refers to " + name + ", which is not declared: add \"" + name + ":\" below " + kind
           + ": at the top level");
@@ -95,7 +95,7 @@ final class Consistency {
     for (Value mount : Defaults.items(service.get("volumes"))) {
       String source = text(mount, "source");
       if (text(mount, "type").equals("volume") && !source.isEmpty()) {
-        declared("volumes", source, mount.place(), at);
+        checkDeclared("volumes", source, mount.place(), at);
       }
       if (!targets.add(text(mount, "target"))) {
         at.child("volumes").error(mount.place(), "mounts " + text(mount, "target") + ", where something is mounted already");
@@ -118,8 +118,8 @@ final class Consistency {
     }
   }
 
-  private static void same(Fields service, Attribute at) {
-    SAME.forEach((name, path) -> {
+  private static void checkEquivalents(Fields service, Attribute at) {
+    DEPLOY_EQUIVALENTS.forEach((name, path) -> {
       Value below = service.get("deploy");
       for (String step : path) {
         below = below instanceof Fields fields ? fields.get(step) : null;
@@ -135,23 +135,23 @@ final class Consistency {
     });
   }
 
-  private void circles() {
+  private void checkCycles() {
     Set<String> done = new HashSet<>();
-    services.fields().keySet().forEach(name -> follow(name, new ArrayList<>(), done));
+    services.fields().keySet().forEach(name -> visit(name, new ArrayList<>(), done));
   }
 
-  private void follow(String name, List<String> path, Set<String> done) {
+  private void visit(String name, List<String> path, Set<String> done) {
     int before = path.indexOf(name);
     path.add(name);
     if (before >= 0) {
       root.child("services").child(name).child("depends_on").error(((Fields) services.get(name)).get("depends_on").place(),
           "forms a dependency cycle: " + String.join(" -> ", path.subList(before, path.size())));
-    } else if (path.size() > LONGEST_CHAIN) {
+    } else if (path.size() > MAX_CHAIN_LENGTH) {
       root.child("services").child(path.getFirst()).child("depends_on").error(services.get(path.getFirst()).place(),
-          "begins a chain of more than " + LONGEST_CHAIN + " services");
+          "begins a chain of more than " + MAX_CHAIN_LENGTH + " services");
     } else if (done.add(name) && services.get(name) instanceof Fields service
         && service.get("depends_on") instanceof Fields needed) {
-      needed.fields().keySet().forEach(other -> follow(other, path, done));
+      needed.fields().keySet().forEach(other -> visit(other, path, done));
     }
     path.removeLast();
   }

@@ -27,16 +27,16 @@ final class Extends {
 
   /**
    * @param services a file's services in long form, by name; null if absent
-   * @param whole the services already resolved, so that a chain is followed once
+   * @param resolved the services already resolved, so that a chain is followed once
    */
-  private record Source(Path file, Function<String, Value> services, Map<String, Value> whole) {
+  private record Source(Path file, Function<String, Value> services, Map<String, Value> resolved) {
 
     Source(Path file, Function<String, Value> services) {
       this(file, services, new HashMap<>());
     }
   }
 
-  private static final int LONGEST_CHAIN = 1000;
+  private static final int MAX_CHAIN_LENGTH = 1000;
 
   private final Map<Path, Source> others = new HashMap<>();
   private final Sources sources;
@@ -75,25 +75,25 @@ final class Extends {
       throw new ComposeException(new Problem(place, attribute, "forms a cycle: " + links.stream()
           .map(link -> link.service + " in " + sources.name(link.file)).collect(Collectors.joining(" extends "))));
     }
-    if (links.size() > LONGEST_CHAIN) {
-      throw new ComposeException(new Problem(place, attribute, "is in a chain of more than " + LONGEST_CHAIN + " services"));
+    if (links.size() > MAX_CHAIN_LENGTH) {
+      throw new ComposeException(new Problem(place, attribute, "is in a chain of more than " + MAX_CHAIN_LENGTH + " services"));
     }
     if (!(base.get("service") instanceof Scalar(String baseName, Place _))) {
       throw new ComposeException(new Problem(place, attribute, "lacks service: write service: NAME"));
     }
     Source from = base.get("file") instanceof Scalar(String path, Place _)
         ? others.computeIfAbsent(Sources.local(path, place, attribute), file -> other(file, place, attribute)) : source;
-    if (from.whole.containsKey(baseName)) {
-      return ComposeSchema.SERVICE.merged(from.whole.get(baseName), fields.without("extends"));
+    if (from.resolved.containsKey(baseName)) {
+      return ComposeSchema.SERVICE.merged(from.resolved.get(baseName), fields.without("extends"));
     }
     Value extending = from.services.apply(baseName);
     if (extending == null) {
       throw new ComposeException(new Problem(place, attribute,
           "names the service " + baseName + ", which is not in " + sources.name(from.file)));
     }
-    Value whole = Value.unmarked(extended(extending, baseName, from, links));
-    from.whole.put(baseName, whole);
-    return ComposeSchema.SERVICE.merged(whole, fields.without("extends"));
+    Value resolved = Value.unmarked(extended(extending, baseName, from, links));
+    from.resolved.put(baseName, resolved);
+    return ComposeSchema.SERVICE.merged(resolved, fields.without("extends"));
   }
 
   /** Only the requested services are checked: others in that file may have errors. */
@@ -104,7 +104,7 @@ final class Extends {
       for (Value document : documents) {
         if (document instanceof Fields top && top.get("services") instanceof Fields services && services.get(name) != null) {
           Attribute at = Attribute.root(sources.report()).child("services").child(name);
-          Value service = ComposeSchema.SERVICE.normalize(Interpolation.fill(services.get(name), variables, at), at);
+          Value service = ComposeSchema.SERVICE.normalize(Interpolation.interpolate(services.get(name), variables, at), at);
           sources.report().check();
           merged = ComposeSchema.SERVICE.merged(merged, new RelativePaths(file.getParent(), home).ofService(service));
         }

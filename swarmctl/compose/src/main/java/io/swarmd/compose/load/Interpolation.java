@@ -23,32 +23,32 @@ final class Interpolation {
 
   private Interpolation() {}
 
-  static Value fill(Value value, Variables variables, Attribute at) {
+  static Value interpolate(Value value, Variables variables, Attribute at) {
     at.report().count(value.place(), VALUE_SIZE);
     return switch (value) {
       case Scalar(Object content, Place place) when content instanceof String text && text.indexOf('$') >= 0 ->
-          new Scalar(fill(text, place, variables, at), place);
+          new Scalar(interpolate(text, place, variables, at), place);
       case Scalar scalar -> scalar;
       case Reset reset -> reset;
-      case Replacement(Value by) -> new Replacement(fill(by, variables, at));
+      case Replacement(Value by) -> new Replacement(interpolate(by, variables, at));
       case Items(List<Value> items, Place place) -> {
         List<Value> filled = new ArrayList<>(items.size());
         for (Value item : items) {
-          filled.add(fill(item, variables, at.item(filled.size())));
+          filled.add(interpolate(item, variables, at.item(filled.size())));
         }
         yield new Items(filled, place);
       }
       case Fields(SequencedMap<String, Value> fields, Place place) -> {
         SequencedMap<String, Value> filled = new LinkedHashMap<>();
-        fields.forEach((name, field) -> filled.put(name, fill(field, variables, at.child(name))));
+        fields.forEach((name, field) -> filled.put(name, interpolate(field, variables, at.child(name))));
         yield new Fields(filled, place);
       }
     };
   }
 
-  private static String fill(String text, Place place, Variables variables, Attribute at) {
+  private static String interpolate(String text, Place place, Variables variables, Attribute at) {
     try {
-      String filled = Template.fill(text, variables::get, name -> at.report().unset(place, name));
+      String filled = Template.interpolate(text, variables::get, name -> at.report().unset(place, name));
       at.report().count(place, Math.max(text.length(), filled.length()));
       return filled;
     } catch (Template.Failure failure) {

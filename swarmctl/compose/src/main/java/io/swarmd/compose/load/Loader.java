@@ -22,8 +22,8 @@ final class Loader {
 
   private static final List<String> RESOURCES = List.of("services", "networks", "volumes", "configs", "secrets", "models");
 
-  private static final int MOST_INCLUDES = 1000;
-  private static final int DEEPEST = 100;
+  private static final int MAX_INCLUDES = 1000;
+  private static final int MAX_DEPTH = 100;
 
   private final Sources sources;
   private final String home;
@@ -53,7 +53,7 @@ final class Loader {
           : new Problem(new Place(sources.name(file), 0), "", "there is no such file: check its path");
       for (Value document : sources.documents(file, variables, missing)) {
         Attribute root = Attribute.root(sources.report());
-        Value read = ComposeSchema.FILE.normalize(Interpolation.fill(document, variables, root), root);
+        Value read = ComposeSchema.FILE.normalize(Interpolation.interpolate(document, variables, root), root);
         sources.report().check();
         if (read instanceof Fields fields) {
           Fields complete = included(fields, directory, variables, chain);
@@ -83,16 +83,16 @@ final class Loader {
     if (files.isEmpty()) {
       throw new ComposeException(new Problem(place, "include", "lacks path: write path: other/compose.yaml"));
     }
-    if (++includes > MOST_INCLUDES || including.size() > DEEPEST) {
-      throw new ComposeException(new Problem(place, "include", including.size() > DEEPEST
-          ? "is nested more than " + DEEPEST + " deep" : "is used more than " + MOST_INCLUDES + " times in this project"));
+    if (++includes > MAX_INCLUDES || including.size() > MAX_DEPTH) {
+      throw new ComposeException(new Problem(place, "include", including.size() > MAX_DEPTH
+          ? "is nested more than " + MAX_DEPTH + " deep" : "is used more than " + MAX_INCLUDES + " times in this project"));
     }
     Path again = files.stream().filter(including::contains).findFirst().orElse(null);
     if (again != null) {
-      List<Path> circle = new ArrayList<>(including.subList(including.indexOf(again), including.size()));
-      circle.add(again);
+      List<Path> cycle = new ArrayList<>(including.subList(including.indexOf(again), including.size()));
+      cycle.add(again);
       throw new ComposeException(new Problem(place, "include", "forms a cycle: "
-          + String.join(" includes ", circle.stream().map(sources::name).toList())));
+          + String.join(" includes ", cycle.stream().map(sources::name).toList())));
     }
     Path directory = include.get("project_directory") instanceof Scalar(String path, Place _) ? Path.of(path)
         : files.getFirst().getParent();

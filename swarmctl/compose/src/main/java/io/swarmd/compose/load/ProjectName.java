@@ -12,8 +12,8 @@ final class ProjectName {
   private ProjectName() {}
 
   /** Derives the name from a directory, and drops invalid characters. */
-  static String of(String folder) {
-    return folder.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceAll("^[_-]+", "");
+  static String of(String directory) {
+    return directory.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceAll("^[_-]+", "");
   }
 
   /** Takes the name from a file. */

@@ -100,7 +100,7 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
       Problem missing = new Problem(new Place(sources.name(file), 0), "", "there is no such file: check its path");
       for (Value document : sources.documents(file, found.variables(), missing)) {
         if (document instanceof Fields fields && fields.get("name") instanceof Scalar(String text, Place place)) {
-          name = ProjectName.of(filled(text, place, found.variables()), place, sources.report());
+          name = ProjectName.of(interpolated(text, place, found.variables()), place, sources.report());
         }
       }
     }
@@ -111,9 +111,9 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
     return name;
   }
 
-  private static String filled(String text, Place place, Variables variables) {
+  private static String interpolated(String text, Place place, Variables variables) {
     try {
-      return Template.fill(text, variables::get, _ -> {});
+      return Template.interpolate(text, variables::get, _ -> {});
     } catch (Template.Failure failure) {
       throw new ComposeException(new Problem(place, "name", "cannot be interpolated: " + failure.getMessage()));
     }

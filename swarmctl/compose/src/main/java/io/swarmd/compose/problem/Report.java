@@ -11,7 +11,7 @@ import java.util.SequencedSet;
 /** Collects problems, so that users see all of them at once. */
 public final class Report {
 
-  private static final long MOST_MEBIBYTES = 64;
+  private static final long MAX_MEBIBYTES = 64;
 
   private long size;
   private final SequencedSet<Problem> errors = new LinkedHashSet<>();
@@ -34,9 +34,9 @@ public final class Report {
    */
   public void count(Place place, long characters) {
     size += characters;
-    if (size > MOST_MEBIBYTES << 20) {
+    if (size > MAX_MEBIBYTES << 20) {
       throw new ComposeException(new Problem(place, "",
-          "aliases, variables and included files make more than " + MOST_MEBIBYTES + " MiB of this project"));
+          "aliases, variables and included files make more than " + MAX_MEBIBYTES + " MiB of this project"));
     }
   }
 

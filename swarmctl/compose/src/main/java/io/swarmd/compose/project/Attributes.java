@@ -32,11 +32,11 @@ record Attributes(Fields fields) {
   }
 
   boolean flag(String name) {
-    return choice(name).orElse(false);
+    return optionalFlag(name).orElse(false);
   }
 
   /** For attributes where false differs from unset. */
-  Optional<Boolean> choice(String name) {
+  Optional<Boolean> optionalFlag(String name) {
     return scalar(name, Boolean.class);
   }
 
@@ -85,12 +85,12 @@ record Attributes(Fields fields) {
 
   /** Keeps keys that have no value. */
   Map<String, Optional<String>> variables(String name) {
-    Attributes values = below(name);
+    Attributes values = nested(name);
     return named(name, (variable, _) -> values.text(variable));
   }
 
   /** Returns a nested object; an empty one if it is absent. */
-  Attributes below(String name) {
+  Attributes nested(String name) {
     return fields.get(name) instanceof Fields given ? new Attributes(given) : NONE;
   }
 

@@ -61,7 +61,7 @@ public record Container(
         service.map("annotations"),
         service.flag("tty"),
         service.flag("stdin_open"),
-        service.choice("init"),
+        service.optionalFlag("init"),
         service.flag("read_only"),
         service.text("stop_signal"),
         service.duration("stop_grace_period"),

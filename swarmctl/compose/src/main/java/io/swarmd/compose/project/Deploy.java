@@ -37,8 +37,8 @@ public record Deploy(
       Optional<Duration> window) {}
 
   static Deploy read(Attributes service) {
-    Attributes deploy = service.below("deploy");
-    Attributes placement = deploy.below("placement");
+    Attributes deploy = service.nested("deploy");
+    Attributes placement = deploy.nested("placement");
     return new Deploy(
         deploy.text("mode"),
         service.number("scale").or(() -> deploy.number("replicas")),

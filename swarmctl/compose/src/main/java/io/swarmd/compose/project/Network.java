@@ -21,8 +21,8 @@ public record Network(String name, boolean external, Optional<String> driver, Ma
 
   static Network read(Attributes network) {
     return new Network(network.text("name").orElseThrow(), network.flag("external"), network.text("driver"),
-        network.map("driver_opts"), network.flag("internal"), network.flag("attachable"), network.choice("enable_ipv4"),
-        network.choice("enable_ipv6"),
+        network.map("driver_opts"), network.flag("internal"), network.flag("attachable"), network.optionalFlag("enable_ipv4"),
+        network.optionalFlag("enable_ipv6"),
         network.object("ipam", ipam -> new Ipam(ipam.text("driver"), ipam.objects("config", pool -> new Pool(pool.text("subnet"),
             pool.text("ip_range"), pool.text("gateway"), pool.map("aux_addresses"))), ipam.map("options"))),
         network.map("labels"), network.extensions());

@@ -54,8 +54,8 @@ public record Resources(
   public record Ulimit(long soft, long hard) {}
 
   static Resources read(Attributes service) {
-    Attributes limits = service.below("deploy").below("resources").below("limits");
-    Attributes reservations = service.below("deploy").below("resources").below("reservations");
+    Attributes limits = service.nested("deploy").nested("resources").nested("limits");
+    Attributes reservations = service.nested("deploy").nested("resources").nested("reservations");
     List<DeviceRequest> gpus = new ArrayList<>(service.objects("gpus", DeviceRequest::read));
     gpus.addAll(reservations.objects("devices", DeviceRequest::read));
     return new Resources(
@@ -79,7 +79,7 @@ public record Resources(
   }
 
   private static GenericResource generic(Attributes resource) {
-    Attributes spec = resource.below("discrete_resource_spec");
+    Attributes spec = resource.nested("discrete_resource_spec");
     return new GenericResource(spec.text("kind").orElse(""), spec.number("value").orElse(0L));
   }
 
@@ -95,7 +95,7 @@ public record Resources(
   }
 
   private static Map<String, Ulimit> ulimits(Attributes service) {
-    Attributes all = service.below("ulimits");
+    Attributes all = service.nested("ulimits");
     return service.named("ulimits", (name, limit) -> {
       Optional<Long> both = all.number(name);
       return new Ulimit(both.or(() -> limit.number("soft")).orElse(0L), both.or(() -> limit.number("hard")).orElse(0L));

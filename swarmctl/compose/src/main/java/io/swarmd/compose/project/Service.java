@@ -81,7 +81,7 @@ public record Service(
         Collections.unmodifiableMap(dependencies),
         new Hooks(service.objects("pre_start", Hook::read), service.objects("post_start", Hook::read),
             service.objects("pre_stop", Hook::read)),
-        service.below("provider").text("type"),
+        service.nested("provider").text("type"),
         service.named("models", (_, model) -> model).keySet(),
         service.fields().fields().keySet(),
         service.extensions());

@@ -30,7 +30,7 @@ public record Storage(
           mount.object("volume",
               volume -> new VolumeOptions(volume.map("labels"), volume.flag("nocopy"), volume.text("subpath"))),
           mount.object("tmpfs", tmpfs -> new Tmpfs(tmpfs.bytes("size"), tmpfs.number("mode").map(Long::intValue))),
-          mount.below("image").text("subpath"));
+          mount.nested("image").text("subpath"));
     }
   }
 

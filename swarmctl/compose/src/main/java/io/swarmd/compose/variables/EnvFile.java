@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  */
 public final class EnvFile {
 
-  private static final long MOST_MEBIBYTES = 16;
+  private static final long MAX_MEBIBYTES = 16;
   private static final String BLANKS = "\t\u000B\f\r \u0085\u00A0";
 
   private final String text;
@@ -79,8 +79,8 @@ public final class EnvFile {
       requireUtf8(value);
       values.put(name, value);
       size += value.length();
-      if (size > MOST_MEBIBYTES << 20) {
-        throw failed("the values of this file make more than " + MOST_MEBIBYTES + " MiB");
+      if (size > MAX_MEBIBYTES << 20) {
+        throw failed("the values of this file make more than " + MAX_MEBIBYTES + " MiB");
       }
     }
   }
@@ -158,7 +158,7 @@ public final class EnvFile {
     int end = endOfLine();
     String value = text.substring(at, end);
     int comment = value.indexOf(" #");
-    String filled = fill((comment < 0 ? value : value.substring(0, comment)).stripTrailing());
+    String filled = interpolate((comment < 0 ? value : value.substring(0, comment)).stripTrailing());
     at = end;
     return filled;
   }
@@ -168,7 +168,7 @@ public final class EnvFile {
     for (int i = at + 1; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c == quote) {
-        String filled = quote == '"' ? fill(escapes(value.toString())) : value.toString();
+        String filled = quote == '"' ? interpolate(unescape(value.toString())) : value.toString();
         at = i + 1;
         return filled;
       }
@@ -185,9 +185,9 @@ public final class EnvFile {
     throw failed("the quote " + quote + " is not closed");
   }
 
-  private String fill(String value) {
+  private String interpolate(String value) {
     try {
-      return Template.fill(value, name -> {
+      return Template.interpolate(value, name -> {
         String found = outer.apply(name);
         return found == null ? values.get(name) : found;
       }, name -> {
@@ -200,7 +200,7 @@ public final class EnvFile {
   }
 
   /** Resolves the escapes of double-quoted values, such as {@code \n}. Unknown escapes are kept. */
-  private static String escapes(String value) {
+  private static String unescape(String value) {
     if (value.indexOf('\\') < 0) {
       return value;
     }

@@ -9,8 +9,8 @@ import java.util.function.UnaryOperator;
  */
 public final class Template {
 
-  private static final int MOST_MEBIBYTES = 4;
-  private static final int DEEPEST = 100;
+  private static final int MAX_MEBIBYTES = 4;
+  private static final int MAX_DEPTH = 100;
 
   /** A variable in the text cannot be substituted. */
   public static final class Failure extends Exception {
@@ -34,13 +34,13 @@ public final class Template {
    * @param variables returns null for unset variables
    * @param unset receives the names of unset variables that have no default
    */
-  public static String fill(String text, UnaryOperator<String> variables, Consumer<String> unset) throws Failure {
-    return text.indexOf('$') < 0 ? text : new Template(variables, unset).fill(text);
+  public static String interpolate(String text, UnaryOperator<String> variables, Consumer<String> unset) throws Failure {
+    return text.indexOf('$') < 0 ? text : new Template(variables, unset).interpolate(text);
   }
 
-  private String fill(String text) throws Failure {
-    if (++depth > DEEPEST) {
-      throw new Failure("variables are nested more than " + DEEPEST + " deep");
+  private String interpolate(String text) throws Failure {
+    if (++depth > MAX_DEPTH) {
+      throw new Failure("variables are nested more than " + MAX_DEPTH + " deep");
     }
     StringBuilder filled = new StringBuilder();
     int at = 0;
@@ -58,8 +58,8 @@ public final class Template {
         at = endOfName(text, dollar + 1);
         filled.append(at == dollar + 1 ? "$" : value(text.substring(dollar + 1, at)));
       }
-      if (filled.length() > MOST_MEBIBYTES << 20) {
-        throw new Failure("variables make more than " + MOST_MEBIBYTES + " MiB of this text");
+      if (filled.length() > MAX_MEBIBYTES << 20) {
+        throw new Failure("variables make more than " + MAX_MEBIBYTES + " MiB of this text");
       }
     }
     depth--;
@@ -85,13 +85,13 @@ public final class Template {
 
   private static int endOfName(String text, int start) {
     int end = start;
-    while (end < text.length() && isOfName(text.charAt(end), end == start)) {
+    while (end < text.length() && isNameChar(text.charAt(end), end == start)) {
       end++;
     }
     return end;
   }
 
-  private static boolean isOfName(char c, boolean first) {
+  private static boolean isNameChar(char c, boolean first) {
     return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || !first && c >= '0' && c <= '9';
   }
 
@@ -120,11 +120,11 @@ public final class Template {
     String value = variables.apply(name);
     boolean isSet = value != null && !(orEmpty && value.isEmpty());
     return switch (inner.charAt(sign)) {
-      case '-' -> isSet ? value : fill(rest);
-      case '+' -> isSet ? fill(rest) : value == null ? "" : value;
+      case '-' -> isSet ? value : interpolate(rest);
+      case '+' -> isSet ? interpolate(rest) : value == null ? "" : value;
       default -> {
         if (!isSet) {
-          String why = fill(rest);
+          String why = interpolate(rest);
           throw new Failure("required variable " + name + " is missing a value" + (why.isEmpty() ? "" : ": " + why));
         }
         yield value;

@@ -34,17 +34,17 @@ final class YamlParser {
   /** The tag of unquoted scalars, which Compose resolves by its own rules. */
   static final Tag PLAIN = new Tag("plain");
   /** A non-breaking space where YAML needs a space. Elsewhere it is part of a string. */
-  static final Pattern PASTED_BLANK = Pattern.compile("^[\\s-]*\u00A0|:\u00A0|\u00A0$");
+  static final Pattern NON_BREAKING_SPACE = Pattern.compile("^[\\s-]*\u00A0|:\u00A0|\u00A0$");
   static final String PASTED = "has a non-breaking space, as pasted from a web page: type a normal space instead";
 
-  static final int DEEPEST = 100;
-  static final String TOO_DEEP = "lists and maps are nested more than " + DEEPEST + " deep here";
+  static final int MAX_DEPTH = 100;
+  static final String TOO_DEEP = "lists and maps are nested more than " + MAX_DEPTH + " deep here";
   /** Each tab costs another parse of the whole file. */
-  private static final int MOST_SINGLE_TABS = 100;
+  private static final int MAX_SINGLE_TABS = 100;
   /** In characters. Each such anchor or alias costs another parse, too. */
-  private static final long MOST_REREAD = 20_000_000;
+  private static final long MAX_REPARSED_CHARS = 20_000_000;
   /** Compose allows these in the name of an anchor. The library does not. */
-  private static final String IN_ANCHORS = "./*&";
+  private static final String ANCHOR_PUNCTUATION = "./*&";
   private static final char PRIVATE_USE = '\uE000';
   private static final Pattern INDENTED_BY_TAB = Pattern.compile("^ *\\t\\s*\\S");
   private static final String TAB = "'\\t(TAB)'";
@@ -69,12 +69,12 @@ final class YamlParser {
       } catch (MarkedYamlEngineException failure) {
         reread += text.length();
         String renamed = withAnchorRenamed(current, failure);
-        if (renamed != null && reread < MOST_REREAD) {
+        if (renamed != null && reread < MAX_REPARSED_CHARS) {
           current = renamed;
           continue;
         }
         String without = withoutTab(current, failure);
-        if (without == null || tabs > MOST_SINGLE_TABS) {
+        if (without == null || tabs > MAX_SINGLE_TABS) {
           throw new ComposeException(problem(current, file, failure));
         }
         current = tabs++ == 0 ? withoutTabs(without, settings) : without;
@@ -143,7 +143,7 @@ final class YamlParser {
     public Event next() {
       Event event = events.next();
       depth += event instanceof CollectionStartEvent ? 1 : event instanceof CollectionEndEvent ? -1 : 0;
-      if (depth > DEEPEST) {
+      if (depth > MAX_DEPTH) {
         int line = event.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
         throw new ComposeException(new Problem(new Place(file, line), "", TOO_DEEP));
       }
@@ -157,7 +157,7 @@ final class YamlParser {
       return null;
     }
     int at = text.offsetByCodePoints(0, failure.getProblemMark().orElseThrow().getIndex());
-    int kind = at < text.length() ? IN_ANCHORS.indexOf(text.charAt(at)) : -1;
+    int kind = at < text.length() ? ANCHOR_PUNCTUATION.indexOf(text.charAt(at)) : -1;
     return kind < 0 ? null : text.substring(0, at) + (char) (PRIVATE_USE + kind) + text.substring(at + 1);
   }
 
@@ -179,7 +179,7 @@ final class YamlParser {
     int line = failure.getProblemMark().or(failure::getContextMark).map(mark -> mark.getLine() + 1).orElse(0);
     List<String> lines = text.lines().limit(line).toList();
     for (int i = 0; i < lines.size(); i++) {
-      if (PASTED_BLANK.matcher(lines.get(i)).find()) {
+      if (NON_BREAKING_SPACE.matcher(lines.get(i)).find()) {
         return new Problem(new Place(file, i + 1), "", "this line " + PASTED);
       }
     }
@@ -198,8 +198,8 @@ final class YamlParser {
       return "this line is indented wrongly, or has a text with \": \" in it that needs quotes";
     }
     String context = failure.getContext() == null || failure.getContext().isEmpty() ? "" : failure.getContext() + ", ";
-    for (int kind = 0; kind < IN_ANCHORS.length(); kind++) {
-      problem = problem.replace((char) (PRIVATE_USE + kind), IN_ANCHORS.charAt(kind));
+    for (int kind = 0; kind < ANCHOR_PUNCTUATION.length(); kind++) {
+      problem = problem.replace((char) (PRIVATE_USE + kind), ANCHOR_PUNCTUATION.charAt(kind));
     }
     return "invalid YAML: " + context + problem;
   }

@@ -26,7 +26,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 public final class YamlReader {
 
   /** Aliases of aliases can make a small file huge. */
-  private static final int MOST_NODES = 500_000;
+  private static final int MAX_NODES = 500_000;
   private static final String MERGE = "<<";
 
   private final String file;
@@ -56,8 +56,8 @@ public final class YamlReader {
   }
 
   private Value value(Node node, Place place, Attribute at) {
-    if (++nodes > MOST_NODES) {
-      throw failed(place.line(), "the aliases of this file make more than " + MOST_NODES + " values of it");
+    if (++nodes > MAX_NODES) {
+      throw failed(place.line(), "the aliases of this file make more than " + MAX_NODES + " values of it");
     }
     String tag = node.getTag().getValue();
     if (tag.equals("!reset")) {
@@ -90,7 +90,7 @@ public final class YamlReader {
     if (tag.getValue().startsWith("!") && !tag.getValue().equals("!override")) {
       at.warn(place, "the tag " + tag.getValue() + " is ignored: Compose knows !reset and !override");
     }
-    if (tag.equals(YamlParser.PLAIN) && text.indexOf('\u00A0') >= 0 && YamlParser.PASTED_BLANK.matcher(text).find()) {
+    if (tag.equals(YamlParser.PLAIN) && text.indexOf('\u00A0') >= 0 && YamlParser.NON_BREAKING_SPACE.matcher(text).find()) {
       at.error(place(node), YamlParser.PASTED);
     }
     return tag.getValue().startsWith("!") && !node.isPlain() ? text : PlainScalar.read(text);
@@ -146,7 +146,7 @@ public final class YamlReader {
         throw failed(place.line(), "this holds an alias of itself");
       }
     }
-    if (open.size() >= YamlParser.DEEPEST) {
+    if (open.size() >= YamlParser.MAX_DEPTH) {
       throw failed(place.line(), YamlParser.TOO_DEEP);
     }
     open.add(node);

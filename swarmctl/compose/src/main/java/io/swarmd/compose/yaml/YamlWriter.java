@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 public final class YamlWriter {
 
   /** The booleans of YAML 1.1, which many parsers still read as such. */
-  private static final Set<String> FORMER_BOOLEANS = Set.of("y", "Y", "yes", "Yes", "YES", "on", "On", "ON",
+  private static final Set<String> YAML_1_1_BOOLEANS = Set.of("y", "Y", "yes", "Yes", "YES", "on", "On", "ON",
       "n", "N", "no", "No", "NO", "off", "Off", "OFF");
-  private static final Pattern FORMER_NUMBER = Pattern.compile("[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\\.[0-9_]*)?");
-  private static final String NEVER_FIRST = "#,[]{}&*!|>'\"%@`";
+  private static final Pattern YAML_1_1_NUMBER = Pattern.compile("[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\\.[0-9_]*)?");
+  private static final String INDICATORS = "#,[]{}&*!|>'\"%@`";
 
   private final StringBuilder out = new StringBuilder();
 
@@ -128,8 +128,8 @@ public final class YamlWriter {
 
   /** On one line. */
   private static String quoted(String text) {
-    if (!(PlainScalar.read(text) instanceof String) || text.equals("<<") || FORMER_BOOLEANS.contains(text)
-        || FORMER_NUMBER.matcher(text).matches() || !text.chars().allMatch(c -> isPrintable((char) c))) {
+    if (!(PlainScalar.read(text) instanceof String) || text.equals("<<") || YAML_1_1_BOOLEANS.contains(text)
+        || YAML_1_1_NUMBER.matcher(text).matches() || !text.chars().allMatch(c -> isPrintable((char) c))) {
       return inDoubleQuotes(text);
     }
     return canBePlain(text) ? text : "'" + text.replace("'", "''") + "'";
@@ -139,7 +139,7 @@ public final class YamlWriter {
     char first = text.charAt(0);
     boolean second = text.length() > 1 && text.charAt(1) != ' ';
     return first != ' ' && !text.endsWith(" ") && !text.endsWith(":") && !text.contains(": ") && !text.contains(" #")
-        && NEVER_FIRST.indexOf(first) < 0 && (second || "-?:".indexOf(first) < 0)
+        && INDICATORS.indexOf(first) < 0 && (second || "-?:".indexOf(first) < 0)
         && !text.startsWith("---") && !text.startsWith("...");
   }
 

@@ -30,13 +30,13 @@ class TextFileTest {
   }
 
   @Test
-  void otherEncodingsAreRefused() {
+  void otherEncodingsAreRejected() {
     assertThatThrownBy(() -> TextFile.decode(TEXT.getBytes(StandardCharsets.ISO_8859_1), "compose.yaml"))
         .hasMessage("compose.yaml:3: this line is not in UTF-8: save the file as UTF-8");
   }
 
   @Test
-  void filesOfVariablesToo() {
+  void decodesEnvFiles() {
     assertThat(UserFiles.withService("env_file: e.env")
         .file("e.env", "\uFEFFA=ä\r\nB=\"c\r\nd\"\r\n".getBytes(StandardCharsets.UTF_16LE))
         .environment()).containsEntry("A", "ä").containsEntry("B", "c\nd");
@@ -48,13 +48,13 @@ class TextFileTest {
     "services:\n  a:\n    image:\u00A0x",
     "services:\n  a:\n    image:\u00A0x\n    tty: true",
     "services:\n  a:\n    image: x\u00A0"})
-  void blanksThatWerePasted(String compose) {
+  void pastedNonBreakingSpaces(String compose) {
     assertThat(UserFiles.with(compose).error())
         .contains("compose.yaml:3: ").contains("non-breaking space, as pasted from a web page: type a normal space instead");
   }
 
   @Test
-  void theSameBlanksWithinTextsStay() {
+  void keepsNonBreakingSpacesInStrings() {
     assertThat(UserFiles.withService("labels: {a: 5\u00A0km, b: \"\u00A0\"}").service().container().labels())
         .containsEntry("a", "5\u00A0km").containsEntry("b", "\u00A0");
   }

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 class EveryAttributeTest {
 
   /** They are gone once the project is read. */
-  private static final Set<String> USED_UP = Set.of("extends", "env_file", "label_file", "profiles");
+  private static final Set<String> RESOLVED_ON_LOAD = Set.of("extends", "env_file", "label_file", "profiles");
   /** They only apply to local development. {@link Service#attributes} lists them. */
   private static final Set<String> WITHOUT_EFFECT = Set.of("attach", "develop");
 
   @Test
   void everyAttributeReachesTheProject() throws IOException {
-    Set<String> seen = new TreeSet<>(USED_UP);
+    Set<String> seen = new TreeSet<>(RESOLVED_ON_LOAD);
     Set<String> effective = new TreeSet<>(WITHOUT_EFFECT);
     for (Sample sample : Sample.all()) {
       Project project = sample.read();
@@ -46,7 +46,7 @@ class EveryAttributeTest {
     }
     assertThat(seen).as("attributes of the samples").containsAll(ComposeSchema.attributesOfService().keySet());
     seen.removeAll(effective);
-    assertThat(seen).as("attributes without effect").isEqualTo(USED_UP);
+    assertThat(seen).as("attributes without effect").isEqualTo(RESOLVED_ON_LOAD);
   }
 
   @Test

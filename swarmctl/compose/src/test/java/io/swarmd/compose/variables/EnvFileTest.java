@@ -67,7 +67,7 @@ class EnvFileTest {
   }
 
   @Test
-  void aNameAloneIsThatOfTheCaller() {
+  void bareNameUsesCallersValue() {
     assertThat(read("OUTER\nNOT_SET\nA=b")).isEqualTo(Map.of("EARLIER", "e", "OUTER", "o", "A", "b"));
   }
 

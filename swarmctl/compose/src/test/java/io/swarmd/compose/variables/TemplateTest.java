@@ -16,7 +16,7 @@ class TemplateTest {
   private static final Map<String, String> VARIABLES = Map.of("SET", "s", "EMPTY", "", "_x1", "under");
 
   private static String fill(String text) throws Template.Failure {
-    return Template.fill(text, VARIABLES::get, _ -> {});
+    return Template.interpolate(text, VARIABLES::get, _ -> {});
   }
 
   @ParameterizedTest
@@ -57,7 +57,7 @@ class TemplateTest {
       "${UNSET:-{}}                | {}",
       "${UNSET:-{\"a\":{\"b\":1}}} | {\"a\":{\"b\":1}}",
       "${UNSET:-a{b}               | a{b"})
-  void textsAreFilled(String text, String filled) throws Template.Failure {
+  void interpolatesVariables(String text, String filled) throws Template.Failure {
     assertThat(fill(text)).isEqualTo(filled);
   }
 
@@ -68,7 +68,7 @@ class TemplateTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"${}", "${ SET}", "${SET }", "${1}", "${SET:x}", "${SET:}", "${SET:=x}", "${SET=x}", "${-x}", "${é}"})
-  void whatIsNoVariableIsNamed(String text) {
+  void reportsInvalidVariable(String text) {
     assertThatThrownBy(() -> fill("a " + text)).isInstanceOf(Template.Failure.class)
         .hasMessage(text + " in \"a " + text
             + "\" is not a valid variable: write ${NAME} or ${NAME:-default}, and $$ for a dollar sign");
@@ -84,14 +84,14 @@ class TemplateTest {
       "${UNSET:?}         | required variable UNSET is missing a value",
       "${EMPTY:?not $SET} | required variable EMPTY is missing a value: not s",
       "${UNSET?a-b}       | required variable UNSET is missing a value: a-b"})
-  void requiredVariablesSayWhy(String text, String message) {
+  void requiredVariablesReportTheirMessage(String text, String message) {
     assertThatThrownBy(() -> fill(text)).hasMessage(message);
   }
 
   @Test
   void onlyVariablesWithoutDefaultAreReportedAsNotSet() throws Template.Failure {
     List<String> unset = new ArrayList<>();
-    Template.fill("$A ${B} ${C:-c} ${D-$E} ${F+x} $SET", VARIABLES::get, unset::add);
+    Template.interpolate("$A ${B} ${C:-c} ${D-$E} ${F+x} $SET", VARIABLES::get, unset::add);
     assertThat(unset).containsExactly("A", "B", "E");
   }
 }

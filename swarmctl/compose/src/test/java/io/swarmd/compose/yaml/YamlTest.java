@@ -50,7 +50,7 @@ class YamlTest {
   }
 
   @Test
-  void placesAreThoseOfTheKeys() {
+  void positionsAreThoseOfKeys() {
     Fields file = (Fields) read("# one\na:\n  - x\n  - b:\n      c: d\ne: &e\n  f: g\nh: *e\n");
     assertThat(file.get("a").place().line()).isEqualTo(2);
     Items list = (Items) file.get("a");
@@ -71,7 +71,7 @@ class YamlTest {
   }
 
   @Test
-  void whatIsNoYaml() {
+  void invalidYaml() {
     assertThat(error("services:\n\ta: x")).isEqualTo("compose.yaml:2: this line is indented with a tab: use spaces");
     assertThat(error("services:\n  a:\n    image: x\n   ports: []")).startsWith("compose.yaml:4: invalid YAML: ");
     assertThat(error("services:\n  a:\n    command: echo a: b"))
@@ -83,7 +83,7 @@ class YamlTest {
   }
 
   @Test
-  void whatCannotBeMerged() {
+  void invalidMerges() {
     assertThat(error("services:\n  a: {<<: x, image: x}"))
         .isEqualTo("compose.yaml:2: services.a << takes aliases of maps, as <<: *defaults");
     assertThat(error("x-a: &a {}\nservices:\n  a:\n    <<: *a\n    <<: *a"))
@@ -91,7 +91,7 @@ class YamlTest {
   }
 
   @Test
-  void aliasesThatNeverEnd() {
+  void unboundedAliases() {
     assertThat(error("x-a: &a [*a]")).isEqualTo("compose.yaml:1: this holds an alias of itself");
     List<String> lines = new ArrayList<>(List.of("x-0: &a0 [x, x, x, x, x, x, x, x, x, x]"));
     for (int i = 1; i < 9; i++) {

@@ -44,7 +44,7 @@ class YamlWriterPropertyTest {
 
   /** YAML indicator characters, and strings that other parsers read as other types. */
   @Property(tries = 3000)
-  void likewiseThoseThatLookLikeYaml(@ForAll @Size(min = 1, max = 5) List<Part> parts) {
+  void yamlLikeStringsRoundTrip(@ForAll @Size(min = 1, max = 5) List<Part> parts) {
     String text = String.join("", parts.stream().map(part -> part.text).toList());
     assertThat(writtenAndRead(text)).isEqualTo(expected(text));
   }

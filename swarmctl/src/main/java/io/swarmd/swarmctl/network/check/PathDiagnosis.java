@@ -29,9 +29,9 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
   private static final int VXLAN_BYTES = 50;
   private static final int TUNNEL_BYTES = 130;
 
-  private static final int USUAL_MTU = 1500;
+  private static final int DEFAULT_MTU = 1500;
   /** The usual overhead of VPNs and cloud networks. */
-  private static final int USUAL_LOSS = 100;
+  private static final int TYPICAL_OVERHEAD = 100;
 
   /** Two nodes, in the order of their names. */
   private record Pair(NodeAddresses one, NodeAddresses other) {
@@ -97,7 +97,7 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
 
   private String sizeAdvice() {
     int needed = mtu + (tunnelled ? TUNNEL_BYTES : VXLAN_BYTES);
-    int smaller = needed > USUAL_MTU ? USUAL_MTU : needed - USUAL_LOSS;
+    int smaller = needed > DEFAULT_MTU ? DEFAULT_MTU : needed - TYPICAL_OVERHEAD;
     return "let packets of " + needed + " bytes pass between the machines, or recreate the network with \"--opt "
         + "com.docker.network.driver.mtu=" + smaller + "\", as an existing one keeps its size";
   }

@@ -25,15 +25,15 @@ import java.util.concurrent.Future;
 final class Probes {
 
   private static final int MAX_PARALLEL = 100;
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * A node's response.
    *
    * @param result empty if it ran no test
-   * @param refusal the reason in that case
+   * @param skipReason the reason in that case
    */
-  record Outcome(Optional<NetworkProbeResult> result, String refusal) {}
+  record Outcome(Optional<NetworkProbeResult> result, String skipReason) {}
 
   private final Invocation in;
   private final TestedTasks tasks;
@@ -47,7 +47,7 @@ final class Probes {
   Map<String, Outcome> run(Collection<String> nodes) {
     Map<String, Future<Outcome>> started = new HashMap<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(MAX_PARALLEL, Thread.ofPlatform().daemon().factory())) {
-      nodes.forEach(node -> started.put(node, threads.submit(() -> ask(node))));
+      nodes.forEach(node -> started.put(node, threads.submit(() -> probeFrom(node))));
     }
     Map<String, Outcome> outcomes = new HashMap<>();
     started.forEach((node, future) -> {
@@ -59,10 +59,10 @@ final class Probes {
     return outcomes;
   }
 
-  private Outcome ask(String nodeId) throws InvalidProtocolBufferException {
+  private Outcome probeFrom(String nodeId) throws InvalidProtocolBufferException {
     NetworkProbe probe = NetworkProbe.newBuilder().setNetworkId(tasks.network().getId())
         .addAllTargets(tasks.targets(nodeId)).build();
-    try (TaskConnection line = TaskConnection.open(in, LIMIT, tasks.sender(nodeId).getId(), OpenConnection.newBuilder()
+    try (TaskConnection line = TaskConnection.open(in, TIMEOUT, tasks.sender(nodeId).getId(), OpenConnection.newBuilder()
         .setPurpose("network check " + tasks.network().getSpec().getAnnotations().getName()).setProbe(probe))) {
       ByteString result = ByteString.EMPTY;
       for (Optional<FromTask> message = line.next(); message.isPresent(); message = line.next()) {
@@ -79,7 +79,7 @@ final class Probes {
       // An earlier release does not know this connection type, and reports a missing target.
       case INVALID_ARGUMENT -> throw new CommandException(
           "this manager is of an earlier release of swarmd, which cannot test networks: upgrade it, or ask another one");
-      case DEADLINE_EXCEEDED -> "no answer within " + LIMIT.toSeconds() + " s";
+      case DEADLINE_EXCEEDED -> "no answer within " + TIMEOUT.toSeconds() + " s";
       default -> FailureReason.of(status);
     };
   }

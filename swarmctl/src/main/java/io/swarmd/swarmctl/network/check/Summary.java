@@ -63,7 +63,7 @@ record Summary(
     Optional<Outcome> outcome = Optional.ofNullable(outcomes.get(node.id()));
     return outcome.flatMap(Outcome::result).isPresent() ? Optional.empty() : Optional.of(
         UntestedNode.newBuilder().setNodeId(node.id()).setNode(node.name())
-            .setReason(outcome.map(Outcome::refusal).orElseGet(() -> reason(node))).build());
+            .setReason(outcome.map(Outcome::skipReason).orElseGet(() -> reason(node))).build());
   }
 
   private String reason(NodeAddresses node) {

@@ -117,7 +117,7 @@ public final class Progress {
 
   private void run() {
     while (!done()) {
-      if (deadline.over()) {
+      if (deadline.isExpired()) {
         throw late(in.span(TIMEOUT.name()));
       }
       in.sleep(LOOK_AGAIN);
@@ -197,7 +197,7 @@ public final class Progress {
     ServiceProgress standing = ServiceProgress.of(asked, service, status, current, reasons::of);
     lastLine = standing.summary();
     count = standing.done();
-    troubled = ServiceProgress.isTroubled(service, current);
+    troubled = ServiceProgress.isStuck(service, current);
     List<String> tasks = listsTasks ? TaskLines.of(service, current, reasons::of, nodes::node) : List.of();
     display.show(tasks.isEmpty() ? lastLine : standing.count(), tasks);
     standing.permanentFailure().ifPresent(why -> {
@@ -446,7 +446,7 @@ public final class Progress {
       String state = StateWord.of(task.getStatus().getState());
       String where = node.apply(task.getNodeId());
       return ("  " + place + state + " ".repeat(Math.max(1, STATE_WIDTH - state.length()) + 1) + where
-          + " ".repeat(width - where.length() + 2) + ServiceProgress.trouble(task, waiting)).stripTrailing();
+          + " ".repeat(width - where.length() + 2) + ServiceProgress.blockingReason(task, waiting)).stripTrailing();
     }
   }
 }

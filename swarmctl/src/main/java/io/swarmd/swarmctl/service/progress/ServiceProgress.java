@@ -31,19 +31,19 @@ import java.util.function.Function;
 record ServiceProgress(boolean job, long done, long desired, boolean reached, UpdateState update, String obstacle,
     Optional<String> permanentFailure) {
 
-  private static final int ENOUGH_ENDS = 3;
+  private static final int EXIT_THRESHOLD = 3;
 
   /**
-   * @param asked the service as it was when the user changed it
+   * @param requested the service as it was when the user changed it
    * @param current its tasks with the current spec
    * @param waiting why a task is pending, if managers know
    */
-  static ServiceProgress of(Service asked, Service service, ServiceStatus status, List<Task> current,
+  static ServiceProgress of(Service requested, Service service, ServiceStatus status, List<Task> current,
       Function<Task, Optional<WaitingTask>> waiting) {
     String obstacle = current.isEmpty() && service.getSpec().hasGlobal()
         ? "no node takes a task yet" : obstacle(current, waiting);
     return service.hasJobStatus() ? ofJob(service, status, current, obstacle)
-        : ofService(asked, service, status, current, obstacle, waiting);
+        : ofService(requested, service, status, current, obstacle, waiting);
   }
 
   /**
@@ -51,7 +51,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
    *
    * @param current the tasks with the current spec
    */
-  static boolean isTroubled(Service service, List<Task> current) {
+  static boolean isStuck(Service service, List<Task> current) {
     if (current.isEmpty()) {
       return ServiceMode.of(service) == ServiceMode.GLOBAL || ServiceMode.of(service) == ServiceMode.GLOBAL_JOB;
     }
@@ -60,14 +60,14 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
         .toList();
     RestartPolicy restart = service.getSpec().getTask().getRestart();
     boolean isEndless = restart.getMaxAttempts() == 0 || restart.hasWindow();
-    return ofRun.stream().anyMatch(task -> TaskStates.wanted(task) && !task.getWaitsForOthers() && isHeldUp(task))
-        || isEndless && SlotTasks.of(service, ofRun).stream().anyMatch(slot -> slot.stream().noneMatch(ServiceProgress::up)
+    return ofRun.stream().anyMatch(task -> TaskStates.wanted(task) && !task.getWaitsForOthers() && isBlocked(task))
+        || isEndless && SlotTasks.of(service, ofRun).stream().anyMatch(slot -> slot.stream().noneMatch(ServiceProgress::isUp)
             // Managers may keep only one ended task of a slot. Then a task that waits for its delay shows the failure.
-            && failures(slot) >= (SlotTasks.newest(slot).getDesiredState() == TaskState.READY ? 1 : ENOUGH_ENDS));
+            && failures(slot) >= (SlotTasks.newest(slot).getDesiredState() == TaskState.READY ? 1 : EXIT_THRESHOLD));
   }
 
   /** A node retries a step that fails temporarily, such as the image pull, and reports the error meanwhile. */
-  private static boolean isHeldUp(Task task) {
+  private static boolean isBlocked(Task task) {
     int state = TaskStates.observed(task);
     return state <= TaskState.PENDING_VALUE || state < TaskState.RUNNING_VALUE && !task.getStatus().getErr().isEmpty();
   }
@@ -99,7 +99,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
 
   private static ServiceProgress ofJob(Service job, ServiceStatus status, List<Task> current, String obstacle) {
     JobEnd end = JobEnd.of(job, current);
-    long total = Replicas.completions(job, status) + (job.getSpec().hasGlobalJob() ? end.spent() : 0);
+    long total = Replicas.completions(job, status) + (job.getSpec().hasGlobalJob() ? end.exhausted() : 0);
     // The status may have been read before the first task of a global job was created.
     boolean begun = !TimeLimit.isExceeded(job)
         && (job.getSpec().hasReplicatedJob() || !current.isEmpty() && (total > 0 || !end.live()));
@@ -108,7 +108,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
             .map(why -> "job " + job.getSpec().getAnnotations().getName() + " " + why).or(() -> end.failure(job)));
   }
 
-  private static ServiceProgress ofService(Service asked, Service service, ServiceStatus status, List<Task> current,
+  private static ServiceProgress ofService(Service requested, Service service, ServiceStatus status, List<Task> current,
       String obstacle, Function<Task, Optional<WaitingTask>> waiting) {
     long running = current.stream()
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING).count();
@@ -122,8 +122,8 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     List<Task> failing = current.stream().filter(task -> !task.getStatus().getErr().isEmpty()).toList();
     String cause = failing.isEmpty() ? "" : obstacle(failing, waiting);
     Optional<String> permanentFailure =
-        stopped(asked, service).map(why -> why + (contains(why, cause) ? "" : " (" + cause + ")"))
-            .or(() -> replacing(update) ? Optional.empty() : ended(service, current)).or(() -> endsAgain(service, current))
+        stopped(requested, service).map(why -> why + (contains(why, cause) ? "" : " (" + cause + ")"))
+            .or(() -> replacing(update) ? Optional.empty() : ended(service, current)).or(() -> exitsRepeatedly(service, current))
             .or(() -> notHealthy(service, current));
     return new ServiceProgress(false, running + ended, desired, reached, update, obstacle, permanentFailure);
   }
@@ -134,12 +134,12 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   }
 
   /** Returns why the update stopped. A user's rollback has the requested spec; an automatic one has another. */
-  private static Optional<String> stopped(Service asked, Service service) {
+  private static Optional<String> stopped(Service requested, Service service) {
     String name = "service " + service.getSpec().getAnnotations().getName();
     String message = service.getUpdateStatus().getMessage();
     return switch (service.getUpdateStatus().getState()) {
       case PAUSED, ROLLBACK_PAUSED -> Optional.of(name + " is not converging: " + message);
-      case ROLLBACK_COMPLETED -> ResolvedImages.storedSpec(service).equals(ResolvedImages.storedSpec(asked))
+      case ROLLBACK_COMPLETED -> ResolvedImages.storedSpec(service).equals(ResolvedImages.storedSpec(requested))
           ? Optional.empty() : Optional.of(name + " runs as it did before, its update failed: " + message);
       default -> Optional.empty();
     };
@@ -154,10 +154,11 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   }
 
   /** Reports tasks that exit each time they start: the user would otherwise see no error, and wait forever. */
-  private static Optional<String> endsAgain(Service service, List<Task> current) {
+  private static Optional<String> exitsRepeatedly(Service service, List<Task> current) {
     return SlotTasks.of(service, current).stream()
-        .filter(place -> place.stream().filter(TaskStates::completed).count() >= ENOUGH_ENDS).findFirst()
-        .map(_ -> "service " + service.getSpec().getAnnotations().getName() + " does not stay up: its task ended " + ENOUGH_ENDS
+        .filter(place -> place.stream().filter(TaskStates::completed).count() >= EXIT_THRESHOLD).findFirst()
+        .map(_ -> "service " + service.getSpec().getAnnotations().getName() + " does not stay up: its task ended "
+            + EXIT_THRESHOLD
             + " times without an error, and starts again; if it is to run once, forbid restarts (restart: \"no\" in a Compose "
             + "file, or --restart-condition none)");
   }
@@ -175,16 +176,16 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   /** Returns why the newest task that should run does not. */
   private static String obstacle(List<Task> tasks, Function<Task, Optional<WaitingTask>> waiting) {
     return tasks.isEmpty() ? "waiting for new tasks"
-        : tasks.stream().filter(task -> !up(task) && !trouble(task, waiting).isEmpty()).max(TaskTime.OLDEST_FIRST)
-            .map(task -> task.getStatus().getState() + ": " + trouble(task, waiting)).orElse("");
+        : tasks.stream().filter(task -> !isUp(task) && !blockingReason(task, waiting).isEmpty()).max(TaskTime.OLDEST_FIRST)
+            .map(task -> task.getStatus().getState() + ": " + blockingReason(task, waiting)).orElse("");
   }
 
-  private static boolean up(Task task) {
+  private static boolean isUp(Task task) {
     return task.getStatus().getState() == TaskState.RUNNING || TaskStates.completed(task);
   }
 
   /** Returns why the task does not run: the managers' reason, else its own error; empty when unknown. */
-  static String trouble(Task task, Function<Task, Optional<WaitingTask>> waiting) {
+  static String blockingReason(Task task, Function<Task, Optional<WaitingTask>> waiting) {
     return waiting.apply(task).map(why -> why.getText() + (why.getHint().isEmpty() ? "" : ", " + why.getHint()))
         .orElse(VisibleText.value(task.getStatus().getErr()));
   }
@@ -213,13 +214,13 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
         } else if (slot.stream().anyMatch(TaskStates::wanted)) {
           live = true;
         } else {
-          slot.stream().max(TaskTime.OLDEST_FIRST).filter(task -> isSpent(task, mode)).ifPresent(last::add);
+          slot.stream().max(TaskTime.OLDEST_FIRST).filter(task -> isExhausted(task, mode)).ifPresent(last::add);
         }
       }
       return new JobEnd(completed, List.copyOf(last), live);
     }
 
-    private static boolean isSpent(Task newest, ServiceMode mode) {
+    private static boolean isExhausted(Task newest, ServiceMode mode) {
       boolean byItself = switch (newest.getStatus().getState()) {
         case FAILED, REJECTED -> true;
         default -> false;
@@ -228,21 +229,21 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     }
 
     /** Returns the number of slots without attempts left. */
-    int spent() {
+    int exhausted() {
       return last.size();
     }
 
     /** Returns why the job will never complete, once all its tasks have ended. */
     Optional<String> failure(Service job) {
-      long settled = completed + spent();
-      long asked = job.getSpec().hasGlobalJob() ? settled : job.getSpec().getReplicatedJob().getTotalCompletions();
-      if (live || last.isEmpty() || settled < asked) {
+      long settled = completed + exhausted();
+      long requested = job.getSpec().hasGlobalJob() ? settled : job.getSpec().getReplicatedJob().getTotalCompletions();
+      if (live || last.isEmpty() || settled < requested) {
         return Optional.empty();
       }
       Task example = last.stream().max(TaskTime.OLDEST_FIRST).orElseThrow();
       String error = example.getStatus().getErr();
       return Optional.of("job " + job.getSpec().getAnnotations().getName() + " cannot complete: " + completed
-          + " of " + asked + " tasks completed, " + spent() + " failed with no attempt left, the last as "
+          + " of " + requested + " tasks completed, " + exhausted() + " failed with no attempt left, the last as "
           + example.getStatus().getState() + (error.isEmpty() ? "" : ": " + error));
     }
   }

@@ -18,12 +18,12 @@ import java.util.Set;
 public final class StackProgress {
 
   /** Long enough for services that fail until another one is up, and for a node that restarts. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration STUCK_TIMEOUT = Duration.ofMinutes(2);
 
   private final Invocation in;
   private final String stack;
   private final Progress.Display display;
-  private final List<Followed> services = new ArrayList<>();
+  private final List<WatchedService> services = new ArrayList<>();
   /** When a service that waits for no other was last seen in progress. */
   private long lastWork;
 
@@ -48,47 +48,50 @@ public final class StackProgress {
   }
 
   private void run(List<Service> deployed) {
-    deployed.forEach(service -> services.add(new Followed(service)));
+    deployed.forEach(service -> services.add(new WatchedService(service)));
     Deadline deadline = in.deadline(Progress.TIMEOUT.name());
     while (!isDone()) {
-      List<Followed> open = open();
-      Followed cause = open.stream().filter(service -> !service.progress.waitsForOthers()).findFirst().orElse(open.getFirst());
+      List<WatchedService> open = unfinished();
+      WatchedService cause = open.stream().filter(service -> !service.progress.waitsForOthers()).findFirst()
+          .orElse(open.getFirst());
       if (!cause.progress.waitsForOthers()) {
         lastWork = in.nanos();
       }
-      if (deadline.over()) {
+      if (deadline.isExpired()) {
         throw cause.progress.late(in.span(Progress.TIMEOUT.name()));
       }
       if (!in.given(Progress.TIMEOUT.name())) {
-        open.forEach(Followed::failIfStuck);
-        if (in.nanos() - lastWork > PATIENCE.toNanos()) {
-          throw cause.progress.late(PATIENCE);
+        open.forEach(WatchedService::failIfStuck);
+        if (in.nanos() - lastWork > STUCK_TIMEOUT.toNanos()) {
+          throw cause.progress.late(STUCK_TIMEOUT);
         }
       }
       in.sleep(Progress.LOOK_AGAIN);
     }
   }
 
-  private List<Followed> open() {
+  private List<WatchedService> unfinished() {
     return services.stream().filter(service -> !service.done).toList();
   }
 
   private boolean isDone() {
-    List<Followed> earlier = services.stream().filter(service -> service.done).toList();
-    open().forEach(Followed::look);
-    if (open().isEmpty()) {
+    List<WatchedService> earlier = services.stream().filter(service -> service.done).toList();
+    unfinished().forEach(WatchedService::poll);
+    if (unfinished().isEmpty()) {
       // They may have failed while others were waited for.
-      earlier.forEach(Followed::look);
+      earlier.forEach(WatchedService::poll);
     }
     if (in.drawsErrors()) {
-      display.show("stack " + stack + ": " + (services.size() - open().size()) + " out of " + services.size() + " services ready",
-          open().stream().limit(Progress.TaskLines.MAX).map(service -> "  " + service.name + ": " + service.shown).toList());
+      display.show("stack " + stack + ": " + (services.size() - unfinished().size()) + " out of " + services.size()
+          + " services ready",
+          unfinished().stream().limit(Progress.TaskLines.MAX).map(service -> "  " + service.name + ": " + service.shown)
+          .toList());
     }
-    return open().isEmpty();
+    return unfinished().isEmpty();
   }
 
   /** One service. Its lines go to the display of the stack. */
-  private final class Followed implements Progress.Display {
+  private final class WatchedService implements Progress.Display {
 
     final String name;
     final Progress progress;
@@ -96,35 +99,35 @@ public final class StackProgress {
     String shown = "";
     private final Duration grace;
     private final Set<String> printed = new HashSet<>();
-    private long mostDone;
-    private long lastTrouble;
-    private Optional<Long> troubledSince = Optional.empty();
+    private long maxDone;
+    private long lastStuck;
+    private Optional<Long> stuckSince = Optional.empty();
 
-    Followed(Service service) {
+    WatchedService(Service service) {
       name = service.getSpec().getAnnotations().getName();
       progress = new Progress(in, service, this, false);
       // A new task may need the port or resources of one that is still stopping.
       grace = WireTime.duration(service.getSpec().getTask().getContainer().getStopGracePeriod());
     }
 
-    void look() {
+    void poll() {
       done = progress.done();
-      if (progress.count() > mostDone) {
-        mostDone = progress.count();
-        troubledSince = Optional.empty();
+      if (progress.count() > maxDone) {
+        maxDone = progress.count();
+        stuckSince = Optional.empty();
       }
       if (progress.isTroubled()) {
         // Every new task is briefly unassigned, so problems long past do not count.
-        if (troubledSince.isEmpty() || in.nanos() - lastTrouble > PATIENCE.dividedBy(2).toNanos()) {
-          troubledSince = Optional.of(in.nanos());
+        if (stuckSince.isEmpty() || in.nanos() - lastStuck > STUCK_TIMEOUT.dividedBy(2).toNanos()) {
+          stuckSince = Optional.of(in.nanos());
         }
-        lastTrouble = in.nanos();
+        lastStuck = in.nanos();
       }
     }
 
     void failIfStuck() {
-      if (progress.isTroubled() && in.nanos() - troubledSince.orElseThrow() > PATIENCE.plus(grace).toNanos()) {
-        throw progress.late(PATIENCE.plus(grace));
+      if (progress.isTroubled() && in.nanos() - stuckSince.orElseThrow() > STUCK_TIMEOUT.plus(grace).toNanos()) {
+        throw progress.late(STUCK_TIMEOUT.plus(grace));
       }
     }
 

@@ -74,13 +74,13 @@ class PathDiagnosisTest {
   }
 
   @Test
-  void waysThatCarryHaveNoFault() {
+  void workingPathsHaveNoFault() {
     add("a", "b", "c");
     assertThat(faults(false, State.NO_ANSWER, (from, to) -> false)).isEmpty();
   }
 
   @Test
-  void nodeWithoutAnyWayHasAClosedPort() {
+  void isolatedNodeHasClosedPort() {
     add("a", "b", "c");
     assertFault(faults(false, State.NO_ANSWER, (from, to) -> from.equals("c") || to.equals("c")), Kind.PORT_CLOSED,
         "nothing passes from or to c: open UDP port 4789");
@@ -105,7 +105,7 @@ class PathDiagnosisTest {
   }
 
   @Test
-  void nodeThatIsDownExplainsAllItsWays() {
+  void downNodeExplainsAllItsPaths() {
     add("a", "b");
     Node.Builder down = node("c", "10.0.0.9");
     down.getStatusBuilder().setState(NodeStatus.State.DOWN);
@@ -115,7 +115,7 @@ class PathDiagnosisTest {
   }
 
   @Test
-  void wayWithoutAnswerWhoseOppositeCarriesHasAFirewall() {
+  void oneWayFailureIndicatesFirewall() {
     add("a", "b");
     assertFault(faults(false, State.NO_ANSWER, (from, to) -> from.equals("a")), Kind.FIREWALL,
         "no answer from a to b, ", "firewall");
@@ -180,7 +180,7 @@ class PathDiagnosisTest {
   }
 
   @Test
-  void nodeWhoseKeyIsRefusedHasNoTunnel() {
+  void nodeWithRejectedKeyHasNoTunnel() {
     add(withTunnel("a", "10.0.0.1", "10.0.0.1"));
     Node.Builder copy = withTunnel("b", "10.0.0.2", "10.0.0.2");
     copy.getTunnelBuilder().setRefusal("node a has the same key");

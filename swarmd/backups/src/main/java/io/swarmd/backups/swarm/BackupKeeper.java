@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  *
  * @param restic runs restic for a target
  */
-public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
+public record BackupKeeper(Path directory, Function<BackupTarget, Restic> restic) {
 
   /** The tag of the snapshots in a target, and the one file in each. */
   private static final String TAG = "--tag=swarm";
@@ -54,7 +54,7 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
       throw new IOException("the swarm has no restore key yet");
     }
     Iterator<byte[]> frames = backup.apply(UnlockKey.parse(key));
-    return KeptBackups.newBuilder().addAllBackups(target.isEmpty() ? inFolder(frames, now) : inTarget(frames, view,
+    return KeptBackups.newBuilder().addAllBackups(target.isEmpty() ? inDirectory(frames, now) : inTarget(frames, view,
         Targets.named(target, view).filter(_ -> Targets.team(target, view).isEmpty())
             .orElseThrow(() -> new IOException("the admins have no target " + target)))).build();
   }
@@ -65,11 +65,11 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
     }
   }
 
-  private synchronized List<KeptBackup> inFolder(Iterator<byte[]> frames, Instant now) throws IOException {
-    Path made = folder.resolve(NAME.format(now));
-    Path unfinished = folder.resolve(".unfinished");
+  private synchronized List<KeptBackup> inDirectory(Iterator<byte[]> frames, Instant now) throws IOException {
+    Path made = directory.resolve(NAME.format(now));
+    Path unfinished = directory.resolve(".unfinished");
     try {
-      Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       try (FileOutputStream output = new FileOutputStream(unfinished.toFile())) {
         Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString(DurableFile.PRIVATE));
         write(frames, output);
@@ -79,15 +79,15 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
     } catch (IOException failure) {
       // The Raft log needs the space.
       Files.deleteIfExists(unfinished);
-      throw new IOException("cannot write to " + folder + ": " + FileFailure.of(failure), failure);
+      throw new IOException("cannot write to " + directory + ": " + FileFailure.of(failure), failure);
     }
     List<Path> files;
-    try (Stream<Path> all = Files.list(folder)) {
+    try (Stream<Path> all = Files.list(directory)) {
       // The new one comes last, also after the clock was set back.
       files = all.filter(file -> OWN.matcher(file.getFileName().toString()).matches())
           .sorted(Comparator.<Path, Boolean>comparing(made::equals).thenComparing(Comparator.naturalOrder())).toList();
     }
-    int old = Math.max(0, files.size() - SwarmBackupRecord.KEPT);
+    int old = Math.max(0, files.size() - SwarmBackupRecord.RETAINED_BACKUPS);
     for (Path file : files.subList(0, old)) {
       Files.delete(file);
     }
@@ -102,7 +102,8 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
     there.prepare();
     there.save(FILE, output -> write(frames, output), host, TAG);
     try {
-      there.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=" + SwarmBackupRecord.KEPT, host, TAG);
+      there.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=" + SwarmBackupRecord.RETAINED_BACKUPS, host,
+          TAG);
     } catch (Restic.Failure failure) {
       // A volume's backup may lock the repository for hours. The next run cleans up.
       if (failure.reason() != Restic.Reason.LOCKED) {
@@ -110,7 +111,7 @@ public record BackupKeeper(Path folder, Function<BackupTarget, Restic> restic) {
       }
     }
     List<BackupSnapshot> kept = there.snapshots(host, TAG);
-    return kept.stream().skip(Math.max(0, kept.size() - SwarmBackupRecord.KEPT)).map(snapshot ->
+    return kept.stream().skip(Math.max(0, kept.size() - SwarmBackupRecord.RETAINED_BACKUPS)).map(snapshot ->
         KeptBackup.newBuilder().setName(VolumeBackup.shortId(snapshot.getId())).setTakenAt(snapshot.getTime()).build()).toList();
   }
 }

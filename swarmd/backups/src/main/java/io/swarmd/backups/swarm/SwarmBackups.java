@@ -49,11 +49,11 @@ public final class SwarmBackups extends Reconciler<String> {
   private static final Logger log = LoggerFactory.getLogger(SwarmBackups.class);
   private static final String KEY = SwarmBackupRecord.ID;
   /** A swarm that was just created has nothing to lose. */
-  private static final Duration FIRST_AFTER = Duration.ofMinutes(10);
+  private static final Duration INITIAL_DELAY = Duration.ofMinutes(10);
   /** Raft's members change without a change in the store. */
-  private static final Duration LOOK = Duration.ofHours(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
   private static final CallPolicy BACKUP = CallPolicy.withTimeout(Duration.ofMinutes(30));
-  private static final int LONGEST_ERROR = 400;
+  private static final int MAX_ERROR_LENGTH = 400;
 
   /** @param requests the request count when the run started */
   private record Run(long requests, Instant began, AsyncCall<KeptBackups> call) {}
@@ -89,7 +89,7 @@ public final class SwarmBackups extends Reconciler<String> {
 
   @Override
   protected void restart(StoreView view, Instant now) {
-    first = now.plus(FIRST_AFTER);
+    first = now.plus(INITIAL_DELAY);
     enqueue(KEY);
   }
 
@@ -124,9 +124,9 @@ public final class SwarmBackups extends Reconciler<String> {
       return;
     }
     runs.keySet().removeAll(ended.keySet());
-    enqueueAt(KEY, now.plus(LOOK));
+    enqueueAt(KEY, now.plus(CHECK_INTERVAL));
     after.getPlacesList().stream().filter(place -> !runs.containsKey(id(place))).forEach(place -> {
-      Instant next = SwarmBackupRecord.nextTry(place, after.getRequests(), now);
+      Instant next = SwarmBackupRecord.nextAttempt(place, after.getRequests(), now);
       if (next.isAfter(now)) {
         enqueueAt(KEY, next);
       } else {
@@ -165,7 +165,7 @@ public final class SwarmBackups extends Reconciler<String> {
   private static String reason(Throwable cause) {
     String text = VisibleText.value(Objects.requireNonNullElse(cause.getMessage(), cause.toString()))
         .replaceFirst("^target \\S+: ", ""); // the destination is shown separately
-    return text.substring(0, Math.min(text.length(), LONGEST_ERROR));
+    return text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
   }
 
   private void begin(BackupPlace place, long requests, Instant now) {

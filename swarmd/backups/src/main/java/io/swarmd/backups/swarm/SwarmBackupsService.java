@@ -62,7 +62,7 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
 
   /** No backup is created while a manager runs an older release. The keys of earlier backups are still shown. */
   private static void requireNewManagers(Transaction tx) {
-    UpgradeGate.refusal(tx, Need.SWARM_BACKUPS).ifPresent(why -> {
+    UpgradeGate.rejection(tx, Need.SWARM_BACKUPS).ifPresent(why -> {
       throw new StoreException(StoreException.Reason.OLDER_MANAGERS, why);
     });
   }

@@ -43,17 +43,17 @@ import java.util.concurrent.TimeUnit;
 public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsImplBase {
 
   /** For each restic run. A client is waiting, and calls time out after a minute. */
-  public static final Duration PATIENCE = Duration.ofSeconds(20);
+  public static final Duration RESTIC_TIMEOUT = Duration.ofSeconds(20);
 
   /** No quota counts them. */
-  private static final int MOST_OF_TEAM = 20;
+  private static final int MAX_TARGETS_PER_TEAM = 20;
   /** Each restic takes about 100 MB, and members can start them. */
-  private static final Semaphore TURNS = new Semaphore(4, true);
+  private static final Semaphore PERMITS = new Semaphore(4, true);
 
   private final Calls calls;
   private final Store store;
   private final Executor workers;
-  private final Restic.Folders folders;
+  private final Restic.Directories directories;
   private final StoredPolicy policy = new StoredPolicy();
 
   /** Work with restic on this manager. */
@@ -63,31 +63,31 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   }
 
   /** @param workers compute and send the responses, and wait for restic */
-  public BackupTargetsService(ManagerContext manager, Restic.Folders folders) {
+  public BackupTargetsService(ManagerContext manager, Restic.Directories directories) {
     this.calls = manager.newCalls();
     this.store = manager.store();
     this.workers = manager.workers();
-    this.folders = folders;
+    this.directories = directories;
   }
 
   /** Blocks, and converts a failure to a gRPC error. */
   public static <T> T withRestic(ResticWork<T> work) {
-    return withRestic(TURNS, work);
+    return withRestic(PERMITS, work);
   }
 
-  /** @param turns limits how many run at once */
-  public static <T> T withRestic(Semaphore turns, ResticWork<T> work) {
+  /** @param permits limits how many run at once */
+  public static <T> T withRestic(Semaphore permits, ResticWork<T> work) {
     if (!Restic.isInstalled()) {
       throw Refusal.failedPrecondition(Restic.MISSING + " on the leader: install it on all managers");
     }
     try {
-      if (!turns.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      if (!permits.tryAcquire(RESTIC_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         throw Refusal.of(Status.RESOURCE_EXHAUSTED, "the leader is busy with other backups: try again later");
       }
       try {
         return work.run();
       } finally {
-        turns.release();
+        permits.release();
       }
     } catch (IOException failure) {
       throw Refusal.failedPrecondition(String.valueOf(failure.getMessage()));
@@ -110,22 +110,22 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   @Override
   public void addBackupTarget(AddBackupTargetRequest request, StreamObserver<AddBackupTargetResponse> observer) {
     calls.writeAsync(observer, () -> {
-      BackupTarget asked = request.getTarget();
-      TargetSecrets.validate(asked).ifPresent(problem -> {
+      BackupTarget requested = request.getTarget();
+      TargetSecrets.validate(requested).ifPresent(problem -> {
         throw Refusal.invalidArgument(problem);
       });
-      checkOwn(asked.getName());
+      checkOwn(requested.getName());
       Optional<User> user = CallingUser.current();
-      if (TargetSecrets.folder(asked).isPresent() && !policy.rightsOf(user, store.view()).admin()) {
+      if (TargetSecrets.directory(requested).isPresent() && !policy.rightsOf(user, store.view()).admin()) {
         throw Refusal.denied(user.orElseThrow(), "use a directory of a node as a backup target: that is for admins");
       }
       return _ -> {
-        BackupTarget target = withNode(asked, store.view());
+        BackupTarget target = withNode(requested, store.view());
         // Also before the repository is created, which cannot be undone.
-        checkRoom(target.getName(), store.view());
+        checkCanAdd(target.getName(), store.view());
         return CompletableFuture.supplyAsync(() -> withRestic(() -> open(target)), workers).thenApply(created -> tx -> {
           Transaction all = Calls.unfiltered(tx);
-          checkRoom(target.getName(), all);
+          checkCanAdd(target.getName(), all);
           all.create(Table.SECRET, TargetSecrets.secret(target));
           return AddBackupTargetResponse.newBuilder().setCreated(created).build();
         });
@@ -134,10 +134,11 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   }
 
   /** A directory stays with the node that has the name now. Any machine that joins later could claim that name. */
-  private static BackupTarget withNode(BackupTarget asked, StoreView view) {
-    return TargetSecrets.folder(asked).map(folder -> BackupTarget.newBuilder().setName(asked.getName())
-            .setRepository(asked.getRepository()).setPassword(asked.getPassword()).setNodeId(node(folder.node(), view).getId()))
-        .orElseGet(() -> asked.toBuilder().clearNodeId()).build();
+  private static BackupTarget withNode(BackupTarget requested, StoreView view) {
+    return TargetSecrets.directory(requested).map(directory -> BackupTarget.newBuilder().setName(requested.getName())
+            .setRepository(requested.getRepository()).setPassword(requested.getPassword())
+            .setNodeId(node(directory.node(), view).getId()))
+        .orElseGet(() -> requested.toBuilder().clearNodeId()).build();
   }
 
   private static Node node(String name, StoreView view) {
@@ -154,22 +155,23 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     return up.getFirst();
   }
 
-  private static void checkRoom(String name, StoreView view) {
-    UpgradeGate.refusal(view, Need.BACKUPS).ifPresent(why -> {
+  private static void checkCanAdd(String name, StoreView view) {
+    UpgradeGate.rejection(view, Need.BACKUPS).ifPresent(why -> {
       throw Refusal.failedPrecondition(why);
     });
     if (view.get(Table.SECRET, TargetSecrets.id(name)).isPresent()) {
       throw Refusal.alreadyExists("backup target " + name + " exists");
     }
     String team = Targets.team(name, view);
-    if (!team.isEmpty() && Targets.ofTeam(team, view).size() >= MOST_OF_TEAM) {
-      throw Refusal.of(Status.PERMISSION_DENIED, "team " + team + " may not have more than " + MOST_OF_TEAM + " backup targets");
+    if (!team.isEmpty() && Targets.ofTeam(team, view).size() >= MAX_TARGETS_PER_TEAM) {
+      throw Refusal.of(Status.PERMISSION_DENIED, "team " + team + " may not have more than " + MAX_TARGETS_PER_TEAM
+          + " backup targets");
     }
   }
 
   private boolean open(BackupTarget target) throws IOException {
     try {
-      return new Restic(target, PATIENCE, folders).openOrCreate();
+      return new Restic(target, RESTIC_TIMEOUT, directories).openOrCreate();
     } catch (Restic.Failure failure) {
       throw failure.reason() != Restic.Reason.WRONG_PASSWORD ? failure
           : new IOException("there is a repository already, with another password: give that as RESTIC_PASSWORD", failure);

@@ -48,13 +48,13 @@ public final class BackedUpVolumes {
 
   /** The labels of the most recently changed service. A team that may only mount the volume is ignored. */
   public static Optional<VolumeBackupPlan> plan(String volume, StoreView view) {
-    return view.find(Index.SERVICE_BY_BACKUP, volume).stream().filter(service -> isOfOwner(service, volume, view))
+    return view.find(Index.SERVICE_BY_BACKUP, volume).stream().filter(service -> belongsToOwner(service, volume, view))
         .max(Comparator.comparingLong((Service service) -> service.getSpecVersion().getIndex()).thenComparing(Service::getId))
         .map(service -> BackupLabels.of(service.getSpec()).get(volume));
   }
 
   /** Whether the service belongs to the admins or to the volume's team. */
-  public static boolean isOfOwner(Service service, String volume, StoreView view) {
+  public static boolean belongsToOwner(Service service, String volume, StoreView view) {
     return Teams.of(service, view).filter(team -> !team.getName().equals(Targets.team(volume, view))).isEmpty();
   }
 

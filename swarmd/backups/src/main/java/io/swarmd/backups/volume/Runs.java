@@ -27,7 +27,7 @@ import java.util.Optional;
 final class Runs {
 
   /** How long data replaced by a restore is retained. */
-  static final Duration KEPT = Duration.ofDays(1);
+  static final Duration RETENTION = Duration.ofDays(1);
 
   private Runs() {}
 
@@ -39,11 +39,11 @@ final class Runs {
       return Optional.empty();
     }
     PlannedTimes times = PlannedTimes.of(state.getTimes(), BackupLabels.schedule(plan.get()), now);
-    if (!state.hasOwed() || !state.getTimes().getSince().equals(times.noted().getSince())) {
+    if (!state.hasOwed() || !state.getTimes().getSince().equals(times.updatedRuns().getSince())) {
       state.clearOwed();
       times.due().or(times::next).map(WireTime::timestamp).ifPresent(state::setOwed);
     }
-    state.setPlan(plan.get()).setTimes(times.noted())
+    state.setPlan(plan.get()).setTimes(times.updatedRuns())
         .setObstacle(BackedUpVolumes.obstacle(state.getVolume(), plan.get(), view).orElse(""));
     if (times.due().isPresent() && !state.hasRun() && state.getObstacle().isEmpty()) {
       state.getRunBuilder().setId(times.due().get().toString()).setBegan(WireTime.timestamp(now))
@@ -53,36 +53,36 @@ final class Runs {
     return times.next();
   }
 
-  static void go(VolumeBackupState.Builder state, Step step, Instant now) {
+  static void enterStep(VolumeBackupState.Builder state, Step step, Instant now) {
     state.getRunBuilder().setStep(step).setStepBegan(WireTime.timestamp(now));
   }
 
   /** Handles a step that the node has completed. Returns additional writes to commit with the state. */
-  static List<Unit.Write> done(VolumeBackupState.Builder state, StoreView view, Instant now) {
+  static List<Unit.Write> completeStep(VolumeBackupState.Builder state, StoreView view, Instant now) {
     VolumeRun run = state.getRun();
     switch (run.getStep()) {
-      case CHECK -> go(state, !run.getPlan().getHow().equals(BackupLabels.STOP) ? Step.SAVE
+      case CHECK -> enterStep(state, !run.getPlan().getHow().equals(BackupLabels.STOP) ? Step.SAVE
           : VolumeTasks.of(state.getVolume(), run.getNodeId(), view).areBusy() ? Step.WAIT : Step.STOP, now);
-      case FETCH -> go(state, Step.STOP, now);
+      case FETCH -> enterStep(state, Step.STOP, now);
       case SAVE -> {
         state.setSaved(WireTime.timestamp(now)).clearOwed();
         if (run.getPlan().getKeep().isEmpty()) {
-          end(state, "", now);
+          finish(state, "", now);
         } else {
-          go(state, Step.TIDY, now);
+          enterStep(state, Step.TIDY, now);
         }
       }
       case SWAP -> {
-        end(state, "", now);
+        finish(state, "", now);
         return moveHome(state, view.get(Table.NODE, run.getNodeId()).orElseThrow(), view, now);
       }
-      case WAIT, STOP, TIDY, UNRECOGNIZED -> end(state, "", now);
+      case WAIT, STOP, TIDY, UNRECOGNIZED -> finish(state, "", now);
     }
     return List.of();
   }
 
   /** @param error empty on success */
-  static void end(VolumeBackupState.Builder state, String error, Instant now) {
+  static void finish(VolumeBackupState.Builder state, String error, Instant now) {
     VolumeRun run = state.getRunBuilder().setError(error).setEnded(WireTime.timestamp(now)).build();
     state.clearRun();
     if (!VolumeBackup.isRestore(run)) {
@@ -91,7 +91,7 @@ final class Runs {
     }
     // Before the swap the spare volume holds only downloaded data. Afterwards it may hold the old data.
     state.setLastRestore(run).addReplacedBuilder().setNodeId(run.getNodeId()).setVolume(run.getSpare())
-        .setUntil(WireTime.timestamp(run.getStep() == Step.SWAP ? now.plus(KEPT) : now));
+        .setUntil(WireTime.timestamp(run.getStep() == Step.SWAP ? now.plus(RETENTION) : now));
   }
 
   private static List<Unit.Write> moveHome(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
@@ -100,14 +100,15 @@ final class Runs {
     Optional<VolumeHome> before = stored.flatMap(VolumeHome::of);
     BackedUpVolumes.home(volume, view).filter(old -> !old.getId().equals(node.getId()))
         .ifPresent(old -> state.addReplacedBuilder()
-        .setNodeId(old.getId()).setVolume(volume).setUntil(WireTime.timestamp(now.plus(KEPT))).setAway(NodeFitness.down(old)));
+        .setNodeId(old.getId()).setVolume(volume).setUntil(WireTime.timestamp(now.plus(RETENTION)))
+        .setAway(NodeFitness.down(old)));
     // The data was replaced, so a copy left by a move must not count as an older version of it.
     VolumeHome home = before.map(old -> old.forgotten(stored.get())).orElse(VolumeHome.undecided(volume)).on(node);
     return Records.putting(view, Table.RESOURCE, home.resource(stored));
   }
 
   /** Whether to keep the data permanently: a user has made it a home, or has unpinned the home that replaced it. */
-  static boolean isTakenBack(ReplacedData data, String volume, StoreView view) {
+  static boolean isReclaimed(ReplacedData data, String volume, StoreView view) {
     Optional<VolumeHome> home = Homes.named(data.getVolume(), view);
     return !data.getVolume().equals(volume) ? home.isPresent()
         : home.filter(its -> !its.isForgotten() && !its.nodeId().equals(data.getNodeId())).isEmpty();

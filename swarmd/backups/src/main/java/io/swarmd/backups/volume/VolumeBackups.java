@@ -54,15 +54,15 @@ public final class VolumeBackups extends Reconciler<String> {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeBackups.class);
   /** Tasks are polled during a run only, so that task changes never wake this loop. */
-  private static final Duration LOOK = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final Duration RETRY = Duration.ofSeconds(2);
   private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(Duration.ofMinutes(1)).retryAfter(RETRY, RETRY);
-  private static final Duration LONGEST_WAIT = Duration.ofHours(6);
-  private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
-  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(2);
+  private static final Duration QUEUE_TIMEOUT = Duration.ofHours(6);
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(15);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
   /** Retention of a run's result that nothing else keeps, and the retry interval for removing old data. */
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final int LONGEST_ERROR = 500;
+  private static final int MAX_ERROR_LENGTH = 500;
 
   private record PendingStep(VolumeRun run, AsyncCall<VolumeStepAnswer> call) {}
 
@@ -70,7 +70,7 @@ public final class VolumeBackups extends Reconciler<String> {
   private final Map<String, PendingStep> pendingSteps = new HashMap<>();
   private final Map<ReplacedData, AsyncCall<Boolean>> removing = new HashMap<>();
   /** The volume whose backup uses each target. restic removes old backups only while nothing else uses the repository. */
-  private final Map<String, String> turns = new HashMap<>();
+  private final Map<String, String> volumeByTarget = new HashMap<>();
 
   public VolumeBackups(BackupNodes nodes) {
     this.nodes = nodes;
@@ -96,12 +96,12 @@ public final class VolumeBackups extends Reconciler<String> {
   protected void restart(StoreView view, Instant now) {
     pendingSteps.values().forEach(step -> step.call.cancel());
     pendingSteps.clear();
-    turns.clear();
+    volumeByTarget.clear();
     view.all(Table.SERVICE).forEach(service -> BackupLabels.of(service.getSpec()).keySet().forEach(this::enqueue));
     BackedUpVolumes.resources(view).stream().flatMap(resource -> VolumeBackup.of(resource).stream()).forEach(state -> {
       enqueue(state.getVolume());
       if (usesTarget(state.getRun())) {
-        turns.put(state.getRun().getPlan().getTarget(), state.getVolume());
+        volumeByTarget.put(state.getRun().getPlan().getTarget(), state.getVolume());
       }
     });
   }
@@ -145,7 +145,7 @@ public final class VolumeBackups extends Reconciler<String> {
     VolumeBackupState before = stored.flatMap(VolumeBackup::of).orElse(VolumeBackupState.newBuilder().setVolume(volume).build());
     VolumeBackupState.Builder state = before.toBuilder();
     if (!usesTarget(before.getRun())) {
-      turns.values().remove(volume);
+      volumeByTarget.values().remove(volume);
     }
     if (pendingSteps.containsKey(volume) && !pendingSteps.get(volume).run.equals(before.getRun())) {
       pendingSteps.remove(volume).call.cancel();
@@ -188,11 +188,11 @@ public final class VolumeBackups extends Reconciler<String> {
     if (run.getStep() == Step.WAIT) {
       return waitForTurn(state, node.get(), view, now);
     }
-    return run.getStep() == Step.STOP ? stop(state, view, now) : ask(state, node.get(), view, now);
+    return run.getStep() == Step.STOP ? stop(state, view, now) : requestStep(state, node.get(), view, now);
   }
 
   private static List<Unit.Write> fail(VolumeBackupState.Builder state, String error, Instant now) {
-    Runs.end(state, error.substring(0, Math.min(error.length(), LONGEST_ERROR)), now);
+    Runs.finish(state, error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)), now);
     return List.of();
   }
 
@@ -200,11 +200,11 @@ public final class VolumeBackups extends Reconciler<String> {
     VolumeBackupPlan plan = state.getRun().getPlan();
     VolumeTasks tasks = VolumeTasks.of(state.getVolume(), home.getId(), view);
     boolean busy = plan.getHow().equals(BackupLabels.STOP) && tasks.areBusy();
-    if (!busy && turns.putIfAbsent(plan.getTarget(), state.getVolume()) == null) {
+    if (!busy && volumeByTarget.putIfAbsent(plan.getTarget(), state.getVolume()) == null) {
       state.getRunBuilder().setNodeId(home.getId());
-      Runs.go(state, Step.CHECK, now);
-    } else if (now.isAfter(WireTime.instant(state.getRun().getBegan()).plus(LONGEST_WAIT))) {
-      return fail(state, "it waited " + LONGEST_WAIT.toHours() + " hours for " + (busy ? "a job or an update" : "others"), now);
+      Runs.enterStep(state, Step.CHECK, now);
+    } else if (now.isAfter(WireTime.instant(state.getRun().getBegan()).plus(QUEUE_TIMEOUT))) {
+      return fail(state, "it waited " + QUEUE_TIMEOUT.toHours() + " hours for " + (busy ? "a job or an update" : "others"), now);
     } else {
       enqueueAt(state.getVolume(), now.plus(RETRY));
     }
@@ -215,23 +215,23 @@ public final class VolumeBackups extends Reconciler<String> {
     VolumeTasks users = VolumeTasks.of(state.getVolume(), state.getRun().getNodeId(), view);
     List<Task> tasks = users.tasks();
     if (tasks.isEmpty()) {
-      Runs.go(state, VolumeBackup.isRestore(state.getRun()) ? Step.SWAP : Step.SAVE, now);
+      Runs.enterStep(state, VolumeBackup.isRestore(state.getRun()) ? Step.SWAP : Step.SAVE, now);
       return List.of();
     }
-    if (now.isAfter(WireTime.instant(state.getRun().getStepBegan()).plus(LONGEST_STOP))) {
+    if (now.isAfter(WireTime.instant(state.getRun().getStepBegan()).plus(STOP_TIMEOUT))) {
       return fail(state, "task " + TaskName.of(tasks.getFirst()) + " did not stop", now);
     }
-    enqueueAt(state.getVolume(), now.plus(LOOK));
+    enqueueAt(state.getVolume(), now.plus(POLL_INTERVAL));
     return users.stop();
   }
 
-  private List<Unit.Write> ask(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
+  private List<Unit.Write> requestStep(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
     String volume = state.getVolume();
     PendingStep step = pendingSteps.computeIfAbsent(volume, _ -> new PendingStep(state.getRun(), newCall(volume, NODE_CALL)));
     if (step.call.result().orElse(null) instanceof CallResult.Succeeded(VolumeStepAnswer response) && response.getDone()) {
-      return response.getError().isEmpty() ? Runs.done(state, view, now) : fail(state, response.getError(), now);
+      return response.getError().isEmpty() ? Runs.completeStep(state, view, now) : fail(state, response.getError(), now);
     }
-    if (step.call.hasFailedFor(LONGEST_SILENCE, now)) {
+    if (step.call.hasFailedFor(RESPONSE_TIMEOUT, now)) {
       return fail(state, "node " + NodeName.of(node) + " does not answer", now);
     }
     if (step.call.isReady()) {
@@ -253,16 +253,16 @@ public final class VolumeBackups extends Reconciler<String> {
     state.clearReplaced();
     for (ReplacedData data : all) {
       Optional<Node> node = view.get(Table.NODE, data.getNodeId());
-      if (node.isEmpty() || Runs.isTakenBack(data, state.getVolume(), view)) {
+      if (node.isEmpty() || Runs.isReclaimed(data, state.getVolume(), view)) {
         removing.remove(data);
       } else {
-        afterTry(state.getVolume(), data, node.get(), now).ifPresent(state::addReplaced);
+        tryRemove(state.getVolume(), data, node.get(), now).ifPresent(state::addReplaced);
       }
     }
   }
 
   /** Empty once the data is gone. */
-  private Optional<ReplacedData> afterTry(String volume, ReplacedData data, Node node, Instant now) {
+  private Optional<ReplacedData> tryRemove(String volume, ReplacedData data, Node node, Instant now) {
     if (now.isBefore(WireTime.instant(data.getUntil()))) {
       enqueueAt(volume, WireTime.instant(data.getUntil()));
       return Optional.of(data);
@@ -271,7 +271,7 @@ public final class VolumeBackups extends Reconciler<String> {
       // A lost home node that returns may have newer data than the backup.
       removing.remove(data);
       return Optional.of(data.toBuilder().setAway(NodeFitness.down(node))
-          .setUntil(WireTime.timestamp(now.plus(NodeFitness.down(node) ? HOUR : Runs.KEPT))).build());
+          .setUntil(WireTime.timestamp(now.plus(NodeFitness.down(node) ? HOUR : Runs.RETENTION))).build());
     }
     if (!removing.containsKey(data)) {
       removing.put(data, newCall(volume, NODE_CALL));

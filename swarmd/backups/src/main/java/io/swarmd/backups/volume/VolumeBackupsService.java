@@ -63,30 +63,30 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
 
   private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
   /** Each uses the volume's size in disk space for a day. */
-  private static final int MOST_REPLACED = 20;
-  private static final int LONGEST_NAME = 220;
+  private static final int MAX_REPLACED = 20;
+  private static final int MAX_NAME_LENGTH = 220;
 
   private final Environment environment;
   private final Calls calls;
   private final Store store;
   private final Executor workers;
-  private final Restic.Folders folders;
+  private final Restic.Directories directories;
   private final StoredPolicy policy = new StoredPolicy();
   /** A dump lasts as long as its reader wants, so it shares no permits with lists and restores. */
-  private final Semaphore dumpTurns = new Semaphore(4, true);
+  private final Semaphore dumpPermits = new Semaphore(4, true);
 
   /** @param workers compute and send the responses, and wait for restic */
-  public VolumeBackupsService(ManagerContext manager, Restic.Folders folders) {
+  public VolumeBackupsService(ManagerContext manager, Restic.Directories directories) {
     this.environment = manager.environment();
     this.calls = manager.newCalls();
     this.store = manager.store();
     this.workers = manager.workers();
-    this.folders = folders;
+    this.directories = directories;
   }
 
   /** Checks before any lookup, so that errors do not reveal other teams' volumes. */
   private void checkOwn(String volume) {
-    if (!VolumeNames.isValid(volume) || VolumeNames.isFolder(volume) || volume.length() > LONGEST_NAME) {
+    if (!VolumeNames.isValid(volume) || VolumeNames.isDirectory(volume) || volume.length() > MAX_NAME_LENGTH) {
       throw Refusal.invalidArgument("volume: '" + VisibleText.value(volume) + "' is not the name of a local volume");
     }
     Optional<User> user = CallingUser.current();
@@ -132,7 +132,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     if (state.hasRun() && !(VolumeBackup.isRestore(run) && state.getRun().getStep() == VolumeRun.Step.WAIT)) {
       throw Refusal.failedPrecondition("volume " + volume + " is busy: " + VolumeBackup.status(state, Instant.EPOCH));
     }
-    if (VolumeBackup.isRestore(run) && state.getReplacedCount() >= MOST_REPLACED) {
+    if (VolumeBackup.isRestore(run) && state.getReplacedCount() >= MAX_REPLACED) {
       throw Refusal.failedPrecondition("volume " + volume + " was restored too often within a day");
     }
     Records.put(all, Table.RESOURCE, VolumeBackup.resource(state.toBuilder().setRun(run).build(), stored));
@@ -196,7 +196,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   }
 
   private List<BackupSnapshot> snapshots(String volume, BackupTarget target) {
-    return BackupTargetsService.withRestic(() -> new Restic(target, BackupTargetsService.PATIENCE, folders)
+    return BackupTargetsService.withRestic(() -> new Restic(target, BackupTargetsService.RESTIC_TIMEOUT, directories)
         .snapshots("--host=" + volume, "--tag=" + VolumeBackup.TAG));
   }
 
@@ -236,8 +236,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
         checkOwn(request.getVolume());
         BackupTarget target = target(request, store.view());
         requireSnapshot(request, target, true);
-        BackupTargetsService.withRestic(dumpTurns, () -> {
-          new Restic(target, folders)
+        BackupTargetsService.withRestic(dumpPermits, () -> {
+          new Restic(target, directories)
               .run(Path.of("/"), reader, List.of("dump", "--no-lock", request.getSnapshot(), VolumeBackup.DUMP));
           return true;
         });
@@ -252,12 +252,12 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private static final class Reader extends OutputStream {
 
     private final ServerCallStreamObserver<DumpPart> call;
-    private final Semaphore news = new Semaphore(0);
+    private final Semaphore signal = new Semaphore(0);
 
     Reader(ServerCallStreamObserver<DumpPart> call) {
       this.call = call;
-      call.setOnReadyHandler(news::release);
-      call.setOnCancelHandler(news::release);
+      call.setOnReadyHandler(signal::release);
+      call.setOnCancelHandler(signal::release);
     }
 
     @Override
@@ -268,7 +268,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
       while (!call.isReady() && !call.isCancelled()) {
-        news.acquireUninterruptibly();
+        signal.acquireUninterruptibly();
       }
       if (call.isCancelled()) {
         throw new IOException("the reader has gone");

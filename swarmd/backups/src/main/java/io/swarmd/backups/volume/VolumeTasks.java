@@ -85,7 +85,7 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
   private boolean mayRunIn(Task task, Service service) {
     Optional<String> how = BackedUpVolumes.state(volume, view).map(state -> state.getRun().getPlan().getHow());
     return Optional.ofNullable(BackupLabels.of(service.getSpec()).get(volume)).map(VolumeBackupPlan::getHow).equals(how)
-        && BackedUpVolumes.isOfOwner(service, volume, view)
-        && (Teams.refusalInside(task, view).isEmpty() || !Teams.mayBeOfMember(service, view));
+        && BackedUpVolumes.belongsToOwner(service, volume, view)
+        && (Teams.execRejection(task, view).isEmpty() || !Teams.isAllowedForMember(service, view));
   }
 }

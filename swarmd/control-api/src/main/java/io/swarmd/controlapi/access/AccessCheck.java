@@ -57,7 +57,7 @@ public final class AccessCheck implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     UserCall<Q, A> checked = new UserCall<>(call, user);
-    if (!checked.goesOn()) {
+    if (!checked.checkAuthorized()) {
       return new ServerCall.Listener<>() {};
     }
     ServerCall.Listener<Q> listener = checked.listener(next.startCall(checked, headers));
@@ -85,7 +85,7 @@ public final class AccessCheck implements ServerInterceptor {
     }
 
     /** Closes the call unless the user is currently authorized. */
-    boolean goesOn() {
+    boolean checkAuthorized() {
       return passes(() -> {
         StoreView view = store.view();
         Rights rights = checkRole(view);
@@ -98,7 +98,7 @@ public final class AccessCheck implements ServerInterceptor {
     private Rights checkRole(StoreView view) {
       Rights rights = policy.rightsOf(Optional.of(user), view);
       if (!role.isHeldBy(rights)) {
-        throw Refusal.denied(user, "call " + getMethodDescriptor().getBareMethodName() + ": that is for " + role.people());
+        throw Refusal.denied(user, "call " + getMethodDescriptor().getBareMethodName() + ": that is for " + role.audience());
       }
       return rights;
     }
@@ -157,13 +157,13 @@ public final class AccessCheck implements ServerInterceptor {
           Q message = limited(sent);
           if (target.isEmpty() && (message instanceof SubscribeLogsRequest || message instanceof ToTask)) {
             target = Optional.of((Message) message);
-            goesOn();
+            checkAuthorized();
           }
           if (ended) {
             return;
           }
           if (message instanceof ToTask part && !policy.rightsOf(Optional.of(user), store.view()).admin()) {
-            passes(() -> pass(exec.next(part)));
+            passes(() -> forward(exec.next(part)));
           } else {
             super.onMessage(message);
           }
@@ -176,7 +176,7 @@ public final class AccessCheck implements ServerInterceptor {
         }
 
         @SuppressWarnings("unchecked")
-        private void pass(Optional<ToTask> part) {
+        private void forward(Optional<ToTask> part) {
           part.ifPresentOrElse(checked -> super.onMessage((Q) checked), () -> request(1));
         }
 
@@ -224,7 +224,7 @@ public final class AccessCheck implements ServerInterceptor {
           subscription = store.watch(loop, this);
         }
         calls.add(call);
-        call.goesOn();
+        call.checkAuthorized();
       });
     }
 
@@ -258,7 +258,7 @@ public final class AccessCheck implements ServerInterceptor {
 
     @Override
     public void onResync(StoreView view) {
-      List.copyOf(calls).forEach(UserCall::goesOn);
+      List.copyOf(calls).forEach(UserCall::checkAuthorized);
     }
   }
 }

@@ -43,10 +43,10 @@ import java.util.stream.Collectors;
 public final class AccessService extends AccessGrpc.AccessImplBase {
 
   /** Maximum number of errors, and of services, listed in one response. */
-  private static final int MOST_NAMED = 20;
+  private static final int MAX_LISTED = 20;
 
   /** Limit of objects in one test, whose calls one worker makes in a row. */
-  private static final int MOST_TESTED = 1000;
+  private static final int MAX_TESTED = 1000;
 
   private final Environment environment;
   private final Calls calls;
@@ -82,9 +82,9 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
 
   private static Policy checked(ApplyPolicyRequest request) {
     Refusal.unlessGiven(request.hasPolicy());
-    List<PolicyRules.Finding> faults = PolicyRules.faults(request.getPolicy());
+    List<PolicyRules.Finding> faults = PolicyRules.errors(request.getPolicy());
     if (!faults.isEmpty()) {
-      throw Refusal.invalidArgument(faults.stream().limit(MOST_NAMED).map(String::valueOf).collect(Collectors.joining("; ")));
+      throw Refusal.invalidArgument(faults.stream().limit(MAX_LISTED).map(String::valueOf).collect(Collectors.joining("; ")));
     }
     return new Policy(request.getPolicy());
   }
@@ -98,14 +98,14 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     List<String> warnings = new ArrayList<>(PolicyRisks.of(policy));
     StoredObjects objects = new StoredObjects(view);
     List<String> broken = view.all(Table.SERVICE).stream().map(Service::getSpec)
-        .flatMap(spec -> policy.ownerOf(spec.getAnnotations()).flatMap(team -> MemberRules.refusal(policy, team, spec, objects))
+        .flatMap(spec -> policy.ownerOf(spec.getAnnotations()).flatMap(team -> MemberRules.rejection(policy, team, spec, objects))
             .map(why -> "service " + spec.getAnnotations().getName()
                 + " keeps running, but its next change by a member is rejected: "
                 + why).stream())
         .sorted().toList();
-    broken.stream().limit(MOST_NAMED).forEach(warnings::add);
-    if (broken.size() > MOST_NAMED) {
-      warnings.add(broken.size() - MOST_NAMED + " more services break the rules of their teams");
+    broken.stream().limit(MAX_LISTED).forEach(warnings::add);
+    if (broken.size() > MAX_LISTED) {
+      warnings.add(broken.size() - MAX_LISTED + " more services break the rules of their teams");
     }
     return warnings;
   }
@@ -124,7 +124,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
             .ifPresent(older -> answer.addWarnings(unenforced(older)));
       });
       if (request.getWithUses()) {
-        Teams.uses(view).forEach((team, use) -> answer.putUses(team, TeamQuota.newBuilder().setNanoCpus(use.nanoCpus())
+        Teams.usageByTeam(view).forEach((team, use) -> answer.putUses(team, TeamQuota.newBuilder().setNanoCpus(use.nanoCpus())
             .setMemoryBytes(use.memoryBytes()).setTasks(use.tasks()).build()));
       }
       return answer.build();
@@ -152,8 +152,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     calls.read(observer, () -> {
       int objects = request.getNetworksCount() + request.getSecretsCount() + request.getConfigsCount()
           + request.getVolumesCount() + request.getServicesCount();
-      if (objects > MOST_TESTED) {
-        throw Refusal.invalidArgument("a test may have " + MOST_TESTED + " objects, and this one has " + objects);
+      if (objects > MAX_TESTED) {
+        throw Refusal.invalidArgument("a test may have " + MAX_TESTED + " objects, and this one has " + objects);
       }
       return _ -> {
         StoreView state = store.view();

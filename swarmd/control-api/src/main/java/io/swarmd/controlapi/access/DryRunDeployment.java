@@ -52,7 +52,7 @@ final class DryRunDeployment {
 
   private final Environment environment;
   private final DryRun run;
-  private final TestDeploymentResponse.Builder answer = TestDeploymentResponse.newBuilder();
+  private final TestDeploymentResponse.Builder response = TestDeploymentResponse.newBuilder();
 
   private DryRunDeployment(Environment environment, DryRun run) {
     this.environment = environment;
@@ -63,7 +63,7 @@ final class DryRunDeployment {
       TestDeploymentRequest request) {
     if (!RequiredRole.MEMBER.isHeldBy(rights)) {
       return TestDeploymentResponse.newBuilder().setRefusal(
-          Refusal.denied(user, "deploy: that is for " + RequiredRole.MEMBER.people()).getStatus().getDescription()).build();
+          Refusal.denied(user, "deploy: that is for " + RequiredRole.MEMBER.audience()).getStatus().getDescription()).build();
     }
     return new DryRunDeployment(environment, new DryRun(environment, snapshot, user, rights)).deploy(request);
   }
@@ -77,7 +77,7 @@ final class DryRunDeployment {
     request.getVolumesList().forEach(spec -> createOnce(Table.VOLUME, spec.getAnnotations().getName(),
         () -> run.write(new ClusterVolumes(environment).create(CreateVolumeRequest.newBuilder().setSpec(spec).build()))));
     request.getServicesList().forEach(this::put);
-    return answer.setFreesPorts(true).build();
+    return response.setFreesPorts(true).build();
   }
 
   private void remove(String name) {
@@ -98,7 +98,7 @@ final class DryRunDeployment {
         stored -> attempt(Table.SECRET, name, Action.UPDATE, () -> {
           run.write(secrets.update(UpdateSecretRequest.newBuilder().setSecretId(stored.getId())
               .setSecretVersion(stored.getMeta().getVersion()).setSpec(spec).build()));
-          answer.getObjectsBuilderList().getLast()
+          response.getObjectsBuilderList().getLast()
               .setSameData(named(Table.SECRET, name).filter(now -> now.getId().equals(stored.getId())).isPresent());
         }),
         () -> attempt(Table.SECRET, name, Action.CREATE,
@@ -165,7 +165,7 @@ final class DryRunDeployment {
   }
 
   private void attempt(Table<?> table, String name, Action action, Runnable call) {
-    TestedObject.Builder tested = answer.addObjectsBuilder().setKind(table.name()).setName(name).setAction(action);
+    TestedObject.Builder tested = response.addObjectsBuilder().setKind(table.name()).setName(name).setAction(action);
     try {
       call.run();
     } catch (StatusRuntimeException refused) {

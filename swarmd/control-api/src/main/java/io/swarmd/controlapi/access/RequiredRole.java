@@ -55,12 +55,12 @@ public enum RequiredRole {
       MEMBER swarmd.v1.Access TestDeployment
       """);
 
-  private final String people;
+  private final String audience;
   @SuppressWarnings("ImmutableEnumChecker") // all are pure
   private final Predicate<Rights> test;
 
-  RequiredRole(String people, Predicate<Rights> test) {
-    this.people = people;
+  RequiredRole(String audience, Predicate<Rights> test) {
+    this.audience = audience;
     this.test = test;
   }
 
@@ -78,8 +78,8 @@ public enum RequiredRole {
     return rights.admin() || test.test(rights);
   }
 
-  String people() {
-    return people;
+  String audience() {
+    return audience;
   }
 
   private static Map<String, RequiredRole> parse(String table) {

@@ -65,24 +65,24 @@ final class TaskTargets {
     if (selector.getNodeIdsCount() > 0) {
       throw Refusal.denied(user, "read the logs of whole nodes: that is for admins");
     }
-    selector.getServiceIdsList().forEach(id -> own(Table.SERVICE, id, "read the logs of"));
-    selector.getTaskIdsList().forEach(id -> own(Table.TASK, id, "read the logs of"));
+    selector.getServiceIdsList().forEach(id -> requireOwned(Table.SERVICE, id, "read the logs of"));
+    selector.getTaskIdsList().forEach(id -> requireOwned(Table.TASK, id, "read the logs of"));
   }
 
   private void checkConnection(OpenConnection wanted) {
     switch (wanted.getToCase()) {
-      case COMMAND, PORT, ENGINE, PROBE -> checkInside(own(Table.TASK, wanted.getTaskId(), "connect to"));
+      case COMMAND, PORT, ENGINE, PROBE -> checkInside(requireOwned(Table.TASK, wanted.getTaskId(), "connect to"));
       default -> throw Refusal.denied(user, "connect to anything but a task: that is for admins");
     }
   }
 
   private void checkInside(Task task) {
-    Teams.refusalInside(task, view).ifPresent(why -> {
+    Teams.execRejection(task, view).ifPresent(why -> {
       throw Refusal.denied(user, "connect to task " + ObjectNames.of(task) + ": " + why);
     });
   }
 
-  private <T extends Message> T own(Table<T> table, String id, String verb) {
+  private <T extends Message> T requireOwned(Table<T> table, String id, String verb) {
     T object = view.get(table, id).filter(visible::sees).orElseThrow(() -> Refusal.notFound(table.name(), id));
     if (!visible.owns(object)) {
       throw Refusal.denied(user, verb + " " + table + " " + table.objectName(object) + ": that is for its team");

@@ -20,8 +20,8 @@ public final class Author {
   private Author() {}
 
   /** Returns the closure with the author of the call in this context. */
-  public static <R> Function<Transaction, R> sign(Context call, Function<Transaction, R> closure) {
-    return AuditNote.signed(closure, () -> of(call));
+  public static <R> Function<Transaction, R> withAuthor(Context call, Function<Transaction, R> closure) {
+    return AuditNote.withAuthor(closure, () -> of(call));
   }
 
   public static AuditEvent of(Context call) {

@@ -128,7 +128,7 @@ public final class Calls {
     Context call = Context.current();
     try {
       return rule.apply(policy.visibleTo(user, store.view()))
-          .thenCompose(closure -> written(Author.sign(call, checked(closure, user))));
+          .thenCompose(closure -> written(Author.withAuthor(call, checked(closure, user))));
     } catch (RuntimeException refused) {
       return CompletableFuture.failedFuture(refused);
     }

@@ -49,7 +49,7 @@ import java.util.stream.Stream;
 final class CheckedTransaction implements Transaction {
 
   /** No quota counts them, and they outlive services. */
-  private static final int MOST_HOMES = 1000;
+  private static final int MAX_HOMES = 1000;
 
   private final Transaction head;
   private final User user;
@@ -110,7 +110,7 @@ final class CheckedTransaction implements Transaction {
       }
     }
     @SuppressWarnings("unchecked")
-    T allowed = object instanceof Service service ? (T) withoutForbiddenReturn(service) : object;
+    T allowed = object instanceof Service service ? (T) withoutForbiddenRollback(service) : object;
     return written(table, head.update(table, allowed));
   }
 
@@ -189,7 +189,8 @@ final class CheckedTransaction implements Transaction {
 
   private void checkFields(Team team, Message old, Message object) {
     Message spec = (Message) object.getField(object.getDescriptorForType().findFieldByName("spec"));
-    refusal(team, spec).or(() -> TeamHoldings.refusal(rights.policy().orElseThrow(), team, old, object, head)).ifPresent(why -> {
+    rejectionReason(team, spec).or(() -> TeamHoldings.rejection(rights.policy().orElseThrow(), team, old, object, head))
+        .ifPresent(why -> {
       throw Refusal.of(Status.PERMISSION_DENIED, why);
     });
   }
@@ -198,9 +199,9 @@ final class CheckedTransaction implements Transaction {
    * Managers run the previous spec without authorization: after a failed update, and alongside canaries or a second set. So a
    * spec forbidden to the team is dropped where they could roll back to it, and a change that needs it is rejected.
    */
-  private Service withoutForbiddenReturn(Service service) {
-    Optional<String> why = SpecChange.mayReturnByItself(service)
-        ? refusal(visible.teamOf(service).orElseThrow(), SpecChange.back(service)) : Optional.empty();
+  private Service withoutForbiddenRollback(Service service) {
+    Optional<String> why = SpecChange.mayRevertAutomatically(service)
+        ? rejectionReason(visible.teamOf(service).orElseThrow(), SpecChange.rollbackSpec(service)) : Optional.empty();
     if (why.isPresent() && SlotVersions.differ(service)) {
       throw Refusal.of(Status.PERMISSION_DENIED, why.get() + "; the previous version does, and would keep running alongside "
           + "this one: update once without canaries or blue-green");
@@ -208,8 +209,8 @@ final class CheckedTransaction implements Transaction {
     return why.isEmpty() ? service : service.toBuilder().clearPreviousSpec().clearPreviousSpecVersion().build();
   }
 
-  private Optional<String> refusal(Team team, Message spec) {
-    return MemberRules.refusal(rights.policy().orElseThrow(), team, spec, new StoredObjects(head));
+  private Optional<String> rejectionReason(Team team, Message spec) {
+    return MemberRules.rejection(rights.policy().orElseThrow(), team, spec, new StoredObjects(head));
   }
 
   /** Whether the spec stays, and the object is only marked as replaced or to be deleted. */
@@ -245,8 +246,8 @@ final class CheckedTransaction implements Transaction {
   private void checkNewHome(Resource home) {
     Optional<Team> team = visible.teamOf(home);
     if (head.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeHome.KIND)).stream()
-        .filter(other -> visible.teamOf(other).equals(team)).count() >= MOST_HOMES) {
-      throw Refusal.of(Status.PERMISSION_DENIED, "team " + team.orElseThrow().getName() + " may not have more than " + MOST_HOMES
+        .filter(other -> visible.teamOf(other).equals(team)).count() >= MAX_HOMES) {
+      throw Refusal.of(Status.PERMISSION_DENIED, "team " + team.orElseThrow().getName() + " may not have more than " + MAX_HOMES
           + " volumes with a home: remove some");
     }
   }
@@ -258,7 +259,7 @@ final class CheckedTransaction implements Transaction {
     List<Resource> allowed = new ArrayList<>();
     SlotHome.of(old).filter(_ -> visible.owns(old)).ifPresent(slot -> {
       allowed.add(slot.forgotten().resource(Optional.of(old)));
-      node.ifPresent(given -> allowed.add(SlotHome.on(given, slot.serviceId(), slot.slot()).given(old)));
+      node.ifPresent(given -> allowed.add(SlotHome.on(given, slot.serviceId(), slot.slot()).pinnedByUser(old)));
     });
     VolumeHome.of(old).ifPresent(volume -> {
       List<VolumeHome> homes = new ArrayList<>();

@@ -121,7 +121,7 @@ public final class Clusters {
   private static ClusterSpec kept(ClusterSpec wanted, RootCA root) {
     ClusterSpec.Builder kept = wanted.toBuilder();
     if (wanted.hasCaConfig()) {
-      ByteString certificates = ByteString.copyFrom(CertificateText.among(root.getCaCert().toByteArray()));
+      ByteString certificates = ByteString.copyFrom(CertificateText.extract(root.getCaCert().toByteArray()));
       kept.getCaConfigBuilder().clearSigningCaCert().clearSigningCaKey();
       kept.getCaConfigBuilder().getExternalCasBuilderList().stream()
           .filter(external -> external.getCaCert().isEmpty())

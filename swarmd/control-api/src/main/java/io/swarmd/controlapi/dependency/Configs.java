@@ -79,7 +79,7 @@ public final class Configs {
     Config next = Config.newBuilder().setId(ObjectId.next(environment.random())).setSpec(asked).build();
     return tx -> {
       Config stored = NamedObjects.find(tx, Table.CONFIG, request.getConfigId());
-      VERSIONS.refuseFormer(stored, request.getConfigVersion());
+      VERSIONS.rejectFormer(stored, request.getConfigVersion());
       DependencyRules.checkSameName(Table.CONFIG, stored.getSpec().getAnnotations(), asked.getAnnotations());
       Config.Builder changed = stored.toBuilder();
       changed.getMetaBuilder().setVersion(request.getConfigVersion());

@@ -146,7 +146,7 @@ public final class Secrets {
     Secret next = Secret.newBuilder().setId(ObjectId.next(environment.random())).setSpec(asked).build();
     return tx -> {
       Secret stored = NamedObjects.find(tx, Table.SECRET, request.getSecretId());
-      VERSIONS.refuseFormer(stored, request.getSecretVersion());
+      VERSIONS.rejectFormer(stored, request.getSecretVersion());
       DependencyRules.checkSameName(Table.SECRET, stored.getSpec().getAnnotations(), asked.getAnnotations());
       Secret.Builder changed = stored.toBuilder();
       changed.getMetaBuilder().setVersion(request.getSecretVersion());

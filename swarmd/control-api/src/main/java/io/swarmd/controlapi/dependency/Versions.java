@@ -29,7 +29,7 @@ record Versions<T extends Message>(Table<T> kind, Index<T> formers, Index<Servic
    *
    * @param seen the version that the caller has seen
    */
-  void refuseFormer(T stored, Version seen) {
+  void rejectFormer(T stored, Version seen) {
     if (kind.isFormer(stored)) {
       if (kind.version(stored) != seen.getIndex()) {
         throw new StoreException(StoreException.Reason.OUT_OF_SEQUENCE);

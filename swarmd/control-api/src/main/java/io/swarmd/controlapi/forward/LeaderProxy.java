@@ -298,7 +298,7 @@ public final class LeaderProxy implements ServerInterceptor {
       }
 
       @Override
-      public void overtaken() {
+      public void onLeaderChange() {
         search.after(LAST_ANSWER, () -> {
           if (!closed) {
             givenUp = true;

@@ -50,19 +50,19 @@ record OlderLeader(Store store, Node node) {
       }
     };
     return new SimpleForwardingServerCallListener<>(relay.apply(naming)) {
-      private boolean refused;
+      private boolean rejected;
 
       @Override
       public void onMessage(Q request) {
-        Optional<String> refusal = refusal(request);
-        refused = refusal.isPresent();
+        Optional<String> refusal = rejectionReason(request);
+        rejected = refusal.isPresent();
         refusal.ifPresentOrElse(why -> call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata()),
             () -> super.onMessage(request));
       }
 
       @Override
       public void onHalfClose() {
-        if (!refused) {
+        if (!rejected) {
           super.onHalfClose();
         }
       }
@@ -76,10 +76,10 @@ record OlderLeader(Store store, Node node) {
             + "of swarmd; upgrade all managers first") : status;
   }
 
-  private Optional<String> refusal(Object request) {
+  private Optional<String> rejectionReason(Object request) {
     StoreView view = store.view();
     return needOf(request, view).filter(need -> need.release().isUnknownTo(node.getDescription()))
-        .flatMap(need -> UpgradeGate.refusal(view, need));
+        .flatMap(need -> UpgradeGate.rejection(view, need));
   }
 
   private static Optional<Need> needOf(Object request, StoreView view) {
@@ -104,8 +104,8 @@ record OlderLeader(Store store, Node node) {
     return UpgradeGate.needOf(view, object.getDefaultInstanceForType(), object.build());
   }
 
-  private static Optional<Need> newData(ByteString stored, ByteString asked, String object) {
-    return asked.isEmpty() || asked.equals(stored) ? Optional.empty()
+  private static Optional<Need> newData(ByteString stored, ByteString requested, String object) {
+    return requested.isEmpty() || requested.equals(stored) ? Optional.empty()
         : Optional.of(new Need(Release.THIRD, "new data for " + object));
   }
 }

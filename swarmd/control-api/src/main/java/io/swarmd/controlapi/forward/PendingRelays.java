@@ -16,7 +16,7 @@ final class PendingRelays {
   interface Relay {
 
     /** Called when another manager has become leader. */
-    void overtaken();
+    void onLeaderChange();
   }
 
   private final ManagerGroup managers;
@@ -25,7 +25,7 @@ final class PendingRelays {
 
   PendingRelays(ManagerGroup managers) {
     this.managers = managers;
-    managers.onChange(this::notifyOvertaken);
+    managers.onChange(this::notifyLeaderChange);
   }
 
   void add(Relay relay, Member leader) {
@@ -37,7 +37,7 @@ final class PendingRelays {
     open.remove(relay);
   }
 
-  private void notifyOvertaken() {
+  private void notifyLeaderChange() {
     if (!open.isEmpty()) {
       managers.leader().ifPresent(now -> open.forEach((relay, raftId) -> check(relay, raftId, now)));
     }
@@ -45,7 +45,7 @@ final class PendingRelays {
 
   private static void check(Relay relay, long raftId, Member now) {
     if (raftId != now.raftId()) {
-      relay.overtaken();
+      relay.onLeaderChange();
     }
   }
 }

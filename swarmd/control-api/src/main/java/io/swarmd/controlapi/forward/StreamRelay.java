@@ -44,7 +44,7 @@ final class StreamRelay<Q, R> extends ServerCall.Listener<Q> implements PendingR
   }
 
   @Override
-  public void overtaken() {
+  public void onLeaderChange() {
     synchronized (sending) {
       overtaken = true;
       outbound.cancel("another manager leads", null);

@@ -70,16 +70,16 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
     SortedSet<String> names = new TreeSet<>(all ? storedNames(view) : request.getNamesList());
     names.removeIf(visible.negate());
     ListLocalVolumesResponse.Builder response = ListLocalVolumesResponse.newBuilder()
-        .setNoHomes(UpgradeGate.refusal(store.view(), Need.VOLUME_HOMES).orElse(""));
+        .setNoHomes(UpgradeGate.rejection(store.view(), Need.VOLUME_HOMES).orElse(""));
     managers.members().stream().filter(member -> member.raftId() == managers.ownRaftId()).findFirst()
         .ifPresent(own -> response.setNodeId(own.nodeId()));
     Map<String, List<VolumeCopy>> copies = new HashMap<>();
     if (!request.getStoredOnly() && (all || !names.isEmpty())) {
       // Any path can be queried, and which containers use it is private to the host.
-      List<String> asked = all ? List.of()
-          : names.stream().filter(name -> rights.admin() || !VolumeNames.isFolder(name)).toList();
-      LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(asked).setMeasure(request.getMeasure()).build();
-      ask(call, view, response).stream().filter(copy -> all
+      List<String> requested = all ? List.of()
+          : names.stream().filter(name -> rights.admin() || !VolumeNames.isDirectory(name)).toList();
+      LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(requested).setMeasure(request.getMeasure()).build();
+      queryNodes(call, view, response).stream().filter(copy -> all
               ? visible.test(copy.getName()) && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())
               : names.contains(copy.getName()))
           .map(copy -> rights.admin() ? copy : copy.toBuilder().clearOptions().build())
@@ -95,20 +95,20 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
 
   private static List<String> storedNames(StoreView view) {
     return Stream.concat(VolumeHomesService.homes(view).stream().map(VolumeHome::name), view.all(Table.SERVICE).stream()
-        .flatMap(service -> VolumeNames.of(service.getSpec()).stream()).filter(name -> !VolumeNames.isFolder(name))).toList();
+        .flatMap(service -> VolumeNames.of(service.getSpec()).stream()).filter(name -> !VolumeNames.isDirectory(name))).toList();
   }
 
   /** Returns the volumes of all nodes, and adds unresponsive nodes to the response. */
-  private List<VolumeCopy> ask(LocalVolumesCall call, StoreView view, ListLocalVolumesResponse.Builder response) {
+  private List<VolumeCopy> queryNodes(LocalVolumesCall call, StoreView view, ListLocalVolumesResponse.Builder response) {
     List<Node> engines = VolumeNodes.withEngines(view);
-    Map<String, NodeVolumes> answers = nodes.ask(
-        engines.stream().filter(node -> VolumeNodes.obstacle(node).isEmpty()).map(Node::getId).toList(), call).join();
+    Map<String, NodeVolumes> answers = nodes.query(
+        engines.stream().filter(node -> VolumeNodes.skipReason(node).isEmpty()).map(Node::getId).toList(), call).join();
     List<VolumeCopy> copies = new ArrayList<>();
     for (Node node : engines) {
       NodeVolumes answer = answers.getOrDefault(node.getId(), NodeVolumes.getDefaultInstance());
-      VolumeNodes.obstacle(node).ifPresent(response::addUnasked);
+      VolumeNodes.skipReason(node).ifPresent(response::addUnasked);
       if (!answer.getError().isEmpty()) {
-        response.addUnasked(VolumeNodes.unasked(node, answer.getError(), true));
+        response.addUnasked(VolumeNodes.skipped(node, answer.getError(), true));
       }
       answer.getVolumesList().forEach(
           copy -> copies.add(copy.toBuilder().setNodeId(node.getId()).setNodeName(NodeName.of(node)).build()));

@@ -47,7 +47,7 @@ import java.util.function.Predicate;
 public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBase {
 
   /** One transaction writes them all. */
-  private static final int MOST_NAMES = 1000;
+  private static final int MAX_NAMES = 1000;
 
   private final Calls calls;
   private final Store store;
@@ -62,8 +62,8 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
   }
 
   static void checkNames(List<String> names) {
-    if (names.size() > MOST_NAMES) {
-      throw Refusal.invalidArgument("names: more than " + MOST_NAMES + " volumes in one request");
+    if (names.size() > MAX_NAMES) {
+      throw Refusal.invalidArgument("names: more than " + MAX_NAMES + " volumes in one request");
     }
     names.stream().filter(name -> !VolumeNames.isValid(name)).findFirst().ifPresent(name -> {
       throw Refusal.invalidArgument("name: '" + VisibleText.value(name) + "' is neither the name of a volume nor STACK:PATH");
@@ -126,7 +126,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     List<VolumeHome> homes = names.stream().distinct().map(name -> read(tx, name).orElse(VolumeHome.undecided(name))).toList();
     Optional<VolumeHome> decided = homes.stream().filter(home -> !home.isForgotten()).findFirst();
     for (VolumeHome home : homes) {
-      VolumeHome placed = !home.isForgotten() ? home : decided.map(home::beside)
+      VolumeHome placed = !home.isForgotten() ? home : decided.map(home::coLocatedWith)
           .orElseGet(() -> chosen.isEmpty() ? home : home.on(node(tx, chosen)));
       put(tx, placed);
       response.putNodes(home.name(), placed.nodeName());
@@ -204,7 +204,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     calls.writeAsync(observer, () -> {
       String name = request.getName();
       checkOwn(List.of(name));
-      if (VolumeNames.isFolder(name)) {
+      if (VolumeNames.isDirectory(name)) {
         throw Refusal.invalidArgument("name: directories are not deleted; \"swarmctl volume forget\" removes the home");
       }
       return _ -> {
@@ -212,9 +212,9 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
         Optional<VolumeHome> home = Homes.named(name, view);
         boolean whole = request.getNodeId().isEmpty() || home.filter(its -> its.nodeId().equals(request.getNodeId())).isPresent();
         List<Node> asked = toClear(request, home, whole, view);
-        return nodes.ask(asked.stream().map(Node::getId).toList(),
+        return nodes.query(asked.stream().map(Node::getId).toList(),
                 LocalVolumesCall.newBuilder().addNames(name).setRemove(true).build())
-            .thenApply(answers -> tx -> removed(tx, name, whole, cleared(asked, answers)));
+            .thenApply(responses -> tx -> removed(tx, name, whole, cleared(asked, responses)));
       };
     });
   }
@@ -228,21 +228,21 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     List<Node> wanted = request.getNodeId().isEmpty() ? VolumeNodes.withEngines(view) : List.of(node(view, request.getNodeId()));
     Predicate<Node> needed = node -> !request.getNodeId().isEmpty()
         || home.map(VolumeHome::nodeId).orElse("").equals(node.getId());
-    wanted.stream().filter(needed).flatMap(node -> VolumeNodes.obstacle(node).stream()).findFirst().ifPresent(node -> {
+    wanted.stream().filter(needed).flatMap(node -> VolumeNodes.skipReason(node).stream()).findFirst().ifPresent(node -> {
       throw Refusal.failedPrecondition("volume " + name + " cannot be deleted on " + node.getNodeName() + ": " + node.getReason()
           + ". Run \"docker volume rm\" there; \"swarmctl volume forget\" removes the home");
     });
-    return wanted.stream().filter(node -> VolumeNodes.obstacle(node).isEmpty()).toList();
+    return wanted.stream().filter(node -> VolumeNodes.skipReason(node).isEmpty()).toList();
   }
 
   /** The names of the nodes that had the volume. */
-  private static List<String> cleared(List<Node> asked, Map<String, NodeVolumes> answers) {
-    List<String> errors = asked.stream().filter(node -> !answers.get(node.getId()).getError().isEmpty())
-        .map(node -> NodeName.of(node) + ": " + answers.get(node.getId()).getError()).toList();
+  private static List<String> cleared(List<Node> asked, Map<String, NodeVolumes> responses) {
+    List<String> errors = asked.stream().filter(node -> !responses.get(node.getId()).getError().isEmpty())
+        .map(node -> NodeName.of(node) + ": " + responses.get(node.getId()).getError()).toList();
     if (!errors.isEmpty()) {
       throw Refusal.failedPrecondition("the volume may be left on " + String.join("; ", errors));
     }
-    return asked.stream().filter(node -> answers.get(node.getId()).getVolumesCount() > 0).map(NodeName::of).toList();
+    return asked.stream().filter(node -> responses.get(node.getId()).getVolumesCount() > 0).map(NodeName::of).toList();
   }
 
   private static RemoveLocalVolumeResponse removed(Transaction tx, String name, boolean whole, List<String> nodeNames) {
@@ -255,9 +255,9 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
       put(tx, VolumeHome.undecided(name));
     }
     // A deploy may have come meanwhile, and relies on the home.
-    boolean goes = !hasHome || whole && new VolumeUses(tx).services(name).isEmpty();
+    boolean removesHome = !hasHome || whole && new VolumeUses(tx).services(name).isEmpty();
     tx.get(Table.RESOURCE, VolumeHome.id(name)).ifPresent(stored -> {
-      if (goes) {
+      if (removesHome) {
         tx.delete(Table.RESOURCE, stored.getId());
       } else {
         tx.update(Table.RESOURCE, stored);

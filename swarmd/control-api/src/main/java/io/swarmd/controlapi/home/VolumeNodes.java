@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 public interface VolumeNodes {
 
   /** Completes in bounded time, with the responses by node id. A failed node's response contains the reason. */
-  CompletableFuture<Map<String, NodeVolumes>> ask(List<String> nodeIds, LocalVolumesCall call);
+  CompletableFuture<Map<String, NodeVolumes>> query(List<String> nodeIds, LocalVolumesCall call);
 
   /** The nodes that may have volumes, by name. A stock Docker Engine reports no executor. */
   static List<Node> withEngines(StoreView view) {
@@ -33,18 +33,18 @@ public interface VolumeNodes {
   }
 
   /** Why a node cannot be queried; empty if it can. */
-  static Optional<UnaskedNode> obstacle(Node node) {
+  static Optional<UnaskedNode> skipReason(Node node) {
     if (NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE) {
-      return Optional.of(unasked(node, "it is a stock Docker Engine", false));
+      return Optional.of(skipped(node, "it is a stock Docker Engine", false));
     }
     if (Release.FOURTH.isUnknownTo(node.getDescription())) {
-      return Optional.of(unasked(node, "its swarmd is too old", false));
+      return Optional.of(skipped(node, "its swarmd is too old", false));
     }
     return node.getStatus().getState() == NodeStatus.State.READY ? Optional.empty()
-        : Optional.of(unasked(node, NodeFitness.down(node) ? "it is down" : "it is not connected", true));
+        : Optional.of(skipped(node, NodeFitness.down(node) ? "it is down" : "it is not connected", true));
   }
 
-  static UnaskedNode unasked(Node node, String reason, boolean away) {
+  static UnaskedNode skipped(Node node, String reason, boolean away) {
     return UnaskedNode.newBuilder().setNodeId(node.getId()).setNodeName(NodeName.of(node)).setReason(reason)
         .setAway(away).build();
   }

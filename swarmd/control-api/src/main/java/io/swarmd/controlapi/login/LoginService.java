@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  */
 public final class LoginService extends LoginGrpc.LoginImplBase {
 
-  private static final int MOST_BYTES_OF_USER = 4096;
+  private static final int MAX_USER_BYTES = 4096;
 
   private final Environment environment;
   private final Executor workers;
@@ -100,18 +100,18 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
     }
     CertificateRequest key = parsed(request.getCsr());
     Optional<ByteString> digest = digest(view);
-    UserCA authority = authority(view).orElseGet(
+    UserCA userCa = userCa(view).orElseGet(
         () -> UserAuthority.create(environment.now()).toBuilder().setProviderDigest(digest.orElseThrow()).build());
     // Signed here, as the store's loop must not compute.
     IssueUserCertificateResponse issued =
-        UserAuthority.issue(authority, key, withFewGroups(user, rules.message()), environment.now());
+        UserAuthority.issue(userCa, key, withFewGroups(user, rules.message()), environment.now());
     return tx -> {
       if (!digest(tx).equals(digest)) {
         throw Refusal.of(Status.ABORTED, "the login provider has just changed: log in again");
       }
-      UserCA stored = authority(tx).orElseGet(() -> store(tx, authority));
+      UserCA stored = userCa(tx).orElseGet(() -> store(tx, userCa));
       // Of two concurrent first logins, only one creates the CA.
-      return stored.equals(authority) ? issued : UserAuthority.issue(stored, key, issued.getUser(), environment.now());
+      return stored.equals(userCa) ? issued : UserAuthority.issue(stored, key, issued.getUser(), environment.now());
     };
   }
 
@@ -125,7 +125,7 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
 
   /** Some users have hundreds of groups, and TLS limits the size of a certificate. */
   private static User withFewGroups(User user, AccessPolicy rules) {
-    if (user.getSerializedSize() <= MOST_BYTES_OF_USER) {
+    if (user.getSerializedSize() <= MAX_USER_BYTES) {
       return user;
     }
     Set<String> named = Stream.concat(Stream.of(rules.getAdminsList(), rules.getOperatorsList(), rules.getViewersList()),
@@ -140,7 +140,7 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
         throw Refusal.of(Status.UNAUTHENTICATED, "your login is no longer valid: this swarm has no login provider now");
       }
       try {
-        return UserAuthority.check(authority(view), request.getCertificate().toByteArray(), environment.now());
+        return UserAuthority.check(userCa(view), request.getCertificate().toByteArray(), environment.now());
       } catch (IdentityException refused) {
         throw Refusal.of(Status.UNAUTHENTICATED, refused.getMessage() + ": run 'swarmctl login'");
       }
@@ -156,13 +156,13 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
   }
 
   /** The users' CA, if it was created for the current provider. */
-  private Optional<UserCA> authority(StoreView view) {
+  private Optional<UserCA> userCa(StoreView view) {
     UserCA stored = cluster(view).getUserCa();
     return digest(view).filter(stored.getProviderDigest()::equals).map(same -> stored);
   }
 
-  private static UserCA store(Transaction tx, UserCA authority) {
-    return tx.update(Table.CLUSTER, cluster(tx).toBuilder().setUserCa(authority).build()).getUserCa();
+  private static UserCA store(Transaction tx, UserCA userCa) {
+    return tx.update(Table.CLUSTER, cluster(tx).toBuilder().setUserCa(userCa).build()).getUserCa();
   }
 
   private static Cluster cluster(StoreView view) {

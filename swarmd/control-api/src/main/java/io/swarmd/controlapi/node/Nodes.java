@@ -140,7 +140,7 @@ public final class Nodes {
     /** Throws if the spec promotes a node whose release is too old for what the swarm has used. */
     static void checkRelease(StoreView view, Node node, NodeSpec wanted) {
       Release.of(node.getDescription()).filter(_ -> is(node, wanted))
-          .flatMap(release -> UpgradeGate.refusalAsManager(view, release)).ifPresent(why -> {
+          .flatMap(release -> UpgradeGate.rejectionAsManager(view, release)).ifPresent(why -> {
             throw Refusal.failedPrecondition("node " + ObjectNames.of(node) + " cannot be a manager: " + why);
           });
     }

@@ -12,9 +12,9 @@ import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
-import io.swarmd.model.route.Door;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.route.RouteSecrets;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -46,16 +46,18 @@ public final class RouteUse {
    */
   public static Service checkService(Transaction tx, ServiceSpec before, Service service) {
     Annotations labels = service.getSpec().getAnnotations();
-    if (Door.is(before.getAnnotations()) ? !Door.is(labels)
-        : labels.containsLabels(Door.LABEL) || (!before.hasAnnotations() && labels.getName().equalsIgnoreCase(Door.NAME))) {
-      throw Refusal.invalidArgument("the name " + Door.NAME + " and the label " + Door.LABEL + " belong to the service that "
+    if (RouteProxy.is(before.getAnnotations()) ? !RouteProxy.is(labels)
+        : labels.containsLabels(RouteProxy.LABEL)
+        || (!before.hasAnnotations() && labels.getName().equalsIgnoreCase(RouteProxy.NAME))) {
+      throw Refusal.invalidArgument("the name " + RouteProxy.NAME + " and the label " + RouteProxy.LABEL
+          + " belong to the service that "
           + "managers run for routes");
     }
     StoreView all = Calls.unfiltered(tx);
     if (labels.containsLabels(Route.LABEL)) {
       checkRoutes(tx, all, before, service);
-    } else if (!Door.is(labels) && !all.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).isEmpty()) {
-      checkKeepsOffDoors(all, before, service.getSpec());
+    } else if (!RouteProxy.is(labels) && !all.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).isEmpty()) {
+      checkAvoidsProxyPorts(all, before, service.getSpec());
     }
     return service;
   }
@@ -83,8 +85,8 @@ public final class RouteUse {
   }
 
   /** The proxy service is created shortly after the first route, and a deploy is checked before either exists. */
-  private static void checkKeepsOffDoors(StoreView all, ServiceSpec before, ServiceSpec spec) {
-    for (int port : UnreadableRecordException.skipping(() -> Door.ports(RouteTable.settings(all))).orElse(List.of())) {
+  private static void checkAvoidsProxyPorts(StoreView all, ServiceSpec before, ServiceSpec spec) {
+    for (int port : UnreadableRecordException.skipping(() -> RouteProxy.ports(RouteTable.settings(all))).orElse(List.of())) {
       if (publishes(spec, port) && !publishes(before, port) && !RouteTable.of(all).served().isEmpty()) {
         throw Refusal.invalidArgument("port '" + port + "' " + ReasonCode.PORT_IN_USE
             + " by the proxy for routes: give the service the label " + Route.LABEL + " in place of the port");
@@ -98,9 +100,9 @@ public final class RouteUse {
   }
 
   public static void checkPortsAreFree(StoreView visible, StoreView all, DoorSettings settings) {
-    for (int port : Door.ports(settings)) {
+    for (int port : RouteProxy.ports(settings)) {
       all.find(Index.SERVICE_BY_PORT, Integer.toString(port)).stream()
-          .filter(other -> !Door.is(other.getSpec().getAnnotations()) && publishes(other.getSpec(), port)).findFirst()
+          .filter(other -> !RouteProxy.is(other.getSpec().getAnnotations()) && publishes(other.getSpec(), port)).findFirst()
           .ifPresent(other -> {
             throw Refusal.invalidArgument("routes need port " + port + ", which " + nameFor(visible, other)
                 + " publishes: remove "

@@ -31,7 +31,7 @@ final class BlockedUpdate {
         + " (" + missing.reason() + ")";
     boolean isRollback = updated.getUpdateStatus().getState() == UpdateState.ROLLBACK_STARTED;
     if (!isRollback && rollsBack(before, updated, rule)) {
-      return with(SpecChange.takenBack(updated), UpdateState.ROLLBACK_STARTED,
+      return with(SpecChange.autoRolledBack(updated), UpdateState.ROLLBACK_STARTED,
           "update rolled back" + ReasonCode.UPDATE_FAILED + why, now);
     }
     Service.Builder paused = updated.toBuilder();

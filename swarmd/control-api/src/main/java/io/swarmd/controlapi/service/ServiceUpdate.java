@@ -83,7 +83,7 @@ public final class ServiceUpdate {
   }
 
   private static ServiceSpec asked(StoreView view, Service stored, UpdateServiceRequest request) {
-    return goesBack(stored, request) ? SpecChange.back(stored) : References.withVariables(
+    return goesBack(stored, request) ? SpecChange.rollbackSpec(stored) : References.withVariables(
         view, RegistryLogin.withoutForeign(request.getSpec(), stored), stored.getSpec().getAnnotations());
   }
 
@@ -141,7 +141,8 @@ public final class ServiceUpdate {
       throw Refusal.unimplemented("renaming services is not supported");
     }
     Service.Builder changed = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS
-        ? RolloutTransitions.rolledBack(stored, rolledBack(stored)) : SpecChange.asked(stored, spec, request.getServiceVersion());
+        ? RolloutTransitions.rolledBack(stored, rolledBack(stored))
+        : SpecChange.requested(stored, spec, request.getServiceVersion());
     if (UpgradeGate.isOpen(tx, Release.THIRD)) {
       EffectiveService.withRuns(changed);
     }
@@ -163,7 +164,7 @@ public final class ServiceUpdate {
       throw Refusal.failedPrecondition("service " + ObjectNames.of(stored) + " does not have a previous spec");
     }
     return stored.toBuilder()
-        .setSpec(SpecChange.back(stored))
+        .setSpec(SpecChange.rollbackSpec(stored))
         // The runs of a schedule have their own version. So this one shows when the spec changed.
         .setSpecVersion(EffectiveService.isScheduled(stored) ? stored.getMeta().getVersion() : stored.getPreviousSpecVersion())
         .setPreviousSpec(stored.getSpec())

@@ -79,7 +79,7 @@ public final class Services {
     return tx -> {
       find(tx, request.getServiceId());
       tx.delete(Table.SERVICE, request.getServiceId());
-      Versions.forget(tx, request.getServiceId());
+      Versions.deleteHistory(tx, request.getServiceId());
       return RemoveServiceResponse.getDefaultInstance();
     };
   }

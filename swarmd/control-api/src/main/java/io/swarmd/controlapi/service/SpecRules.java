@@ -51,7 +51,7 @@ final class SpecRules {
 
   /** Refuses a service that would wait for itself. Uses only indexes. */
   static void checkStartOrder(StoreView view, ServiceSpec spec) {
-    StartOrder.circle(spec.getAnnotations(), name -> view.byName(Table.SERVICE, name).stream().findFirst()
+    StartOrder.findCycle(spec.getAnnotations(), name -> view.byName(Table.SERVICE, name).stream().findFirst()
         .map(service -> service.getSpec().getAnnotations())).ifPresent(circle -> {
           throw Refusal.invalidArgument("label " + StartOrder.LABEL + ": these services would wait for each other: "
               + String.join(" -> ", circle));

@@ -57,12 +57,12 @@ final class TagResolution {
         .flatMap(service -> ResolvedImages.of(service.getSpec()));
   }
 
-  /** @param asked the spec that the request leads to */
-  CompletableFuture<Decision> ofUpdate(UpdateServiceRequest request, Service stored, ServiceSpec asked, StoreView view) {
+  /** @param requested the spec that the request leads to */
+  CompletableFuture<Decision> ofUpdate(UpdateServiceRequest request, Service stored, ServiceSpec requested, StoreView view) {
     if (request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS || request.getRollbackTo() != 0) {
-      return checked(stored, asked, view);
+      return checked(stored, requested, view);
     }
-    ServiceSpec kept = ResolvedImages.with(asked, ResolvedImages.of(stored.getSpec()));
+    ServiceSpec kept = ResolvedImages.with(requested, ResolvedImages.of(stored.getSpec()));
     if (!isResolvable(kept, view)) {
       return checked(stored, kept, view);
     }

@@ -29,7 +29,7 @@ final class Versions {
         .ifPresent(next -> Records.put(tx, Table.RESOURCE, next));
   }
 
-  static void forget(Transaction tx, String serviceId) {
+  static void deleteHistory(Transaction tx, String serviceId) {
     Records.delete(tx, Table.RESOURCE, serviceId);
   }
 
@@ -52,7 +52,7 @@ final class Versions {
         .map(ServiceVersion::getSpec).orElseThrow(() -> Refusal.failedPrecondition("service " + ObjectNames.of(service)
             + " has no version " + Long.toUnsignedString(request.getRollbackTo()) + ": there are "
             + versions.getFirst().getNumber() + " to " + present.getNumber()));
-    ServiceSpec.Builder back = ServiceHistory.back(service.getSpec(), wanted).toBuilder();
+    ServiceSpec.Builder back = ServiceHistory.rollbackSpec(service.getSpec(), wanted).toBuilder();
     if (back.getTask().hasContainer()) {
       renew(back.getTaskBuilder().getContainerBuilder(), service, view);
     }
@@ -67,7 +67,7 @@ final class Versions {
     List<String> held = Index.SERVICE_BY_DEPENDENCY.keys().apply(service);
     for (SecretReference.Builder secret : container.getSecretsBuilderList()) {
       if (view.get(Table.SECRET, secret.getSecretId())
-          .filter(old -> held.contains(old.getId()) || ServiceHistory.bringsBack(old)).isEmpty()) {
+          .filter(old -> held.contains(old.getId()) || ServiceHistory.isRestoredByRollback(old)).isEmpty()) {
         view.byName(Table.SECRET, secret.getSecretName()).forEach(now -> secret.setSecretId(now.getId()));
       }
     }

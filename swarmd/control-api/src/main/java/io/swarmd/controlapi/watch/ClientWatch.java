@@ -198,7 +198,7 @@ final class ClientWatch implements Subscription.Watcher {
 
     /** A secret or config that a newer one replaced is gone for watchers, as it is for lists; its end is no event any more. */
     private static <T extends Message> Stream<Change<?>> shown(Change<T> change) {
-      if (AuditNote.isPart(change) || InternalSecrets.is(change.object())) {
+      if (AuditNote.isNoteChange(change) || InternalSecrets.is(change.object())) {
         return Stream.empty();
       }
       if (!change.table().isFormer(change.object())) {

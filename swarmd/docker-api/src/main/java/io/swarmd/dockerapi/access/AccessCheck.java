@@ -41,7 +41,7 @@ import org.eclipse.jetty.util.thread.Scheduler;
 public final class AccessCheck extends Handler.Abstract {
 
   private static final Set<String> PINGS = Set.of("GET /_ping", "HEAD /_ping");
-  private static final Pattern OF_TASK = Pattern.compile("/(containers|exec)/([^/]+)/[a-z]+");
+  private static final Pattern TASK_PATH = Pattern.compile("/(containers|exec)/([^/]+)/[a-z]+");
 
   /** A handler that may leave a request to the next. */
   public interface Step {
@@ -79,7 +79,7 @@ public final class AccessCheck extends Handler.Abstract {
     this.ownTasks = ownTasks;
     this.forOthers = forOthers;
     this.forViewerSocket = forViewerSocket;
-    policies.onChange(this::closeWhatLostRights);
+    policies.onChange(this::closeRevokedConnections);
   }
 
   @Override
@@ -98,32 +98,32 @@ public final class AccessCheck extends Handler.Abstract {
       }
     } catch (Failure refused) {
       audit(request, path, refused);
-      return forOthers.refuse(request, refused, response, callback);
+      return forOthers.reject(request, refused, response, callback);
     }
     // A join may bring a policy, and its client should still get the response.
     if (!caller.user().getOwnsMachine() && !path.equals("/swarm/join")) {
-      remember(caller, request, response);
+      track(caller, request, response);
       if (!policies.last().equals(before)) { // the change listener missed this request
-        closeWhatLostRights();
+        closeRevokedConnections();
       }
     }
-    return RequestUser.during(request, () -> gateway.handle(request, response, callback) || (caller.rights().admin()
-        ? ofAdmin(request, response, callback) : ofOther(caller, path, request, response, callback)));
+    return RequestUser.runAs(request, () -> gateway.handle(request, response, callback) || (caller.rights().admin()
+        ? handleAdmin(request, response, callback) : handleNonAdmin(caller, path, request, response, callback)));
   }
 
-  private void audit(Request request, String path, Failure refusal) {
+  private void audit(Request request, String path, Failure rejection) {
     User user = RequestUser.of(request);
     if (user.getWay() == User.Way.UNKNOWN) {
       user = Callers.peer(request).orElseGet(() -> User.newBuilder().setAddress(RequestUser.address(request)).build());
     }
-    audit.refused(user, request.getMethod() + " " + path, refusal.getMessage());
+    audit.rejected(user, request.getMethod() + " " + path, rejection.getMessage());
   }
 
   private static void check(Caller caller, String method, String path) {
     Rights rights = caller.rights();
     String who = describe(caller.user());
     if (!rights.isKnown()) {
-      throw new Failure(403, rights.policy().filter(policy -> policy == KnownPolicy.UNREAD).isPresent()
+      throw new Failure(403, rights.policy().filter(policy -> policy == KnownPolicy.UNREADABLE).isPresent()
           ? "the cluster has an access policy, which only a running manager can read: "
               + "on this node only root may use the Docker API now; if it is a manager that starts, try again"
           : who + " has no role in the access policy of this cluster");
@@ -131,7 +131,7 @@ public final class AccessCheck extends Handler.Abstract {
     Role needed = AllowedCalls.roleFor(method, path);
     if (!needed.isIn(rights)
         && !(caller.user().getWay() == User.Way.VIEWER_LISTENER && AllowedCalls.isForViewerSocket(method, path))) {
-      throw new Failure(403, who + " may not call " + method + " " + path + ": that is for " + needed.people()
+      throw new Failure(403, who + " may not call " + method + " " + path + ": that is for " + needed.audience()
           + AllowedCalls.advice(path));
     }
   }
@@ -146,7 +146,7 @@ public final class AccessCheck extends Handler.Abstract {
     };
   }
 
-  private boolean ofAdmin(Request request, Response response, Callback callback) throws IOException {
+  private boolean handleAdmin(Request request, Response response, Callback callback) throws IOException {
     for (Step step : forAdmins) {
       if (step.handle(request, response, callback)) {
         return true;
@@ -155,25 +155,26 @@ public final class AccessCheck extends Handler.Abstract {
     return false;
   }
 
-  private boolean ofOther(Caller caller, String path, Request request, Response response, Callback callback) throws IOException {
+  private boolean handleNonAdmin(Caller caller, String path, Request request, Response response, Callback callback)
+      throws IOException {
     if (caller.user().getWay() == User.Way.VIEWER_LISTENER) {
       return forViewerSocket.handle(request, response, callback);
     }
-    Matcher task = OF_TASK.matcher(path);
+    Matcher task = TASK_PATH.matcher(path);
     if (!task.matches()) {
       return forOthers.handle(request, response, callback);
     }
     String kind = task.group(1).equals("exec") ? "exec instance" : "container";
     try {
       return (Role.MEMBER.isIn(caller.rights()) && ownTasks.handle(request, response, callback))
-          || forOthers.refuse(request, Failure.notFound("No such " + kind + ": " + task.group(2)), response, callback);
+          || forOthers.reject(request, Failure.notFound("No such " + kind + ": " + task.group(2)), response, callback);
     } catch (Failure refused) {
       audit(request, path, refused);
-      return forOthers.refuse(request, refused, response, callback);
+      return forOthers.reject(request, refused, response, callback);
     }
   }
 
-  private void remember(Caller caller, Request request, Response response) {
+  private void track(Caller caller, Request request, Response response) {
     EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
     running.put(client, caller);
     Optional<Scheduler.Task> expiry = caller.rights().policy().flatMap(_ -> closeAtExpiry(request, client));
@@ -195,7 +196,7 @@ public final class AccessCheck extends Handler.Abstract {
   }
 
   /** Events, logs and shells may run for days, and must not outlast the right to them. */
-  private void closeWhatLostRights() {
+  private void closeRevokedConnections() {
     Map<EndPoint, Caller> clients;
     synchronized (running) {
       clients = new HashMap<>(running);
@@ -203,7 +204,7 @@ public final class AccessCheck extends Handler.Abstract {
     clients.forEach((client, caller) -> {
       Rights now = caller.rights().admin() ? Rights.of(Optional.of(caller.user()), policies.last())
           : policies.rightsOfLimited(caller.user());
-      if (!keeps(caller.rights(), now) || lostToken(caller)) {
+      if (!keepsRights(caller.rights(), now) || lostToken(caller)) {
         client.close();
       }
     });
@@ -215,7 +216,7 @@ public final class AccessCheck extends Handler.Abstract {
         .allMatch(now.message().getTokensList()::contains)).isEmpty();
   }
 
-  private static boolean keeps(Rights before, Rights now) {
+  private static boolean keepsRights(Rights before, Rights now) {
     List<String> stacks = now.teams().stream().flatMap(team -> team.getStacksList().stream()).toList();
     return now.admin() || (!before.admin() && (now.seesAll() || !before.seesAll())
         && before.teams().stream().map(Team::getStacksList).allMatch(stacks::containsAll));

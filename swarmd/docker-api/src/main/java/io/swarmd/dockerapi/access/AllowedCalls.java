@@ -14,14 +14,14 @@ final class AllowedCalls {
   enum Role {
     ANY("users with a role"), MEMBER("members of teams"), OPERATOR("operators"), ADMIN("admins");
 
-    private final String people;
+    private final String audience;
 
-    Role(String people) {
-      this.people = people;
+    Role(String audience) {
+      this.audience = audience;
     }
 
-    String people() {
-      return people;
+    String audience() {
+      return audience;
     }
 
     boolean isIn(Rights rights) {
@@ -67,13 +67,13 @@ final class AllowedCalls {
       new Rule(Role.OPERATOR, "POST", "/nodes/ID/update"),
       new Rule(Role.OPERATOR, "DELETE", "/nodes/ID"));
 
-  private static final Pattern OF_VIEWER_SOCKET = Pattern.compile("/(containers|images)/json|/containers/[^/]+/stats");
+  private static final Pattern VIEWER_SOCKET_PATHS = Pattern.compile("/(containers|images)/json|/containers/[^/]+/stats");
 
   private AllowedCalls() {}
 
   /** Whether the viewer socket serves this call in addition to those open to every role. */
   static boolean isForViewerSocket(String method, String path) {
-    return method.equals("GET") && OF_VIEWER_SOCKET.matcher(path).matches();
+    return method.equals("GET") && VIEWER_SOCKET_PATHS.matcher(path).matches();
   }
 
   /** An alternative to suggest for a denied call; empty if none. */

@@ -74,7 +74,7 @@ final class Callers {
     if (policy.isEmpty()) {
       return new Caller(peer.orElse(CallingUser.UNKNOWN), policy);
     }
-    refuseExpired(request);
+    rejectExpired(request);
     return new Caller(peer.map(machine::withAllGroups).orElse(CallingUser.UNKNOWN), policy);
   }
 
@@ -89,7 +89,7 @@ final class Callers {
   }
 
   /** TLS checks expiry only in a full handshake, and a connection or session may outlive a certificate. */
-  private static void refuseExpired(Request request) {
+  private static void rejectExpired(Request request) {
     RequestUser.certificates(request).stream().findFirst().map(own -> own.getNotAfter().toInstant())
         .filter(Instant.now()::isAfter).ifPresent(end -> {
           throw new Failure(401, "the client certificate expired at " + end);

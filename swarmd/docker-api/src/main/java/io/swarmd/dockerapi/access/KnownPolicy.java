@@ -32,11 +32,11 @@ public final class KnownPolicy implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KnownPolicy.class);
 
   /** Stands for a policy that exists but cannot be read here. It gives rights to the machine's owner alone. */
-  static final Policy UNREAD = new Policy(AccessPolicy.getDefaultInstance());
+  static final Policy UNREADABLE = new Policy(AccessPolicy.getDefaultInstance());
 
-  private static final long AGAIN_MILLIS = 1000;
+  private static final long RETRY_MILLIS = 1000;
   /** How long a request waits for the leader before the last known policy counts. */
-  private static final long PATIENCE_MILLIS = 1000;
+  private static final long LEADER_TIMEOUT_MILLIS = 1000;
   private static final WatchRequest CHANGES = WatchRequest.newBuilder().addEntries(WatchRequest.WatchEntry.newBuilder()
       .setKind(Policy.ID).setActionValue(WatchActionKind.WATCH_ACTION_CREATE_VALUE | WatchActionKind.WATCH_ACTION_UPDATE_VALUE
           | WatchActionKind.WATCH_ACTION_REMOVE_VALUE)).build();
@@ -53,7 +53,7 @@ public final class KnownPolicy implements AutoCloseable {
     this.node = node;
     this.managers = ManagerGate.managers(node);
     this.marker = new PolicyMarker(stateDirectory);
-    this.last = marker.exists() ? Optional.of(UNREAD) : Optional.empty();
+    this.last = marker.exists() ? Optional.of(UNREADABLE) : Optional.empty();
   }
 
   public static KnownPolicy start(NodeLife node, Path stateDirectory) {
@@ -76,7 +76,7 @@ public final class KnownPolicy implements AutoCloseable {
    * The rights of a user admitted as a non-admin. The watch may lag behind the leader, and then grants only the rights it knows.
    */
   public Rights rightsOfLimited(User user) {
-    return last.orElse(UNREAD).rightsOf(user);
+    return last.orElse(UNREADABLE).rightsOf(user);
   }
 
   /** Whether clients may come without a certificate: with a token, or to log in. */
@@ -91,17 +91,17 @@ public final class KnownPolicy implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      return ask();
+      return fetch();
     } catch (Failure | StatusRuntimeException unanswered) {
-      return last.or(() -> Optional.of(UNREAD).filter(unread -> marker.exists()));
+      return last.or(() -> Optional.of(UNREADABLE).filter(unread -> marker.exists()));
     }
   }
 
-  private Optional<Policy> ask() {
-    GetPolicyResponse answer = managers.access().withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+  private Optional<Policy> fetch() {
+    GetPolicyResponse answer = managers.access().withDeadlineAfter(LEADER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .getPolicy(GetPolicyRequest.getDefaultInstance());
     return !answer.hasPolicy() ? Optional.empty()
-        : last.filter(known -> known != UNREAD && known.message().equals(answer.getPolicy()))
+        : last.filter(known -> known != UNREADABLE && known.message().equals(answer.getPolicy()))
             .or(() -> Optional.of(new Policy(answer.getPolicy())));
   }
 
@@ -116,7 +116,7 @@ public final class KnownPolicy implements AutoCloseable {
       }
       following = false;
       try {
-        TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       } catch (InterruptedException interrupted) {
         return;
       }
@@ -142,7 +142,7 @@ public final class KnownPolicy implements AutoCloseable {
 
   private Optional<Policy> first() {
     try {
-      return ask();
+      return fetch();
     } catch (StatusRuntimeException refused) {
       if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
         throw refused;
@@ -155,7 +155,7 @@ public final class KnownPolicy implements AutoCloseable {
   private void withoutManager() {
     NodeLife.Standing standing = node.standing();
     Optional<Policy> known = !marker.exists() && (!standing.isManager() || standing.state() == NodeLife.State.INACTIVE)
-        ? Optional.empty() : standing.isManager() ? last : Optional.of(UNREAD);
+        ? Optional.empty() : standing.isManager() ? last : Optional.of(UNREADABLE);
     if (!known.equals(last)) {
       last = known;
       onChange.run();

@@ -19,7 +19,7 @@ public record SharedMachine(Node engine, Node manager) {
   private static final String EXECUTOR = "executor";
 
   /** Whether two nodes are on one machine and shown as one. */
-  private static boolean isOne(Node engine, Node manager) {
+  private static boolean isSameMachine(Node engine, Node manager) {
     return !manager.getId().isEmpty() && engine.getSwarmdBeside().equals(manager.getId()) && hasNoTasks(manager);
   }
 
@@ -37,7 +37,7 @@ public record SharedMachine(Node engine, Node manager) {
   }
 
   /** Returns the shared machines that some nodes belong to. Both nodes of a machine have the same host name. */
-  public static List<SharedMachine> around(List<Node> some, Managers managers) {
+  public static List<SharedMachine> containing(List<Node> some, Managers managers) {
     Set<String> names = some.stream().filter(node -> !node.getSwarmdBeside().isEmpty() || hasNoTasks(node))
         .map(node -> node.getDescription().getHostname()).filter(name -> !name.isEmpty()).collect(Collectors.toSet());
     return names.isEmpty() ? List.of()
@@ -51,7 +51,7 @@ public record SharedMachine(Node engine, Node manager) {
   }
 
   private static List<SharedMachine> all(List<Node> nodes, List<Node> engines) {
-    return engines.stream().flatMap(engine -> nodes.stream().filter(node -> isOne(engine, node)).limit(1)
+    return engines.stream().flatMap(engine -> nodes.stream().filter(node -> isSameMachine(engine, node)).limit(1)
         .map(manager -> new SharedMachine(engine, manager))).toList();
   }
 

@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
  *
  * @param minor the version is 1.{@code minor}
  * @param call a pattern for method and path
- * @param made translates the call for the Engine
+ * @param translator translates the call for the Engine
  */
-record ApiChange(int minor, String call, UnaryOperator<EngineCall> made) {
+record ApiChange(int minor, String call, UnaryOperator<EngineCall> translator) {
 
   static final List<ApiChange> ALL = List.of(
       new ApiChange(42, "POST /volumes/prune", ApiChange::pruneAllVolumes),
@@ -28,8 +28,8 @@ record ApiChange(int minor, String call, UnaryOperator<EngineCall> made) {
   private static final String ALL_VOLUMES = "all";
   private static final Set<String> YES = Set.of("1", "t", "T", "true", "True", "TRUE");
 
-  boolean concerns(EngineCall asked) {
-    return (asked.method() + " " + asked.path()).matches(call);
+  boolean appliesTo(EngineCall original) {
+    return (original.method() + " " + original.path()).matches(call);
   }
 
   /** Older Engines always remove named volumes, too, and cannot tell them apart. */

@@ -16,15 +16,15 @@ public final class DiskUsage {
   private DiskUsage() {}
 
   /** Whether the client expects totals that the Engine does not send. */
-  public static boolean lacksSums(EngineCall asked, EngineCall translated) {
-    return asked.method().equals("GET") && asked.path().equals("/system/df") && !asked.version().before(1, 52)
+  public static boolean lacksSums(EngineCall original, EngineCall translated) {
+    return original.method().equals("GET") && original.path().equals("/system/df") && !original.version().before(1, 52)
         && translated.version().before(1, 52);
   }
 
   /** Adds the totals to a response, and the lists as well if the client wants details. */
-  public static JsonNode withSums(JsonNode lists, EngineCall asked) {
+  public static JsonNode withSums(JsonNode lists, EngineCall original) {
     ObjectNode json = lists.deepCopy();
-    boolean isVerbose = asked.values("verbose").stream().anyMatch(Set.of("1", "true")::contains);
+    boolean isVerbose = original.values("verbose").stream().anyMatch(Set.of("1", "true")::contains);
     sum(json, "Images", "ImageUsage", isVerbose, image -> image.path("Containers").asLong() > 0, DiskUsage::ownSize);
     if (json.path("ImageUsage") instanceof ObjectNode images) {
       images.put("TotalSize", json.path("LayersSize").asLong());

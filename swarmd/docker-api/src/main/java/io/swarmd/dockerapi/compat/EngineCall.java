@@ -41,7 +41,7 @@ public record EngineCall(String method, ApiVersion version, String path, String 
     return "/v" + version + path + (query.isEmpty() ? "" : "?" + query);
   }
 
-  EngineCall in(ApiVersion other) {
+  EngineCall withVersion(ApiVersion other) {
     return new EngineCall(method, other, path, query, body);
   }
 
@@ -64,7 +64,7 @@ public record EngineCall(String method, ApiVersion version, String path, String 
   }
 
   /** Sets a query parameter to one value, or removes it. */
-  public EngineCall asking(String name, Optional<String> value) {
+  public EngineCall withParameter(String name, Optional<String> value) {
     Stream<String> others = Arrays.stream(query.split("&"))
         .filter(parameter -> !parameter.isEmpty() && !name(parameter).equals(name));
     return new EngineCall(method, version, path, Stream.concat(others, value.stream().map(text ->

@@ -14,16 +14,16 @@ import java.util.Map;
  */
 public record MultiNetworkCreate(JsonNode container, Map<String, JsonNode> others) {
 
-  private static final String PLACES = "/NetworkingConfig/EndpointsConfig";
+  private static final String ENDPOINTS = "/NetworkingConfig/EndpointsConfig";
 
   /** @param container the request to create it */
-  public static MultiNetworkCreate split(EngineCall asked, EngineCall translated, JsonNode container) {
-    boolean isLate = !asked.version().before(1, 44) && translated.version().before(1, 44);
-    if (!isLate || container.at(PLACES).size() < 2) {
+  public static MultiNetworkCreate split(EngineCall original, EngineCall translated, JsonNode container) {
+    boolean isLate = !original.version().before(1, 44) && translated.version().before(1, 44);
+    if (!isLate || container.at(ENDPOINTS).size() < 2) {
       return new MultiNetworkCreate(container, Map.of());
     }
     ObjectNode first = container.deepCopy();
-    ObjectNode places = (ObjectNode) first.at(PLACES);
+    ObjectNode places = (ObjectNode) first.at(ENDPOINTS);
     String main = main(first);
     Map<String, JsonNode> others = new LinkedHashMap<>();
     places.properties().stream().filter(place -> !place.getKey().equals(main))
@@ -34,7 +34,7 @@ public record MultiNetworkCreate(JsonNode container, Map<String, JsonNode> other
 
   /** Returns the network in {@code HostConfig.NetworkMode}, else the first one; empty when there is none. */
   static String main(JsonNode container) {
-    JsonNode places = container.at(PLACES);
+    JsonNode places = container.at(ENDPOINTS);
     String mode = container.at("/HostConfig/NetworkMode").asText();
     return places.has(mode) || places.isEmpty() ? mode : places.fieldNames().next();
   }

@@ -25,10 +25,11 @@ public final class OlderClient {
       new ApiChange(41, "GET /images/json", OlderClient::imagesByName),
       new ApiChange(42, "POST /volumes/prune", OlderClient::pruneAllVolumes),
       new ApiChange(42, "GET /containers/[^/]+/attach/ws", call ->
-          call.asking("stdin", Optional.of("1")).asking("stdout", Optional.of("1")).asking("stderr", Optional.of("1"))),
+          call.withParameter("stdin", Optional.of("1")).withParameter("stdout", Optional.of("1")).withParameter("stderr",
+              Optional.of("1"))),
       new ApiChange(42, CREATE, call -> eachMount(call, OlderClient::dropOptionsOfOtherTypes)),
       new ApiChange(44, CREATE, call -> eachMount(call, OlderClient::keepWritableBelow)),
-      new ApiChange(44, CREATE, OlderClient::macAddressOfPlace));
+      new ApiChange(44, CREATE, OlderClient::macAddressOfEndpoint));
 
   private OlderClient() {}
 
@@ -43,23 +44,23 @@ public final class OlderClient {
     EngineCall changed = call;
     for (ApiChange change : CHANGES) {
       boolean isBetween = call.version().before(1, change.minor()) && !oldest.before(1, change.minor());
-      changed = isBetween && change.concerns(call) ? change.made().apply(changed) : changed;
+      changed = isBetween && change.appliesTo(call) ? change.translator().apply(changed) : changed;
     }
-    return changed.in(oldest);
+    return changed.withVersion(oldest);
   }
 
   private static EngineCall imagesByName(EngineCall call) {
     return call.values("filter").stream().findFirst().map(name -> {
       ObjectNode filters = filters(call);
       add(filters, "reference", name);
-      return call.asking("filter", Optional.empty()).asking(FILTERS, Optional.of(filters.toString()));
+      return call.withParameter("filter", Optional.empty()).withParameter(FILTERS, Optional.of(filters.toString()));
     }).orElse(call);
   }
 
   private static EngineCall pruneAllVolumes(EngineCall call) {
     ObjectNode filters = filters(call);
     add(filters, ALL, "true");
-    return call.asking(FILTERS, Optional.of(filters.toString()));
+    return call.withParameter(FILTERS, Optional.of(filters.toString()));
   }
 
   private static ObjectNode filters(EngineCall call) {
@@ -106,7 +107,7 @@ public final class OlderClient {
   }
 
   /** The MAC address moved from the container to its endpoint in the first network. */
-  private static EngineCall macAddressOfPlace(EngineCall call) {
+  private static EngineCall macAddressOfEndpoint(EngineCall call) {
     if (call.body().path("MacAddress").asText("").isEmpty() || !(call.body().deepCopy() instanceof ObjectNode body)) {
       return call;
     }
@@ -122,9 +123,9 @@ public final class OlderClient {
   }
 
   /** Returns the translation of a successful response; empty if none is needed. */
-  public static Optional<UnaryOperator<JsonNode>> answer(EngineCall asked, EngineCall translated) {
-    boolean tellsOfImages = asked.method().equals("GET") && asked.path().matches("/images/(.+/)?json|/system/df");
-    if (!tellsOfImages || !asked.version().before(1, 44) || translated.version().before(1, 44)) {
+  public static Optional<UnaryOperator<JsonNode>> responseTranslator(EngineCall original, EngineCall translated) {
+    boolean tellsOfImages = original.method().equals("GET") && original.path().matches("/images/(.+/)?json|/system/df");
+    if (!tellsOfImages || !original.version().before(1, 44) || translated.version().before(1, 44)) {
       return Optional.empty();
     }
     return Optional.of(answer -> {
@@ -133,7 +134,7 @@ public final class OlderClient {
         if (image instanceof ObjectNode shown && shown.has("Size")) {
           shown.set("VirtualSize", shown.path("Size"));
         }
-        if (answer.isArray() && asked.version().before(1, 43)) {
+        if (answer.isArray() && original.version().before(1, 43)) {
           nameNone(image.path("RepoTags"), "<none>:<none>");
           nameNone(image.path("RepoDigests"), "<none>@<none>");
         }

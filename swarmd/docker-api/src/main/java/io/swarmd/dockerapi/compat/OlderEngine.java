@@ -72,7 +72,7 @@ public final class OlderEngine {
     }
     EngineCall changed = call;
     for (ApiChange change : ApiChange.ALL) {
-      changed = isBetween(engine, change.minor(), call) && change.concerns(call) ? change.made().apply(changed) : changed;
+      changed = isBetween(engine, change.minor(), call) && change.appliesTo(call) ? change.translator().apply(changed) : changed;
     }
     for (Addition addition : ADDITIONS) {
       if (isBetween(engine, addition.minor(), call) && addition.isIn(changed)) {
@@ -80,7 +80,7 @@ public final class OlderEngine {
             + ", and the Engine of this node speaks " + engine);
       }
     }
-    return changed.in(engine);
+    return changed.withVersion(engine);
   }
 
   private static boolean isBetween(ApiVersion engine, int minor, EngineCall call) {
@@ -92,10 +92,10 @@ public final class OlderEngine {
    *
    * @param minor the version is 1.{@code minor}
    * @param call a pattern for method and path
-   * @param place {@code ?name} for a query parameter, else the path of a body member; {@code *} matches any name
+   * @param location {@code ?name} for a query parameter, else the path of a body member; {@code *} matches any name
    * @param usedBy which values use the option
    */
-  record Addition(int minor, Pattern call, String place, UsedBy usedBy) {
+  record Addition(int minor, Pattern call, String location, UsedBy usedBy) {
 
     private static final String PARAMETER = "?";
 
@@ -111,19 +111,19 @@ public final class OlderEngine {
       SEVERAL
     }
 
-    static Addition since(int minor, String call, String place, UsedBy usedBy) {
-      return new Addition(minor, Pattern.compile(call), place, usedBy);
+    static Addition since(int minor, String call, String location, UsedBy usedBy) {
+      return new Addition(minor, Pattern.compile(call), location, usedBy);
     }
 
     boolean isIn(EngineCall call) {
       if (!this.call.matcher(call.method() + " " + call.path()).matches()) {
         return false;
       }
-      List<JsonNode> found = place.startsWith(PARAMETER)
-          ? call.values(place.substring(PARAMETER.length())).stream().<JsonNode>map(TextNode::new).toList()
+      List<JsonNode> found = location.startsWith(PARAMETER)
+          ? call.values(location.substring(PARAMETER.length())).stream().<JsonNode>map(TextNode::new).toList()
           : members(call.body());
       return switch (usedBy) {
-        case SOMETHING -> found.stream().anyMatch(Addition::saysSomething);
+        case SOMETHING -> found.stream().anyMatch(Addition::isSet);
         case ANYTHING -> !found.isEmpty();
         case NO -> found.stream().anyMatch(value -> value.isBoolean() && !value.asBoolean());
         case SEVERAL -> found.size() > 1;
@@ -132,22 +132,22 @@ public final class OlderEngine {
 
     private List<JsonNode> members(JsonNode body) {
       Stream<JsonNode> found = Stream.of(body);
-      for (String name : place.split("/")) {
+      for (String name : location.split("/")) {
         found = found.flatMap(node -> name.equals("*") ? StreamSupport.stream(node.spliterator(), false)
             : Member.find(node, name).stream());
       }
       return found.toList();
     }
 
-    private static boolean saysSomething(JsonNode value) {
+    private static boolean isSet(JsonNode value) {
       return value.isContainerNode() ? !value.isEmpty()
           : value.isTextual() ? !value.asText().isEmpty() : value.isNumber() ? value.asDouble() != 0 : value.asBoolean();
     }
 
     /** Returns the option's name for error messages. */
     String name() {
-      return (usedBy == UsedBy.SEVERAL ? "more than one value in " : "") + (place.startsWith(PARAMETER)
-          ? "the parameter " + place.substring(PARAMETER.length()) : place.replace("/*", "").replace('/', '.'));
+      return (usedBy == UsedBy.SEVERAL ? "more than one value in " : "") + (location.startsWith(PARAMETER)
+          ? "the parameter " + location.substring(PARAMETER.length()) : location.replace("/*", "").replace('/', '.'));
     }
   }
 }

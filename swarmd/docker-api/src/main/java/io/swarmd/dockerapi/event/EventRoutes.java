@@ -59,7 +59,7 @@ public final class EventRoutes {
     User reader = CallingUser.current().orElse(CallingUser.UNKNOWN);
     Predicate<ClusterEvent> wanted = event -> event.nanos() >= since.orElse(0L)
         && event.nanos() <= until.orElse(Long.MAX_VALUE) && filter.fits(event) && isSeen(event, rights.apply(reader));
-    JsonStream stream = JsonStream.wanted(call);
+    JsonStream stream = JsonStream.negotiate(call);
     return new Reply.Stream(stream.contentType(), (out, client) -> {
       AtomicBoolean gone = new AtomicBoolean();
       Following others = engine.follow(call.target(), line -> stream.write(out, line));

@@ -21,7 +21,7 @@ public final class CrossOriginGuard extends Handler.Abstract {
    * Whether a page of another site sent the request. {@code Sec-Fetch-Site} decides if present, as web interfaces forward it from
    * their own pages. Older browsers, and some with web sockets, send only {@code Origin}.
    */
-  public static boolean ask(HttpFields headers) {
+  public static boolean isCrossOrigin(HttpFields headers) {
     String relation = headers.get("Sec-Fetch-Site");
     String site = headers.get(HttpHeader.ORIGIN);
     return relation != null ? !OWN.contains(relation)
@@ -30,7 +30,7 @@ public final class CrossOriginGuard extends Handler.Abstract {
 
   @Override
   public boolean handle(Request request, Response response, Callback callback) throws IOException {
-    if (!ask(request.getHeaders())) {
+    if (!isCrossOrigin(request.getHeaders())) {
       return false;
     }
     new Answer(response, Target.of(request).version()).fail(new Failure(403, "a browser sent this request for a page of another "

@@ -36,7 +36,7 @@ public final class FrontHandler extends Handler.Abstract {
 
   private static final Logger log = LoggerFactory.getLogger(FrontHandler.class);
 
-  private static final int PART = 16 << 10;
+  private static final int CHUNK_BYTES = 16 << 10;
   /** Limit of unread body bytes that are skipped; a client that sends more gets its connection closed. */
   private static final long MAX_SKIPPED = 32 << 20;
 
@@ -59,8 +59,8 @@ public final class FrontHandler extends Handler.Abstract {
       Optional<Routes.Found> found = routes.find(request.getMethod(), target.path());
       if (found.isPresent()) {
         headers.forEach(response.getHeaders()::put);
-        RequestUser.during(request, () -> {
-          answer.send(answer(request, found.get(), target.version()), new GoneClient(request, limits.stalled()));
+        RequestUser.runAs(request, () -> {
+          answer.send(runRoute(request, found.get(), target.version()), new GoneClient(request, limits.stalled()));
           return true;
         });
       } else {
@@ -75,7 +75,7 @@ public final class FrontHandler extends Handler.Abstract {
   }
 
   /** Responds with an error instead of running a route, and returns true. */
-  public boolean refuse(Request request, Failure failure, Response response, Callback callback) {
+  public boolean reject(Request request, Failure failure, Response response, Callback callback) {
     try {
       headers.forEach(response.getHeaders()::put);
       new Answer(response, Target.of(request).version()).fail(failure);
@@ -104,7 +104,7 @@ public final class FrontHandler extends Handler.Abstract {
       if (isLate(request) || rest.read() < 0) {
         return; // usually there is no body, or the route has read it
       }
-      byte[] part = new byte[PART];
+      byte[] part = new byte[CHUNK_BYTES];
       long passed = 0;
       int read = 0;
       while (read >= 0 && passed < MAX_SKIPPED && !isLate(request)) {
@@ -116,7 +116,7 @@ public final class FrontHandler extends Handler.Abstract {
     }
   }
 
-  private Reply answer(Request request, Routes.Found found, ApiVersion version) {
+  private Reply runRoute(Request request, Routes.Found found, ApiVersion version) {
     try {
       checkVersion(version);
       Map<String, String> variables = new LinkedHashMap<>();
@@ -180,12 +180,12 @@ public final class FrontHandler extends Handler.Abstract {
     /** Limit in bytes; the largest config that a manager accepts is smaller. */
     static final int MAX = 4 << 20;
 
-    private static final int PART = 16 << 10;
-    private static final int DEEPEST = 100;
+    private static final int CHUNK_BYTES = 16 << 10;
+    private static final int MAX_DEPTH = 100;
     private static final String TOO_LONG = "the body of the request takes too long";
-    private static final String KIND = "application/json";
+    private static final String JSON_TYPE = "application/json";
     private static final JsonMapper MAPPER = JsonMapper.builder(com.fasterxml.jackson.core.JsonFactory.builder()
-        .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(DEEPEST).build()).build()).build();
+        .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build()).build()).build();
 
     private Body() {}
 
@@ -196,19 +196,19 @@ public final class FrontHandler extends Handler.Abstract {
      *     byte
      */
     static JsonNode read(InputStream in, String contentType, long deadline) {
-      byte[] bytes = all(in, deadline);
+      byte[] bytes = readAll(in, deadline);
       if (bytes.length == 0) {
         return JsonNodeFactory.instance.objectNode();
       }
-      if (!contentType.split(";", 2)[0].strip().equalsIgnoreCase(KIND)) {
-        throw Failure.invalid("unsupported Content-Type header (" + contentType + "): must be '" + KIND + "'");
+      if (!contentType.split(";", 2)[0].strip().equalsIgnoreCase(JSON_TYPE)) {
+        throw Failure.invalid("unsupported Content-Type header (" + contentType + "): must be '" + JSON_TYPE + "'");
       }
       return parse(bytes);
     }
 
-    private static byte[] all(InputStream in, long deadline) {
+    private static byte[] readAll(InputStream in, long deadline) {
       ByteArrayOutputStream all = new ByteArrayOutputStream();
-      byte[] part = new byte[PART];
+      byte[] part = new byte[CHUNK_BYTES];
       try {
         for (int length = in.read(part); length >= 0; length = in.read(part)) {
           all.write(part, 0, length);

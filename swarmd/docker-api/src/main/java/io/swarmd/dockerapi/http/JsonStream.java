@@ -12,15 +12,15 @@ public record JsonStream(String contentType) {
   public static final JsonStream LINES = new JsonStream("application/jsonl");
 
   private static final String SEQUENCE = "application/json-seq";
-  private static final List<String> KINDS = List.of(LINES.contentType, "application/x-ndjson", SEQUENCE);
+  private static final List<String> CONTENT_TYPES = List.of(LINES.contentType, "application/x-ndjson", SEQUENCE);
   /** Written before each object of a {@link #SEQUENCE}. */
   private static final String SEPARATOR = "\u001e";
 
   /** Chooses the format that the client prefers. The default is the one that clients called JSON up to 1.51. */
-  public static JsonStream wanted(Call call) {
+  public static JsonStream negotiate(Call call) {
     QuotedQualityCSV accepted = new QuotedQualityCSV();
     call.header("Accept").ifPresent(accepted::addValue);
-    return accepted.getValues().stream().filter(KINDS::contains).findFirst().map(JsonStream::new)
+    return accepted.getValues().stream().filter(CONTENT_TYPES::contains).findFirst().map(JsonStream::new)
         .orElse(call.version().before(1, 52) ? new JsonStream("application/json") : LINES);
   }
 

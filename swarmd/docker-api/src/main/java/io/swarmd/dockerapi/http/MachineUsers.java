@@ -21,12 +21,12 @@ public final class MachineUsers {
 
   private static final String GROUP = "group:";
   /** How long groups are cached, as one docker command makes many requests. */
-  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long CACHE_TTL_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long LOOKUP_SECONDS = 5;
 
   private record Groups(List<String> names, long readNanos) {}
 
-  private final Map<String, Groups> known = new ConcurrentHashMap<>();
+  private final Map<String, Groups> cache = new ConcurrentHashMap<>();
 
   /** Returns the user with only the primary group, which is all the socket reports. A user without a name is named by UID. */
   public static User of(UnixDomainPrincipal peer) {
@@ -41,11 +41,11 @@ public final class MachineUsers {
       return user;
     }
     long now = System.nanoTime();
-    known.values().removeIf(groups -> now - groups.readNanos >= KEPT_NANOS);
-    Groups groups = known.get(user.getName());
+    cache.values().removeIf(groups -> now - groups.readNanos >= CACHE_TTL_NANOS);
+    Groups groups = cache.get(user.getName());
     if (groups == null) {
       groups = new Groups(lookUp(user.getName()), now);
-      known.put(user.getName(), groups);
+      cache.put(user.getName(), groups);
     }
     return user.toBuilder().addAllGroups(groups.names.stream().filter(name -> !user.getGroupsList().contains(name)).toList())
         .build();

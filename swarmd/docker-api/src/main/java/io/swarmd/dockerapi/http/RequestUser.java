@@ -44,7 +44,7 @@ public final class RequestUser {
   }
 
   /** Runs work on this thread with the request's user as {@link CallingUser#current()}. */
-  public static <T> T during(Request request, Work<T> work) throws IOException {
+  public static <T> T runAs(Request request, Work<T> work) throws IOException {
     Context context = Context.current().withValue(CallingUser.KEY, of(request));
     Context before = context.attach();
     try {

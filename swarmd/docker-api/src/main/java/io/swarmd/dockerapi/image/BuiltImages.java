@@ -12,7 +12,7 @@ import java.util.Map;
  */
 public final class BuiltImages {
 
-  private static final int MOST = 1000;
+  private static final int MAX_ENTRIES = 1000;
   private static final String LABEL = ServiceOption.BUILT_IMAGE.label();
 
   /** Keyed by digest; the oldest is evicted first. */
@@ -21,7 +21,7 @@ public final class BuiltImages {
 
     @Override
     protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
-      return size() > MOST;
+      return size() > MAX_ENTRIES;
     }
   };
 
@@ -34,7 +34,7 @@ public final class BuiltImages {
   }
 
   /** @param before the previous spec; empty for a new service */
-  public ServiceSpec marked(ServiceSpec spec, ServiceSpec before) {
+  public ServiceSpec withBuiltLabel(ServiceSpec spec, ServiceSpec before) {
     String image = spec.getTask().getContainer().getImage();
     // Clients may replace all labels, and need not resolve an unchanged image again.
     boolean isBuilt = has(ImageName.of(image).digest())

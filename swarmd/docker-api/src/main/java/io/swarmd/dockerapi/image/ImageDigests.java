@@ -14,7 +14,7 @@ import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.model.image.ImageName;
-import io.swarmd.model.image.RegistryRefusal;
+import io.swarmd.model.image.PullFailureKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,26 +28,26 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ImageDigests {
 
-  private static final Duration SILENCE = Duration.ofSeconds(5);
-  private static final String USUAL_TYPE = "application/vnd.docker.distribution.manifest.v2+json";
+  private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(5);
+  private static final String DEFAULT_MEDIA_TYPE = "application/vnd.docker.distribution.manifest.v2+json";
 
   private final NodeLife node;
   private final Managers managers;
   private final LocalEngine engine;
   private final BuiltImages built;
-  private final Duration silence;
+  private final Duration registryTimeout;
 
   public ImageDigests(NodeLife node, Managers managers, LocalEngine engine, BuiltImages built) {
-    this(node, managers, engine, built, SILENCE);
+    this(node, managers, engine, built, REGISTRY_TIMEOUT);
   }
 
-  /** @param silence how long to wait for the registry before querying nodes */
-  ImageDigests(NodeLife node, Managers managers, LocalEngine engine, BuiltImages built, Duration silence) {
+  /** @param registryTimeout how long to wait for the registry before querying nodes */
+  ImageDigests(NodeLife node, Managers managers, LocalEngine engine, BuiltImages built, Duration registryTimeout) {
     this.node = node;
     this.managers = managers;
     this.engine = engine;
     this.built = built;
-    this.silence = silence;
+    this.registryTimeout = registryTimeout;
   }
 
   public void routes(Routes routes) {
@@ -55,7 +55,7 @@ public final class ImageDigests {
   }
 
   /** For team members: queries only the registry, and only with the client's credentials. */
-  public static void ofRegistries(Routes routes, LocalEngine engine) {
+  public static void registryOnlyRoutes(Routes routes, LocalEngine engine) {
     routes.post("/auth", call -> engine.logIn(call.body())
         .orElseThrow(() -> new Failure(503, "this manager has no Docker Engine to query the registry")));
     routes.get("/distribution/{name*}/json", call ->
@@ -67,14 +67,14 @@ public final class ImageDigests {
     String name = call.variable("name");
     // The Engine alone does not know of images that came from a registry through another node.
     Optional<ImageDescription> own = !ImageName.of(name).isPlain() ? Optional.empty() : engine.show("/images/" + name + "/json")
-        .flatMap(image -> onNodes(name, node.standing().nodeId()))
+        .flatMap(image -> findOnNodes(name, node.standing().nodeId()))
         .filter(image -> !image.getFromRegistry() && !image.getTaggedBySwarmd());
     if (own.isPresent()) {
       return reply(own.get());
     }
     CompletableFuture<Optional<Reply>> registry = CompletableFuture.supplyAsync(
-        () -> askRegistry(call, name), Thread::startVirtualThread);
-    Optional<Reply> early = registry.copy().completeOnTimeout(Optional.empty(), silence.toMillis(), TimeUnit.MILLISECONDS)
+        () -> queryRegistry(call, name), Thread::startVirtualThread);
+    Optional<Reply> early = registry.copy().completeOnTimeout(Optional.empty(), registryTimeout.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(refused -> Optional.empty()).join();
     if (early.filter(ImageDigests::isFound).isPresent()) {
       return early.get();
@@ -84,20 +84,20 @@ public final class ImageDigests {
         || registry.isCompletedExceptionally();
     // Docker Hub denies access to unknown names. Its official images need no login, so such an image was built on a node.
     boolean isInNoRegistry = !name.contains("/")
-        && early.filter(reply -> RegistryRefusal.of(message(reply)) == RegistryRefusal.DENIED).isPresent();
+        && early.filter(reply -> PullFailureKind.of(message(reply)) == PullFailureKind.DENIED).isPresent();
     boolean isUnreachable = early.filter(reply -> message(reply).contains("dial tcp")).isPresent();
-    return onNodes(name, "")
+    return findOnNodes(name, "")
         .map(image -> isInNoRegistry && image.getOriginUnknown() ? image.toBuilder().setFromRegistry(false).build() : image)
-        .filter(image -> isGone || isUnreachable || !image.getFromRegistry()).map(this::reply).or(() -> later(registry))
+        .filter(image -> isGone || isUnreachable || !image.getFromRegistry()).map(this::reply).or(() -> awaitRegistry(registry))
         .orElseThrow(() -> Failure.notFound("this node cannot query a registry for " + name));
   }
 
   /** Tries the swarm's credentials, which may have expired, then the client's. Empty if the registry was not queried. */
-  private Optional<Reply> askRegistry(Call call, String name) {
+  private Optional<Reply> queryRegistry(Call call, String name) {
     Optional<String> ofSwarm = node.registryLogin(name);
     Optional<String> ofClient = call.header("X-Registry-Auth");
     Optional<Reply> first = engine.askRegistry(call.target(), ofSwarm.or(() -> ofClient));
-    boolean isDenied = first.filter(reply -> RegistryRefusal.of(message(reply)) == RegistryRefusal.DENIED).isPresent();
+    boolean isDenied = first.filter(reply -> PullFailureKind.of(message(reply)) == PullFailureKind.DENIED).isPresent();
     // Podman lacks this endpoint.
     return (isDenied && ofSwarm.isPresent() && ofClient.isPresent() ? engine.askRegistry(call.target(), ofClient) : first)
         .filter(reply -> !(status(reply) == 404 && message(reply).matches("Path .* is not supported")));
@@ -116,7 +116,7 @@ public final class ImageDigests {
   }
 
   /** @throws Failure if the Engine request failed */
-  private static Optional<Reply> later(CompletableFuture<Optional<Reply>> registry) {
+  private static Optional<Reply> awaitRegistry(CompletableFuture<Optional<Reply>> registry) {
     try {
       return registry.join();
     } catch (CompletionException failed) {
@@ -125,7 +125,7 @@ public final class ImageDigests {
   }
 
   /** @param nodeId the only node to query; empty for all */
-  private Optional<ImageDescription> onNodes(String name, String nodeId) {
+  private Optional<ImageDescription> findOnNodes(String name, String nodeId) {
     try {
       return node.standing().managers().isEmpty() ? Optional.empty() : managers.images()
           .describe(DescribeImageRequest.newBuilder().setReference(name).setNodeId(nodeId).build()).getImagesList().stream()
@@ -140,7 +140,7 @@ public final class ImageDigests {
       built.add(image.getDigest());
     }
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.putObject("Descriptor").put("mediaType", image.getMediaType().isEmpty() ? USUAL_TYPE : image.getMediaType())
+    json.putObject("Descriptor").put("mediaType", image.getMediaType().isEmpty() ? DEFAULT_MEDIA_TYPE : image.getMediaType())
         .put("digest", image.getDigest()).put("size", image.getManifest().size());
     ArrayNode platforms = json.putArray("Platforms");
     // The registry may have more platforms than the node that answered.

@@ -44,7 +44,8 @@ record ContainerFilters(EngineCall call, Optional<Boolean> isTask, long limit) {
       return new ContainerFilters(translated, isTask, Long.MAX_VALUE);
     }
     // The limit counts only matching containers, and implies stopped ones.
-    return new ContainerFilters(translated.asking("limit", Optional.empty()).asking("all", Optional.of("1")), isTask, limit);
+    return new ContainerFilters(translated.withParameter("limit", Optional.empty()).withParameter("all", Optional.of("1")),
+        isTask, limit);
   }
 
   /** The table of all filters. */

@@ -74,10 +74,10 @@ final class EndpointFields {
       JsonPointer path = JsonPointer.compile(field.getKey());
       switch (field.getValue()) {
         case NAMES -> endpoint.at(path).forEach(alias -> names.add(alias.asText()));
-        case IPV4 -> take(endpoint, path).ifPresent(text -> addresses.add(checkAddress(text, "IPv4", subnets)));
-        case IPV6 -> take(endpoint, path).ifPresent(text -> addresses.add(checkAddress(text, "IPv6", subnets)));
-        case MAC -> take(endpoint, path).ifPresent(_ -> checkMacAddress(isCopied));
-        case STATUS -> take(endpoint, path);
+        case IPV4 -> removeField(endpoint, path).ifPresent(text -> addresses.add(checkAddress(text, "IPv4", subnets)));
+        case IPV6 -> removeField(endpoint, path).ifPresent(text -> addresses.add(checkAddress(text, "IPv6", subnets)));
+        case MAC -> removeField(endpoint, path).ifPresent(_ -> checkMacAddress(isCopied));
+        case STATUS -> removeField(endpoint, path);
         case PASSED_ON -> { }
       }
     }
@@ -95,7 +95,7 @@ final class EndpointFields {
   }
 
   /** Removes a field, and returns its text unless that is empty. */
-  private static Optional<String> take(ObjectNode endpoint, JsonPointer path) {
+  private static Optional<String> removeField(ObjectNode endpoint, JsonPointer path) {
     String text = endpoint.at(path).asText("");
     if (endpoint.at(path.head()) instanceof ObjectNode parent) {
       parent.remove(path.last().getMatchingProperty());
@@ -128,7 +128,7 @@ final class EndpointFields {
   }
 
   /** Changes the Engine's settings into those for clients: with addresses in their fields, and without our driver options. */
-  static void show(ObjectNode endpoint) {
+  static void translateForClient(ObjectNode endpoint) {
     String requested = endpoint.path(OPTIONS).path(EngineCopy.ADDRESS).asText("");
     Stream.concat(Stream.of(requested.split(",")), Stream.of(endpoint.path("IPAddress").asText("")))
         .filter(address -> !address.isEmpty())

@@ -10,6 +10,6 @@ import java.util.function.UnaryOperator;
  *
  * @param target path and query
  * @param length of the body; -1 when it is not known in advance
- * @param answer converts a successful response for the client; empty when it stays the same
+ * @param responseMapper converts a successful response for the client; empty when it stays the same
  */
-record EngineRequest(String target, InputStream body, long length, Optional<UnaryOperator<JsonNode>> answer) {}
+record EngineRequest(String target, InputStream body, long length, Optional<UnaryOperator<JsonNode>> responseMapper) {}

@@ -34,11 +34,11 @@ final class EngineRequests {
   /** Requests that contain references to networks. */
   private static final Pattern NETWORKED = Pattern.compile(CREATE + "|/networks/[^/]+/(dis)?connect");
   /** Other requests whose body may contain options that an older Engine does not know. */
-  private static final Pattern READ = Pattern.compile("/containers/[^/]+/update");
+  private static final Pattern BUFFERED = Pattern.compile("/containers/[^/]+/update");
   /** Requests whose response lists the networks of containers. */
   private static final Pattern CONTAINERS = Pattern.compile("/containers/([^/]+/)?json");
   private static final Pattern RENAME = Pattern.compile("/containers/([^/]+)/rename");
-  private static final int READ_MOST_BYTES = 4 << 20;
+  private static final int MAX_BODY_BYTES = 4 << 20;
   private static final JsonMapper JSON = new JsonMapper();
 
   private final LocalEngine engine;
@@ -58,8 +58,8 @@ final class EngineRequests {
     InputStream body = Content.Source.asInputStream(request);
     EngineCall call = EngineCall.of(request.getMethod(), request.getHttpURI().getPathQuery());
     boolean isNetworked = NETWORKED.matcher(call.path()).matches();
-    if (call.method().equals("POST") && (isNetworked || READ.matcher(call.path()).matches())) {
-      return prepare(call, isNetworked, body.readNBytes(READ_MOST_BYTES + 1));
+    if (call.method().equals("POST") && (isNetworked || BUFFERED.matcher(call.path()).matches())) {
+      return prepare(call, isNetworked, body.readNBytes(MAX_BODY_BYTES + 1));
     }
     EngineCall translated = engine.translate(call);
     long length = request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING) ? -1 : Math.max(0, request.getLength());
@@ -74,9 +74,10 @@ final class EngineRequests {
         return noContent;
       }));
     }
-    Optional<UnaryOperator<JsonNode>> older = OlderClient.answer(call, translated);
+    Optional<UnaryOperator<JsonNode>> older = OlderClient.responseTranslator(call, translated);
     return new EngineRequest(translated.address(), body, length, diskUsage(call, translated)
-        .map(usage -> (UnaryOperator<JsonNode>) answer -> older.orElse(UnaryOperator.identity()).apply(usage.apply(answer)))
+        .map(usage -> (UnaryOperator<JsonNode>) responseMapper -> older.orElse(UnaryOperator.identity())
+            .apply(usage.apply(responseMapper)))
         .or(() -> older));
   }
 
@@ -85,23 +86,24 @@ final class EngineRequests {
       return Optional.empty();
     }
     return Optional.of(usage -> {
-      ShownContainers.shown(usage.path("Containers"), networks::of);
+      ShownContainers.forClient(usage.path("Containers"), networks::of);
       return DiskUsage.lacksSums(call, translated) ? DiskUsage.withSums(usage, call) : usage;
     });
   }
 
   private EngineRequest containers(EngineCall call, InputStream body, long length) {
     if (!call.path().equals("/containers/json")) {
-      return new EngineRequest(call.address(), body, length, Optional.of(found -> ShownContainers.shown(found, networks::of)));
+      return new EngineRequest(call.address(), body, length,
+          Optional.of(found -> ShownContainers.forClient(found, networks::of)));
     }
     ContainerFilters filters = ContainerFilters.of(call, () -> copies.clusterIds().orElse(Map.of()));
     return new EngineRequest(filters.call().address(), body, length,
-        Optional.of(found -> ShownContainers.shown(filters.select(found), networks::of)));
+        Optional.of(found -> ShownContainers.forClient(filters.select(found), networks::of)));
   }
 
   private EngineRequest prepare(EngineCall bare, boolean isNetworked, byte[] body) throws IOException {
-    if (body.length > READ_MOST_BYTES) {
-      throw new Failure(413, "the body of the request is larger than " + READ_MOST_BYTES + " bytes");
+    if (body.length > MAX_BODY_BYTES) {
+      throw new Failure(413, "the body of the request is larger than " + MAX_BODY_BYTES + " bytes");
     }
     EngineCall call = bare.with(json(body));
     EngineCall translated = engine.translate(call);
@@ -118,8 +120,8 @@ final class EngineRequests {
     return request(prepared.target(), prepared.body(), Optional.empty());
   }
 
-  private static EngineRequest request(String target, byte[] body, Optional<UnaryOperator<JsonNode>> answer) {
-    return new EngineRequest(target, new ByteArrayInputStream(body), body.length, answer);
+  private static EngineRequest request(String target, byte[] body, Optional<UnaryOperator<JsonNode>> responseMapper) {
+    return new EngineRequest(target, new ByteArrayInputStream(body), body.length, responseMapper);
   }
 
   /** Returns a missing node for malformed JSON: the Engine reports the error. */

@@ -31,7 +31,7 @@ final class NetworkedContainers {
 
   /** Network modes that Engines define themselves. */
   private static final Set<String> MODES = Set.of("", "default", "bridge", "host", "none");
-  private static final String OF_OTHER = "container:";
+  private static final String CONTAINER_MODE_PREFIX = "container:";
 
   private static final Pattern CONNECT = Pattern.compile("(.*/networks/)([^/?]+)(/(dis)?connect.*)");
   private static final Pattern NAME = Pattern.compile("[?&]name=([^&]+)");
@@ -39,7 +39,7 @@ final class NetworkedContainers {
 
   private final LocalEngine engine;
   private final Function<String, Optional<String>> cluster;
-  private final PodmanNetworks entered;
+  private final PodmanNetworks podmanNetworks;
 
   /**
    * @param cluster copies a network to the Engine, by id or name, and returns its name; empty when the cluster does not have it
@@ -48,15 +48,15 @@ final class NetworkedContainers {
     this(engine, cluster, new PodmanNetworks(engine, (network, names, addresses, request) -> false));
   }
 
-  /** @param entered used instead of network copies with Podman */
-  NetworkedContainers(LocalEngine engine, Function<String, Optional<String>> cluster, PodmanNetworks entered) {
+  /** @param podmanNetworks used instead of network copies with Podman */
+  NetworkedContainers(LocalEngine engine, Function<String, Optional<String>> cluster, PodmanNetworks podmanNetworks) {
     this.engine = engine;
     this.cluster = cluster;
-    this.entered = entered;
+    this.podmanNetworks = podmanNetworks;
   }
 
   private static boolean isNetwork(String reference) {
-    return !MODES.contains(reference) && !reference.startsWith(OF_OTHER);
+    return !MODES.contains(reference) && !reference.startsWith(CONTAINER_MODE_PREFIX);
   }
 
   /** Returns the network modes and networks that a request for a new container names. */
@@ -114,9 +114,9 @@ final class NetworkedContainers {
       }
       Set<String> references = connect.matches() ? Set.of(URLDecoder.decode(connect.group(2), StandardCharsets.UTF_8))
           : references(request);
-      if (references.stream().anyMatch(NetworkedContainers::isNetwork) && entered.isPodman()) {
-        return connect.matches() ? entered.connect(target, body, references.iterator().next())
-            : entered.create(target, body, request, references.stream().filter(NetworkedContainers::isNetwork).toList());
+      if (references.stream().anyMatch(NetworkedContainers::isNetwork) && podmanNetworks.isPodman()) {
+        return connect.matches() ? podmanNetworks.connect(target, body, references.iterator().next())
+            : podmanNetworks.create(target, body, request, references.stream().filter(NetworkedContainers::isNetwork).toList());
       }
       if (!connect.matches()) {
         return create(request, nameIn(target))

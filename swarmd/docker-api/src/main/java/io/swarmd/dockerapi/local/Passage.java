@@ -54,7 +54,7 @@ public final class Passage extends Handler.Abstract {
       return false;
     }
     new Relay(connected.get(), engine::remember, "the Engine of this node")
-        .carry(request, () -> requests.prepare(request), response, callback);
+        .forward(request, () -> requests.prepare(request), response, callback);
     return true;
   }
 }

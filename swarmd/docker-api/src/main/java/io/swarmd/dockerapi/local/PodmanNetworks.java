@@ -14,27 +14,27 @@ import java.util.List;
  */
 final class PodmanNetworks {
 
-  private static final int NOT_POSSIBLE = 501;
+  private static final int NOT_IMPLEMENTED = 501;
   private static final JsonMapper JSON = new JsonMapper();
 
   private final LocalEngine engine;
-  private final Entry entry;
+  private final NamespacePreparer preparer;
 
   /** Prepares a namespace; see {@link io.swarmd.dockerapi.swarm.NodeLife#enter}. */
-  interface Entry {
+  interface NamespacePreparer {
     boolean enter(String network, List<String> names, List<String> addresses, ObjectNode request);
   }
 
-  PodmanNetworks(LocalEngine engine, Entry entry) {
+  PodmanNetworks(LocalEngine engine, NamespacePreparer preparer) {
     this.engine = engine;
-    this.entry = entry;
+    this.preparer = preparer;
   }
 
   boolean isPodman() {
     return engine.isPodman();
   }
 
-  private boolean isPodmans(String network) {
+  private boolean isPodmanNetwork(String network) {
     return engine.show("/networks/" + URLEncoder.encode(network, StandardCharsets.UTF_8)).isPresent();
   }
 
@@ -44,30 +44,31 @@ final class PodmanNetworks {
    */
   NetworkedContainers.Prepared create(String target, byte[] body, ObjectNode request, List<String> references)
       throws JsonProcessingException {
-    List<String> others = references.stream().filter(reference -> !isPodmans(reference)).toList();
+    List<String> others = references.stream().filter(reference -> !isPodmanNetwork(reference)).toList();
     if (others.isEmpty()) {
       return new NetworkedContainers.Prepared(target, body);
     }
     String network = others.getFirst();
     boolean hasPorts = !request.path("HostConfig").path("PortBindings").isEmpty();
     if (references.size() > 1 || hasPorts) {
-      throw new Failure(NOT_POSSIBLE, "Podman cannot have a container in network " + network + " of the swarm and "
+      throw new Failure(NOT_IMPLEMENTED, "Podman cannot have a container in network " + network + " of the swarm and "
           + (hasPorts ? "publish its ports: leave out --publish" : "in another one: name one network") + ", or create a service");
     }
     ObjectNode endpoint = request.path("NetworkingConfig").path("EndpointsConfig").path(network) instanceof ObjectNode given
         ? given.deepCopy() : JSON.createObjectNode();
     EndpointFields.Attachment wanted = EndpointFields.translate(endpoint, NetworkedContainers.nameIn(target), List.of());
-    return entry.enter(network, wanted.names(), wanted.addresses(), request)
+    return preparer.enter(network, wanted.names(), wanted.addresses(), request)
         ? new NetworkedContainers.Prepared(target, JSON.writeValueAsBytes(request))
         : new NetworkedContainers.Prepared(target, body); // Podman reports the unknown network
   }
 
   /** @throws Failure for a network that is not Podman's own */
   NetworkedContainers.Prepared connect(String target, byte[] body, String network) {
-    if (isPodmans(network)) {
+    if (isPodmanNetwork(network)) {
       return new NetworkedContainers.Prepared(target, body);
     }
-    throw new Failure(NOT_POSSIBLE, "Podman cannot connect a container to network " + network + ", or disconnect it, once it is "
+    throw new Failure(NOT_IMPLEMENTED, "Podman cannot connect a container to network " + network
+        + ", or disconnect it, once it is "
         + "created: give --network to docker run");
   }
 }

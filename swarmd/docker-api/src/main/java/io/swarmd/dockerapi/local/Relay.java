@@ -40,7 +40,7 @@ import org.eclipse.jetty.util.Callback;
 record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String engine) {
 
   /** Hop-by-hop headers, which are not forwarded. */
-  private static final Set<HttpHeader> OF_CONNECTION = EnumSet.of(HttpHeader.CONNECTION, HttpHeader.KEEP_ALIVE,
+  private static final Set<HttpHeader> HOP_BY_HOP_HEADERS = EnumSet.of(HttpHeader.CONNECTION, HttpHeader.KEEP_ALIVE,
       HttpHeader.PROXY_CONNECTION, HttpHeader.TRANSFER_ENCODING, HttpHeader.TE, HttpHeader.TRAILER, HttpHeader.EXPECT,
       HttpHeader.UPGRADE);
   private static final Executor THREADS = Thread::startVirtualThread;
@@ -54,12 +54,12 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
   }
 
   /** Always responds to the client and closes the Engine connection. */
-  void carry(Request request, Preparation preparation, Response response, Callback callback) throws IOException {
+  void forward(Request request, Preparation preparation, Response response, Callback callback) throws IOException {
     GoneClient client = new GoneClient(request, Limits.USUAL.stalled());
     client.stay();
     Target target = Target.of(request);
     try {
-      pass(request, preparation.prepare(), response, callback, client);
+      relay(request, preparation.prepare(), response, callback, client);
     } catch (Failure refused) {
       exchange.close();
       new Answer(response, target.version()).fail(refused);
@@ -76,14 +76,14 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
     }
   }
 
-  private void pass(Request request, EngineRequest asked, Response response, Callback callback, GoneClient client)
+  private void relay(Request request, EngineRequest engineRequest, Response response, Callback callback, GoneClient client)
       throws IOException {
     // A user's token must not reach an Engine, nor the node of a task.
     HttpFields given = RequestUser.of(request).getWay() != User.Way.TOKEN ? request.getHeaders()
         : HttpFields.build(request.getHeaders()).remove(HttpHeader.AUTHORIZATION);
-    exchange.ask(request.getMethod(), asked.target(), headers(given, asked.length()));
-    CompletableFuture<Void> sent = asked.length() == 0 ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.runAsync(() -> send(exchange, asked), THREADS);
+    exchange.ask(request.getMethod(), engineRequest.target(), headers(given, engineRequest.length()));
+    CompletableFuture<Void> sent = engineRequest.length() == 0 ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.runAsync(() -> send(exchange, engineRequest), THREADS);
     if (!request.getHeaders().contains(HttpHeader.UPGRADE)) {
       // The Engine may take hours to respond. Watching the client's connection makes it unusable for another request.
       sent.thenRun(() -> client.onGone(exchange::close));
@@ -91,7 +91,7 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
     response.setStatus(exchange.status());
     onHeaders.accept(exchange.headers());
     for (HttpField field : exchange.headers()) {
-      if (!OF_CONNECTION.contains(field.getHeader())) {
+      if (!HOP_BY_HOP_HEADERS.contains(field.getHeader())) {
         response.getHeaders().put(field);
       }
     }
@@ -111,11 +111,11 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
       return;
     }
     response.getHeaders().put(HttpHeader.CONNECTION, "close");
-    if (asked.answer().isPresent() && exchange.status() == HttpStatus.NO_CONTENT_204) {
-      var _ = asked.answer().get().apply(JSON.missingNode());
+    if (engineRequest.responseMapper().isPresent() && exchange.status() == HttpStatus.NO_CONTENT_204) {
+      var _ = engineRequest.responseMapper().get().apply(JSON.missingNode());
       copy(exchange, response);
-    } else if (asked.answer().isPresent() && HttpStatus.isSuccess(exchange.status())) {
-      byte[] answer = JSON.writeValueAsBytes(asked.answer().get().apply(JSON.readTree(exchange.body())));
+    } else if (engineRequest.responseMapper().isPresent() && HttpStatus.isSuccess(exchange.status())) {
+      byte[] answer = JSON.writeValueAsBytes(engineRequest.responseMapper().get().apply(JSON.readTree(exchange.body())));
       response.getHeaders().put(HttpHeader.CONTENT_LENGTH, answer.length);
       write(response, true, ByteBuffer.wrap(answer));
     } else {
@@ -139,22 +139,22 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
   }
 
   private static HttpFields headers(HttpFields headers, long length) {
-    HttpFields.Mutable asked = HttpFields.build();
-    headers.stream().filter(field -> !OF_CONNECTION.contains(field.getHeader())).forEach(asked::add);
+    HttpFields.Mutable engineRequest = HttpFields.build();
+    headers.stream().filter(field -> !HOP_BY_HOP_HEADERS.contains(field.getHeader())).forEach(engineRequest::add);
     if (length < 0) {
-      asked.put(HttpHeader.TRANSFER_ENCODING, "chunked");
+      engineRequest.put(HttpHeader.TRANSFER_ENCODING, "chunked");
     } else if (length > 0) {
-      asked.put(HttpHeader.CONTENT_LENGTH, length);
+      engineRequest.put(HttpHeader.CONTENT_LENGTH, length);
     }
     return headers.contains(HttpHeader.UPGRADE)
-        ? asked.put(HttpHeader.CONNECTION, "Upgrade").put(HttpHeader.UPGRADE, headers.get(HttpHeader.UPGRADE))
-        : asked.put(HttpHeader.CONNECTION, "close");
+        ? engineRequest.put(HttpHeader.CONNECTION, "Upgrade").put(HttpHeader.UPGRADE, headers.get(HttpHeader.UPGRADE))
+        : engineRequest.put(HttpHeader.CONNECTION, "close");
   }
 
   /** When either side fails, the request's body ends, and the Engine still sends its response. */
-  private static void send(EngineExchange exchange, EngineRequest asked) {
+  private static void send(EngineExchange exchange, EngineRequest engineRequest) {
     try {
-      exchange.send(asked.body(), asked.length() < 0);
+      exchange.send(engineRequest.body(), engineRequest.length() < 0);
     } catch (IOException broken) {
       exchange.endOutput();
     }
@@ -173,7 +173,7 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
    */
   private static final class Tunnel extends AbstractConnection implements Connection.UpgradeTo {
 
-    private static final int PART_BYTES = 32 << 10;
+    private static final int CHUNK_BYTES = 32 << 10;
 
     private final EngineExchange engine;
     /** Bytes that the client sent before the tunnel was ready. */
@@ -205,7 +205,7 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
     private void toEngine() {
       try {
         engine.write(early);
-        ByteBuffer part = BufferUtil.allocate(PART_BYTES);
+        ByteBuffer part = BufferUtil.allocate(CHUNK_BYTES);
         for (int length = getEndPoint().fill(part); length >= 0; length = getEndPoint().fill(part)) {
           if (length == 0) {
             awaitClient();

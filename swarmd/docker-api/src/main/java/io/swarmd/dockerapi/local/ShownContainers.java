@@ -25,14 +25,14 @@ final class ShownContainers {
    *
    * @param clusterIds returns the cluster's ids of copied networks; called only for networks whose id no container contains
    */
-  static JsonNode shown(JsonNode containers, Function<Set<String>, Map<String, String>> clusterIds) {
+  static JsonNode forClient(JsonNode containers, Function<Set<String>, Map<String, String>> clusterIds) {
     hideSecrets(containers.path("Config"));
     List<JsonNode> places = new ArrayList<>();
     (containers.isArray() ? containers : List.of(containers))
         .forEach(container -> container.path("NetworkSettings").path("Networks").forEach(places::add));
     Set<String> unnamed = places.stream().filter(place -> !place.path(OPTIONS).has(EngineCopy.NETWORK))
         .map(place -> place.path(ID).asText()).filter(id -> !id.isEmpty()).collect(Collectors.toSet());
-    show(places, unnamed.isEmpty() ? Map.of() : clusterIds.apply(unnamed));
+    translateNetworks(places, unnamed.isEmpty() ? Map.of() : clusterIds.apply(unnamed));
     return containers;
   }
 
@@ -49,14 +49,14 @@ final class ShownContainers {
     }
   }
 
-  private static void show(List<JsonNode> places, Map<String, String> clusterIds) {
+  private static void translateNetworks(List<JsonNode> places, Map<String, String> clusterIds) {
     for (JsonNode place : places) {
       String id = place.path(OPTIONS).path(EngineCopy.NETWORK).asText(clusterIds.getOrDefault(place.path(ID).asText(), ""));
       if (!id.isEmpty() && place instanceof ObjectNode shown) {
         shown.put(ID, id);
-        EndpointFields.show(shown);
+        EndpointFields.translateForClient(shown);
       } else if (EndpointFields.isTranslated(place) && place instanceof ObjectNode shown) {
-        EndpointFields.show(shown);
+        EndpointFields.translateForClient(shown);
       }
     }
   }

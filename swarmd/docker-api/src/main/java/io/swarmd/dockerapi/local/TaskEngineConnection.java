@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
 final class TaskEngineConnection implements EngineConnection {
 
   private final BlockingClientCall<ToTask, FromTask> call;
-  private ByteBuffer arrived = ByteBuffer.allocate(0);
+  private ByteBuffer received = ByteBuffer.allocate(0);
   private ApiVersion version = ApiVersion.OLDEST;
 
   private TaskEngineConnection(BlockingClientCall<ToTask, FromTask> call) {
@@ -45,8 +45,8 @@ final class TaskEngineConnection implements EngineConnection {
       }
       line.version = ApiVersion.parse(opened.getOpened().getEngineApi());
       return line;
-    } catch (StatusException refused) {
-      throw failure(refused.getStatus());
+    } catch (StatusException rpcStatus) {
+      throw failure(rpcStatus.getStatus());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new Failure(503, "swarmd is stopping");
@@ -54,8 +54,8 @@ final class TaskEngineConnection implements EngineConnection {
   }
 
   /** Keeps the node's own error text: it says what to do, and no client matches on it. */
-  static Failure failure(Status refused) {
-    int status = switch (refused.getCode()) {
+  static Failure failure(Status rpcStatus) {
+    int status = switch (rpcStatus.getCode()) {
       case PERMISSION_DENIED -> 403;
       case NOT_FOUND -> 404;
       case INVALID_ARGUMENT -> 400;
@@ -63,7 +63,7 @@ final class TaskEngineConnection implements EngineConnection {
       case UNIMPLEMENTED -> 501;
       default -> 503;
     };
-    return new Failure(status, refused.getDescription() == null ? refused.getCode().toString() : refused.getDescription());
+    return new Failure(status, rpcStatus.getDescription() == null ? rpcStatus.getCode().toString() : rpcStatus.getDescription());
   }
 
   /** Returns the API version of that Engine. */
@@ -108,12 +108,12 @@ final class TaskEngineConnection implements EngineConnection {
   @Override
   public int read(ByteBuffer into) throws IOException {
     try {
-      while (!arrived.hasRemaining()) {
+      while (!received.hasRemaining()) {
         FromTask next = call.read();
         if (next == null) {
           return -1;
         }
-        arrived = next.getOutput().asReadOnlyByteBuffer();
+        received = next.getOutput().asReadOnlyByteBuffer();
       }
     } catch (StatusException broken) {
       throw new IOException(failure(broken.getStatus()).getMessage(), broken);
@@ -121,9 +121,9 @@ final class TaskEngineConnection implements EngineConnection {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
     }
-    int length = Math.min(arrived.remaining(), into.remaining());
-    into.put(arrived.slice(arrived.position(), length));
-    arrived.position(arrived.position() + length);
+    int length = Math.min(received.remaining(), into.remaining());
+    into.put(received.slice(received.position(), length));
+    received.position(received.position() + length);
     return length;
   }
 

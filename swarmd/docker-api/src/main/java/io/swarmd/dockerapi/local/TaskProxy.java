@@ -59,18 +59,18 @@ public final class TaskProxy extends Handler.Abstract {
   @Override
   public boolean handle(Request request, Response response, Callback callback) throws IOException {
     Target target = Target.of(request);
-    Optional<TaskRequest> asked = TaskRequest.of(target.path());
+    Optional<TaskRequest> taskRequest = TaskRequest.of(target.path());
     try {
-      Optional<FindTaskResponse> task = asked.isPresent() ? find(asked.get()) : Optional.empty();
+      Optional<FindTaskResponse> task = taskRequest.isPresent() ? find(taskRequest.get()) : Optional.empty();
       if (task.isEmpty()) {
         return false;
       }
-      refuseToHide(request, asked.get(), task.get());
-      TaskRequest.Body body = asked.get().body(request, engine.isHidden());
+      rejectInspectByTaskId(request, taskRequest.get(), task.get());
+      TaskRequest.Body body = taskRequest.get().body(request, engine.isHidden());
       String taskId = task.get().getTaskId();
       TaskEngineConnection line = TaskEngineConnection.open(managers, taskId, Client.of(request), body.purpose());
-      new Relay(new EngineExchange(line), headers -> { }, "the Engine of the task").carry(request,
-          () -> asked.get().prepare(request, body, taskId, line.version()), response, callback);
+      new Relay(new EngineExchange(line), headers -> { }, "the Engine of the task").forward(request,
+          () -> taskRequest.get().prepare(request, body, taskId, line.version()), response, callback);
     } catch (Privileged asksTooMuch) {
       throw new Failure(403, "members of teams may not run a command with --privileged");
     } catch (Failure refused) {
@@ -80,16 +80,16 @@ public final class TaskProxy extends Handler.Abstract {
     return true;
   }
 
-  private Optional<FindTaskResponse> find(TaskRequest asked) {
-    if (asked.isAboutCommand()) {
-      return Optional.of(FindTaskResponse.newBuilder().setTaskId(asked.reference()).build());
+  private Optional<FindTaskResponse> find(TaskRequest taskRequest) {
+    if (taskRequest.isAboutCommand()) {
+      return Optional.of(FindTaskResponse.newBuilder().setTaskId(taskRequest.reference()).build());
     }
-    return engine.show("/containers/" + URLEncoder.encode(asked.reference(), StandardCharsets.UTF_8) + "/json").isPresent()
-        ? Optional.empty() : ofCluster(asked.reference());
+    return engine.show("/containers/" + URLEncoder.encode(taskRequest.reference(), StandardCharsets.UTF_8) + "/json").isPresent()
+        ? Optional.empty() : findInCluster(taskRequest.reference());
   }
 
   /** Empty also when this node has no managers: then only its own containers exist. */
-  private Optional<FindTaskResponse> ofCluster(String reference) {
+  private Optional<FindTaskResponse> findInCluster(String reference) {
     try {
       return Optional.of(managers.connections().findTask(FindTaskRequest.newBuilder().setReference(reference).build()));
     } catch (StatusException refused) {
@@ -107,10 +107,11 @@ public final class TaskProxy extends Handler.Abstract {
    * {@code docker inspect} looks for a container first, and must not find one under a task's id, or it would never look for the
    * task. Other commands cannot be distinguished from it, so their users get the container's name instead.
    */
-  private static void refuseToHide(Request request, TaskRequest asked, FindTaskResponse task) {
-    boolean inspects = request.getMethod().equals("GET") && asked.action().equals("/json") && !asked.isAboutCommand();
-    if (inspects && asked.reference().equals(task.getTaskId())) {
-      throw Failure.notFound("No such container: " + asked.reference() + " (this is a task: its container is " + task.getName()
+  private static void rejectInspectByTaskId(Request request, TaskRequest taskRequest, FindTaskResponse task) {
+    boolean inspects = request.getMethod().equals("GET") && taskRequest.action().equals("/json") && !taskRequest.isAboutCommand();
+    if (inspects && taskRequest.reference().equals(task.getTaskId())) {
+      throw Failure.notFound("No such container: " + taskRequest.reference() + " (this is a task: its container is "
+          + task.getName()
           + ")");
     }
   }
@@ -128,13 +129,14 @@ public final class TaskProxy extends Handler.Abstract {
     private static final Pattern CONTAINER = Pattern.compile("/containers/([^/]+)(/.*)?");
     private static final Pattern COMMAND = Pattern.compile("/exec/([0-9a-f]+)\\.([0-9a-z]+)(/.*)");
     /** Path segments after {@code /containers} that are not container names. */
-    private static final Set<String> COLLECTIVE = Set.of("json", "create", "prune");
+    private static final Set<String> COLLECTION_PATHS = Set.of("json", "create", "prune");
     /** Names of requests in the managers' log; read-only requests are not logged. */
     private static final Map<String, String> PURPOSES = Map.of("GET /archive", "docker cp", "PUT /archive", "docker cp",
         "POST /attach", "docker attach", "GET /export", "docker export");
-    private static final List<String> PLAIN_COMMAND = List.of("AttachStdin", "AttachStdout", "AttachStderr", "ConsoleSize",
+    private static final List<String> UNPRIVILEGED_EXEC_FIELDS = List.of("AttachStdin", "AttachStdout", "AttachStderr",
+        "ConsoleSize",
         "DetachKeys", "Tty", "Env", "Cmd", "User", "WorkingDir");
-    private static final int BODY_MOST_BYTES = 4 << 20;
+    private static final int MAX_BODY_BYTES = 4 << 20;
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Empty for other requests. */
@@ -144,7 +146,7 @@ public final class TaskProxy extends Handler.Abstract {
         return Optional.of(new TaskRequest(command.group(2), command.group(3), command.group(1)));
       }
       Matcher container = CONTAINER.matcher(path);
-      return container.matches() && !COLLECTIVE.contains(container.group(1))
+      return container.matches() && !COLLECTION_PATHS.contains(container.group(1))
           ? decoded(container.group(1)).map(name ->
               new TaskRequest(name, container.group(2) == null ? "" : container.group(2), "")) : Optional.empty();
     }
@@ -163,7 +165,7 @@ public final class TaskProxy extends Handler.Abstract {
     }
 
     /** Whether the request creates an {@code exec}. */
-    private boolean begins(String method) {
+    private boolean createsExec(String method) {
       return method.equals("POST") && action.equals("/exec") && !isAboutCommand();
     }
 
@@ -175,34 +177,34 @@ public final class TaskProxy extends Handler.Abstract {
     record Body(InputStream stream, long length, String purpose) {}
 
     /** Reads the body only when it creates an {@code exec}, since the log contains its command. */
-    Body body(Request request, boolean isOfMember) throws IOException {
+    Body body(Request request, boolean isTeamMember) throws IOException {
       InputStream stream = Content.Source.asInputStream(request);
-      if (!begins(request.getMethod())) {
+      if (!createsExec(request.getMethod())) {
         return new Body(stream, request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING) ? -1
             : Math.max(0, request.getLength()), isAboutCommand() ? ""
                 : PURPOSES.getOrDefault(request.getMethod() + " " + action, ""));
       }
-      byte[] body = stream.readNBytes(BODY_MOST_BYTES + 1);
-      if (body.length > BODY_MOST_BYTES) {
-        throw new Failure(413, "the body of the request is larger than " + BODY_MOST_BYTES + " bytes");
+      byte[] body = stream.readNBytes(MAX_BODY_BYTES + 1);
+      if (body.length > MAX_BODY_BYTES) {
+        throw new Failure(413, "the body of the request is larger than " + MAX_BODY_BYTES + " bytes");
       }
-      byte[] sent = isOfMember ? withoutPrivileges(body) : body;
+      byte[] sent = isTeamMember ? withoutPrivileges(body) : body;
       return new Body(new ByteArrayInputStream(sent), sent.length, "docker exec " + program(sent));
     }
 
     /** Rebuilds the body from known fields, so that the Engine cannot interpret it differently from this check. */
     private static byte[] withoutPrivileges(byte[] body) throws IOException {
-      JsonNode asked;
+      JsonNode taskRequest;
       try {
-        asked = JSON.readTree(body);
+        taskRequest = JSON.readTree(body);
       } catch (IOException malformed) {
         throw Failure.invalid("invalid JSON in the body of the request");
       }
-      if (Member.find(asked, "Privileged").filter(JsonNode::asBoolean).isPresent()) {
+      if (Member.find(taskRequest, "Privileged").filter(JsonNode::asBoolean).isPresent()) {
         throw new Privileged();
       }
       ObjectNode plain = JSON.createObjectNode();
-      PLAIN_COMMAND.forEach(name -> Member.find(asked, name).ifPresent(value -> plain.set(name, value)));
+      UNPRIVILEGED_EXEC_FIELDS.forEach(name -> Member.find(taskRequest, name).ifPresent(value -> plain.set(name, value)));
       return JSON.writeValueAsBytes(plain);
     }
 
@@ -216,13 +218,14 @@ public final class TaskProxy extends Handler.Abstract {
 
     /** @throws Failure when the Engine is too old for the request */
     EngineRequest prepare(Request request, Body body, String taskId, ApiVersion engine) {
-      EngineCall asked = EngineCall.of(request.getMethod(), request.getHttpURI().getPathQuery());
+      EngineCall taskRequest = EngineCall.of(request.getMethod(), request.getHttpURI().getPathQuery());
       EngineCall call = isAboutCommand()
-          ? new EngineCall(asked.method(), asked.version(), "/exec/" + command + action, asked.query(), asked.body()) : asked;
-      Optional<UnaryOperator<JsonNode>> answer = begins(request.getMethod())
+          ? new EngineCall(taskRequest.method(), taskRequest.version(), "/exec/" + command + action, taskRequest.query(),
+              taskRequest.body()) : taskRequest;
+      Optional<UnaryOperator<JsonNode>> answer = createsExec(request.getMethod())
           ? Optional.of(begun -> begun instanceof ObjectNode named
               ? named.put("Id", named.path("Id").asText() + "." + taskId) : begun)
-          : Optional.of((UnaryOperator<JsonNode>) container -> ShownContainers.shown(container, networks -> Map.of()))
+          : Optional.of((UnaryOperator<JsonNode>) container -> ShownContainers.forClient(container, networks -> Map.of()))
               .filter(shown -> action.equals("/json") && !isAboutCommand());
       return new EngineRequest(AcceptedVersions.of(Optional.empty(), engine).translate(call).address(), body.stream(),
           body.length(),

@@ -49,26 +49,26 @@ final class ViewerFields {
   }
 
   /** @param path of the request, without the version */
-  static JsonNode of(String path, JsonNode answer) {
+  static JsonNode of(String path, JsonNode response) {
     if (path.matches("/version|/containers/[0-9a-f]+/stats")) {
-      return answer;
+      return response;
     }
     switch (path.replaceFirst("/([a-z]*).*", "$1")) {
-      case "containers" -> each(answer, ViewerFields::container);
-      case "images" -> each(answer, ViewerFields::image);
-      case "networks" -> each(answer, ViewerFields::network);
+      case "containers" -> each(response, ViewerFields::container);
+      case "images" -> each(response, ViewerFields::image);
+      case "networks" -> each(response, ViewerFields::network);
       case "volumes" -> {
-        keep(answer, path.equals("/volumes") ? List.of("Volumes", "Warnings") : VOLUME);
-        answer.path("Volumes").forEach(volume -> keep(volume, VOLUME));
+        keep(response, path.equals("/volumes") ? List.of("Volumes", "Warnings") : VOLUME);
+        response.path("Volumes").forEach(volume -> keep(volume, VOLUME));
       }
-      case "info" -> keep(answer, INFO);
-      default -> each(answer, other -> keep(other, List.of()));
+      case "info" -> keep(response, INFO);
+      default -> each(response, other -> keep(other, List.of()));
     }
-    return answer;
+    return response;
   }
 
-  private static void each(JsonNode oneOrMany, Consumer<JsonNode> cut) {
-    (oneOrMany.isArray() ? oneOrMany : List.of(oneOrMany)).forEach(cut);
+  private static void each(JsonNode oneOrMany, Consumer<JsonNode> redactor) {
+    (oneOrMany.isArray() ? oneOrMany : List.of(oneOrMany)).forEach(redactor);
   }
 
   private static void container(JsonNode container) {

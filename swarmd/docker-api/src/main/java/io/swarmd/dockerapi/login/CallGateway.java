@@ -47,9 +47,9 @@ import org.eclipse.jetty.util.Callback;
 public final class CallGateway {
 
   private static final Pattern METHOD = Pattern.compile(CallFrame.PATH + "([\\w.]{1,100}/\\w{1,100})");
-  private static final int MOST_BYTES = 4 << 20;
+  private static final int MAX_MESSAGE_BYTES = 4 << 20;
   /** A client disconnect is not detected during a unary call. Some calls copy images. */
-  private static final long UNARY_MINUTES = 10;
+  private static final long UNARY_TIMEOUT_MINUTES = 10;
 
   private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
     @Override
@@ -67,11 +67,11 @@ public final class CallGateway {
     }
   };
 
-  private final Managers own;
+  private final Managers managers;
 
-  /** @param own managers whose calls carry no user */
-  public CallGateway(Managers own) {
-    this.own = own;
+  /** @param managers managers whose calls carry no user */
+  public CallGateway(Managers managers) {
+    this.managers = managers;
   }
 
   /** Returns false for other requests. The request's user must be set. */
@@ -109,19 +109,19 @@ public final class CallGateway {
     if (user.getWay() == User.Way.VIEWER_LISTENER || user.getWay() == User.Way.TEAM_TASK) {
       throw new Failure(403, "this socket is for programs: swarmctl cannot use it");
     }
-    return own.as(user).channel().get();
+    return managers.as(user).channel().get();
   }
 
   /** The response is one frame: the message or an error status. */
   private static ByteBuffer unary(Request request, Channel manager, MethodDescriptor<byte[], byte[]> method) throws IOException {
     try {
       InputStream body = Content.Source.asInputStream(request);
-      byte[] message = CallFrame.read(body, MOST_BYTES).content();
+      byte[] message = CallFrame.read(body, MAX_MESSAGE_BYTES).content();
       if (body.read() >= 0) {
         throw Status.INTERNAL.withDescription("a unary call has one frame").asRuntimeException();
       }
       return ByteBuffer.wrap(new CallFrame(Kind.MESSAGE, ClientCalls.blockingUnaryCall(manager, method,
-          CallOptions.DEFAULT.withDeadlineAfter(UNARY_MINUTES, TimeUnit.MINUTES), message)).encode());
+          CallOptions.DEFAULT.withDeadlineAfter(UNARY_TIMEOUT_MINUTES, TimeUnit.MINUTES), message)).encode());
     } catch (StatusRuntimeException refused) {
       return ByteBuffer.wrap(CallFrame.of(refused.getStatus()).encode());
     } catch (EOFException cut) {
@@ -132,11 +132,11 @@ public final class CallGateway {
   /** The upgraded connection of one call. Each direction has a thread, which waits while its receiver is slow. */
   private static final class Streams extends AbstractConnection implements Connection.UpgradeTo {
 
-    private static final int PART_BYTES = 32 << 10;
+    private static final int CHUNK_BYTES = 32 << 10;
 
     private final Channel manager;
     private final MethodDescriptor<byte[], byte[]> method;
-    private ByteBuffer received = BufferUtil.allocate(PART_BYTES);
+    private ByteBuffer received = BufferUtil.allocate(CHUNK_BYTES);
     private volatile BlockingClientCall<byte[], byte[]> call;
 
     Streams(EndPoint client, Executor executor, Channel manager, MethodDescriptor<byte[], byte[]> method) {
@@ -147,7 +147,7 @@ public final class CallGateway {
 
     @Override
     public void onUpgradeTo(ByteBuffer early) {
-      received = BufferUtil.allocate(Math.max(PART_BYTES, early.remaining()));
+      received = BufferUtil.allocate(Math.max(CHUNK_BYTES, early.remaining()));
       BufferUtil.append(received, early);
     }
 
@@ -162,8 +162,8 @@ public final class CallGateway {
     /** Keeps reading after the last message to detect a client disconnect. */
     private void toManager() {
       try (InputStream client = new FromClient()) {
-        CallFrame frame = CallFrame.read(client, MOST_BYTES);
-        for (; frame.kind() == Kind.MESSAGE; frame = CallFrame.read(client, MOST_BYTES)) {
+        CallFrame frame = CallFrame.read(client, MAX_MESSAGE_BYTES);
+        for (; frame.kind() == Kind.MESSAGE; frame = CallFrame.read(client, MAX_MESSAGE_BYTES)) {
           call.write(frame.content());
         }
         call.halfClose();
@@ -233,11 +233,11 @@ public final class CallGateway {
       }
 
       @Override
-      public int read(byte[] into, int offset, int most) throws IOException {
-        if (most > 0 && !hasMore()) {
+      public int read(byte[] into, int offset, int maxLength) throws IOException {
+        if (maxLength > 0 && !hasMore()) {
           return -1;
         }
-        int length = Math.min(most, received.remaining());
+        int length = Math.min(maxLength, received.remaining());
         received.get(into, offset, length);
         return length;
       }

@@ -44,16 +44,16 @@ public final class Logins extends Handler.Abstract {
 
   private static final String PATH = "/swarmd/login";
   private static final String CALL = "swarmctl login";
-  private static final int MOST_BYTES = 100 << 10;
+  private static final int MAX_BODY_BYTES = 100 << 10;
   private static final long TIMEOUT_SECONDS = 25;
 
-  private final Managers own;
+  private final Managers managers;
   private final AuditReporter audit;
   private final FrontHandler routes;
 
-  /** @param own managers whose calls carry no user */
-  public Logins(Managers own, AuditReporter audit) {
-    this.own = own;
+  /** @param managers managers whose calls carry no user */
+  public Logins(Managers managers, AuditReporter audit) {
+    this.managers = managers;
     this.audit = audit;
     this.routes = new FrontHandler(new Routes().get(PATH, call -> provider()).post(PATH, this::issue), Map.of(), Limits.USUAL);
   }
@@ -63,41 +63,41 @@ public final class Logins extends Handler.Abstract {
     if (!Target.of(request).path().equals(PATH)) {
       return false;
     }
-    if (request.getLength() > MOST_BYTES || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)) {
-      return routes.refuse(request, new Failure(413, "a login needs a Content-Length of at most " + MOST_BYTES), response,
+    if (request.getLength() > MAX_BODY_BYTES || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)) {
+      return routes.reject(request, new Failure(413, "a login needs a Content-Length of at most " + MAX_BODY_BYTES), response,
           callback);
     }
     return routes.handle(request, response, callback);
   }
 
   private LoginGrpc.LoginBlockingStub manager() {
-    return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return LoginGrpc.newBlockingStub(managers.channel().get()).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /** For calls in which the leader may query the provider. */
-  private LoginGrpc.LoginBlockingStub patientManager() {
+  private LoginGrpc.LoginBlockingStub managerWithLongTimeout() {
     return manager().withDeadlineAfter(OutboundClient.LEADER_TIMEOUT);
   }
 
   private Reply provider() {
     try {
-      return json(patientManager().getLoginProvider(GetLoginProviderRequest.getDefaultInstance()));
-    } catch (StatusRuntimeException refused) {
-      throw failure(refused);
+      return json(managerWithLongTimeout().getLoginProvider(GetLoginProviderRequest.getDefaultInstance()));
+    } catch (StatusRuntimeException rejected) {
+      throw failure(rejected);
     }
   }
 
   private Reply issue(Call call) {
     try {
-      IssueUserCertificateResponse issued = patientManager().issueUserCertificate(IssueUserCertificateRequest.newBuilder()
+      IssueUserCertificateResponse issued = managerWithLongTimeout().issueUserCertificate(IssueUserCertificateRequest.newBuilder()
           .setIdToken(call.body().path("idToken").asText()).setCsr(call.body().path("csr").asText())
           .setAccessToken(call.body().path("accessToken").asText()).build());
       audit.loggedIn(issued.getUser().toBuilder().setAddress(call.client()).build(), CALL);
       return json(issued);
-    } catch (StatusRuntimeException refused) {
-      Failure failure = failure(refused);
+    } catch (StatusRuntimeException rejected) {
+      Failure failure = failure(rejected);
       if (failure.status() == 401 || failure.status() == 403) {
-        audit.refused((failure.status() == 403 ? userOfToken(call) : CallingUser.UNKNOWN).toBuilder()
+        audit.rejected((failure.status() == 403 ? userOfToken(call) : CallingUser.UNKNOWN).toBuilder()
             .setAddress(call.client()).build(), CALL, failure.getMessage());
       }
       throw failure;
@@ -114,10 +114,10 @@ public final class Logins extends Handler.Abstract {
     }
   }
 
-  private static Reply json(Message answer) {
+  private static Reply json(Message result) {
     try {
       return new Reply.File("application/json", Map.of("Cache-Control", "no-store"),
-          JsonFormat.printer().print(answer).getBytes(StandardCharsets.UTF_8));
+          JsonFormat.printer().print(result).getBytes(StandardCharsets.UTF_8));
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
@@ -135,21 +135,21 @@ public final class Logins extends Handler.Abstract {
       return shown.isEmpty() ? Optional.empty() : Optional.of(manager().checkUserCertificate(
           CheckUserCertificateRequest.newBuilder().setCertificate(ByteString.copyFrom(shown.get().getEncoded())).build())
           .toBuilder().setAddress(RequestUser.address(request)).build());
-    } catch (StatusRuntimeException refused) {
-      throw failure(refused);
+    } catch (StatusRuntimeException rejected) {
+      throw failure(rejected);
     } catch (CertificateEncodingException malformed) {
       throw new Failure(401, "the client certificate is malformed");
     }
   }
 
-  private static Failure failure(StatusRuntimeException refused) {
-    Status status = refused.getStatus();
+  private static Failure failure(StatusRuntimeException rejected) {
+    Status status = rejected.getStatus();
     return switch (status.getCode()) {
       case INVALID_ARGUMENT -> new Failure(400, status.getDescription());
       case UNAUTHENTICATED -> new Failure(401, status.getDescription());
       case FAILED_PRECONDITION -> new Failure(404, status.getDescription());
       case UNAVAILABLE, ABORTED -> new Failure(503, String.valueOf(status.getDescription()));
-      default -> Failure.of(refused);
+      default -> Failure.of(rejected);
     };
   }
 }

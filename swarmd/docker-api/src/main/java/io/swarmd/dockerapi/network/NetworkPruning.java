@@ -60,13 +60,13 @@ final class NetworkPruning {
 
   /** @param cluster the cluster's networks, as JSON for clients */
   Reply prune(Call call, List<ObjectNode> cluster) {
-    Predicate<JsonNode> wanted = wanted(Filters.of(call, FILTERS), Instant.now());
+    Predicate<JsonNode> selector = selector(Filters.of(call, FILTERS), Instant.now());
     if (call.version().before(1, 56) || !call.on("stream")) {
-      return Reply.ok(remove(cluster, wanted, name -> { }));
+      return Reply.ok(remove(cluster, selector, name -> { }));
     }
     return new Reply.Stream(JsonStream.LINES.contentType(), (out, client) -> {
       try {
-        JsonNode report = remove(cluster, wanted, name -> writeMessage(out, object().put("id", name).put("status", "deleted")));
+        JsonNode report = remove(cluster, selector, name -> writeMessage(out, object().put("id", name).put("status", "deleted")));
         writeMessage(out, object().set("aux", report));
       } catch (UncheckedIOException gone) {
         throw gone.getCause();
@@ -87,16 +87,16 @@ final class NetworkPruning {
   }
 
   /** @param onRemoved receives the name of each removed network */
-  private JsonNode remove(List<ObjectNode> cluster, Predicate<JsonNode> wanted, Consumer<String> onRemoved) {
+  private JsonNode remove(List<ObjectNode> cluster, Predicate<JsonNode> selector, Consumer<String> onRemoved) {
     List<String> removed = new ArrayList<>();
     Consumer<JsonNode> gone = network -> {
       removed.add(network.path("Name").asText());
       onRemoved.accept(removed.getLast());
     };
-    cluster.stream().filter(network -> !network.path("Ingress").asBoolean()).filter(wanted).filter(this::removeFromCluster)
+    cluster.stream().filter(network -> !network.path("Ingress").asBoolean()).filter(selector).filter(this::removeFromCluster)
         .forEach(gone);
     engine.show(UNUSED).ifPresent(own -> own.forEach(network -> {
-      if (!network.path("ConfigOnly").asBoolean() && !network.path("Labels").has(EngineCopy.LABEL) && wanted.test(network)
+      if (!network.path("ConfigOnly").asBoolean() && !network.path("Labels").has(EngineCopy.LABEL) && selector.test(network)
           && removeFromEngine(network)) {
         gone.accept(network);
       }
@@ -104,7 +104,7 @@ final class NetworkPruning {
     return object().set("NetworksDeleted", removed.isEmpty() ? object().nullNode() : new JsonMapper().valueToTree(removed));
   }
 
-  private static Predicate<JsonNode> wanted(Filters filters, Instant now) {
+  private static Predicate<JsonNode> selector(Filters filters, Instant now) {
     if (filters.get("until").size() > 1) {
       throw Failure.invalid("more than one until filter specified");
     }
@@ -146,7 +146,7 @@ final class NetworkPruning {
   static final class Until {
 
     /** No sign, and no number so long that parsing it takes time. */
-    private static final Pattern SPAN = Pattern.compile("(?:[\\d.]{1,25}\\p{L}{1,2})++");
+    private static final Pattern DURATION = Pattern.compile("(?:[\\d.]{1,25}\\p{L}{1,2})++");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,12}(\\.\\d{1,9})?");
     private static final DateTimeFormatter DATE = new DateTimeFormatterBuilder()
         .appendPattern("uuuu-MM-dd['T'HH[:mm[:ss]]]").optionalStart().appendFraction(ChronoField.NANO_OF_SECOND, 1, 9, true)
@@ -158,7 +158,7 @@ final class NetworkPruning {
 
     /** @throws Failure for malformed times */
     static Instant parse(String text, Instant now) {
-      Optional<Duration> age = Optional.of(text).filter(SPAN.asMatchPredicate()).flatMap(Durations::parse);
+      Optional<Duration> age = Optional.of(text).filter(DURATION.asMatchPredicate()).flatMap(Durations::parse);
       if (age.isPresent()) {
         return now.minus(age.get());
       }

@@ -54,7 +54,7 @@ public final class Nodes {
     List<Node> found = managers.control().listNodes(ListNodesRequest.newBuilder().setFilters(wanted).build())
         .getNodesList();
     ArrayNode list = JsonNodeFactory.instance.arrayNode();
-    asMachines(found, filters.values().isEmpty() ? SharedMachine.all(found) : SharedMachine.around(found, managers))
+    asMachines(found, filters.values().isEmpty() ? SharedMachine.all(found) : SharedMachine.containing(found, managers))
         .filter(node -> wanted.getRolesCount() == 0 || wanted.getRolesList().contains(node.getRole()))
         .forEach(node -> list.add(NodeShapes.NODE.toJson(node)));
     return Reply.ok(list);

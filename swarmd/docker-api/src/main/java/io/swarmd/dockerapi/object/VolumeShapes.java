@@ -30,7 +30,7 @@ public final class VolumeShapes {
 
   private static final String CLUSTER_SPEC = "ClusterVolumeSpec";
   private static final String AVAILABILITY = "Availability";
-  private static final int REASON_MOST = 80;
+  private static final int MAX_REASON_LENGTH = 80;
 
   private static final Shape TOPOLOGY = Shape.of(Topology.getDefaultInstance()).field("Segments", "segments").build();
 
@@ -69,7 +69,7 @@ public final class VolumeShapes {
       .flat("driver", Shape.of(Driver.getDefaultInstance()).field("Driver", "name").field("DriverOpts", "options").build())
       .build();
 
-  private static final Shape LIKE_LOCAL = Shape.of(VolumeSpec.getDefaultInstance())
+  private static final Shape COMMON_FIELDS = Shape.of(VolumeSpec.getDefaultInstance())
       .flat("annotations", Shape.of(Annotations.getDefaultInstance()).always("Name", "name").nullable("Labels", "labels").build())
       .flat("driver", Shape.of(Driver.getDefaultInstance()).always("Driver", "name").nullable("Options", "options").build())
       .build();
@@ -87,7 +87,7 @@ public final class VolumeShapes {
   }
 
   /** Applies a request's changes to the stored spec. Clients may omit unchanged fields. */
-  public static VolumeSpec changed(VolumeSpec stored, JsonNode request) {
+  public static VolumeSpec applyUpdate(VolumeSpec stored, JsonNode request) {
     ObjectNode spec = SPEC.toJson(stored);
     Member.find(request, "Spec").ifPresent(sent -> sent.properties().stream().filter(member -> !member.getValue().isNull())
         .forEach(member -> spec.set(member.getKey(), member.getValue())));
@@ -97,24 +97,25 @@ public final class VolumeShapes {
   }
 
   public static ObjectNode toJson(Volume volume) {
-    ObjectNode json = LIKE_LOCAL.toJson(volume.getSpec()).put("Mountpoint", "").put("Scope", "global");
+    ObjectNode json = COMMON_FIELDS.toJson(volume.getSpec()).put("Mountpoint", "").put("Scope", "global");
     ObjectNode inCluster = CLUSTER_VOLUME.toJson(volume);
     json.set("CreatedAt", inCluster.get("CreatedAt"));
     json.set("ClusterVolume", inCluster);
-    why(volume).ifPresent(text -> json.putObject("Status").put("Message", text));
+    pendingReason(volume).ifPresent(text -> json.putObject("Status").put("Message", text));
     return json;
   }
 
   /** Returns why the volume is not in its desired state, if so. */
-  private static Optional<String> why(Volume volume) {
+  private static Optional<String> pendingReason(Volume volume) {
     ShownVolume shown = ShownVolume.of(volume, UnaryOperator.identity());
     return Optional.of(volume.getPendingDelete() ? shown.toString() : shown.reason()).filter(text -> !text.isEmpty());
   }
 
   /** Appends the pending reason to the availability, as {@code docker volume ls --cluster} has no other column for it. */
-  public static ObjectNode inList(Volume volume) {
+  public static ObjectNode toListEntry(Volume volume) {
     ObjectNode json = toJson(volume);
-    why(volume).map(text -> text.length() > REASON_MOST ? text.substring(0, REASON_MOST) + "..." : text).ifPresent(text -> {
+    pendingReason(volume).map(text -> text.length() > MAX_REASON_LENGTH ? text.substring(0, MAX_REASON_LENGTH) + "..." : text)
+        .ifPresent(text -> {
       ObjectNode spec = (ObjectNode) json.at("/ClusterVolume/Spec");
       spec.put(AVAILABILITY, spec.path(AVAILABILITY).asText() + " (" + text + ")");
     });

@@ -21,21 +21,21 @@ final class LegacyNetworksField {
 
   private LegacyNetworksField() {}
 
-  private static boolean knowsTemplate(ApiVersion client) {
+  private static boolean supportsTemplateField(ApiVersion client) {
     return !client.before(1, 25);
   }
 
-  private static boolean knowsBeside(ApiVersion client) {
+  private static boolean supportsLegacyField(ApiVersion client) {
     return client.before(1, 52);
   }
 
   /** Returns the service's JSON for a client's version. */
-  static JsonNode shown(ApiVersion client, ObjectNode service) {
+  static JsonNode forClient(ApiVersion client, ObjectNode service) {
     for (String member : List.of("Spec", "PreviousSpec")) {
       if (service.path(member) instanceof ObjectNode spec && spec.path(TEMPLATE) instanceof ObjectNode template) {
-        if (!knowsTemplate(client) && template.has(NAME)) {
+        if (!supportsTemplateField(client) && template.has(NAME)) {
           spec.set(NAME, template.get(NAME));
-        } else if (!knowsBeside(client) && spec.remove(NAME) instanceof JsonNode beside && !template.has(NAME)) {
+        } else if (!supportsLegacyField(client) && spec.remove(NAME) instanceof JsonNode beside && !template.has(NAME)) {
           template.set(NAME, beside);
         }
       }
@@ -48,16 +48,16 @@ final class LegacyNetworksField {
    *
    * @return whether to keep those that are stored beside the template, whatever the client sent there
    */
-  static boolean place(ApiVersion client, JsonNode sent, ServiceSpec stored) {
+  static boolean relocate(ApiVersion client, JsonNode sent, ServiceSpec stored) {
     Optional<ObjectNode> template =
         Member.find(sent, TEMPLATE).filter(ObjectNode.class::isInstance).map(ObjectNode.class::cast);
     boolean inTemplate = stored.getTask().getNetworksCount() > 0;
-    if (!knowsTemplate(client) && inTemplate) {
+    if (!supportsTemplateField(client) && inTemplate) {
       template.ifPresent(given -> moveToTemplate(sent, given, stored));
       return true;
     }
-    if (!knowsBeside(client) && !inTemplate && stored.getNetworksCount() > 0) {
-      template.ifPresent(given -> leaveBeside((ObjectNode) sent, given, stored));
+    if (!supportsLegacyField(client) && !inTemplate && stored.getNetworksCount() > 0) {
+      template.ifPresent(given -> keepLegacyField((ObjectNode) sent, given, stored));
     }
     return false;
   }
@@ -65,22 +65,22 @@ final class LegacyNetworksField {
   /** Moves the networks into the template, unless those beside it did not change and the template has its own. */
   private static void moveToTemplate(JsonNode sent, ObjectNode template, ServiceSpec stored) {
     JsonNode beside = Member.find(sent, NAME).orElseGet(JsonNodeFactory.instance::arrayNode);
-    if (Member.find(template, NAME).isEmpty() || !beside.equals(shownIn(ServiceShapes.SPEC.toJson(stored).path(TEMPLATE)))) {
+    if (Member.find(template, NAME).isEmpty() || !beside.equals(networksIn(ServiceShapes.SPEC.toJson(stored).path(TEMPLATE)))) {
       template.set(NAME, beside);
     }
   }
 
   /** Managers accept changed networks only in the template, so changed ones move there. */
-  private static void leaveBeside(ObjectNode sent, ObjectNode template, ServiceSpec stored) {
+  private static void keepLegacyField(ObjectNode sent, ObjectNode template, ServiceSpec stored) {
     JsonNode given = Member.find(template, NAME).orElseGet(JsonNodeFactory.instance::arrayNode);
-    if (given.equals(shownIn(ServiceShapes.SPEC.toJson(stored)))) {
+    if (given.equals(networksIn(ServiceShapes.SPEC.toJson(stored)))) {
       template.remove(NAME);
     } else {
       sent.putArray(NAME);
     }
   }
 
-  private static JsonNode shownIn(JsonNode holder) {
+  private static JsonNode networksIn(JsonNode holder) {
     return holder.path(NAME);
   }
 }

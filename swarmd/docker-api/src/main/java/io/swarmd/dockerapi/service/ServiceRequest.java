@@ -39,14 +39,14 @@ final class ServiceRequest {
     if (spec.getAnnotations().getName().isEmpty()) {
       spec.getAnnotationsBuilder().setName(RandomName.next());
     }
-    return built.marked(spec.build(), ServiceSpec.getDefaultInstance());
+    return built.withBuiltLabel(spec.build(), ServiceSpec.getDefaultInstance());
   }
 
   /** For an existing service: keeps fields that the client's version does not have, and credentials that are not sent again. */
   ServiceSpec changed(Call call, Service service) {
     ServiceSpec stored = service.getSpec();
     JsonNode body = withNetworkIds(call.body());
-    boolean besideStay = LegacyNetworksField.place(call.version(), body, stored);
+    boolean besideStay = LegacyNetworksField.relocate(call.version(), body, stored);
     ServiceSpec.Builder spec = read(call, body, stored).toBuilder();
     if (besideStay) {
       spec.clearNetworks().addAllNetworks(stored.getNetworksList());
@@ -66,7 +66,7 @@ final class ServiceRequest {
       default -> throw Failure.invalid("unsupported registryAuthFrom value: " + call.text("registryAuthFrom"));
     }
     call.header(CREDENTIALS).ifPresent(credentials -> put(spec, credentials));
-    return built.marked(spec.build(), stored);
+    return built.withBuiltLabel(spec.build(), stored);
   }
 
   /**

@@ -103,7 +103,7 @@ public final class Services {
   }
 
   private static JsonNode shown(Service service, Call call) {
-    return LegacyNetworksField.shown(call.version(), ServiceShapes.SERVICE.toJson(service));
+    return LegacyNetworksField.forClient(call.version(), ServiceShapes.SERVICE.toJson(service));
   }
 
   private Reply create(Call call) {

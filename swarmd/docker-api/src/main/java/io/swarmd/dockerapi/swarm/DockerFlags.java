@@ -7,7 +7,7 @@ import java.util.List;
 final class DockerFlags {
 
   /** @param error Docker's text for an invalid value, which scripts match on */
-  private record Flag(String ofDaemon, String ofDocker, String error) {}
+  private record Flag(String daemonFlag, String dockerFlag, String error) {}
 
   private static final List<Flag> FLAGS = List.of(
       new Flag("--advertise-remote-api", "--advertise-addr",
@@ -24,8 +24,8 @@ final class DockerFlags {
   static Failure reword(Failure failure) {
     String message = failure.getMessage();
     for (Flag flag : FLAGS) {
-      String prefix = message.startsWith(flag.ofDaemon() + ":") ? flag.error() + ": " : "";
-      message = prefix + message.replace(flag.ofDaemon(), flag.ofDocker());
+      String prefix = message.startsWith(flag.daemonFlag() + ":") ? flag.error() + ": " : "";
+      message = prefix + message.replace(flag.daemonFlag(), flag.dockerFlag());
     }
     return new Failure(failure.status(), message);
   }

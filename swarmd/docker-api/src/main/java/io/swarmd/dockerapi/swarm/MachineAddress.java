@@ -21,13 +21,13 @@ public final class MachineAddress {
    *
    * @param isDevice whether it is hardware
    */
-  record Card(String name, boolean isDevice, List<InetAddress> addresses) {}
+  record Nic(String name, boolean isDevice, List<InetAddress> addresses) {}
 
-  private record CardAddress(String card, InetAddress address) {}
+  private record NicAddress(String nic, InetAddress address) {}
 
   private static final Pattern ANY = Pattern.compile("(0\\.0\\.0\\.0|\\[?::]?|\\*)?(:\\d+)?");
   /** Interfaces that Docker Engine creates for containers. */
-  private static final Pattern OF_ENGINE = Pattern.compile("docker0|docker_gwbridge|br-[0-9a-f]{12}");
+  private static final Pattern ENGINE_INTERFACES = Pattern.compile("docker0|docker_gwbridge|br-[0-9a-f]{12}");
 
   private MachineAddress() {}
 
@@ -38,37 +38,37 @@ public final class MachineAddress {
    */
   public static String toAdvertise(NodeLife.Founding founding) {
     boolean isConfigured = !founding.advertiseAddress().isEmpty() || !ANY.matcher(founding.listenAddress()).matches();
-    return isConfigured ? founding.advertiseAddress() : only(cards()).map(MachineAddress::text).orElse("");
+    return isConfigured ? founding.advertiseAddress() : singleAddress(nics()).map(MachineAddress::text).orElse("");
   }
 
   /** Returns the first address that other machines can probably reach. */
   public static Optional<String> any() {
-    return candidates(cards()).stream().map(each -> text(each.address())).findFirst();
+    return candidates(nics()).stream().map(each -> text(each.address())).findFirst();
   }
 
   /** Prefers hardware to virtual interfaces, and IPv4 to IPv6 on the same interface. */
-  private static List<CardAddress> candidates(List<Card> cards) {
-    List<CardAddress> devices = cardAddresses(cards.stream().filter(Card::isDevice).toList());
+  private static List<NicAddress> candidates(List<Nic> nics) {
+    List<NicAddress> devices = nicAddresses(nics.stream().filter(Nic::isDevice).toList());
     return devices.isEmpty()
-        ? cardAddresses(cards.stream().filter(card -> !OF_ENGINE.matcher(card.name()).matches()).toList()) : devices;
+        ? nicAddresses(nics.stream().filter(nic -> !ENGINE_INTERFACES.matcher(nic.name()).matches()).toList()) : devices;
   }
 
-  static Optional<InetAddress> only(List<Card> cards) {
-    List<CardAddress> all = candidates(cards);
+  static Optional<InetAddress> singleAddress(List<Nic> nics) {
+    List<NicAddress> all = candidates(nics);
     if (all.size() > 1) {
       throw Failure.invalid("could not choose an IP address to advertise since this system has multiple addresses on "
-          + several(all.get(0), all.get(1)));
+          + describeAmbiguity(all.get(0), all.get(1)));
     }
-    return all.stream().map(CardAddress::address).findFirst();
+    return all.stream().map(NicAddress::address).findFirst();
   }
 
-  private static List<CardAddress> cardAddresses(List<Card> cards) {
-    List<CardAddress> all = new ArrayList<>();
-    for (Card card : cards) {
-      List<InetAddress> reached = card.addresses().stream()
+  private static List<NicAddress> nicAddresses(List<Nic> nics) {
+    List<NicAddress> all = new ArrayList<>();
+    for (Nic nic : nics) {
+      List<InetAddress> reached = nic.addresses().stream()
           .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress()).toList();
       List<InetAddress> ipv4 = reached.stream().filter(Inet4Address.class::isInstance).toList();
-      (ipv4.isEmpty() ? reached : ipv4).forEach(address -> all.add(new CardAddress(card.name(), address)));
+      (ipv4.isEmpty() ? reached : ipv4).forEach(address -> all.add(new NicAddress(nic.name(), address)));
     }
     return all;
   }
@@ -78,23 +78,23 @@ public final class MachineAddress {
     return address.getHostAddress().replaceAll("%.*", "");
   }
 
-  private static String several(CardAddress one, CardAddress other) {
+  private static String describeAmbiguity(NicAddress one, NicAddress other) {
     String first = text(one.address());
     String second = text(other.address());
-    return one.card().equals(other.card()) ? "interface " + one.card() + " (" + first + " and " + second + ")"
-        : "different interfaces (" + first + " on " + one.card() + " and " + second + " on " + other.card() + ")";
+    return one.nic().equals(other.nic()) ? "interface " + one.nic() + " (" + first + " and " + second + ")"
+        : "different interfaces (" + first + " on " + one.nic() + " and " + second + " on " + other.nic() + ")";
   }
 
-  private static List<Card> cards() {
+  private static List<Nic> nics() {
     try {
-      List<Card> cards = new ArrayList<>();
+      List<Nic> nics = new ArrayList<>();
       for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
         if (each.isUp() && !each.isLoopback()) {
-          cards.add(new Card(each.getName(), Files.exists(Path.of("/sys/class/net", each.getName(), "device")),
+          nics.add(new Nic(each.getName(), Files.exists(Path.of("/sys/class/net", each.getName(), "device")),
               Collections.list(each.getInetAddresses())));
         }
       }
-      return cards;
+      return nics;
     } catch (SocketException unknown) {
       return List.of();
     }

@@ -13,7 +13,7 @@ public final class ManagerGate {
   public static Managers managers(NodeLife node) {
     return new Managers(() -> {
       NodeLife.Standing standing = node.standing();
-      NodeGate.require(standing, NodeAnswers::toManagers);
+      NodeGate.require(standing, NodeStateRules::checkManagerCommand);
       return standing.managers().orElseThrow();
     });
   }

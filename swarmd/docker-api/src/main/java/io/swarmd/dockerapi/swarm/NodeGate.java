@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Runs one command about the node's membership at a time, and only those that {@link NodeAnswers} allows in its state. */
+/** Runs one command about the node's membership at a time, and only those that {@link NodeStateRules} allows in its state. */
 public final class NodeGate implements NodeLife {
 
   private final NodeLife node;
@@ -20,9 +20,9 @@ public final class NodeGate implements NodeLife {
    * Rejects commands that the node's state does not allow. A node that failed, for example with a full disk, always reports its
    * error: the usual advice, to leave and start again, would lose its data.
    */
-  static void require(Standing standing, Function<NodeAnswers, Optional<SwarmRefusal>> asked) {
-    asked.apply(NodeAnswers.of(standing)).ifPresent(why -> {
-      throw hasFailed(standing) ? new Failure(503, trouble(standing)) : why.failure();
+  static void require(Standing standing, Function<NodeStateRules, Optional<SwarmRefusal>> rule) {
+    rule.apply(NodeStateRules.of(standing)).ifPresent(why -> {
+      throw hasFailed(standing) ? new Failure(503, failureMessage(standing)) : why.failure();
     });
   }
 
@@ -30,12 +30,12 @@ public final class NodeGate implements NodeLife {
     return standing.state() == State.ERROR && !standing.error().isEmpty();
   }
 
-  private static String trouble(Standing standing) {
+  private static String failureMessage(Standing standing) {
     return "This node cannot continue in its swarm: " + standing.error();
   }
 
-  private void require(Function<NodeAnswers, Optional<SwarmRefusal>> asked) {
-    require(node.standing(), asked);
+  private void require(Function<NodeStateRules, Optional<SwarmRefusal>> rule) {
+    require(node.standing(), rule);
   }
 
   @Override
@@ -50,13 +50,13 @@ public final class NodeGate implements NodeLife {
 
   @Override
   public synchronized String found(Founding founding) {
-    require(answers -> answers.toInit(founding.forceNewCluster()));
+    require(answers -> answers.checkInit(founding.forceNewCluster()));
     return node.found(founding);
   }
 
   @Override
   public synchronized void join(Joining joining) {
-    require(NodeAnswers::toJoin);
+    require(NodeStateRules::checkJoin);
     node.join(joining);
   }
 
@@ -64,15 +64,16 @@ public final class NodeGate implements NodeLife {
   public synchronized void leave(boolean force) {
     Standing standing = node.standing();
     if (!force && standing.isManager() && hasFailed(standing)) {
-      throw new Failure(503, trouble(standing) + ". Leaving would erase its state directory: use `--force` to leave anyway");
+      throw new Failure(503, failureMessage(standing)
+          + ". Leaving would erase its state directory: use `--force` to leave anyway");
     }
-    require(answers -> answers.toLeave(force));
+    require(answers -> answers.checkLeave(force));
     node.leave(force);
   }
 
   @Override
   public synchronized void unlock(String key) {
-    require(NodeAnswers::toUnlock);
+    require(NodeStateRules::checkUnlock);
     node.unlock(key);
   }
 

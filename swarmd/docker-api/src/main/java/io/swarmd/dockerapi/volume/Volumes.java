@@ -35,10 +35,10 @@ import java.util.Set;
 public final class Volumes {
 
   private static final Set<String> FILTERS = Set.of("dangling", "driver", "label", "name");
-  private static final Set<String> YES = Set.of("1", "true");
+  private static final Set<String> TRUE_VALUES = Set.of("1", "true");
 
   /** What docker sends without {@code --driver}. */
-  private static final Set<String> ENGINES_OWN = Set.of("", "local");
+  private static final Set<String> LOCAL_DRIVERS = Set.of("", "local");
 
   private final Managers managers;
   private final LocalEngine engine;
@@ -68,33 +68,34 @@ public final class Volumes {
     if (own.isPresent() && !(own.get() instanceof Reply.Json(int status, JsonNode body) && status == 200)) {
       return own.get();
     }
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    own.map(reply -> ((Reply.Json) reply).body()).filter(JsonNode::isObject).ifPresent(body -> answer.setAll((ObjectNode) body));
-    ArrayNode volumes = list(answer, "Volumes");
-    ArrayNode warnings = list(answer, "Warnings");
+    ObjectNode response = JsonNodeFactory.instance.objectNode();
+    own.map(reply -> ((Reply.Json) reply).body()).filter(JsonNode::isObject)
+        .ifPresent(body -> response.setAll((ObjectNode) body));
+    ArrayNode volumes = list(response, "Volumes");
+    ArrayNode warnings = list(response, "Warnings");
     if (hasCluster(call)) {
       try {
         managers.control().listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList().stream()
-            .filter(volume -> fits(volume, filters)).forEach(volume -> volumes.add(VolumeShapes.inList(volume)));
+            .filter(volume -> matches(volume, filters)).forEach(volume -> volumes.add(VolumeShapes.toListEntry(volume)));
       } catch (StatusRuntimeException noLeader) {
         warnings.add(Failure.of(noLeader).getMessage());
       }
     }
-    return Reply.ok(warnings.isEmpty() ? answer.putNull("Warnings") : answer);
+    return Reply.ok(warnings.isEmpty() ? response.putNull("Warnings") : response);
   }
 
-  private static ArrayNode list(ObjectNode answer, String name) {
-    return answer.path(name) instanceof ArrayNode given ? given : answer.putArray(name);
+  private static ArrayNode list(ObjectNode response, String name) {
+    return response.path(name) instanceof ArrayNode given ? given : response.putArray(name);
   }
 
-  private static boolean fits(Volume volume, Filters filters) {
+  private static boolean matches(Volume volume, Filters filters) {
     String driver = volume.getSpec().getDriver().getName();
     List<String> drivers = filters.get("driver");
     List<String> unused = filters.get("dangling");
     return filters.finds("name", volume.getSpec().getAnnotations().getName())
         && filters.labelled(volume.getSpec().getAnnotations().getLabelsMap())
         && (drivers.isEmpty() || drivers.stream().anyMatch(name -> DriverName.isSame(name, driver)))
-        && (unused.isEmpty() || unused.stream().anyMatch(YES::contains) == (volume.getPublishStatusCount() == 0));
+        && (unused.isEmpty() || unused.stream().anyMatch(TRUE_VALUES::contains) == (volume.getPublishStatusCount() == 0));
   }
 
   private Reply get(Call call) {
@@ -137,12 +138,12 @@ public final class Volumes {
 
   private Reply create(Call call) {
     if (call.version().before(1, 42) || !VolumeShapes.isForCluster(call.body())) {
-      return engine.askForWork("POST", call.target(), Optional.of(call.body())).map(Volumes::withAdvice)
+      return engine.askForWork("POST", call.target(), Optional.of(call.body())).map(Volumes::withHint)
           .orElseThrow(() -> new Failure(501, engine.absence()
               + "; a cluster volume needs --type: docker volume create --type mount --driver DRIVER NAME"));
     }
     VolumeSpec spec = VolumeShapes.read(call.body());
-    if (ENGINES_OWN.contains(spec.getDriver().getName())) {
+    if (LOCAL_DRIVERS.contains(spec.getDriver().getName())) {
       throw Failure.invalid("the local driver cannot create a cluster volume: specify a CSI plugin with --driver");
     }
     return new Reply.Json(201, VolumeShapes.toJson(
@@ -150,7 +151,7 @@ public final class Volumes {
   }
 
   /** Without a type, docker requests an Engine volume, and the Engine sees cluster drivers as plugins of another kind. */
-  private static Reply withAdvice(Reply reply) {
+  private static Reply withHint(Reply reply) {
     return reply instanceof Reply.Json(int status, JsonNode body) && status >= 400
         && body.path("message").asText().contains("\"volumedriver\"")
         ? new Reply.Json(status, ((ObjectNode) body.deepCopy()).put("message", body.path("message").asText()
@@ -162,7 +163,7 @@ public final class Volumes {
     Version version = ObjectVersion.of(call, "swarm object");
     Volume volume = find(call.variable("name")).orElseThrow(() -> missing(call));
     managers.control().updateVolume(UpdateVolumeRequest.newBuilder().setVolumeId(volume.getId()).setVolumeVersion(version)
-        .setSpec(VolumeShapes.changed(volume.getSpec(), call.body())).build());
+        .setSpec(VolumeShapes.applyUpdate(volume.getSpec(), call.body())).build());
     return Reply.ok();
   }
 

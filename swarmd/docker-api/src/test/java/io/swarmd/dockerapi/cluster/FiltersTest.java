@@ -27,7 +27,7 @@ class FiltersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"bogus", "unrecognized", "64"})
-  void unknownStateIsRefused(String word) {
+  void unknownStateIsRejected(String word) {
     assertThatThrownBy(() -> states(word)).isInstanceOf(Failure.class)
         .hasMessage("Invalid desired-state filter: '" + word + "'");
   }

@@ -59,7 +59,7 @@ class SharedMachineTest {
   @Test
   void machineIsFoundByEitherNode() {
     for (Node found : List.of(MANAGER, ENGINE)) {
-      assertThat(SharedMachine.around(List.of(found, ALONE), new Managers(() -> channel)))
+      assertThat(SharedMachine.containing(List.of(found, ALONE), new Managers(() -> channel)))
           .containsExactly(new SharedMachine(ENGINE, MANAGER));
     }
     assertThat(asked).containsExactly(List.of("m1"), List.of("m1"));
@@ -67,7 +67,7 @@ class SharedMachineTest {
 
   @Test
   void unsharedNodesNeedNoSecondRequest() {
-    assertThat(SharedMachine.around(List.of(ALONE), new Managers(() -> channel))).isEmpty();
+    assertThat(SharedMachine.containing(List.of(ALONE), new Managers(() -> channel))).isEmpty();
     assertThat(asked).isEmpty();
   }
 }

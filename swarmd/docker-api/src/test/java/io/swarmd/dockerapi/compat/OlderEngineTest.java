@@ -13,13 +13,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class OlderEngineTest {
 
-  private static EngineCall call(int client, String asked, String body) throws Exception {
-    String[] words = asked.split(" ");
+  private static EngineCall call(int client, String requestLine, String body) throws Exception {
+    String[] words = requestLine.split(" ");
     return EngineCall.of(words[0], "/v1." + client + words[1], new JsonMapper().readTree(body.replace('\'', '"')));
   }
 
-  private static EngineCall translated(int client, String asked, String body, int engine) throws Exception {
-    return OlderEngine.translate(call(client, asked, body), new ApiVersion(1, engine));
+  private static EngineCall translated(int client, String requestLine, String body, int engine) throws Exception {
+    return OlderEngine.translate(call(client, requestLine, body), new ApiVersion(1, engine));
   }
 
   /** Each row has a request that uses the option, as docker and others send it, and one that does not. */
@@ -47,13 +47,13 @@ class OlderEngineTest {
       55 | POST /containers/c/update | {'BlkioDeviceReadBps':[]} | BlkioDeviceReadBps | POST /containers/c/update | {'BlkioDeviceReadBps':null}
       56 | POST /containers/create | {'HostConfig':{'Umask':0}} | HostConfig.Umask | POST /containers/create | {'HostConfig':{'Umask':null}}
       """)
-  void ignoredOptionIsRefusedByName(int since, String asked, String body, String name, String without,
+  void ignoredOptionIsRejectedByName(int since, String requestLine, String body, String name, String without,
       String silent) throws Exception {
-    assertThatThrownBy(() -> translated(since, asked, body, since - 1)).isInstanceOf(Failure.class)
+    assertThatThrownBy(() -> translated(since, requestLine, body, since - 1)).isInstanceOf(Failure.class)
         .hasMessage(name + " needs API version 1." + since + ", and the Engine of this node speaks 1." + (since - 1));
-    assertThat(translated(56, asked, body, since).version()).isEqualTo(new ApiVersion(1, since));
+    assertThat(translated(56, requestLine, body, since).version()).isEqualTo(new ApiVersion(1, since));
     int older = Math.max(41, since - 2);
-    assertThat(translated(since - 1, asked, body, older).version()).isEqualTo(new ApiVersion(1, older));
+    assertThat(translated(since - 1, requestLine, body, older).version()).isEqualTo(new ApiVersion(1, older));
     assertThat(translated(56, without, silent, since - 1).version()).isEqualTo(new ApiVersion(1, since - 1));
   }
 
@@ -64,8 +64,8 @@ class OlderEngineTest {
       POST /containers/create | {'NetworkingConfig':{'EndpointsConfig':{'default':{'MacAddress':'02:42:00:00:00:01'}}}} | /v1.41/containers/create | {'NetworkingConfig':{'EndpointsConfig':{'default':{}}},'MacAddress':'02:42:00:00:00:01'}
       POST /volumes/prune?filters={"label":["a"],"all":["1"]} | {} | /v1.41/volumes/prune?filters=%7B%22label%22%3A%5B%22a%22%5D%7D | {}
       """)
-  void renamedOptionIsTranslated(String asked, String body, String address, String said) throws Exception {
-    EngineCall translated = translated(50, asked, body, 41);
+  void renamedOptionIsTranslated(String requestLine, String body, String address, String said) throws Exception {
+    EngineCall translated = translated(50, requestLine, body, 41);
     assertThat(translated.address()).isEqualTo(address);
     assertThat(translated.body().toString().replace('"', '\'')).isEqualTo(said);
   }
@@ -73,11 +73,11 @@ class OlderEngineTest {
   @ParameterizedTest
   @CsvSource({"POST /volumes/prune", "POST /volumes/prune?filters={%22all%22:[%22false%22]}",
       "POST /volumes/prune?filters={%22label%22:{%22all%22:true}}"})
-  void volumesArePrunedOnlyWithAll(String asked) throws Exception {
-    assertThatThrownBy(() -> translated(42, asked, "{}", 41)).isInstanceOf(Failure.class)
+  void volumesArePrunedOnlyWithAll(String requestLine) throws Exception {
+    assertThatThrownBy(() -> translated(42, requestLine, "{}", 41)).isInstanceOf(Failure.class)
         .hasMessageContaining("needs API version 1.42");
-    assertThat(translated(41, asked, "{}", 41)).isEqualTo(call(41, asked, "{}"));
-    assertThat(translated(56, asked, "{}", 42)).isEqualTo(call(42, asked, "{}"));
+    assertThat(translated(41, requestLine, "{}", 41)).isEqualTo(call(41, requestLine, "{}"));
+    assertThat(translated(56, requestLine, "{}", 42)).isEqualTo(call(42, requestLine, "{}"));
   }
 
   @Test

@@ -42,7 +42,7 @@ class ClusterEventsTest {
       "volume {} | volume { volume_info { volume_id: 'v' } message: 'm' pending_delete: true publish_status {} } | false",
       "volume {} | volume { spec { availability: DRAIN } } | true",
       "secret {} | secret { spec { annotations { labels { key: 'a' value: 'b' } } } } | true"})
-  void allocatedAddressesAreNoUpdate(String before, String after, boolean isEvent) throws Exception {
+  void addressAllocationIsNotAnUpdate(String before, String after, boolean isEvent) throws Exception {
     assertThat(EventTable.of(WatchMessage.Event.newBuilder().setAction(WatchActionKind.WATCH_ACTION_UPDATE)
         .setOldObject(object(before)).setObject(object(after)).build(), 1).isPresent()).isEqualTo(isEvent);
   }

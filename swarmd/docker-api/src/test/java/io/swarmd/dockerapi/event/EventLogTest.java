@@ -1,8 +1,8 @@
 package io.swarmd.dockerapi.event;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -94,7 +94,7 @@ class EventLogTest {
   }
 
   private Watch watch() throws InterruptedException {
-    Watch watch = watches.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    Watch watch = watches.poll(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(watch).isNotNull();
     return watch;
   }
@@ -115,7 +115,7 @@ class EventLogTest {
 
   @Test
   void workerDoesNotWaitForEvents() {
-    assertThat(CompletableFuture.runAsync(log::catchUp, Thread::startVirtualThread)).succeedsWithin(PATIENCE);
+    assertThat(CompletableFuture.runAsync(log::catchUp, Thread::startVirtualThread)).succeedsWithin(WAIT_TIMEOUT);
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.swarmd.dockerapi.http;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -48,7 +48,7 @@ class HostileClientsTest {
   @BeforeEach
   void start() throws IOException {
     directory = Files.createTempDirectory("api");
-    serve(PATIENCE, PATIENCE);
+    serve(WAIT_TIMEOUT, WAIT_TIMEOUT);
   }
 
   /** Only tests of timeouts have short ones: on a busy machine they also cut off clients that do nothing wrong. */
@@ -102,7 +102,7 @@ class HostileClientsTest {
 
   /** A server with short timeouts rightly cuts off a client that the machine has held up. That client connects again. */
   private static void whenInTime(ThrowingRunnable client) {
-    await().atMost(PATIENCE).pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(client);
+    await().atMost(WAIT_TIMEOUT).pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(client);
   }
 
   private void othersAreServed() throws IOException {
@@ -119,7 +119,7 @@ class HostileClientsTest {
   private void dribble(String beginning, String text) throws IOException {
     try (SocketChannel client = connect()) {
       AtomicReference<String> next = new AtomicReference<>(beginning);
-      await().atMost(PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> {
+      await().atMost(WAIT_TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> {
         try {
           write(client, next.getAndSet(text));
           return false;
@@ -261,10 +261,10 @@ class HostileClientsTest {
 
   @Test
   void clientThatReadsNothingIsDisconnected() throws Exception {
-    restart(PATIENCE.multipliedBy(2), SHORT);
+    restart(WAIT_TIMEOUT.multipliedBy(2), SHORT);
     try (SocketChannel client = connect()) {
       write(client, "GET /endless HTTP/1.1\r\nHost: any\r\n\r\n");
-      assertThat(givenUp.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(givenUp.await(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
   }
 

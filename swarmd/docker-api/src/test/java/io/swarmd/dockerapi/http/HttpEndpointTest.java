@@ -1,7 +1,7 @@
 package io.swarmd.dockerapi.http;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -147,7 +147,7 @@ class HttpEndpointTest {
       }
       assertThat(gone.getCount()).isEqualTo(1);
     }
-    assertThat(gone.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    assertThat(gone.await(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

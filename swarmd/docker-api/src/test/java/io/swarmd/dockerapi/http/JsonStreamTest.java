@@ -17,7 +17,7 @@ class JsonStreamTest {
       "1.52 | application/json-seq, application/x-ndjson | application/json-seq",
       "1.56 | application/json-seq;q=0.5, application/x-ndjson;q=0.9 | application/x-ndjson"})
   void clientChoosesStreamFormat(String version, String accepted, String chosen) throws IOException {
-    JsonStream stream = JsonStream.wanted(new Call("/events", ApiVersion.parse(version), Map.of(), Map.of(),
+    JsonStream stream = JsonStream.negotiate(new Call("/events", ApiVersion.parse(version), Map.of(), Map.of(),
         name -> Optional.ofNullable(accepted), null));
     assertThat(stream.contentType()).isEqualTo(chosen);
     ByteArrayOutputStream out = new ByteArrayOutputStream();

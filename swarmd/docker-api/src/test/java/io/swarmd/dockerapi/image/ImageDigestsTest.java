@@ -1,7 +1,7 @@
 package io.swarmd.dockerapi.image;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -154,14 +154,14 @@ class ImageDigestsTest {
           json.putObject("Descriptor").put("digest", digest);
           return Reply.ok(json);
         }), Map.of("Api-Version", "1.51"));
-    serve(PATIENCE);
+    serve(WAIT_TIMEOUT);
   }
 
-  /** @param patience how long to wait for the registry */
-  private void serve(Duration patience) throws IOException {
+  /** @param registryTimeout how long to wait for the registry */
+  private void serve(Duration registryTimeout) throws IOException {
     Routes routes = new Routes();
     new ImageDigests(new Manager(channel), new Managers(() -> channel), LocalEngine.at("unix://" + directory.resolve("engine")),
-        built, patience).routes(routes);
+        built, registryTimeout).routes(routes);
     api = HttpEndpoint.start(at("s"), routes, Map.of());
   }
 
@@ -203,7 +203,7 @@ class ImageDigestsTest {
 
   @Test
   @Tag("images-between-nodes-4")
-  void anImageThatWasBuiltHereHasTheDigestOfItsOwnManifest() throws IOException {
+  void locallyBuiltImageUsesItsManifestDigest() throws IOException {
     local.put("myapp:1", false);
     onNode("m1/myapp:1", "sha256:built", false);
     registry.put("myapp:1", "sha256:foreign");
@@ -216,7 +216,7 @@ class ImageDigestsTest {
 
   @Test
   @Tag("images-between-nodes-15")
-  void theRegistryKnowsWhereATagHasMoved() throws IOException {
+  void registryResolvesMovedTag() throws IOException {
     local.put("team/nginx:1", true);
     onNode("m1/team/nginx:1", "sha256:old", true);
     onNode("/team/nginx:1", "sha256:old", true);
@@ -227,7 +227,7 @@ class ImageDigestsTest {
 
   @Test
   @Tag("images-between-nodes-23")
-  void theClusterLogsInWhereTheUserNeedNot() throws IOException {
+  void usesClusterCredentials() throws IOException {
     registry.put("private/web:1", "sha256:new");
     assertThat(find("private/web:1")).contains("sha256:new");
     assertThat(asked).containsExactly("private/web:1 with login");
@@ -255,7 +255,7 @@ class ImageDigestsTest {
   }
 
   @Test
-  void whatNoRegistryHasIsLookedForOnAllNodes() throws IOException {
+  void searchesNodesForImageMissingFromRegistry() throws IOException {
     assertThat(find("myapp:1")).startsWith("HTTP/1.1 401").contains("no access");
     onNode("/myapp:1", "sha256:elsewhere", false);
     assertThat(find("myapp:1")).contains("sha256:elsewhere");
@@ -263,7 +263,7 @@ class ImageDigestsTest {
 
   @Test
   @Tag("images-between-nodes-12")
-  void aSilentRegistryIsNotWaitedForIfANodeHasTheImage() throws IOException {
+  void skipsUnresponsiveRegistryIfNodeHasImage() throws IOException {
     api.close();
     serve(Duration.ofMillis(200));
     isSilent = true;
@@ -285,18 +285,18 @@ class ImageDigestsTest {
     find("myapp:1");
     find("nginx:1");
     ServiceSpec nothing = ServiceSpec.getDefaultInstance();
-    ServiceSpec marked = built.marked(service("myapp:1@sha256:built"), nothing);
+    ServiceSpec marked = built.withBuiltLabel(service("myapp:1@sha256:built"), nothing);
     assertThat(ServiceOption.BUILT_IMAGE.value(marked.getAnnotations())).contains("myapp:1@sha256:built");
-    assertThat(built.marked(service("nginx:1@sha256:pulled"), nothing)).isEqualTo(service("nginx:1@sha256:pulled"));
-    assertThat(new BuiltImages().marked(service("myapp:1@sha256:built"), marked)).isEqualTo(marked);
+    assertThat(built.withBuiltLabel(service("nginx:1@sha256:pulled"), nothing)).isEqualTo(service("nginx:1@sha256:pulled"));
+    assertThat(new BuiltImages().withBuiltLabel(service("myapp:1@sha256:built"), marked)).isEqualTo(marked);
     ServiceSpec.Builder changed = marked.toBuilder();
     changed.getTaskBuilder().getContainerBuilder().setImage("nginx:1");
-    assertThat(built.marked(changed.build(), marked)).isEqualTo(service("nginx:1").toBuilder()
+    assertThat(built.withBuiltLabel(changed.build(), marked)).isEqualTo(service("nginx:1").toBuilder()
         .setAnnotations(Annotations.getDefaultInstance()).build());
   }
 
   @Test
-  void aPulledImageCountsOnlyIfTheRegistryDoesNotKnowIt() throws IOException {
+  void usesPulledImageOnlyIfMissingFromRegistry() throws IOException {
     onNode("/app:latest", "sha256:old", true);
     for (int status : List.of(401, 403, 429, 500)) {
       failures.add(new Failure(status, "not now"));
@@ -309,7 +309,7 @@ class ImageDigestsTest {
   }
 
   @Test
-  void anUnreachableRegistryCountsAsSilent() throws IOException {
+  void treatsUnreachableRegistryAsUnresponsive() throws IOException {
     onNode("/app:latest", "sha256:old", true);
     failures.add(new Failure(500, "Get \"https://registry.example/v2/\": dial tcp: lookup registry.example: no such host"));
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class ClientsOfOlderEnginesTest {
 
   private static final String JSON = "application/json";
-  private static final String IN_TWO = "{\"Image\":\"img\",\"HostConfig\":{\"NetworkMode\":\"b\"},\"NetworkingConfig\":"
+  private static final String TWO_NETWORKS = "{\"Image\":\"img\",\"HostConfig\":{\"NetworkMode\":\"b\"},\"NetworkingConfig\":"
       + "{\"EndpointsConfig\":{\"a\":{\"Aliases\":[\"x\"]},\"b\":{\"MacAddress\":\"02:42:00:00:00:09\"}}}}";
 
   private Path directory;
@@ -84,7 +84,7 @@ class ClientsOfOlderEnginesTest {
 
   @Test
   void containerIsConnectedToOtherNetworksAfterCreation() throws IOException {
-    assertThat(client.ask("POST /v1.44/containers/create?name=n", JSON, IN_TWO)).startsWith("HTTP/1.1 201")
+    assertThat(client.ask("POST /v1.44/containers/create?name=n", JSON, TWO_NETWORKS)).startsWith("HTTP/1.1 201")
         .endsWith("{\"Id\":\"c1\"}");
     assertThat(engine.requests()).filteredOn(requests -> requests.startsWith("POST")).containsExactly(
         "POST /v1.41/containers/create?name=n {\"Image\":\"img\",\"HostConfig\":{\"NetworkMode\":\"b\"},"
@@ -94,7 +94,7 @@ class ClientsOfOlderEnginesTest {
 
   @Test
   void containerIsRemovedIfConnectingFails() throws IOException {
-    assertThat(client.ask("POST /v1.44/containers/create", JSON, IN_TWO.replace("\"a\"", "\"gone\"")))
+    assertThat(client.ask("POST /v1.44/containers/create", JSON, TWO_NETWORKS.replace("\"a\"", "\"gone\"")))
         .startsWith("HTTP/1.1 404").endsWith("{\"message\":\"page not found\"}\n");
     assertThat(engine.requests()).last().isEqualTo("DELETE /v1.41/containers/c1");
   }

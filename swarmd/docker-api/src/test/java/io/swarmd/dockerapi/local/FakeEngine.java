@@ -28,21 +28,21 @@ final class FakeEngine implements AutoCloseable {
   private final ServerSocketChannel listener;
   private final String version;
   private final ApiVersion oldest;
-  private final Map<String, CannedResponse> answers;
+  private final Map<String, CannedResponse> responses;
   private volatile String podman = "";
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
-  /** @param answers by method and path, without query and version */
-  FakeEngine(String version, Map<String, CannedResponse> answers) throws IOException {
-    this("1.24", version, answers);
+  /** @param responses by method and path, without query and version */
+  FakeEngine(String version, Map<String, CannedResponse> responses) throws IOException {
+    this("1.24", version, responses);
   }
 
   /** @param oldest the oldest version of clients that it accepts */
-  FakeEngine(String oldest, String version, Map<String, CannedResponse> answers) throws IOException {
+  FakeEngine(String oldest, String version, Map<String, CannedResponse> responses) throws IOException {
     this.oldest = ApiVersion.parse(oldest);
     this.version = version;
-    this.answers = new HashMap<>(answers);
-    this.answers.put("GET /version", new CannedResponse(200,
+    this.responses = new HashMap<>(responses);
+    this.responses.put("GET /version", new CannedResponse(200,
         "{\"ApiVersion\":\"" + version + "\",\"MinAPIVersion\":\"" + oldest + "\"}"));
     socket = Files.createTempDirectory("engine").resolve("s");
     listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
@@ -74,14 +74,14 @@ final class FakeEngine implements AutoCloseable {
     while (listener.isOpen()) {
       try {
         SocketChannel asked = listener.accept();
-        Thread.startVirtualThread(() -> answer(asked));
+        Thread.startVirtualThread(() -> respond(asked));
       } catch (IOException closed) {
         // The test has ended.
       }
     }
   }
 
-  private void answer(SocketChannel accepted) {
+  private void respond(SocketChannel accepted) {
     try (SocketChannel asked = accepted) {
       BufferedReader request = new BufferedReader(Channels.newReader(asked, StandardCharsets.UTF_8));
       String line = request.readLine();
@@ -106,7 +106,7 @@ final class FakeEngine implements AutoCloseable {
       CannedResponse said = Target.of(words[1]).version().compareTo(oldest) < 0
           ? new CannedResponse(400,
               "{\"message\":\"client version is too old. Minimum supported API version is " + oldest + "\"}")
-          : answers.getOrDefault(words[0] + " " + path.replaceFirst("\\?.*", ""),
+          : responses.getOrDefault(words[0] + " " + path.replaceFirst("\\?.*", ""),
               new CannedResponse(404, "{\"message\":\"page not found\"}"));
       asked.write(StandardCharsets.UTF_8.encode("HTTP/1.1 " + said.status() + " Said\r\nApi-Version: " + version + podman
           + (said.body().isEmpty() ? "" : "\r\nContent-Type: application/json") + "\r\nContent-Length: "

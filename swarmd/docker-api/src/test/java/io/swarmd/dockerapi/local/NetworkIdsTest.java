@@ -31,7 +31,7 @@ class NetworkIdsTest {
   }
 
   @Test
-  void missingAnswerIsRequestedAgain() throws IOException {
+  void retriesAfterMissingResponse() throws IOException {
     try (FakeEngine engine = new FakeEngine("1.41", Map.of())) {
       NetworkIds ids = new NetworkIds(new CopiedNetworks(engine.asLocal()));
       assertThat(ids.of(Set.of("copy"))).isEmpty();

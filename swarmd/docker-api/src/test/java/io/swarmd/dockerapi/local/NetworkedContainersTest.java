@@ -142,7 +142,7 @@ class NetworkedContainersTest {
 
   @Test
   void aContainerThatNeverRanShowsItsRequestedAddress() {
-    JsonNode shown = ShownContainers.shown(engine.asLocal().show("/containers/stopped/json").orElseThrow(), _ -> Map.of());
+    JsonNode shown = ShownContainers.forClient(engine.asLocal().show("/containers/stopped/json").orElseThrow(), _ -> Map.of());
     assertThat(shown.at("/NetworkSettings/Networks/front").toString().replace('"', '\''))
         .isEqualTo("{'Aliases':['db'],'DriverOpts':null,'IPAMConfig':{'IPv4Address':'10.0.1.9'}}");
   }

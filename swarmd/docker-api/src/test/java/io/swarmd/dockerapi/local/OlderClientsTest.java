@@ -62,7 +62,7 @@ class OlderClientsTest {
   @ParameterizedTest
   @Tag("engine-62")
   @ValueSource(ints = {24, 40, 41, 43, 44, 48, 52, 56})
-  void allClientVersionsAreAnswered(int minor) throws IOException {
+  void allClientVersionsAreServed(int minor) throws IOException {
     assertThat(client.ask("GET /v1." + minor + "/containers/json?all=1")).startsWith("HTTP/1.1 200").endsWith("[]");
     assertThat(engine.requests()).containsExactly("GET /v1." + Math.clamp(minor, 44, 52) + "/containers/json?all=1");
     assertThat(local.show("/v1." + minor + "/info").orElseThrow().path("Containers").asInt()).isEqualTo(3);
@@ -74,7 +74,7 @@ class OlderClientsTest {
   }
 
   @Test
-  void answersHaveTheOldFields() throws IOException {
+  void responsesHaveTheOldFields() throws IOException {
     assertThat(client.ask("GET /v1.42/images/json"))
         .endsWith("[{\"Id\":\"i\",\"Size\":7,\"RepoTags\":[\"<none>:<none>\"],\"RepoDigests\":[\"a@b\"],\"VirtualSize\":7}]");
     assertThat(client.ask("GET /v1.43/images/json")).contains("\"RepoTags\":[]", "\"VirtualSize\":7");

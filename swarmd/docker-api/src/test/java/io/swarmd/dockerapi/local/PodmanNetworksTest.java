@@ -64,13 +64,13 @@ class PodmanNetworksTest {
       "{'HostConfig':{'NetworkMode':'near'} }",
       "{'HostConfig':{'NetworkMode':'nobody'} }",
       "{'HostConfig':{'NetworkMode':'bridge','PortBindings':{'80/tcp':[{}]} } }"})
-  void whatIsNotTheClustersIsLeftToPodman(String request) {
+  void nonClusterNetworksAreLeftToPodman(String request) {
     assertThat(body("/containers/create", request)).isEqualTo(request);
     assertThat(body("/networks/near/connect", "{'Container':'c'}")).isEqualTo("{'Container':'c'}");
   }
 
   @Test
-  void whatCannotBeIsRefusedInPlainWords() {
+  void unsupportedRequestsAreRejectedClearly() {
     assertThatThrownBy(() -> body("/containers/create", "{'HostConfig':{'NetworkMode':'far','PortBindings':{'80/tcp':[{}]}}}"))
         .isInstanceOf(Failure.class).hasMessage("Podman cannot have a container in network far of the swarm and publish its "
             + "ports: leave out --publish, or create a service");

@@ -12,7 +12,7 @@ class ShownContainersTest {
   private static final Map<String, String> COPIES = Map.of("copy1", "id1", "copy2", "id2");
 
   private static String shown(String json) throws JsonProcessingException {
-    return ShownContainers.shown(new JsonMapper().readTree(json.replace('\'', '"')), networks -> COPIES).toString()
+    return ShownContainers.forClient(new JsonMapper().readTree(json.replace('\'', '"')), networks -> COPIES).toString()
         .replace('"', '\'');
   }
 

@@ -115,14 +115,14 @@ class TaskProxyTest {
     Files.delete(directory);
   }
 
-  private String ask(String line) throws IOException {
+  private String request(String line) throws IOException {
     return new UnixRequest(directory.resolve("s")).ask(line);
   }
 
   @Test
-  void answerOfTheTasksEngineIsUnchanged() throws IOException {
+  void taskEngineResponseIsUnchanged() throws IOException {
     played.answer = "{\"Id\":\"c0\"}";
-    assertThat(ask("GET /v1.51/containers/" + NAME + "/json")).startsWith("HTTP/1.1 200").endsWith(played.answer);
+    assertThat(request("GET /v1.51/containers/" + NAME + "/json")).startsWith("HTTP/1.1 200").endsWith(played.answer);
     assertThat(played.calls).singleElement().satisfies(call -> assertThat(call.getTarget())
         .isEqualTo("/v1.41/containers/" + NAME + "/json"));
     assertThat(played.opened).singleElement().satisfies(open -> {
@@ -133,8 +133,8 @@ class TaskProxyTest {
 
   @Test
   void localAndUnknownContainersAreNotForwarded() throws IOException {
-    assertThat(ask("GET /v1.51/containers/own/json")).startsWith("HTTP/1.1 204");
-    assertThat(ask("GET /v1.51/containers/nobody/json")).startsWith("HTTP/1.1 204");
+    assertThat(request("GET /v1.51/containers/own/json")).startsWith("HTTP/1.1 204");
+    assertThat(request("GET /v1.51/containers/nobody/json")).startsWith("HTTP/1.1 204");
     assertThat(played.opened).isEmpty();
   }
 
@@ -145,7 +145,7 @@ class TaskProxyTest {
         "{\"Cmd\":[\"psql\",\"--password=hush\"]}");
     assertThat(begun).endsWith("{\"Id\":\"abc.t1\"}");
     assertThat(played.opened.getFirst().getPurpose()).isEqualTo("docker exec psql");
-    ask("GET /v1.51/exec/abc.t1/json");
+    request("GET /v1.51/exec/abc.t1/json");
     assertThat(played.calls.getLast().getTarget()).isEqualTo("/v1.41/exec/abc/json");
     assertThat(played.opened.getLast().getTaskId()).isEqualTo("t1");
   }
@@ -153,11 +153,11 @@ class TaskProxyTest {
   /** {@code docker inspect} looks for a container first, and would not look for the task if it found one. */
   @Test
   void taskIdIsNotAContainer() throws IOException {
-    assertThat(ask("GET /v1.51/containers/t1/json")).startsWith("HTTP/1.1 404").contains("its container is " + NAME);
+    assertThat(request("GET /v1.51/containers/t1/json")).startsWith("HTTP/1.1 404").contains("its container is " + NAME);
   }
 
   @Test
-  void unreachableTaskIsRefusedWithTheReason() throws IOException {
-    assertThat(ask("GET /v1.51/exec/abc.elsewhere/json")).startsWith("HTTP/1.1 409").contains("it runs elsewhere");
+  void unreachableTaskIsRejectedWithReason() throws IOException {
+    assertThat(request("GET /v1.51/exec/abc.elsewhere/json")).startsWith("HTTP/1.1 409").contains("it runs elsewhere");
   }
 }

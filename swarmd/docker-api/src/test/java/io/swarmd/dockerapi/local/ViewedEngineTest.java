@@ -48,7 +48,7 @@ class ViewedEngineTest {
   }
 
   @Test
-  void anAnswerOfAnotherKindIsEmpty() throws IOException {
+  void unknownResponseTypeIsEmpty() throws IOException {
     try (FakeEngine engine = engine("/secrets", "[{'Id':'secret'}]")) {
       assertThat(engine.asLocal().viewed().show("/secrets").orElseThrow()).hasToString("[{}]");
     }
@@ -69,7 +69,7 @@ class ViewedEngineTest {
   }
 
   @Test
-  void nothingButReadingReachesTheEngine() throws IOException {
+  void onlyReadsReachTheEngine() throws IOException {
     try (FakeEngine engine = engine("/info", "{}")) {
       for (String method : List.of("POST", "PUT", "DELETE")) {
         assertThatThrownBy(() -> engine.asLocal().viewed().ask(method, "/volumes/a", Optional.empty()))

@@ -1,7 +1,7 @@
 package io.swarmd.dockerapi.log;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -121,7 +121,7 @@ class LogRoutesTest {
         }
         assertThat(cancelled.getCount()).isEqualTo(1);
       }
-      assertThat(cancelled.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(cancelled.await(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     });
   }
 

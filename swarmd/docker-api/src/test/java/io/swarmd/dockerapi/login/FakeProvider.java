@@ -86,11 +86,11 @@ public final class FakeProvider implements AutoCloseable {
   }
 
   /** For a provider that is reached under another address. */
-  public synchronized void callItself(String address) {
+  public synchronized void setIssuer(String address) {
     issuer = Optional.of(address);
   }
 
-  public synchronized void speak(Dialect next) {
+  public synchronized void setDialect(Dialect next) {
     dialect = next;
   }
 
@@ -115,7 +115,7 @@ public final class FakeProvider implements AutoCloseable {
   }
 
   /** Sets a fixed response for a path. */
-  public synchronized void answer(String path, String body) {
+  public synchronized void stubResponse(String path, String body) {
     replaced.put(path, body);
   }
 
@@ -249,7 +249,7 @@ public final class FakeProvider implements AutoCloseable {
     boolean device = "urn:ietf:params:oauth:grant-type:device_code".equals(form.get("grant_type"));
     Map<String, String> asked = codes.remove(form.get(device ? "device_code" : "code"));
     if (asked == null || !(device || "authorization_code".equals(form.get("grant_type")))
-        || !Objects.equals(asked.get("redirect_uri"), form.get("redirect_uri")) || !isProven(asked, form)) {
+        || !Objects.equals(asked.get("redirect_uri"), form.get("redirect_uri")) || !isVerified(asked, form)) {
       return Map.of("error", "invalid_grant");
     }
     if (!List.of(asked.getOrDefault("scope", "").split(" ")).contains("openid")) {
@@ -262,7 +262,7 @@ public final class FakeProvider implements AutoCloseable {
     return Map.of("access_token", accessToken(), "token_type", "Bearer", "id_token", token(claims));
   }
 
-  private static boolean isProven(Map<String, String> asked, Map<String, String> form) {
+  private static boolean isVerified(Map<String, String> asked, Map<String, String> form) {
     try {
       byte[] verifier = form.getOrDefault("code_verifier", "").getBytes(StandardCharsets.US_ASCII);
       return !asked.containsKey("code_challenge") || ("S256".equals(asked.get("code_challenge_method"))

@@ -10,7 +10,7 @@ final class Changes {
 
   private Changes() {}
 
-  static Message made(String method, Message stored, Message spec) {
+  static Message apply(String method, Message stored, Message spec) {
     Message changed = stored.toBuilder().setField(stored.getDescriptorForType().findFieldByName("spec"), spec).build();
     boolean isUpdate = method.startsWith("Update");
     return switch (changed) {

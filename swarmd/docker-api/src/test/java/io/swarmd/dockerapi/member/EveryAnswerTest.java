@@ -64,7 +64,7 @@ class EveryAnswerTest {
   @CsvSource({"Service, /services?status=true", "Task, /tasks/one", "Node, /nodes/one", "Swarm, /swarm",
       "Secret, /secrets/one", "Config, /configs/one", "Network, /networks/one", "Volume, /volumes/one",
       "UnlockKey, /swarm/unlockkey"})
-  void answersContainAllMembers(String object, String path) throws IOException {
+  void responsesContainAllMembers(String object, String path) throws IOException {
     Map<String, ApiMember> members = ApiMember.of(object).stream()
         .collect(Collectors.toMap(ApiMember::toString, member -> member, (one, same) -> one));
     Set<String> returned = new HashSet<>();
@@ -84,12 +84,12 @@ class EveryAnswerTest {
 
     assertThat(returned).as("what the API has").filteredOn(member -> !members.containsKey(member)).isEmpty();
     assertThat(members.values()).as("members that no response contains")
-        .filteredOn(member -> !member.kind().startsWith("!") && member.until() == NEWEST && !isRefused(member, members))
+        .filteredOn(member -> !member.kind().startsWith("!") && member.until() == NEWEST && !isRejected(member, members))
         .filteredOn(member -> !returned.contains(member.toString())).isEmpty();
   }
 
   /** Whether all nested members are rejected. */
-  private static boolean isRefused(ApiMember member, Map<String, ApiMember> members) {
+  private static boolean isRejected(ApiMember member, Map<String, ApiMember> members) {
     List<ApiMember> below = members.values().stream().filter(other -> other.toString().startsWith(member + ".")).toList();
     return !below.isEmpty() && below.stream().allMatch(other -> other.kind().startsWith("!"));
   }
@@ -114,7 +114,7 @@ class EveryAnswerTest {
       "ServiceUpdated | /services/one/update?version=1 | {'TaskTemplate':{'ContainerSpec':{}}}",
       "SecretCreated | /secrets/create | {}", "ConfigCreated | /configs/create | {}",
       "NetworkCreated | /networks/create | {'Name':'new','Driver':'overlay'}"})
-  void answersToChangesContainAllMembers(String answer, String path, String request) throws IOException {
+  void writeResponsesContainAllMembers(String answer, String path, String request) throws IOException {
     JsonNode returned = PopulatedCluster.accepted(
         cluster.post(path, NEWEST, new JsonMapper().readTree(request.replace('\'', '"'))));
     assertThat(returned.properties()).extracting(Map.Entry::getKey)
@@ -125,7 +125,7 @@ class EveryAnswerTest {
   @CsvSource({"SwarmInit, /swarm/init", "SwarmJoin, /swarm/join", "SwarmUnlock, /swarm/unlock"})
   void nodeCommandsReachTheNode(String request, String path) throws IOException {
     for (ApiMember member : ApiMember.of(request)) {
-      for (Sample sample : Sample.of(member).filter(one -> !Sample.saysNothing(one.value())).toList()) {
+      for (Sample sample : Sample.of(member).filter(one -> !Sample.isEmptyValue(one.value())).toList()) {
         ObjectNode body = (ObjectNode) new JsonMapper().readTree("{\"ListenAddr\":\"l\",\"RemoteAddrs\":[\"r\"]}");
         JsonNode value = member.name().equals("DataPathPort") ? body.numberNode(7777) : sample.value();
         cluster.life.state = path.endsWith("unlock") ? State.LOCKED : State.INACTIVE;

@@ -60,26 +60,26 @@ class EveryMemberTest {
   void sentMembersAreStoredAndReturned(MemberValue said) throws IOException {
     ApiMember member = said.member;
     int minor = Math.min(NEWEST, member.until());
-    String answer = said.specification.give(cluster, minor, Sample.request(said.specification, member, said.value));
-    if (said.isRefused || answer.startsWith("HTTP/1.1 40") && Sample.saysNothing(said.value)) {
+    String answer = said.specification.submit(cluster, minor, Sample.request(said.specification, member, said.value));
+    if (said.isRefused || answer.startsWith("HTTP/1.1 40") && Sample.isEmptyValue(said.value)) {
       assertThat(answer).startsWith("HTTP/1.1 40");
       assertThat(member.path()).anySatisfy(name -> assertThat(answer).containsIgnoringCase(name));
       return;
     }
     PopulatedCluster.accepted(answer);
-    JsonNode shown = said.specification.shown(cluster, minor);
+    JsonNode shown = said.specification.inspect(cluster, minor);
     JsonNode found = Sample.at(shown, member);
     assertThat(Sample.isSame(said.value, found) && !(member.isOptional() && found.isMissingNode())).as("shown as %s", found)
         .isTrue();
-    for (int other : said.specification.canChange() ? others(member) : Set.<Integer>of()) {
-      ObjectNode sent = GoClient.sendsBack(said.specification.shown(cluster, other), other);
+    for (int other : said.specification.canChange() ? boundaryVersions(member) : Set.<Integer>of()) {
+      ObjectNode sent = GoClient.roundTrip(said.specification.inspect(cluster, other), other);
       PopulatedCluster.accepted(said.specification.change(cluster, other, sent));
-      assertThat(said.specification.shown(cluster, minor)).as("after a client of 1.%s", other).isEqualTo(shown);
+      assertThat(said.specification.inspect(cluster, minor)).as("after a client of 1.%s", other).isEqualTo(shown);
     }
   }
 
   /** Returns the oldest version, the last one without the member, the first and the last one with it, and the newest. */
-  private static Set<Integer> others(ApiMember member) {
+  private static Set<Integer> boundaryVersions(ApiMember member) {
     int oldest = ApiVersion.OLDEST.minor();
     return new TreeSet<>(List.of(oldest, Math.max(oldest, member.since() - 1), member.since(), member.until(), NEWEST));
   }

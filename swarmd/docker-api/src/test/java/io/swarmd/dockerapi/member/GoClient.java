@@ -19,7 +19,7 @@ final class GoClient {
 
   private GoClient() {}
 
-  static ObjectNode sendsBack(JsonNode shown, int minor) {
+  static ObjectNode roundTrip(JsonNode shown, int minor) {
     ObjectNode sent = shown.deepCopy();
     prune(sent, "", minor);
     return sent;
@@ -30,7 +30,7 @@ final class GoClient {
       case ArrayNode list -> list.forEach(element -> prune(element, path, minor));
       case ObjectNode object -> {
         object.properties().removeIf(member -> !isKnown(path + member.getKey(), minor)
-            || !KNOWN.get(path + member.getKey()).isOptional() && saysNothing(member.getValue()));
+            || !KNOWN.get(path + member.getKey()).isOptional() && isEmptyValue(member.getValue()));
         object.properties().stream().filter(member -> !KNOWN.get(path + member.getKey()).kind().equals("names"))
             .forEach(member -> prune(member.getValue(), path + member.getKey() + ".", minor));
       }
@@ -43,7 +43,7 @@ final class GoClient {
     return member != null && member.since() <= minor && minor <= member.until();
   }
 
-  private static boolean saysNothing(JsonNode value) {
+  private static boolean isEmptyValue(JsonNode value) {
     return value.isNull() || value.isNumber() && value.asDouble() == 0 || value.isTextual() && value.asText().isEmpty()
         || value.isBoolean() && !value.asBoolean() || value.isArray() && value.isEmpty();
   }

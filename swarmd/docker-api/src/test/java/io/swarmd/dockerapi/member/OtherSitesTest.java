@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(TEST_SECONDS)
 class OtherSitesTest {
 
-  private static final String REFUSED = "HTTP/1.1 403";
+  private static final String REJECTED = "HTTP/1.1 403";
   private static PopulatedCluster cluster;
 
   @BeforeAll
@@ -35,7 +35,7 @@ class OtherSitesTest {
   }
 
   /** Returns the response to a request with additional headers. */
-  private static String ask(String call, String... headers) throws IOException {
+  private static String request(String call, String... headers) throws IOException {
     try (SocketChannel client = cluster.connect()) {
       return UnixRequest.exchange(client, call + " HTTP/1.1\r\nHost: m1:2376\r\nConnection: close\r\n"
           + String.join("\r\n", headers) + "\r\n\r\n");
@@ -44,19 +44,19 @@ class OtherSitesTest {
 
   @Test
   @Tag("engine-61")
-  void requestsOfOtherSitesAreRefused() throws IOException {
+  void crossSiteRequestsAreRejected() throws IOException {
     List<String> calls = Release.released().stream().flatMap(release -> Released.lines(release, "routes").stream()).toList();
     assertThat(calls).contains("POST /swarm/leave");
     for (String call : calls) {
-      assertThat(ask(call, "Sec-Fetch-Site: cross-site")).as(call).startsWith(REFUSED);
+      assertThat(request(call, "Sec-Fetch-Site: cross-site")).as(call).startsWith(REJECTED);
     }
-    assertThat(ask("GET /v1.44/info", "Sec-Fetch-Site: cross-site"))
+    assertThat(request("GET /v1.44/info", "Sec-Fetch-Site: cross-site"))
         .contains("{\"message\":\"a browser sent this request for a page");
     for (String call : List.of("POST /v1.44/swarm/leave?force=1", "POST /v1.44/containers/x/start", "POST /session",
         "GET /containers/x/attach/ws", "GET /events", "GET /containers/x/logs?follow=1", "OPTIONS /info", "GET /nothing")) {
-      assertThat(ask(call, "Origin: https://evil.example", "Sec-Fetch-Site: cross-site")).as(call).startsWith(REFUSED);
-      assertThat(ask(call, "Origin: https://evil.example", "Connection: Upgrade", "Upgrade: websocket")).as(call)
-          .startsWith(REFUSED);
+      assertThat(request(call, "Origin: https://evil.example", "Sec-Fetch-Site: cross-site")).as(call).startsWith(REJECTED);
+      assertThat(request(call, "Origin: https://evil.example", "Connection: Upgrade", "Upgrade: websocket")).as(call)
+          .startsWith(REJECTED);
     }
     assertThat(cluster.life.asked).isEqualTo("");
   }
@@ -65,7 +65,7 @@ class OtherSitesTest {
   @ValueSource(strings = {"Sec-Fetch-Site: same-site", "Origin: null", "Origin: https://m1",
       "Origin: https://m1:2376.evil.example", "Origin: https://m1:2376\r\nSec-Fetch-Site: cross-site"})
   void sameHostWithOtherPortIsAnotherSite(String headers) throws IOException {
-    assertThat(ask("GET /info", headers)).startsWith(REFUSED);
+    assertThat(request("GET /info", headers)).startsWith(REJECTED);
   }
 
   /** Web interfaces forward the headers of their own page, and web socket clients send the server's own address as origin. */
@@ -73,6 +73,6 @@ class OtherSitesTest {
   @ValueSource(strings = {"Accept: */*", "Origin: https://M1:2376", "Sec-Fetch-Site: none",
       "Origin: https://portal.example\r\nSec-Fetch-Site: same-origin"})
   void programsAndOwnPagesAreAccepted(String headers) throws IOException {
-    assertThat(ask("GET /info", headers)).startsWith("HTTP/1.1 200");
+    assertThat(request("GET /info", headers)).startsWith("HTTP/1.1 200");
   }
 }

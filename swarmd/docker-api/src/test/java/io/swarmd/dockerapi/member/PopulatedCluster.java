@@ -49,7 +49,7 @@ final class PopulatedCluster implements AutoCloseable {
   private final Map<Descriptor, Message> objects = new ConcurrentHashMap<>();
   private final Path directory = Files.createTempDirectory("api");
   private final UnixRequest requests = new UnixRequest(directory.resolve("s"));
-  private final FakeManager manager = FakeManager.start(this::answer);
+  private final FakeManager manager = FakeManager.start(this::respond);
   final FakeNodeLife life = new FakeNodeLife(manager.channel());
   private final EngineApi api;
 
@@ -84,14 +84,14 @@ final class PopulatedCluster implements AutoCloseable {
   }
 
   /** Returns the requested or updated object, and sets some fields in all other responses. */
-  private Message answer(String method, Message request, Message empty) {
+  private Message respond(String method, Message request, Message empty) {
     FieldDescriptor spec = request.getDescriptorForType().findFieldByName("spec");
     // The number of calls varies between runs, so a response must not depend on earlier ones.
     Message.Builder response = StoredSpecs.any(empty, new Random(seed + method.hashCode()), true).toBuilder();
     for (FieldDescriptor field : response.getDescriptorForType().getFields()) {
       if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && objects.containsKey(field.getMessageType())) {
         if (spec != null) {
-          store(Changes.made(method, objects.get(field.getMessageType()), (Message) request.getField(spec)));
+          store(Changes.apply(method, objects.get(field.getMessageType()), (Message) request.getField(spec)));
         }
         Message object = objects.get(field.getMessageType());
         response.setField(field, field.isRepeated() ? List.of(object) : object);
@@ -101,11 +101,11 @@ final class PopulatedCluster implements AutoCloseable {
         response.setField(field, List.of(response.getRepeatedField(field, 0)));
       }
     }
-    return response instanceof ListNetworksResponse.Builder networks ? withNamed(networks) : response.build();
+    return response instanceof ListNetworksResponse.Builder networks ? withReferencedNetworks(networks) : response.build();
   }
 
   /** Adds all networks that the service refers to. */
-  private Message withNamed(ListNetworksResponse.Builder networks) {
+  private Message withReferencedNetworks(ListNetworksResponse.Builder networks) {
     ServiceSpec service = stored(Service.getDefaultInstance()).getSpec();
     Stream.concat(Stream.concat(service.getNetworksList().stream(), service.getTask().getNetworksList().stream())
         .map(NetworkAttachmentConfig::getTarget), IntStream.range(0, 2).mapToObj(number -> "text " + number)).distinct()
@@ -123,7 +123,7 @@ final class PopulatedCluster implements AutoCloseable {
   }
 
   /** Returns head and body of the response to a request without a body, such as {@code GET /info}. */
-  String ask(String line) throws IOException {
+  String request(String line) throws IOException {
     return requests.ask(line);
   }
 

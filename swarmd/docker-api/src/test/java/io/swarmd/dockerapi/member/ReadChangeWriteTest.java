@@ -90,7 +90,7 @@ class ReadChangeWriteTest {
     for (int number = 0; number < SPECS; number++) {
       ServiceSpec stored = StoredSpecs.service(chance, number % 2 == 0);
       assertThat(updated(stored, minor, spec -> { })).as("%s of seed %s", number, seed).isEqualTo(stored);
-      ObjectNode known = GoClient.sendsBack(shown(stored, minor), minor);
+      ObjectNode known = GoClient.roundTrip(shown(stored, minor), minor);
       assertThat(updated(known, minor)).as("%s of seed %s, by a program of then", number, seed).isEqualTo(stored);
     }
   }
@@ -100,7 +100,7 @@ class ReadChangeWriteTest {
   void scalingKeepsOtherFields(int minor) throws Exception {
     ServiceSpec.Builder stored = StoredSpecs.service(new Random(Seeds.one(SEED)), true).toBuilder();
     stored.getReplicatedBuilder().setReplicas(2);
-    ObjectNode spec = GoClient.sendsBack(shown(stored.build(), minor), minor);
+    ObjectNode spec = GoClient.roundTrip(shown(stored.build(), minor), minor);
     ((ObjectNode) spec.path("Mode").path("Replicated")).put("Replicas", 5);
     stored.getReplicatedBuilder().setReplicas(5);
     assertThat(updated(spec, minor)).isEqualTo(stored.build());

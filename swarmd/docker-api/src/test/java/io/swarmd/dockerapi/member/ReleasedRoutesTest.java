@@ -27,9 +27,9 @@ class ReleasedRoutesTest {
     try (PopulatedCluster cluster = new PopulatedCluster(0)) {
       cluster.life.state = State.INACTIVE;
       List<String> routes = Released.lines(release, "routes");
-      assertThat(cluster.ask("GET /no/such/route")).contains(UNKNOWN);
+      assertThat(cluster.request("GET /no/such/route")).contains(UNKNOWN);
       for (String route : routes) {
-        assertThat(cluster.ask(route)).as(route).startsWith("HTTP/1.1 ").doesNotContain(UNKNOWN);
+        assertThat(cluster.request(route)).as(route).startsWith("HTTP/1.1 ").doesNotContain(UNKNOWN);
       }
     }
   }
@@ -39,9 +39,9 @@ class ReleasedRoutesTest {
   void onlyEventsAcceptUnknownFilters() throws IOException {
     try (PopulatedCluster cluster = new PopulatedCluster(0)) {
       String filters = "filters=%7B%22bogus%22%3A%5B%22a%22%5D%7D";
-      assertThat(cluster.ask("GET /events?until=1&" + filters)).startsWith("HTTP/1.1 200");
+      assertThat(cluster.request("GET /events?until=1&" + filters)).startsWith("HTTP/1.1 200");
       for (String list : List.of("services", "tasks", "nodes", "networks", "secrets", "configs")) {
-        assertThat(cluster.ask("GET /" + list + "?" + filters)).as(list).startsWith("HTTP/1.1 400").contains("'bogus'");
+        assertThat(cluster.request("GET /" + list + "?" + filters)).as(list).startsWith("HTTP/1.1 400").contains("'bogus'");
       }
     }
   }

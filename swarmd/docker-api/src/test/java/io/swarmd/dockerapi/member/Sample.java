@@ -32,7 +32,7 @@ record Sample(JsonNode value, boolean isRefused) {
       entry("objects", List.of("[{}]", "[]")));
 
   /** Members that have to be set together with those of an object, by the object's path. */
-  private static final Map<String, String> BESIDE = Map.ofEntries(
+  private static final Map<String, String> REQUIRED_SIBLINGS = Map.ofEntries(
       entry("TaskTemplate.ContainerSpec.Mounts", "{'Target':'/a'}"),
       entry("TaskTemplate.ContainerSpec.Configs", "{'ConfigID':'c','File':{}}"),
       entry("TaskTemplate.ContainerSpec.Secrets", "{'SecretID':'s'}"),
@@ -46,12 +46,12 @@ record Sample(JsonNode value, boolean isRefused) {
       entry("CAConfig.ExternalCAs", "{'URL':'https://ca'}"));
 
   /** Members that exclude the others of their object. */
-  private static final Set<String> ALONE = Set.of("TaskTemplate.ContainerSpec.Configs.Runtime");
+  private static final Set<String> EXCLUSIVE = Set.of("TaskTemplate.ContainerSpec.Configs.Runtime");
 
   static Stream<Sample> of(ApiMember member) {
     String kind = member.kind().replaceAll("[!?]", "");
     return KINDS.containsKey(kind) ? KINDS.get(kind).stream().map(text ->
-        new Sample(json(text), member.kind().startsWith("!") && !saysNothing(json(text))))
+        new Sample(json(text), member.kind().startsWith("!") && !isEmptyValue(json(text))))
         : Arrays.stream(member.kind().split("\\|")).map(word ->
             new Sample(MAPPER.valueToTree(word.replace("!", "")), word.startsWith("!")));
   }
@@ -65,7 +65,7 @@ record Sample(JsonNode value, boolean isRefused) {
   }
 
   static ObjectNode request(Specification specification, ApiMember member, JsonNode value) throws IOException {
-    ObjectNode whole = specification.least();
+    ObjectNode whole = specification.minimal();
     ObjectNode holder = whole;
     List<String> above = new ArrayList<>();
     Map<String, String> kinds = ApiMember.of(specification.table()).stream()
@@ -74,14 +74,14 @@ record Sample(JsonNode value, boolean isRefused) {
       above.add(name);
       String path = String.join(".", above);
       ObjectNode inner = holder.path(name) instanceof ObjectNode there ? there : MAPPER.createObjectNode();
-      inner.setAll((ObjectNode) json(BESIDE.getOrDefault(path, "{}")));
+      inner.setAll((ObjectNode) json(REQUIRED_SIBLINGS.getOrDefault(path, "{}")));
       holder.set(name, kinds.get(path).equals("objects") ? MAPPER.createArrayNode().add(inner) : inner);
       holder = inner;
     }
-    if (ALONE.contains(member.toString())) {
+    if (EXCLUSIVE.contains(member.toString())) {
       holder.remove("File");
     }
-    ObjectNode beside = (ObjectNode) json(BESIDE.getOrDefault(member.toString(), "{}"));
+    ObjectNode beside = (ObjectNode) json(REQUIRED_SIBLINGS.getOrDefault(member.toString(), "{}"));
     holder.set(member.name(), switch (value) {
       case ObjectNode object when object.isEmpty() -> holder.has(member.name()) ? holder.get(member.name()) : beside;
       case ArrayNode list when list.path(0).isObject() -> MAPPER.createArrayNode().add(beside);
@@ -101,7 +101,7 @@ record Sample(JsonNode value, boolean isRefused) {
 
   /** Whether the response has the values that were sent. It may lack empty ones and have additional members. */
   static boolean isSame(JsonNode said, JsonNode shown) {
-    return saysNothing(said) && (shown.isMissingNode() || shown.isNull()) || switch (said) {
+    return isEmptyValue(said) && (shown.isMissingNode() || shown.isNull()) || switch (said) {
       case ObjectNode object -> object.properties().stream()
           .allMatch(member -> isSame(member.getValue(), shown.path(member.getKey())));
       case ArrayNode list -> list.size() == shown.size()
@@ -111,7 +111,7 @@ record Sample(JsonNode value, boolean isRefused) {
     };
   }
 
-  static boolean saysNothing(JsonNode value) {
+  static boolean isEmptyValue(JsonNode value) {
     return value.isContainerNode() ? value.isEmpty() : Set.of("", "0", "false", "default").contains(value.asText());
   }
 }

@@ -21,13 +21,13 @@ enum Specification {
   VOLUME("VolumeCreate", "{'Name':'data','Driver':'folders','ClusterVolumeSpec':{}}", "/volumes/create", "/volumes/one");
 
   private final String table;
-  private final String least;
+  private final String minimal;
   private final String creation;
   private final String path;
 
-  Specification(String table, String least, String creation, String path) {
+  Specification(String table, String minimal, String creation, String path) {
     this.table = table;
-    this.least = least;
+    this.minimal = minimal;
     this.creation = creation;
     this.path = path;
   }
@@ -37,8 +37,8 @@ enum Specification {
   }
 
   /** Returns the required members. */
-  ObjectNode least() throws IOException {
-    return (ObjectNode) new JsonMapper().readTree(least.replace('\'', '"'));
+  ObjectNode minimal() throws IOException {
+    return (ObjectNode) new JsonMapper().readTree(minimal.replace('\'', '"'));
   }
 
   boolean canChange() {
@@ -46,7 +46,7 @@ enum Specification {
   }
 
   /** Creates the object, or updates it where clients cannot create one. */
-  String give(PopulatedCluster cluster, int minor, JsonNode specification) throws IOException {
+  String submit(PopulatedCluster cluster, int minor, JsonNode specification) throws IOException {
     cluster.store(Network.getDefaultInstance());
     return creation.isEmpty() ? change(cluster, minor, specification) : cluster.post(creation, minor, specification);
   }
@@ -55,7 +55,7 @@ enum Specification {
     return cluster.post(path + "/update?version=1", minor, specification);
   }
 
-  JsonNode shown(PopulatedCluster cluster, int minor) throws IOException {
+  JsonNode inspect(PopulatedCluster cluster, int minor) throws IOException {
     JsonNode object = cluster.get(path, minor);
     return switch (this) {
       case NETWORK -> object;

@@ -61,9 +61,9 @@ final class FakeNode implements AutoCloseable {
     channel = InProcessChannelBuilder.forName(name).build();
     Routes own = new Routes()
         .get("/networks", call -> Reply.ok(MAPPER.createArrayNode().addAll(engine)))
-        .get("/networks/{id}", call -> Reply.ok(own(call.variable("id"))))
+        .get("/networks/{id}", call -> Reply.ok(localNetwork(call.variable("id"))))
         .delete("/networks/{id}", call -> {
-          engine.remove(own(call.variable("id")));
+          engine.remove(localNetwork(call.variable("id")));
           return new Reply.Empty(204);
         });
     own.get("/_ping", call -> new Reply.Text(200, "OK", Map.of()));
@@ -89,13 +89,13 @@ final class FakeNode implements AutoCloseable {
     return List.of(new HttpEndpoint.Listener.Unix(directory.resolve(socket), Optional.empty()));
   }
 
-  private JsonNode own(String reference) {
+  private JsonNode localNetwork(String reference) {
     return engine.stream().filter(network -> List.of(network.path("Id").asText(), network.path("Name").asText())
         .contains(reference)).findFirst().orElseThrow(() -> Failure.notFound("network " + reference + " not found"));
   }
 
   /** Returns status and body of the response, with single quotes instead of double ones. */
-  String ask(String line) throws IOException {
+  String request(String line) throws IOException {
     String answer = requests.ask(line);
     return answer.substring(9, 12) + " " + answer.substring(answer.indexOf("\r\n\r\n") + 4).strip().replace('"', '\'');
   }
@@ -123,18 +123,18 @@ final class FakeNode implements AutoCloseable {
 
     @Override
     public void listNetworks(ListNetworksRequest request, StreamObserver<ListNetworksResponse> observer) {
-      answer(observer, ListNetworksResponse.newBuilder().addAllNetworks(cluster).build());
+      respond(observer, ListNetworksResponse.newBuilder().addAllNetworks(cluster).build());
     }
 
     @Override
     public void getNetwork(GetNetworkRequest request, StreamObserver<GetNetworkResponse> observer) {
-      answer(observer, GetNetworkResponse.newBuilder().setNetwork(cluster.stream()
+      respond(observer, GetNetworkResponse.newBuilder().setNetwork(cluster.stream()
           .filter(network -> network.getId().equals(request.getNetworkId())).findFirst().orElseThrow()).build());
     }
 
     @Override
     public void createNetwork(CreateNetworkRequest request, StreamObserver<CreateNetworkResponse> observer) {
-      answer(observer, CreateNetworkResponse.getDefaultInstance());
+      respond(observer, CreateNetworkResponse.getDefaultInstance());
     }
 
     @Override
@@ -145,10 +145,10 @@ final class FakeNode implements AutoCloseable {
         return;
       }
       cluster.removeIf(network -> network.getId().equals(request.getNetworkId()));
-      answer(observer, RemoveNetworkResponse.getDefaultInstance());
+      respond(observer, RemoveNetworkResponse.getDefaultInstance());
     }
 
-    private <T> void answer(StreamObserver<T> observer, T response) {
+    private <T> void respond(StreamObserver<T> observer, T response) {
       if (hasLeader) {
         observer.onNext(response);
         observer.onCompleted();

@@ -33,8 +33,8 @@ class NetworksTest {
     node = new FakeNode();
     node.cluster.add(network("id1", "ingress"));
     node.cluster.add(network("id2", "ov"));
-    node.engine.add(own("e1", "near", Map.of()));
-    node.engine.add(own("e2", "ov", Map.of(EngineCopy.LABEL, "id2")));
+    node.engine.add(localNetwork("e1", "near", Map.of()));
+    node.engine.add(localNetwork("e2", "ov", Map.of(EngineCopy.LABEL, "id2")));
   }
 
   @AfterEach
@@ -48,7 +48,7 @@ class NetworksTest {
     return network.build();
   }
 
-  static JsonNode own(String id, String name, Map<String, String> labels) {
+  static JsonNode localNetwork(String id, String name, Map<String, String> labels) {
     JsonMapper mapper = new JsonMapper();
     return mapper.createObjectNode().put("Id", id).put("Name", name)
         .put("Created", "2026-01-02T03:04:05.6+01:00").set("Labels", mapper.valueToTree(labels));
@@ -75,7 +75,7 @@ class NetworksTest {
   @CsvSource({"ov, 200", "ov?scope=swarm, 200", "ov?scope=local, 404", "ov?scope=global, 404", "id2?scope=local, 200",
       "near, 200", "near?scope=local, 200", "near?scope=swarm, 404"})
   void nameIsSearchedWithinItsScope(String asked, String status) throws IOException {
-    assertThat(node.ask("GET /networks/" + asked)).startsWith(status);
+    assertThat(node.request("GET /networks/" + asked)).startsWith(status);
   }
 
   /** Programs look up a container's network, and expect the scope of a swarm there. */
@@ -84,7 +84,7 @@ class NetworksTest {
     for (boolean leader : new boolean[] {true, false}) {
       node.hasLeader = leader;
       for (String name : List.of("e2", "id2", "ov")) {
-        assertThat(node.ask("GET /networks/" + name)).startsWith("200").contains("'Id':'id2'", "'Scope':'swarm'");
+        assertThat(node.request("GET /networks/" + name)).startsWith("200").contains("'Id':'id2'", "'Scope':'swarm'");
       }
       assertThat(node.names("{'scope':['swarm']}")).contains("ov").containsOnlyOnce("ov");
     }
@@ -94,15 +94,15 @@ class NetworksTest {
   void theEnginesOwnNetworksNeedNoLeader() throws IOException {
     node.hasLeader = false;
     assertThat(node.names("{}")).contains("near");
-    assertThat(node.ask("GET /networks/near")).startsWith("200");
-    assertThat(node.ask("GET /networks/new")).isEqualTo("404 {'message':'network new not found'}");
-    assertThat(node.ask("DELETE /networks/near")).startsWith("204");
+    assertThat(node.request("GET /networks/near")).startsWith("200");
+    assertThat(node.request("GET /networks/new")).isEqualTo("404 {'message':'network new not found'}");
+    assertThat(node.request("DELETE /networks/near")).startsWith("204");
   }
 
   @Test
   void clusterNetworksNeedALeaderForRemoval() throws IOException {
     node.hasLeader = false;
-    assertThat(node.ask("DELETE /networks/ov")).startsWith("503").contains("the managers have no leader");
+    assertThat(node.request("DELETE /networks/ov")).startsWith("503").contains("the managers have no leader");
     assertThat(node.engine).hasSize(2);
   }
 
@@ -110,25 +110,25 @@ class NetworksTest {
   void unusedNetworksArePruned() throws IOException {
     node.cluster.add(network("id3", "busy"));
     node.used.add("id3");
-    assertThat(node.ask("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['ov','near']}");
+    assertThat(node.request("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['ov','near']}");
     assertThat(node.cluster).extracting(Network::getId).containsExactly("id1", "id3");
     assertThat(node.engine).as("the copy is removed with its network").isEmpty();
-    assertThat(node.ask("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':null}");
+    assertThat(node.request("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':null}");
   }
 
   @Test
   void theCopyOfANetworkInUseIsNotPruned() throws IOException {
     node.cluster.forEach(network -> node.used.add(network.getId()));
-    assertThat(node.ask("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['near']}");
+    assertThat(node.request("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['near']}");
     assertThat(node.engine).extracting(network -> network.path("Id").asText()).containsExactly("e2");
   }
 
   /** Clients can request this since 1.56. */
   @Test
   void pruningStreamsRemovedNetworks() throws IOException {
-    assertThat(node.ask("POST /v1.55/networks/prune?stream=1")).isEqualTo("200 {'NetworksDeleted':['ov','near']}");
+    assertThat(node.request("POST /v1.55/networks/prune?stream=1")).isEqualTo("200 {'NetworksDeleted':['ov','near']}");
     node.cluster.add(network("id3", "free"));
-    assertThat(node.ask("POST /v1.56/networks/prune?stream=1")).startsWith("200")
+    assertThat(node.request("POST /v1.56/networks/prune?stream=1")).startsWith("200")
         .contains("{'id':'free','status':'deleted'}", "{'aux':{'NetworksDeleted':['free']}}");
   }
 
@@ -139,8 +139,8 @@ class NetworksTest {
       "{'label!':['keep','other']} | ['ov','near','kept']",
       "{'until':['2026-01-02T02']} | ['ov']", "{'until':['1h']} | ['ov','near','kept']"})
   void filtersLimitPruning(String filters, String removed) throws IOException {
-    node.engine.add(own("e3", "kept", Map.of("keep", "")));
-    assertThat(node.ask("POST /networks/prune?filters="
+    node.engine.add(localNetwork("e3", "kept", Map.of("keep", "")));
+    assertThat(node.request("POST /networks/prune?filters="
         + URLEncoder.encode(filters.replace('\'', '"'), StandardCharsets.UTF_8)))
         .isEqualTo("200 {'NetworksDeleted':" + removed + "}");
   }
@@ -155,14 +155,14 @@ class NetworksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "soon", "1d", "2026-13-01", "-", "-1h", "3000000h"})
-  void malformedTimeIsRefused(String text) {
+  void malformedTimeIsRejected(String text) {
     assertThatThrownBy(() -> Until.parse(text, Instant.EPOCH)).hasMessageContaining("until=" + text);
   }
 
   @Test
   void aWorkerPrunesItsOwnNetworks() throws IOException {
     node.isWorker = true;
-    assertThat(node.ask("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['near']}");
+    assertThat(node.request("POST /networks/prune")).isEqualTo("200 {'NetworksDeleted':['near']}");
   }
 
   @Test

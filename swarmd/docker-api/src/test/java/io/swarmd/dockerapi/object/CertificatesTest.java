@@ -27,7 +27,7 @@ class CertificatesTest {
 
   @ParameterizedTest
   @CsvSource({"SigningCACert,CAConfig.SigningCACert", "CACert,CAConfig.ExternalCAs[0].CACert"})
-  void keyInACertificateFieldIsRefused(String member, String place) {
+  void keyInCertificateFieldIsRejected(String member, String place) {
     assertThatThrownBy(() -> ClusterShapes.SPEC.fromJson(spec(member, KEY))).isInstanceOf(BodyFault.class)
         .hasMessage("invalid root certificates: " + place
             + " holds a private key: nothing was stored; pass certificates only");

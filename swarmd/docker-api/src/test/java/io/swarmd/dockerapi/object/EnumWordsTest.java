@@ -108,7 +108,7 @@ class EnumWordsTest {
           + "| invalid MountPropagation: \"x\"",
       "'TaskTemplate':{'ContainerSpec':{'Privileges':{'Seccomp':{'Mode':'off'}}}} | invalid Seccomp mode: \"off\"",
       "'TaskTemplate':{'ContainerSpec':{'Privileges':{'AppArmor':{'Mode':'off'}}}} | invalid AppArmor mode: \"off\""})
-  void unknownWordsAreRefused(String said, String message) {
+  void unknownValuesAreRejected(String said, String message) {
     assertThatThrownBy(() -> ServiceShapes.SPEC.fromJson(json("{" + said + "}"))).isInstanceOf(BodyFault.class)
         .hasMessage(message);
   }

@@ -3,7 +3,7 @@ package io.swarmd.dockerapi.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.http.Failure;
-import io.swarmd.dockerapi.swarm.MachineAddress.Card;
+import io.swarmd.dockerapi.swarm.MachineAddress.Nic;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MachineAddressTest {
 
-  private static Card card(String text) {
+  private static Nic nic(String text) {
     List<String> words = List.of(text.split(" "));
-    return new Card(words.get(0), words.get(0).startsWith("eth"), words.stream().skip(1).map(InetAddress::ofLiteral).toList());
+    return new Nic(words.get(0), words.get(0).startsWith("eth"), words.stream().skip(1).map(InetAddress::ofLiteral).toList());
   }
 
   private static String only(String machine) {
     try {
-      return MachineAddress.only(Arrays.stream(machine.split(", ")).map(MachineAddressTest::card).toList())
+      return MachineAddress.singleAddress(Arrays.stream(machine.split(", ")).map(MachineAddressTest::nic).toList())
           .map(InetAddress::getHostAddress).orElse("none");
     } catch (Failure refused) {
       return refused.status() + " " + refused.getMessage()
@@ -37,7 +37,7 @@ class MachineAddressTest {
       "eth0 fe80::1, docker0 172.17.0.1 | none",
       "eth0 192.0.2.2, eth1 198.51.100.2 | 400 different interfaces (192.0.2.2 on eth0 and 198.51.100.2 on eth1)",
       "eth0 192.0.2.2 192.0.2.3 | 400 interface eth0 (192.0.2.2 and 192.0.2.3)"})
-  void severalAddressesAreRefused(String machine, String found) {
+  void multipleAddressesAreRejected(String machine, String found) {
     assertThat(only(machine)).isEqualTo(found);
   }
 

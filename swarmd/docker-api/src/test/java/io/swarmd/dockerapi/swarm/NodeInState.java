@@ -25,7 +25,7 @@ final class NodeInState implements NodeLife, AutoCloseable {
   static final Channel LEADERLESS = new Channel() {
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-      return new Refused<>();
+      return new FailingCall<>();
     }
 
     @Override
@@ -34,7 +34,7 @@ final class NodeInState implements NodeLife, AutoCloseable {
     }
   };
 
-  private static final class Refused<Q, R> extends ClientCall<Q, R> {
+  private static final class FailingCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void start(Listener<R> listener, Metadata headers) {
       listener.onClose(Status.UNKNOWN.withDescription("The swarm does not have a leader."), new Metadata());
@@ -65,19 +65,19 @@ final class NodeInState implements NodeLife, AutoCloseable {
         new Program("1", "host", "x86_64", "6", "Linux", 1, 1, "/state"), this, LocalEngine.none());
   }
 
-  void stands(Standing now) {
+  void setStanding(Standing now) {
     standing = now;
   }
 
   /** Returns status and body of the response. */
-  String ask(String line, String body) throws IOException {
+  String send(String line, String body) throws IOException {
     UnixRequest requests = new UnixRequest(socket);
     String answer = body.isEmpty() ? requests.ask(line) : requests.ask(line, "application/json", body);
     return answer.substring(9, 12) + " " + answer.substring(answer.indexOf("\r\n\r\n") + 4).strip();
   }
 
   /** Returns the swarm state in the headers of a ping. */
-  String pinged() throws IOException {
+  String pingState() throws IOException {
     return new UnixRequest(socket).ask("GET /_ping").lines().filter(line -> line.startsWith("Swarm: ")).findFirst()
         .orElseThrow().substring("Swarm: ".length());
   }

@@ -35,7 +35,7 @@ class TasksTest {
   }
 
   @Test
-  void aTaskOfANodeThatIsDownSaysSoAndManagersAreAskedOnce() throws IOException {
+  void taskShowsDownNodeWithOneManagerQuery() throws IOException {
     AtomicInteger asked = new AtomicInteger();
     String name = InProcessServerBuilder.generateName();
     Server server = InProcessServerBuilder.forName(name).directExecutor().addService(new ControlGrpc.ControlImplBase() {

@@ -114,12 +114,12 @@ final class FakeNode implements AutoCloseable {
   }
 
   /** Returns status and body of the response, with single quotes instead of double ones. */
-  String ask(String line) throws IOException {
-    return ask(line, "");
+  String request(String line) throws IOException {
+    return request(line, "");
   }
 
   /** @param body with single quotes */
-  String ask(String line, String body) throws IOException {
+  String request(String line, String body) throws IOException {
     String answer = requests.ask(line, body.isEmpty() ? "" : "application/json", body.replace('\'', '"'));
     return answer.substring(9, 12) + " " + answer.substring(answer.indexOf("\r\n\r\n") + 4).strip().replace('"', '\'');
   }
@@ -141,37 +141,37 @@ final class FakeNode implements AutoCloseable {
     @Override
     public void listVolumes(ListVolumesRequest request, StreamObserver<ListVolumesResponse> observer) {
       List<String> names = request.getFilters().getNamesList();
-      answer(observer, ListVolumesResponse.newBuilder().addAllVolumes(cluster.stream()
+      respond(observer, ListVolumesResponse.newBuilder().addAllVolumes(cluster.stream()
           .filter(volume -> names.isEmpty() || names.contains(volume.getSpec().getAnnotations().getName())).toList()).build());
     }
 
     @Override
     public void getVolume(GetVolumeRequest request, StreamObserver<GetVolumeResponse> observer) {
       cluster.stream().filter(volume -> volume.getId().equals(request.getVolumeId())).findFirst().ifPresentOrElse(
-          volume -> answer(observer, GetVolumeResponse.newBuilder().setVolume(volume).build()),
+          volume -> respond(observer, GetVolumeResponse.newBuilder().setVolume(volume).build()),
           () -> observer.onError(Status.NOT_FOUND.asRuntimeException()));
     }
 
     @Override
     public void createVolume(CreateVolumeRequest request, StreamObserver<CreateVolumeResponse> observer) {
       changes.add(request);
-      answer(observer, CreateVolumeResponse.newBuilder().setVolume(
+      respond(observer, CreateVolumeResponse.newBuilder().setVolume(
           Volume.newBuilder().setId("new-id").setSpec(request.getSpec())).build());
     }
 
     @Override
     public void updateVolume(UpdateVolumeRequest request, StreamObserver<UpdateVolumeResponse> observer) {
       changes.add(request);
-      answer(observer, UpdateVolumeResponse.getDefaultInstance());
+      respond(observer, UpdateVolumeResponse.getDefaultInstance());
     }
 
     @Override
     public void removeVolume(RemoveVolumeRequest request, StreamObserver<RemoveVolumeResponse> observer) {
       changes.add(request);
-      answer(observer, RemoveVolumeResponse.getDefaultInstance());
+      respond(observer, RemoveVolumeResponse.getDefaultInstance());
     }
 
-    private <T> void answer(StreamObserver<T> observer, T response) {
+    private <T> void respond(StreamObserver<T> observer, T response) {
       if (hasLeader) {
         observer.onNext(response);
         observer.onCompleted();

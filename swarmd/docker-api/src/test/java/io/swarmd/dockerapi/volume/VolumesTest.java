@@ -60,14 +60,14 @@ class VolumesTest {
   }
 
   private List<String> names(String path) throws IOException {
-    return new JsonMapper().readTree(node.ask("GET " + path).substring(4).replace('\'', '"')).path("Volumes")
+    return new JsonMapper().readTree(node.request("GET " + path).substring(4).replace('\'', '"')).path("Volumes")
         .findValuesAsText("Name");
   }
 
   @Test
   @Tag("cluster-volumes-40")
   void volumeIsShownAsDockerExpectsIt() throws IOException {
-    assertThat(node.ask("GET /volumes/data")).isEqualTo("200 {'Name':'data','Labels':null,'Driver':'folders','Options':null,"
+    assertThat(node.request("GET /volumes/data")).isEqualTo("200 {'Name':'data','Labels':null,'Driver':'folders','Options':null,"
         + "'Mountpoint':'','Scope':'global','CreatedAt':'2026-01-01T00:00:00Z','ClusterVolume':{'ID':'id1',"
         + "'Version':{'Index':12},'CreatedAt':'2026-01-01T00:00:00Z','UpdatedAt':'2026-01-01T00:00:01Z',"
         + "'Spec':{'Group':'g','AccessMode':{"
@@ -75,15 +75,15 @@ class VolumesTest {
         + "{'zone':'a'}}]},'CapacityRange':{'RequiredBytes':1,'LimitBytes':0},'Secrets':[{'Key':'k','Secret':'s1'}],"
         + "'Availability':'active'},'PublishStatus':[{'NodeID':'n1','State':'published'}],"
         + "'Info':{'CapacityBytes':1,'VolumeID':'v1','AccessibleTopology':[{}]}}}");
-    assertThat(node.ask("GET /volumes/id1")).isEqualTo(node.ask("GET /volumes/data"));
+    assertThat(node.request("GET /volumes/id1")).isEqualTo(node.request("GET /volumes/data"));
   }
 
   /** In a list only the availability has room for the reason. */
   @Test
   void reasonOfAWaitingVolumeIsShown() throws IOException {
-    assertThat(node.ask("GET /volumes/waits")).contains("'Status':{'Message':'no node has the driver'}",
+    assertThat(node.request("GET /volumes/waits")).contains("'Status':{'Message':'no node has the driver'}",
         "'Availability':'pause'");
-    assertThat(node.ask("GET /volumes")).contains("'Availability':'pause (no node has the driver)'",
+    assertThat(node.request("GET /volumes")).contains("'Availability':'pause (no node has the driver)'",
         "'Availability':'active'");
   }
 
@@ -92,15 +92,15 @@ class VolumesTest {
     assertThat(names("/volumes")).containsExactly("near", "data", "waits");
     assertThat(names("/v1.41/volumes")).containsExactly("near");
     node.hasLeader = false;
-    assertThat(node.ask("GET /volumes")).startsWith("200").contains("'near'", "the managers have no leader");
+    assertThat(node.request("GET /volumes")).startsWith("200").contains("'near'", "the managers have no leader");
     node.isManager = false;
-    assertThat(node.ask("GET /volumes")).isEqualTo("200 {'Warnings':null,'Volumes':[{'Name':'near','Driver':'local'}]}");
+    assertThat(node.request("GET /volumes")).isEqualTo("200 {'Warnings':null,'Volumes':[{'Name':'near','Driver':'local'}]}");
     node.isManager = true;
     node.hasLeader = true;
     withoutEngine();
     assertThat(names("/volumes")).containsExactly("data", "waits");
     node.isManager = false;
-    assertThat(node.ask("GET /volumes")).isEqualTo("200 {'Volumes':[],'Warnings':null}");
+    assertThat(node.request("GET /volumes")).isEqualTo("200 {'Volumes':[],'Warnings':null}");
   }
 
   @ParameterizedTest
@@ -114,12 +114,12 @@ class VolumesTest {
   }
 
   @Test
-  void theEnginesVolumeHidesTheClustersOfThatName() throws IOException {
+  void localVolumeHidesClusterVolumeOfSameName() throws IOException {
     node.engine.add("data");
-    assertThat(node.ask("GET /volumes/data")).isEqualTo("200 {'Name':'data','Driver':'local'}");
-    assertThat(node.ask("DELETE /volumes/data?force=1")).startsWith("204");
+    assertThat(node.request("GET /volumes/data")).isEqualTo("200 {'Name':'data','Driver':'local'}");
+    assertThat(node.request("DELETE /volumes/data?force=1")).startsWith("204");
     assertThat(node.changes).isEmpty();
-    assertThat(node.ask("GET /volumes/data")).contains("'Driver':'folders'");
+    assertThat(node.request("GET /volumes/data")).contains("'Driver':'folders'");
   }
 
   @Test
@@ -127,7 +127,7 @@ class VolumesTest {
     String body = "{'Name':'new','Driver':'folders','DriverOpts':{'fast':'yes'},'Labels':{'a':'b'},'ClusterVolumeSpec':"
         + "{'AccessMode':{'Scope':'multi','Sharing':'onewriter','BlockVolume':{}},'CapacityRange':{'RequiredBytes':5},"
         + "'Availability':'drain'}}";
-    assertThat(node.ask("POST /v1.42/volumes/create", body)).startsWith("201").contains("'Name':'new'", "'ID':'new-id'");
+    assertThat(node.request("POST /v1.42/volumes/create", body)).startsWith("201").contains("'Name':'new'", "'ID':'new-id'");
     assertThat(node.changes).containsExactly(CreateVolumeRequest.newBuilder().setSpec(TextFormat.parse("""
         annotations { name: 'new' labels { key: 'a' value: 'b' } }
         driver { name: 'folders' options { key: 'fast' value: 'yes' } }
@@ -135,25 +135,25 @@ class VolumesTest {
         """, VolumeSpec.class)).build());
     assertThat(node.engine).containsExactly("near");
 
-    assertThat(node.ask("POST /volumes/create", body.replace("'drain'", "'sleep'"))).startsWith("400")
+    assertThat(node.request("POST /volumes/create", body.replace("'drain'", "'sleep'"))).startsWith("400")
         .contains("ClusterVolumeSpec.Availability: \\'sleep\\' is none of active, pause, drain");
     for (String driver : List.of("'local'", "''")) {
-      assertThat(node.ask("POST /volumes/create", body.replace("'folders'", driver))).startsWith("400")
+      assertThat(node.request("POST /volumes/create", body.replace("'folders'", driver))).startsWith("400")
           .contains("specify a CSI plugin with --driver");
     }
     node.isManager = false;
-    assertThat(node.ask("POST /volumes/create", body)).startsWith("503");
+    assertThat(node.request("POST /volumes/create", body)).startsWith("503");
   }
 
   /** Docker leaves out the cluster's part if only options or secrets are given. */
   @Test
   void otherCreationIsForTheEngine() throws Exception {
-    assertThat(node.ask("POST /volumes/create", "{'Name':'mine','Driver':'local'}")).startsWith("201");
+    assertThat(node.request("POST /volumes/create", "{'Name':'mine','Driver':'local'}")).startsWith("201");
     assertThat(node.engine).containsExactly("near", "mine");
-    assertThat(node.ask("POST /volumes/create", "{'Name':'new','Driver':'folders'}")).startsWith("400")
+    assertThat(node.request("POST /volumes/create", "{'Name':'new','Driver':'folders'}")).startsWith("400")
         .contains("capability; for a cluster volume, add --type mount or --type block");
     withoutEngine();
-    assertThat(node.ask("POST /volumes/create", "{'Name':'new','Driver':'folders'}")).startsWith("501")
+    assertThat(node.request("POST /volumes/create", "{'Name':'new','Driver':'folders'}")).startsWith("501")
         .contains("a cluster volume needs --type");
     assertThat(node.changes).isEmpty();
   }
@@ -166,9 +166,9 @@ class VolumesTest {
           + "| availability: PAUSE",
       "{} | availability: ACTIVE",
       "{'Spec':{'Group':'other'}} | group: 'other'"})
-  void updateKeepsWhatIsNotSent(String body, String change) throws Exception {
+  void updateKeepsOmittedFields(String body, String change) throws Exception {
     for (String reference : List.of("id1", "data")) {
-      assertThat(node.ask("PUT /volumes/" + reference + "?version=12", body)).startsWith("200");
+      assertThat(node.request("PUT /volumes/" + reference + "?version=12", body)).startsWith("200");
       VolumeSpec.Builder spec = TextFormat.parse(DATA, Volume.class).getSpec().toBuilder();
       TextFormat.merge(change, spec);
       assertThat(node.changes.removeLast()).isEqualTo(UpdateVolumeRequest.newBuilder().setVolumeId("id1")
@@ -178,34 +178,35 @@ class VolumesTest {
 
   @Test
   void updateNeedsVersionVolumeAndManager() throws IOException {
-    assertThat(node.ask("PUT /volumes/data", "{}")).startsWith("400 {'message':'invalid swarm object version");
-    assertThat(node.ask("PUT /volumes/near?version=1", "{}")).isEqualTo("404 {'message':'volume near not found'}");
+    assertThat(node.request("PUT /volumes/data", "{}")).startsWith("400 {'message':'invalid swarm object version");
+    assertThat(node.request("PUT /volumes/near?version=1", "{}")).isEqualTo("404 {'message':'volume near not found'}");
     node.isManager = false;
-    assertThat(node.ask("PUT /volumes/data?version=1", "{}")).startsWith("503");
+    assertThat(node.request("PUT /volumes/data?version=1", "{}")).startsWith("503");
   }
 
   @Test
   void removalReachesTheOwner() throws Exception {
-    assertThat(node.ask("DELETE /volumes/data")).startsWith("204");
-    assertThat(node.ask("DELETE /volumes/id2?force=true")).startsWith("204");
+    assertThat(node.request("DELETE /volumes/data")).startsWith("204");
+    assertThat(node.request("DELETE /volumes/id2?force=true")).startsWith("204");
     assertThat(node.changes).containsExactly(RemoveVolumeRequest.newBuilder().setVolumeId("id1").build(),
         RemoveVolumeRequest.newBuilder().setVolumeId("id2").setForce(true).build());
-    assertThat(node.ask("DELETE /volumes/near")).startsWith("204");
+    assertThat(node.request("DELETE /volumes/near")).startsWith("204");
     assertThat(node.engine).isEmpty();
-    assertThat(node.ask("DELETE /volumes/near")).isEqualTo("404 {'message':'get near: no such volume'}");
-    assertThat(node.ask("DELETE /volumes/near?force=1")).startsWith("204");
+    assertThat(node.request("DELETE /volumes/near")).isEqualTo("404 {'message':'get near: no such volume'}");
+    assertThat(node.request("DELETE /volumes/near?force=1")).startsWith("204");
     withoutEngine();
-    assertThat(node.ask("DELETE /volumes/near")).isEqualTo("404 {'message':'volume near not found'}");
-    assertThat(node.ask("DELETE /volumes/near?force=1")).startsWith("204");
-    assertThat(node.ask("GET /volumes/near")).isEqualTo("404 {'message':'volume near not found'}");
+    assertThat(node.request("DELETE /volumes/near")).isEqualTo("404 {'message':'volume near not found'}");
+    assertThat(node.request("DELETE /volumes/near?force=1")).startsWith("204");
+    assertThat(node.request("GET /volumes/near")).isEqualTo("404 {'message':'volume near not found'}");
   }
 
   /** Clients before 1.42 know nothing of cluster volumes. */
   @Test
   void olderClientsReachOnlyTheEngine() throws IOException {
-    assertThat(node.ask("GET /v1.41/volumes/data")).startsWith("404");
-    assertThat(node.ask("DELETE /v1.41/volumes/data")).startsWith("404");
-    assertThat(node.ask("POST /v1.41/volumes/create", "{'Name':'b','Driver':'local','ClusterVolumeSpec':{}}")).startsWith("201");
+    assertThat(node.request("GET /v1.41/volumes/data")).startsWith("404");
+    assertThat(node.request("DELETE /v1.41/volumes/data")).startsWith("404");
+    assertThat(node.request("POST /v1.41/volumes/create", "{'Name':'b','Driver':'local','ClusterVolumeSpec':{}}"))
+        .startsWith("201");
     assertThat(node.engine).containsExactly("near", "b");
     assertThat(node.changes).isEmpty();
   }

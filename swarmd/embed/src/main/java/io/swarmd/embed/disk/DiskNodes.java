@@ -34,7 +34,7 @@ public final class DiskNodes implements NodeStarter {
   private static final String HOST = "127.0.0.1:";
 
   private final SwarmDirectory directory;
-  private final NodePlan founder;
+  private final NodePlan bootstrapNode;
   /** For control sockets, because their paths must be short. */
   private final TemporaryDirectory sockets;
   /** A channel to the first manager, once the swarm can be joined. */
@@ -44,20 +44,20 @@ public final class DiskNodes implements NodeStarter {
   /** @param nodes all nodes that will be started */
   public DiskNodes(Path directory, List<NodePlan> nodes) {
     this.directory = SwarmDirectory.open(directory.toAbsolutePath(), nodes);
-    this.founder = nodes.getFirst();
+    this.bootstrapNode = nodes.getFirst();
     this.sockets = TemporaryDirectory.create();
-    SharedThreads.take();
+    SharedThreads.acquire();
   }
 
   @Override
   public StartedNode start(NodePlan plan, TaskExecutor executor) {
     try {
       Options options = options(plan, executor);
-      if (plan.equals(founder) || StoredNode.in(directory.of(plan)).exists()) {
+      if (plan.equals(bootstrapNode) || StoredNode.in(directory.of(plan)).exists()) {
         return started(plan, options);
       }
       JoinTokens tokens = tokens(Deadline.await(firstManager, "the first manager"));
-      options.joinAddress = HOST + directory.port(founder);
+      options.joinAddress = HOST + directory.port(bootstrapNode);
       options.joinToken = plan.isManager() ? tokens.getManager() : tokens.getWorker();
       if (!plan.isManager()) {
         return started(plan, options);
@@ -67,7 +67,7 @@ public final class DiskNodes implements NodeStarter {
       }
     } catch (RuntimeException failed) {
       executor.close();
-      if (plan.equals(founder)) {
+      if (plan.equals(bootstrapNode)) {
         firstManager.completeExceptionally(failed);
       }
       throw failed;
@@ -81,7 +81,7 @@ public final class DiskNodes implements NodeStarter {
       if (plan.isManager()) {
         Deadline.until(() -> node.ownManager().isPresent(), plan.name() + " to be one of the managers");
       }
-      if (plan.equals(founder)) {
+      if (plan.equals(bootstrapNode)) {
         firstManager.complete(node.ownManager().orElseThrow());
       }
       return new DiskNode(node);
@@ -114,7 +114,7 @@ public final class DiskNodes implements NodeStarter {
   @Override
   public void close() {
     sockets.close();
-    SharedThreads.giveBack();
+    SharedThreads.release();
   }
 
   /** The directory of a swarm: a directory for each node, by name, and the port of each manager. */
@@ -129,10 +129,10 @@ public final class DiskNodes implements NodeStarter {
       try {
         Files.createDirectories(path);
         try (Stream<Path> files = Files.list(path)) {
-          Optional<String> unasked = files.filter(Files::isDirectory).map(file -> file.getFileName().toString())
+          Optional<String> unplanned = files.filter(Files::isDirectory).map(file -> file.getFileName().toString())
               .filter(name -> nodes.stream().noneMatch(node -> node.name().equals(name))).sorted().findFirst();
-          if (unasked.isPresent()) {
-            throw new IllegalArgumentException("directory: " + path + " also contains the node " + unasked.get()
+          if (unplanned.isPresent()) {
+            throw new IllegalArgumentException("directory: " + path + " also contains the node " + unplanned.get()
                 + ": use as many managers and workers as were started there, or another directory");
           }
         }
@@ -173,11 +173,11 @@ public final class DiskNodes implements NodeStarter {
 
     private SharedThreads() {}
 
-    static synchronized void take() {
+    static synchronized void acquire() {
       swarms++;
     }
 
-    static synchronized void giveBack() {
+    static synchronized void release() {
       swarms--;
       if (swarms == 0) {
         NettyThreads.end();

@@ -90,7 +90,7 @@ public final class DockerAccess implements AutoCloseable {
   /** A manager that stays in its swarm for as long as the program wants. */
   private record EmbeddedNode(String nodeId, Channel managers) implements NodeLife {
 
-    private static final String BOUND = "this swarm is a part of a Java program, which starts and closes it";
+    private static final String EMBEDDED_ERROR = "this swarm is a part of a Java program, which starts and closes it";
 
     @Override
     public Standing standing() {
@@ -99,22 +99,22 @@ public final class DockerAccess implements AutoCloseable {
 
     @Override
     public String found(Founding founding) {
-      throw new Failure(503, BOUND);
+      throw new Failure(503, EMBEDDED_ERROR);
     }
 
     @Override
     public void join(Joining joining) {
-      throw new Failure(503, BOUND);
+      throw new Failure(503, EMBEDDED_ERROR);
     }
 
     @Override
     public void leave(boolean force) {
-      throw new Failure(503, BOUND);
+      throw new Failure(503, EMBEDDED_ERROR);
     }
 
     @Override
     public void unlock(String key) {
-      throw new Failure(503, BOUND);
+      throw new Failure(503, EMBEDDED_ERROR);
     }
   }
 }

@@ -33,13 +33,13 @@ final class Cluster {
   private final SecureRandom random = new SecureRandom();
   private final String id = ObjectId.next(random);
   private final Environment environment;
-  private final CertificateAuthority authority;
+  private final CertificateAuthority ca;
   private final List<NodePlan> nodes;
   private final Map<String, String> ids = new LinkedHashMap<>();
 
   Cluster(Environment environment, List<NodePlan> nodes) {
     this.environment = environment;
-    this.authority = CertificateAuthority.create(environment.now());
+    this.ca = CertificateAuthority.create(environment.now());
     this.nodes = nodes;
     nodes.forEach(node -> ids.put(node.name(), ObjectId.next(random)));
   }
@@ -50,15 +50,15 @@ final class Cluster {
 
   /** A new manager certificate, for the components that need one. */
   NodeIdentity identity(String name) {
-    return new NodeIdentity(NodeCredentials.issue(authority, new NodeSubject(ids.get(name), Role.MANAGER, id),
+    return new NodeIdentity(NodeCredentials.issue(ca, new NodeSubject(ids.get(name), Role.MANAGER, id),
         CertificateAuthority.DEFAULT_EXPIRY, environment.now()));
   }
 
   /** The root certificate information that every node reports. */
   NodeTLSInfo tlsInfo() {
-    X509Certificate root = authority.roots().certificates().getFirst();
+    X509Certificate root = ca.roots().certificates().getFirst();
     return NodeTLSInfo.newBuilder()
-        .setTrustRoot(ByteString.copyFrom(authority.roots().bundle()))
+        .setTrustRoot(ByteString.copyFrom(ca.roots().bundle()))
         .setCertIssuerSubject(ByteString.copyFrom(root.getSubjectX500Principal().getEncoded()))
         .setCertIssuerPublicKey(ByteString.copyFrom(root.getPublicKey().getEncoded()))
         .build();
@@ -66,7 +66,7 @@ final class Cluster {
 
   /** Writes the objects that would otherwise be created when nodes join. */
   void writeObjects(Transaction transaction) {
-    transaction.create(Table.CLUSTER, FirstObjects.cluster(id, authority, SETTINGS, random));
+    transaction.create(Table.CLUSTER, FirstObjects.cluster(id, ca, SETTINGS, random));
     nodes.forEach(node -> transaction.create(Table.NODE, node.isManager()
         ? FirstObjects.node(ids.get(node.name()), NodeSpec.Availability.ACTIVE, SETTINGS) : worker(ids.get(node.name()))));
   }

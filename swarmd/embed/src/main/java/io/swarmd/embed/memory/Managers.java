@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  */
 final class Managers implements AutoCloseable {
 
-  private static final int LAST_ANSWERS_SECONDS = 2;
+  private static final int SHUTDOWN_TIMEOUT_SECONDS = 2;
 
   private final Environment environment;
   private final Cluster cluster;
@@ -44,7 +44,7 @@ final class Managers implements AutoCloseable {
   private final Map<Long, MemoryManager> running = new ConcurrentSkipListMap<>();
   /** Includes channels to stopped managers: calls on them fail, and callers then use another manager. */
   private final Map<Long, ManagedChannel> channels = new ConcurrentHashMap<>();
-  private final CompletableFuture<Void> led = new CompletableFuture<>();
+  private final CompletableFuture<Void> firstElection = new CompletableFuture<>();
   private Optional<Long> elected = Optional.empty();
 
   /** @param names of their nodes */
@@ -79,17 +79,17 @@ final class Managers implements AutoCloseable {
     channels.put(raftId, InProcessChannelBuilder.forName(address).executor(calls)
         .maxInboundMessageSize(Integer.MAX_VALUE).build());
     running.put(raftId, manager);
-    settle();
+    updateLeader();
   }
 
   private void leads() {
     roster.changed();
-    led.complete(null);
+    firstElection.complete(null);
   }
 
   /** Completes after the first election: nodes that call earlier would have to back off. */
-  CompletableFuture<Void> led() {
-    return led;
+  CompletableFuture<Void> firstElection() {
+    return firstElection;
   }
 
   private long raftId(String name) {
@@ -97,7 +97,7 @@ final class Managers implements AutoCloseable {
   }
 
   /** Chooses a leader if there are enough managers, and removes it if not. */
-  private synchronized void settle() {
+  private synchronized void updateLeader() {
     if (2 * running.size() <= names.size()) {
       elected = Optional.empty();
       log.depose();
@@ -127,10 +127,10 @@ final class Managers implements AutoCloseable {
     MemoryManager stopped = running.remove(raftId);
     ManagedChannel channel = channels.get(raftId).shutdownNow();
     stopped.close();
-    settle();
+    updateLeader();
     roster.changed();
     try {
-      channel.awaitTermination(LAST_ANSWERS_SECONDS, TimeUnit.SECONDS);
+      channel.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

@@ -55,7 +55,7 @@ public final class MemoryNodes implements NodeStarter {
   /** A node of a swarm in memory: an agent, and on a manager a channel to it. */
   private static final class MemoryNode implements StartedNode {
 
-    private static final Duration LAST_REPORTS = Duration.ofSeconds(2);
+    private static final Duration FINAL_REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     private final String id;
     private final Managers managers;
@@ -74,7 +74,7 @@ public final class MemoryNodes implements NodeStarter {
     }
 
     void awaitReady() {
-      agent.start(managers.led());
+      agent.start(managers.firstElection());
       Deadline.await(agent.ready(), "the managers to let " + plan.name() + " in");
     }
 
@@ -90,7 +90,7 @@ public final class MemoryNodes implements NodeStarter {
 
     @Override
     public void stop() {
-      end(agent.stop(LAST_REPORTS));
+      end(agent.stop(FINAL_REPORT_TIMEOUT));
     }
 
     @Override
@@ -98,9 +98,9 @@ public final class MemoryNodes implements NodeStarter {
       end(agent.detach());
     }
 
-    private void end(CompletableFuture<Void> agentsEnd) {
+    private void end(CompletableFuture<Void> agentStopped) {
       try {
-        Deadline.await(agentsEnd, "the tasks of " + plan.name() + " to stop");
+        Deadline.await(agentStopped, "the tasks of " + plan.name() + " to stop");
       } finally {
         executor.close();
         if (plan.isManager()) {

@@ -9,12 +9,12 @@ import io.swarmd.identity.certificate.CertificateChain;
 import io.swarmd.identity.certificate.LocalHostAuthority;
 import io.swarmd.identity.certificate.Pem;
 import io.swarmd.identity.certificate.PrivateKeys;
-import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.RouteSecrets;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Account;
-import io.swarmd.routes.certificate.HostAuthorities.Reach;
+import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import java.io.IOException;
 import java.net.URI;
@@ -105,8 +105,8 @@ public final class AcmeAuthorities implements HostAuthorities {
   }
 
   @Override
-  public CompletableFuture<Reach> reach(Account account, String host) {
-    return call(account, () -> HostRequests.reach(host, account.keys().getThumbprint()));
+  public CompletableFuture<Reachability> checkReachability(Account account, String host) {
+    return call(account, () -> HostRequests.checkReachability(host, account.keys().getThumbprint()));
   }
 
   @Override
@@ -171,7 +171,7 @@ public final class AcmeAuthorities implements HostAuthorities {
         }
         default -> {
           cleanUp(account, stored, order);
-          throw new Failure(refusal(login, stored, order), true, Optional.empty());
+          throw new Failure(rejectionMessage(login, stored, order), true, Optional.empty());
         }
       }
       return Optional.empty();
@@ -208,7 +208,7 @@ public final class AcmeAuthorities implements HostAuthorities {
   }
 
   /** The message starts with the fix. */
-  private static String refusal(Login login, HostCertificate stored, org.shredzone.acme4j.Order order) {
+  private static String rejectionMessage(Login login, HostCertificate stored, org.shredzone.acme4j.Order order) {
     String domain = HostNames.domain(stored.getHost());
     Optional<Challenge> failed = order.getAuthorizations().stream().flatMap(proof -> proof.getChallenges().stream())
         .filter(challenge -> challenge.getError().isPresent()).findFirst();
@@ -219,11 +219,11 @@ public final class AcmeAuthorities implements HostAuthorities {
       case Dns01Challenge.TYPE -> "check the DNS hook; ";
       default -> "port 80 of " + domain + " has to lead to the swarm's nodes; ";
     }).orElse("");
-    return advice + failed.flatMap(Challenge::getError).or(order::getError).map(AcmeAuthorities::says)
+    return advice + failed.flatMap(Challenge::getError).or(order::getError).map(AcmeAuthorities::describeProblem)
         .orElse("the CA has ended the order");
   }
 
-  private static String says(Problem problem) {
+  private static String describeProblem(Problem problem) {
     return "the CA says: " + OutboundClient.shown(problem.toString());
   }
 
@@ -246,7 +246,7 @@ public final class AcmeAuthorities implements HostAuthorities {
     if (last.filter(known -> known.account().equals(account)).isEmpty()) {
       DoorSettings settings = account.settings();
       HttpClient client = new OutboundClient(settings.getAcmeCa()).http();
-      Session session = new Session(URI.create(DoorSecrets.acmeUrl(settings)), new GenericAcmeProvider() {
+      Session session = new Session(URI.create(ProxySecrets.acmeUrl(settings)), new GenericAcmeProvider() {
         @Override
         public HttpClient createHttpClient(NetworkSettings unused) {
           return client;
@@ -292,28 +292,29 @@ public final class AcmeAuthorities implements HostAuthorities {
       } catch (Failure own) {
         throw own;
       } catch (Exception failure) {
-        throw explained(account, failure);
+        throw toFailure(account, failure);
       }
     }, Thread::startVirtualThread);
   }
 
   /** The library also loads on demand, and then wraps its exceptions. */
-  private Failure explained(Account account, Exception failure) {
+  private Failure toFailure(Account account, Exception failure) {
     List<Throwable> causes = Stream.<Throwable>iterate(failure, cause -> cause != null, Throwable::getCause).toList();
     for (Throwable cause : causes) {
       if (cause instanceof AcmeRateLimitedException limited) {
-        return new Failure(says(limited.getProblem()), false, limited.getRetryAfter());
+        return new Failure(describeProblem(limited.getProblem()), false, limited.getRetryAfter());
       }
       if (cause instanceof AcmeServerException refused) {
         // The CA may have lost the account.
         synchronized (this) {
           last = Optional.empty();
         }
-        return new Failure(says(refused.getProblem()), !refused.getType().toString().matches(".*:(serverInternal|badNonce)"),
+        return new Failure(describeProblem(refused.getProblem()), !refused.getType().toString()
+            .matches(".*:(serverInternal|badNonce)"),
             Optional.empty());
       }
     }
-    String host = URI.create(DoorSecrets.acmeUrl(account.settings())).getHost();
+    String host = URI.create(ProxySecrets.acmeUrl(account.settings())).getHost();
     if (causes.stream().anyMatch(SSLException.class::isInstance)) {
       return new Failure("the certificate of " + host + " is not trusted: set \"swarmctl cluster update default --acme-ca FILE\"",
           false, Optional.empty());

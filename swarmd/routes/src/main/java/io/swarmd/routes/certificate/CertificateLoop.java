@@ -5,14 +5,14 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
-import io.swarmd.model.route.Door;
-import io.swarmd.model.route.DoorSecrets;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.ProxySecrets;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Account;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
-import io.swarmd.routes.certificate.HostAuthorities.Reach;
+import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
@@ -52,15 +52,15 @@ public final class CertificateLoop extends Reconciler<String> {
   private static final Logger log = LoggerFactory.getLogger(CertificateLoop.class);
   /** The key for work not specific to a host. */
   private static final String TABLE = "";
-  private static final int MOST_CALLS = 4;
+  private static final int MAX_CALLS = 4;
   private static final CallPolicy CA_CALL = CallPolicy.withTimeout(Duration.ofMinutes(5));
   /** A stack that is deployed again needs no new order. */
-  private static final Duration KEPT = Duration.ofDays(30);
-  private static final Duration FIRST_POLL = Duration.ofSeconds(1);
-  private static final Duration LAST_POLL = Duration.ofMinutes(1);
-  private static final Duration USUAL_ASK = Duration.ofHours(6);
-  private static final Duration SHORTEST_ASK = Duration.ofHours(1);
-  private static final Duration LONGEST_ASK = Duration.ofDays(1);
+  private static final Duration RETENTION = Duration.ofDays(30);
+  private static final Duration MIN_POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration DEFAULT_QUERY_INTERVAL = Duration.ofHours(6);
+  private static final Duration MIN_QUERY_INTERVAL = Duration.ofHours(1);
+  private static final Duration MAX_QUERY_INTERVAL = Duration.ofDays(1);
 
   private final HostAuthorities authorities;
   private final Map<String, AsyncCall<?>> calls = new HashMap<>();
@@ -68,7 +68,7 @@ public final class CertificateLoop extends Reconciler<String> {
   private final SequencedSet<String> waitingForCall = new LinkedHashSet<>();
   private Set<String> wanted = Set.of();
   private DoorSettings settings = DoorSettings.getDefaultInstance();
-  private boolean hasDoor;
+  private boolean hasProxy;
   private boolean hasTable;
 
   /** Leader-local state of a host. A new leader queries again. */
@@ -76,16 +76,16 @@ public final class CertificateLoop extends Reconciler<String> {
     /** Written until the secret's version changes. If another writer changed it, the step is repeated. */
     Optional<HostCertificate> result = Optional.empty();
     long resultVersion;
-    Optional<Reach> reach = Optional.empty();
+    Optional<Reachability> reach = Optional.empty();
     Instant polledAt = Instant.EPOCH;
     Instant pollAt = Instant.EPOCH;
-    Duration pollDelay = FIRST_POLL;
-    Instant askAt = Instant.EPOCH;
+    Duration pollDelay = MIN_POLL_INTERVAL;
+    Instant nextQueryAt = Instant.EPOCH;
 
     void pollLater(Instant now) {
       polledAt = now;
       pollAt = now.plus(pollDelay);
-      pollDelay = Collections.min(List.of(pollDelay.multipliedBy(2), LAST_POLL));
+      pollDelay = Collections.min(List.of(pollDelay.multipliedBy(2), MAX_POLL_INTERVAL));
     }
   }
 
@@ -105,8 +105,8 @@ public final class CertificateLoop extends Reconciler<String> {
 
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
-    return change.object() instanceof Task task ? Door.is(task)
-        : DoorSecrets.is(change.object()) || RouteTable.isChangedBy(change, after);
+    return change.object() instanceof Task task ? RouteProxy.is(task)
+        : ProxySecrets.is(change.object()) || RouteTable.isChangedBy(change, after);
   }
 
   @Override
@@ -117,16 +117,16 @@ public final class CertificateLoop extends Reconciler<String> {
     calls.clear();
     wanted = Set.of();
     enqueue(TABLE);
-    view.byIdPrefix(Table.SECRET, DoorSecrets.HOST_PREFIX)
-        .forEach(stored -> DoorSecrets.hostOf(stored.getId()).ifPresent(this::enqueue));
+    view.byIdPrefix(Table.SECRET, ProxySecrets.HOST_PREFIX)
+        .forEach(stored -> ProxySecrets.hostOf(stored.getId()).ifPresent(this::enqueue));
     hasTable = false;
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (isWokenBy(change, after)) {
-      enqueue(DoorSecrets.hostOf(change.id()).orElse(TABLE));
-      if (change.id().equals(DoorSecrets.KEYS)) {
+      enqueue(ProxySecrets.hostOf(change.id()).orElse(TABLE));
+      if (change.id().equals(ProxySecrets.KEYS)) {
         wanted.forEach(this::enqueue);
       }
     }
@@ -141,20 +141,20 @@ public final class CertificateLoop extends Reconciler<String> {
 
   @Override
   protected void reconcile(String host, StoreView view, Instant now) {
-    Optional<Secret> keys = view.get(Table.SECRET, DoorSecrets.KEYS);
+    Optional<Secret> keys = view.get(Table.SECRET, ProxySecrets.KEYS);
     // While the settings are unreadable this throws, so no certificate is retired as unused.
     if (host.equals(TABLE) || !hasTable) {
       readTable(view);
     }
     if (host.equals(TABLE)) {
       if (keys.isEmpty() && !wanted.isEmpty()) {
-        write(TABLE, Unit.of(DoorSecrets.KEYS,
-            new Unit.Create<>(Table.SECRET, InternalSecrets.with(DoorSecrets.KEYS, authorities.newKeys(now), keys))));
+        write(TABLE, Unit.of(ProxySecrets.KEYS,
+            new Unit.Create<>(Table.SECRET, InternalSecrets.with(ProxySecrets.KEYS, authorities.newKeys(now), keys))));
       }
     } else if (!wanted.contains(host)) {
-      retire(host, view.get(Table.SECRET, DoorSecrets.idOf(host)), now);
+      retire(host, view.get(Table.SECRET, ProxySecrets.idOf(host)), now);
     } else if (keys.isPresent()) {
-      new Host(host, view.get(Table.SECRET, DoorSecrets.idOf(host)), new Account(settings, DoorSecrets.keys(keys)), now)
+      new Host(host, view.get(Table.SECRET, ProxySecrets.idOf(host)), new Account(settings, ProxySecrets.keys(keys)), now)
           .advance();
     }
   }
@@ -162,7 +162,7 @@ public final class CertificateLoop extends Reconciler<String> {
   private void readTable(StoreView view) {
     RouteTable table = RouteTable.of(view);
     Set<String> before = wanted;
-    boolean hadDoor = hasDoor;
+    boolean hadProxy = hasProxy;
     Set<String> ordered = new TreeSet<>();
     table.certificates().forEach((host, secret) -> {
       if (secret.isEmpty()) {
@@ -171,22 +171,22 @@ public final class CertificateLoop extends Reconciler<String> {
     });
     wanted = ordered;
     hasTable = true;
-    hasDoor = RouteTable.door(view).stream().flatMap(door -> view.find(Index.TASK_BY_SERVICE, door.getId()).stream())
-        .anyMatch(Door::isOpen);
-    boolean concernsAll = hasDoor != hadDoor || !table.settings().equals(settings);
+    hasProxy = RouteTable.proxy(view).stream().flatMap(proxy -> view.find(Index.TASK_BY_SERVICE, proxy.getId()).stream())
+        .anyMatch(RouteProxy::isOpen);
+    boolean concernsAll = hasProxy != hadProxy || !table.settings().equals(settings);
     settings = table.settings();
     before.stream().filter(host -> !ordered.contains(host)).forEach(this::enqueue);
     ordered.stream().filter(host -> concernsAll || !before.contains(host)).forEach(this::enqueue);
   }
 
   private void retire(String host, Optional<Secret> secret, Instant now) {
-    HostCertificate stored = DoorSecrets.certificate(secret);
+    HostCertificate stored = ProxySecrets.certificate(secret);
     hosts.remove(host);
     release(host);
     if (secret.isEmpty()) {
       return;
     }
-    Instant end = WireTime.instant(stored.getUnusedSince()).plus(KEPT);
+    Instant end = WireTime.instant(stored.getUnusedSince()).plus(RETENTION);
     if (!stored.hasOrderedAt() || (stored.hasUnusedSince() && !now.isBefore(end))) {
       write(host, Unit.of(host, new Unit.Delete<>(Table.SECRET, secret.get().getId(), Table.SECRET.version(secret.get()))));
     } else if (stored.hasUnusedSince()) {
@@ -197,7 +197,7 @@ public final class CertificateLoop extends Reconciler<String> {
   }
 
   private void store(String host, Optional<Secret> secret, HostCertificate content) {
-    Secret next = InternalSecrets.with(DoorSecrets.idOf(host), content, secret);
+    Secret next = InternalSecrets.with(ProxySecrets.idOf(host), content, secret);
     write(host, Unit.of(host, secret.isPresent() ? new Unit.Update<>(Table.SECRET, next)
         : new Unit.Create<>(Table.SECRET, next)));
   }
@@ -215,7 +215,7 @@ public final class CertificateLoop extends Reconciler<String> {
     Host(String name, Optional<Secret> secret, Account account, Instant now) {
       this.name = name;
       this.secret = secret;
-      this.stored = DoorSecrets.certificate(secret);
+      this.stored = ProxySecrets.certificate(secret);
       this.version = secret.map(Table.SECRET::version).orElse(0L);
       this.account = account;
       this.progress = hosts.computeIfAbsent(name, _ -> new Progress());
@@ -233,9 +233,9 @@ public final class CertificateLoop extends Reconciler<String> {
         return;
       }
       if (stored.getIssued().getAcmeUrl().isEmpty()) {
-        enqueueAt(name, OrderRules.usualRenewal(stored.getIssued()));
+        enqueueAt(name, OrderRules.defaultRenewal(stored.getIssued()));
       }
-      if (OrderRules.waits(stored, now)) {
+      if (OrderRules.isWaiting(stored, now)) {
         enqueueAt(name, WireTime.instant(stored.getNextTry()));
       }
       if (!HostNames.isLocal(name)) {
@@ -245,13 +245,13 @@ public final class CertificateLoop extends Reconciler<String> {
 
     /** Needs no server: a locally signed certificate is the fallback, and changing the CA resets the failures. */
     private HostCertificate upToDate(DoorKeys keys) {
-      String url = DoorSecrets.acmeUrl(settings);
+      String url = ProxySecrets.acmeUrl(settings);
       HostCertificate.Builder next = stored.toBuilder().setHost(name).clearUnusedSince();
       if (!stored.getAcmeUrl().equals(url)) {
         next.setAcmeUrl(url).clearOrderUrl().clearOrderKey().clearFailures().clearError().clearNextTry().clearRateLimited();
       }
       if (!stored.hasIssued()
-          || (stored.getIssued().getAcmeUrl().isEmpty() && !now.isBefore(OrderRules.usualRenewal(stored.getIssued())))) {
+          || (stored.getIssued().getAcmeUrl().isEmpty() && !now.isBefore(OrderRules.defaultRenewal(stored.getIssued())))) {
         next.setIssued(authorities.signLocally(keys, name, now));
       }
       return next.build();
@@ -259,23 +259,23 @@ public final class CertificateLoop extends Reconciler<String> {
 
     private void nextCall() {
       if (!stored.getOrderUrl().isEmpty()) {
-        if (!OrderRules.waits(stored, now)) {
+        if (!OrderRules.isWaiting(stored, now)) {
           poll(this::finish);
         }
       } else if (!OrderRules.isDue(stored, now)) {
         watchWindow();
       } else if (HostNames.isWildcard(name)) {
-        if (!OrderRules.waits(stored, now)) {
+        if (!OrderRules.isWaiting(stored, now)) {
           order(stored);
         }
-      } else if (hasDoor && OrderRules.waitsOnlyForName(stored, now)) {
-        progress.reach.ifPresentOrElse(this::orderIfReached, () -> poll(this::reach));
+      } else if (hasProxy && OrderRules.waitsOnlyForName(stored, now)) {
+        progress.reach.ifPresentOrElse(this::orderIfReached, () -> poll(this::checkReachability));
       }
     }
 
     /** An attempt that is due, including by {@code route retry}, does not wait for the next poll. */
     private void poll(Runnable call) {
-      boolean isTry = stored.hasNextTry() && !OrderRules.waits(stored, now)
+      boolean isTry = stored.hasNextTry() && !OrderRules.isWaiting(stored, now)
           && WireTime.instant(stored.getNextTry()).isAfter(progress.polledAt);
       if (isTry || !now.isBefore(progress.pollAt)) {
         call.run();
@@ -284,30 +284,30 @@ public final class CertificateLoop extends Reconciler<String> {
       }
     }
 
-    private void reach() {
-      call(stored, () -> authorities.reach(account, name), (reach, at) -> {
+    private void checkReachability() {
+      call(stored, () -> authorities.checkReachability(account, name), (reach, at) -> {
         progress.pollLater(at);
         progress.reach = Optional.of(reach);
         return stored;
       });
     }
 
-    private void orderIfReached(Reach reach) {
-      if (!OrderRules.orders(stored, reach, now)) {
+    private void orderIfReached(Reachability reach) {
+      if (!OrderRules.shouldOrder(stored, reach, now)) {
         progress.reach = Optional.empty();
         HostCertificate next = OrderRules.unreached(stored, reach, now);
         if (!next.equals(stored)) {
           store(name, secret, next);
         }
         enqueueAt(name, progress.pollAt);
-      } else if (order(stored.toBuilder().setUnreached(reach != Reach.DOOR).build())) {
+      } else if (order(stored.toBuilder().setUnreached(reach != Reachability.DOOR).build())) {
         progress.reach = Optional.empty();
       }
     }
 
     private boolean order(HostCertificate from) {
       return call(from, () -> authorities.order(account, from), (order, at) -> {
-        progress.pollDelay = FIRST_POLL;
+        progress.pollDelay = MIN_POLL_INTERVAL;
         progress.pollAt = at;
         return OrderRules.ordered(from, order, at);
       });
@@ -319,7 +319,7 @@ public final class CertificateLoop extends Reconciler<String> {
         issued.ifPresent(chain -> {
           log.info("{} has a new certificate until {}", name, WireTime.instant(chain.getNotAfter()));
           // A CA that wants each new certificate renewed at once gets no more than one order an hour.
-          progress.askAt = at.plus(SHORTEST_ASK);
+          progress.nextQueryAt = at.plus(MIN_QUERY_INTERVAL);
         });
         return OrderRules.finished(stored, issued, at);
       });
@@ -327,13 +327,14 @@ public final class CertificateLoop extends Reconciler<String> {
 
     /** Keeps the stored time if there is no response. */
     private void watchWindow() {
-      if (now.isBefore(progress.askAt)) {
-        enqueueAt(name, Collections.min(List.of(progress.askAt, WireTime.instant(stored.getRenewAt()))));
+      if (now.isBefore(progress.nextQueryAt)) {
+        enqueueAt(name, Collections.min(List.of(progress.nextQueryAt, WireTime.instant(stored.getRenewAt()))));
         return;
       }
       call(stored, () -> authorities.window(account, stored.getIssued()).exceptionally(_ -> Optional.empty()), (window, at) -> {
-        Instant asked = window.flatMap(Window::askAt).orElse(at.plus(USUAL_ASK));
-        progress.askAt = Collections.max(List.of(at.plus(SHORTEST_ASK), Collections.min(List.of(asked, at.plus(LONGEST_ASK)))));
+        Instant asked = window.flatMap(Window::nextQueryAt).orElse(at.plus(DEFAULT_QUERY_INTERVAL));
+        progress.nextQueryAt =
+            Collections.max(List.of(at.plus(MIN_QUERY_INTERVAL), Collections.min(List.of(asked, at.plus(MAX_QUERY_INTERVAL)))));
         return window.map(given -> OrderRules.inWindow(stored, given)).orElse(stored);
       });
     }
@@ -345,7 +346,7 @@ public final class CertificateLoop extends Reconciler<String> {
      */
     private <T> boolean call(HostCertificate from, Supplier<CompletableFuture<T>> start,
         BiFunction<T, Instant, HostCertificate> result) {
-      if (calls.size() >= MOST_CALLS) {
+      if (calls.size() >= MAX_CALLS) {
         waitingForCall.add(name);
         return false;
       }

@@ -16,13 +16,13 @@ public interface HostAuthorities {
   record Account(DoorSettings settings, DoorKeys keys) {}
 
   /** The result of probing a host name. */
-  enum Reach { NO_ADDRESS, NO_DOOR, DOOR }
+  enum Reachability { NO_ADDRESS, NO_DOOR, DOOR }
 
   /** @param delay DNS propagation time before the CA may check the records */
   record Order(String url, String key, Duration delay) {}
 
   /** The CA's suggested renewal window, and when to query it again (RFC 9773). */
-  record Window(Instant start, Instant end, Optional<Instant> askAt) {}
+  record Window(Instant start, Instant end, Optional<Instant> nextQueryAt) {}
 
   /** Its message is for users. */
   final class Failure extends RuntimeException {
@@ -53,7 +53,7 @@ public interface HostAuthorities {
   IssuedChain signLocally(DoorKeys keys, String host, Instant now);
 
   /** Requests a challenge from the host, as the CA would. */
-  CompletableFuture<Reach> reach(Account account, String host);
+  CompletableFuture<Reachability> checkReachability(Account account, String host);
 
   /** Creates an order that replaces the stored certificate. Nothing is issued before {@link #finish}. */
   CompletableFuture<Order> order(Account account, HostCertificate stored);

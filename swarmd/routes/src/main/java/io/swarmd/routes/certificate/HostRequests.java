@@ -2,7 +2,7 @@ package io.swarmd.routes.certificate;
 
 import io.swarmd.http.OutboundClient;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
-import io.swarmd.routes.certificate.HostAuthorities.Reach;
+import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -21,28 +21,28 @@ final class HostRequests {
 
   private static final Logger log = LoggerFactory.getLogger(HostRequests.class);
   private static final String TOKEN = "swarmd-checks-this-name";
-  private static final int REACH_SECONDS = 5;
-  private static final int MOST_BYTES = 1024;
-  private static final Duration HOOK_LIMIT = Duration.ofMinutes(2);
+  private static final int PROBE_TIMEOUT_SECONDS = 5;
+  private static final int MAX_RESPONSE_BYTES = 1024;
+  private static final Duration HOOK_TIMEOUT = Duration.ofMinutes(2);
 
   private HostRequests() {}
 
   /** Proxies respond to any token with the account's thumbprint. */
-  static Reach reach(String host, String thumbprint) throws InterruptedException {
+  static Reachability checkReachability(String host, String thumbprint) throws InterruptedException {
     try {
       var _ = InetAddress.getByName(host);
     } catch (UnknownHostException none) {
-      return Reach.NO_ADDRESS;
+      return Reachability.NO_ADDRESS;
     }
-    try (OutboundClient client = OutboundClient.direct(HttpClient.newBuilder(), Duration.ofSeconds(REACH_SECONDS))) {
+    try (OutboundClient client = OutboundClient.direct(HttpClient.newBuilder(), Duration.ofSeconds(PROBE_TIMEOUT_SECONDS))) {
       URI url = URI.create("http://" + host + "/.well-known/acme-challenge/" + TOKEN);
-      String answer = client.send(url, HttpRequest.newBuilder(), MOST_BYTES).body();
-      return answer.equals(TOKEN + "." + thumbprint) ? Reach.DOOR : Reach.NO_DOOR;
+      String answer = client.send(url, HttpRequest.newBuilder(), MAX_RESPONSE_BYTES).body();
+      return answer.equals(TOKEN + "." + thumbprint) ? Reachability.DOOR : Reachability.NO_DOOR;
     } catch (IOException unanswered) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      return Reach.NO_DOOR;
+      return Reachability.NO_DOOR;
     }
   }
 
@@ -54,7 +54,7 @@ final class HostRequests {
     URI url = URI.create(hook.replaceFirst("/$", "") + "/" + action);
     String json = new JSONBuilder().put("fqdn", name).put("value", value).toString();
     try (OutboundClient client = new OutboundClient("")) {
-      int status = client.postToHook(url, Map.of(), json, HOOK_LIMIT);
+      int status = client.postToHook(url, Map.of(), json, HOOK_TIMEOUT);
       if (status / 100 != 2) {
         throw new Failure("the DNS hook returned " + status, true, Optional.empty());
       }

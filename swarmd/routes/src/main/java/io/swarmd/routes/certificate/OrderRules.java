@@ -5,7 +5,7 @@ import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
 import io.swarmd.routes.certificate.HostAuthorities.Order;
-import io.swarmd.routes.certificate.HostAuthorities.Reach;
+import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,15 +19,15 @@ final class OrderRules {
   /** Let's Encrypt allows five failures an hour for a name. */
   private static final List<Duration> BACKOFF =
       List.of(Duration.ofMinutes(1), Duration.ofMinutes(10), Duration.ofMinutes(100), Duration.ofDays(1));
-  private static final Duration LONGEST_ORDER = Duration.ofHours(1);
-  private static final Duration LONGEST_RATE_LIMIT = Duration.ofDays(8);
+  private static final Duration ORDER_TIMEOUT = Duration.ofHours(1);
+  private static final Duration MAX_RATE_LIMIT_DELAY = Duration.ofDays(8);
   private static final Duration SHORT_LIFETIME = Duration.ofDays(10);
   private static final int SHARES = 1000;
 
   private OrderRules() {}
 
   /** Without advice from the CA: at two thirds of its lifetime, or at half of a short one. */
-  static Instant usualRenewal(IssuedChain issued) {
+  static Instant defaultRenewal(IssuedChain issued) {
     Duration lifetime = lifetime(issued);
     return WireTime.instant(issued.getNotAfter()).minus(lifetime.dividedBy(lifetime.compareTo(SHORT_LIFETIME) < 0 ? 2 : 3));
   }
@@ -51,28 +51,28 @@ final class OrderRules {
     return !stored.getIssued().getAcmeUrl().equals(stored.getAcmeUrl()) || !now.isBefore(WireTime.instant(stored.getRenewAt()));
   }
 
-  static boolean waits(HostCertificate stored, Instant now) {
+  static boolean isWaiting(HostCertificate stored, Instant now) {
     return stored.hasNextTry() && now.isBefore(WireTime.instant(stored.getNextTry()));
   }
 
   /** Whether it would be ordered now if the name reached a proxy. */
   static boolean waitsOnlyForName(HostCertificate stored, Instant now) {
-    return !waits(stored, now) || (!stored.getRateLimited() && (stored.getFailures() == 0 || stored.getUnreached()));
+    return !isWaiting(stored, now) || (!stored.getRateLimited() && (stored.getFailures() == 0 || stored.getUnreached()));
   }
 
   /** Many routers lack hairpin NAT, so a name that resolves is also ordered once it is due. */
-  static boolean orders(HostCertificate stored, Reach reach, Instant now) {
+  static boolean shouldOrder(HostCertificate stored, Reachability reach, Instant now) {
     return switch (reach) {
       case NO_ADDRESS -> false;
-      case NO_DOOR -> stored.hasNextTry() && !waits(stored, now);
+      case NO_DOOR -> stored.hasNextTry() && !isWaiting(stored, now);
       case DOOR -> waitsOnlyForName(stored, now);
     };
   }
 
   /** The state to store for a name not ordered now. */
-  static HostCertificate unreached(HostCertificate stored, Reach reach, Instant now) {
+  static HostCertificate unreached(HostCertificate stored, Reachability reach, Instant now) {
     String host = stored.getHost();
-    if (reach == Reach.NO_ADDRESS) {
+    if (reach == Reachability.NO_ADDRESS) {
       return stored.toBuilder().clearNextTry().setUnreached(true)
           .setError(host + " has no address: point its A or AAAA record at the swarm's nodes").build();
     }
@@ -88,9 +88,9 @@ final class OrderRules {
   static HostCertificate finished(HostCertificate stored, Optional<IssuedChain> issued, Instant now) {
     if (issued.isPresent()) {
       return HostCertificate.newBuilder().setHost(stored.getHost()).setAcmeUrl(stored.getAcmeUrl()).setIssued(issued.get())
-          .setRenewAt(WireTime.timestamp(usualRenewal(issued.get()))).setOrderedAt(stored.getOrderedAt()).build();
+          .setRenewAt(WireTime.timestamp(defaultRenewal(issued.get()))).setOrderedAt(stored.getOrderedAt()).build();
     }
-    return now.isBefore(WireTime.instant(stored.getOrderedAt()).plus(LONGEST_ORDER)) ? stored
+    return now.isBefore(WireTime.instant(stored.getOrderedAt()).plus(ORDER_TIMEOUT)) ? stored
         : failed(stored, new Failure("the CA has not finished the order within an hour", true, Optional.empty()), now);
   }
 
@@ -100,7 +100,7 @@ final class OrderRules {
     Duration backoff = BACKOFF.get(Math.min(stored.getFailures(), BACKOFF.size() - 1));
     Instant usual = now.plus(left.isNegative() ? backoff
         : Collections.min(List.of(backoff, Collections.max(List.of(BACKOFF.get(2), left.dividedBy(4))))));
-    Instant next = failure.retryAt().map(named -> Collections.min(List.of(named, now.plus(LONGEST_RATE_LIMIT))))
+    Instant next = failure.retryAt().map(named -> Collections.min(List.of(named, now.plus(MAX_RATE_LIMIT_DELAY))))
         .filter(usual::isBefore).orElse(usual);
     HostCertificate.Builder failed = stored.toBuilder().setFailures(stored.getFailures() + 1).setError(failure.getMessage())
         .setNextTry(WireTime.timestamp(next)).setRateLimited(failure.retryAt().isPresent());

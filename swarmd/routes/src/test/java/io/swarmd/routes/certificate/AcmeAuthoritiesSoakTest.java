@@ -33,13 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @EnabledIfSystemProperty(named = "pebble.dir", matches = ".+", disabledReason = "needs the programs of Pebble 2.10 or newer")
 class AcmeAuthoritiesSoakTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String KEY = "k".repeat(64);
 
   private final AcmeAuthorities authorities = new AcmeAuthorities();
   private final List<Process> programs = new ArrayList<>();
   @TempDir
-  private Path folder;
+  private Path directory;
   private String records;
   private Account anonymous;
 
@@ -50,14 +50,14 @@ class AcmeAuthoritiesSoakTest {
     records = "127.0.0.1:" + Ports.free();
     run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=pebble",
         "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "key", "-out", "crt");
-    Files.writeString(folder.resolve("pebble.json"), """
+    Files.writeString(directory.resolve("pebble.json"), """
         {"pebble": {"listenAddress": "%s", "certificate": "crt", "privateKey": "key", "retryAfter": {"authz": 1, "order": 1},
           "externalAccountBindingRequired": true, "externalAccountMACKeys": {"shop": "%s"}}}""".formatted(address, KEY));
     start("pebble-challtestsrv", "-dnsserver", names, "-management", records, "-http01=", "-https01=", "-tlsalpn01=", "-doh=");
     start("pebble", "-config", "pebble.json", "-dnsserver", names);
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> run("curl", "-sfk", "https://" + address + "/dir") != null);
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> run("curl", "-sfk", "https://" + address + "/dir") != null);
     anonymous = new Account(DoorSettings.newBuilder().setAcmeUrl("https://" + address + "/dir")
-        .setAcmeCa(Files.readString(folder.resolve("crt"))).build(), authorities.newKeys(Instant.EPOCH));
+        .setAcmeCa(Files.readString(directory.resolve("crt"))).build(), authorities.newKeys(Instant.EPOCH));
   }
 
   @AfterEach
@@ -83,7 +83,7 @@ class AcmeAuthoritiesSoakTest {
     IssuedChain first = obtain(account, none);
     Window window = authorities.window(account, first).join().orElseThrow();
     assertThat(window.start()).isStrictlyBetween(WireTime.instant(first.getNotBefore()), WireTime.instant(first.getNotAfter()));
-    assertThat(window.askAt()).isPresent();
+    assertThat(window.nextQueryAt()).isPresent();
 
     // The CA rejects a second order that replaces the same certificate.
     HostCertificate stored = none.toBuilder().setIssued(first).build();
@@ -96,18 +96,18 @@ class AcmeAuthoritiesSoakTest {
 
   private IssuedChain obtain(Account account, HostCertificate stored) {
     HostCertificate ordered = OrderRules.ordered(stored, authorities.order(account, stored).join(), Instant.EPOCH);
-    return await().atMost(PATIENCE).until(() -> authorities.finish(account, ordered).join(), Optional::isPresent).orElseThrow();
+    return await().atMost(TIMEOUT).until(() -> authorities.finish(account, ordered).join(), Optional::isPresent).orElseThrow();
   }
 
   private String run(String... command) {
-    return Output.of(new ProcessBuilder(command).directory(folder.toFile())).orFail();
+    return Output.of(new ProcessBuilder(command).directory(directory.toFile())).orFail();
   }
 
   private void start(String program, String... flags) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("pebble.dir"), program).toString());
     builder.command().addAll(List.of(flags));
     builder.environment().put("PEBBLE_VA_NOSLEEP", "1");
-    programs.add(builder.directory(folder.toFile()).redirectErrorStream(true)
-        .redirectOutput(folder.resolve(program + ".log").toFile()).start());
+    programs.add(builder.directory(directory.toFile()).redirectErrorStream(true)
+        .redirectOutput(directory.resolve(program + ".log").toFile()).start());
   }
 }

@@ -18,7 +18,7 @@ public interface AuthorityClient {
   void request(ByteString request);
 
   /** Reads the node's certificate from the managers' store. */
-  void read(Consumer<Certificate> answer);
+  void read(Consumer<Certificate> onResponse);
 
   /**
    * Closes the connection.

@@ -23,14 +23,14 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class NodeCertificate {
 
-  private static final Duration SETTLING = Duration.ofMillis(500);
+  private static final Duration SETTLE_DELAY = Duration.ofMillis(500);
   private static final Duration BACKOFF = Duration.ofSeconds(5);
-  private static final Duration LONGEST_BACKOFF = Duration.ofHours(1);
+  private static final Duration MAX_BACKOFF = Duration.ofHours(1);
   /** How often to check the wall clock, which may be changed. */
-  private static final Duration LOOK = Duration.ofMinutes(10);
-  private static final Duration FIRST_READ = Duration.ofMillis(100);
+  private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofMinutes(10);
+  private static final Duration FIRST_READ_DELAY = Duration.ofMillis(100);
   /** The number of attempts to read the certificate. The interval doubles after each. */
-  private static final int READS = 8;
+  private static final int MAX_READS = 8;
 
   private final String nodeId;
   private final AuthorityClient.Source managers;
@@ -82,7 +82,7 @@ public final class NodeCertificate {
     loop.execute(() -> {
       if (current.isPresent()) {
         ready.complete(null);
-        plan();
+        scheduleRenewal();
       } else {
         read(0);
       }
@@ -90,7 +90,7 @@ public final class NodeCertificate {
     return ready;
   }
 
-  private void plan() {
+  private void scheduleRenewal() {
     X509Certificate certificate = current.orElseThrow();
     renewal = RenewalTimes.renewal(
         certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant(), environment.random());
@@ -99,10 +99,10 @@ public final class NodeCertificate {
 
   private void checkClock() {
     Duration left = Duration.between(environment.now(), renewal);
-    if (left.compareTo(LOOK) > 0) {
-      wait(LOOK, this::checkClock);
+    if (left.compareTo(CLOCK_CHECK_INTERVAL) > 0) {
+      wait(CLOCK_CHECK_INTERVAL, this::checkClock);
     } else {
-      wait(left, this::ask);
+      wait(left, this::requestRenewal);
     }
   }
 
@@ -111,11 +111,11 @@ public final class NodeCertificate {
     timer = loop.schedule(delay, then);
   }
 
-  private void ask() {
+  private void requestRenewal() {
     forced = false;
     request = request(nodeId, ++requests);
     connect().request(request);
-    wait(FIRST_READ, () -> read(0));
+    wait(FIRST_READ_DELAY, () -> read(0));
   }
 
   private AuthorityClient connect() {
@@ -125,37 +125,37 @@ public final class NodeCertificate {
   }
 
   private void read(int number) {
-    if (number == READS) {
+    if (number == MAX_READS) {
       failures++;
       client = client.flatMap(useless -> {
         useless.close(false);
         return Optional.empty();
       });
-      Duration pause = RenewalTimes.backoff(failures, BACKOFF, LONGEST_BACKOFF, environment.random());
-      wait(pause, current.isPresent() ? this::ask : () -> read(0));
+      Duration pause = RenewalTimes.backoff(failures, BACKOFF, MAX_BACKOFF, environment.random());
+      wait(pause, current.isPresent() ? this::requestRenewal : () -> read(0));
       return;
     }
-    client.orElseGet(this::connect).read(this::take);
-    wait(FIRST_READ.multipliedBy(1L << number), () -> read(number + 1));
+    client.orElseGet(this::connect).read(this::install);
+    wait(FIRST_READ_DELAY.multipliedBy(1L << number), () -> read(number + 1));
   }
 
-  private void take(Certificate noted) {
-    IssuanceStatus.State state = noted.getStatus().getState();
+  private void install(Certificate stored) {
+    IssuanceStatus.State state = stored.getStatus().getState();
     boolean issued = state == IssuanceStatus.State.ISSUED || state == IssuanceStatus.State.ROTATE;
-    if (client.isEmpty() || !issued || !noted.getCsr().equals(request) || noted.getCertificate().isEmpty()) {
+    if (client.isEmpty() || !issued || !stored.getCsr().equals(request) || stored.getCertificate().isEmpty()) {
       return;
     }
     client.get().close(true);
     client = Optional.empty();
     failures = 0;
-    current = Optional.of(CertificateChain.parse(noted.getCertificate().toByteArray()).getFirst());
+    current = Optional.of(CertificateChain.parse(stored.getCertificate().toByteArray()).getFirst());
     changed();
     if (!ready.complete(null)) {
       onChange.run();
     }
-    plan();
+    scheduleRenewal();
     if (forced) {
-      wait(SETTLING, this::ask);
+      wait(SETTLE_DELAY, this::requestRenewal);
     }
   }
 
@@ -166,7 +166,7 @@ public final class NodeCertificate {
       if (node.filter(now -> now.getCertificate().getStatus().getState() == IssuanceStatus.State.ROTATE).isPresent()) {
         forced = true;
         if (client.isEmpty()) {
-          wait(SETTLING, this::ask);
+          wait(SETTLE_DELAY, this::requestRenewal);
         }
       }
     });
@@ -208,7 +208,7 @@ public final class NodeCertificate {
   }
 
   /** Whether the node trusts only this root, and the root issued its certificate. */
-  public boolean isOf(ByteString root) {
+  public boolean usesRoot(ByteString root) {
     return trusted.equals(root) && issuer().equals(IssuerIdentity.of(root.toByteArray()));
   }
 }

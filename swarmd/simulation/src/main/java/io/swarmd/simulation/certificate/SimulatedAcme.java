@@ -25,7 +25,7 @@ public final class SimulatedAcme implements HostAuthorities {
   private static final Duration LATENCY = Duration.ofMillis(300);
 
   private final Environment environment;
-  private final Map<String, Reach> names = new HashMap<>();
+  private final Map<String, Reachability> names = new HashMap<>();
   private final List<Instant> orders = new ArrayList<>();
   /** Keyed by order URL; empty while the CA is processing the order. */
   private final Map<String, Optional<IssuedChain>> issued = new HashMap<>();
@@ -38,17 +38,17 @@ public final class SimulatedAcme implements HostAuthorities {
   }
 
   /** Sets the reachability of a host name. By default it leads to a proxy. */
-  public void name(String host, Reach reach) {
+  public void setReach(String host, Reachability reach) {
     names.put(host, reach);
   }
 
   /** Makes all calls to the CA fail; empty to recover. */
-  public void fail(Optional<Failure> why) {
-    failure = why;
+  public void fail(Optional<Failure> cause) {
+    failure = cause;
   }
 
   /** Moves the renewal windows of all current certificates to now, as a CA does before revoking them. */
-  public void recall() {
+  public void requestEarlyRenewal() {
     certificates().forEach(chain -> earlyWindows.put(chain.getPem(), environment.now()));
   }
 
@@ -77,38 +77,38 @@ public final class SimulatedAcme implements HostAuthorities {
   }
 
   @Override
-  public CompletableFuture<Reach> reach(Account account, String host) {
-    return CompletableFuture.completedFuture(names.getOrDefault(host, Reach.DOOR));
+  public CompletableFuture<Reachability> checkReachability(Account account, String host) {
+    return CompletableFuture.completedFuture(names.getOrDefault(host, Reachability.DOOR));
   }
 
   @Override
   public CompletableFuture<Order> order(Account account, HostCertificate stored) {
     orders.add(environment.now());
     String url = "order-" + orders.size();
-    return later(() -> new Order(url, "key", Duration.ZERO));
+    return delayed(() -> new Order(url, "key", Duration.ZERO));
   }
 
   @Override
   public CompletableFuture<Optional<IssuedChain>> finish(Account account, HostCertificate stored) {
-    return later(() -> issued.compute(stored.getOrderUrl(), (_, before) -> before == null ? Optional.empty()
+    return delayed(() -> issued.compute(stored.getOrderUrl(), (_, before) -> before == null ? Optional.empty()
         : before.or(() -> Optional.of(chain(stored.getHost(), environment.now(), LIFETIME).setAcmeUrl(stored.getAcmeUrl())
             .build()))));
   }
 
   @Override
   public CompletableFuture<Optional<Window>> window(Account account, IssuedChain chain) {
-    return later(() -> {
+    return delayed(() -> {
       Instant start = earlyWindows.getOrDefault(chain.getPem(), WireTime.instant(chain.getNotAfter())
           .minus(LIFETIME.dividedBy(3)));
       return Optional.of(new Window(start, start.plus(Duration.ofDays(1)), Optional.empty()));
     });
   }
 
-  private <T> CompletableFuture<T> later(Supplier<T> answer) {
+  private <T> CompletableFuture<T> delayed(Supplier<T> response) {
     CompletableFuture<T> result = new CompletableFuture<>();
     loop = loop.or(() -> Optional.of(environment.newLoop("acme")));
     loop.orElseThrow().schedule(LATENCY,
-        () -> failure.ifPresentOrElse(result::completeExceptionally, () -> result.complete(answer.get())));
+        () -> failure.ifPresentOrElse(result::completeExceptionally, () -> result.complete(response.get())));
     return result;
   }
 }

@@ -121,7 +121,7 @@ public class Cluster implements Managers {
   public final SimulatedWorker addWorker(String nodeId) {
     SimulatedWorker worker = new SimulatedWorker(environment, nodeId, machines.describe(nodeId),
         new SimulatedConnections(environment, network, this, nodeId), disks.on(nodeId), observer);
-    worker.machine().data().readOthersBy(source -> network.call(nodeId, source, () -> dataOf(source)));
+    worker.machine().data().setRemoteReader(source -> network.call(nodeId, source, () -> dataOf(source)));
     workers.add(worker);
     return worker;
   }
@@ -172,7 +172,7 @@ public class Cluster implements Managers {
 
   private List<Member> members() {
     return IntStream.range(0, managers.size()).mapToObj(i -> new Member(
-        i + 1, SimulatedManager.place(i), "192.0.2." + (i + 1) + ":4242", managers.get(i).leads(),
+        i + 1, SimulatedManager.place(i), "192.0.2." + (i + 1) + ":4242", managers.get(i).isLeader(),
         managers.get(i).isRunning())).toList();
   }
 
@@ -231,7 +231,7 @@ public class Cluster implements Managers {
 
   /** The first manager that considers itself the leader. There may be several. */
   public Optional<SimulatedManager> leader() {
-    return managers.stream().filter(SimulatedManager::leads).findFirst();
+    return managers.stream().filter(SimulatedManager::isLeader).findFirst();
   }
 
   public List<SimulatedManager> managers() {
@@ -263,7 +263,7 @@ public class Cluster implements Managers {
   }
 
   public void crash(SimulatedManager manager) {
-    if (manager.leads()) {
+    if (manager.isLeader()) {
       ledUntil = Optional.of(environment.monotonicNanos());
     }
     manager.crash();

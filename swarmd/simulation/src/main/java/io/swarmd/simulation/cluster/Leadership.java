@@ -51,7 +51,7 @@ final class Leadership {
     this.nodeId = nodeId;
     this.observer = observer;
     Secrets secrets = new Secrets(environment.random());
-    RoutesFeature routes = new RoutesFeature(hosts, usage.doors()::addTo);
+    RoutesFeature routes = new RoutesFeature(hosts, usage.proxies()::addTo);
     BackupsFeature backups = new BackupsFeature(volumes, keepers, Optional.empty(), secrets);
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         secrets, NetworkKeyRotation.PERIOD, SimulatedIssuer::of,

@@ -129,12 +129,12 @@ public final class SimulatedManager {
   }
 
   /** Sets the node-side handler of backup calls; takes effect at the next start. */
-  public void backUpBy(BackupNodes nodes) {
+  public void setBackupNodes(BackupNodes nodes) {
     volumes = nodes;
   }
 
   /** Whether this manager considers itself the leader. */
-  public boolean leads() {
+  public boolean isLeader() {
     return store().flatMap(LocalStore::leading).isPresent();
   }
 
@@ -148,10 +148,10 @@ public final class SimulatedManager {
   }
 
   /** Handles a node's request for a new certificate. */
-  void requestCertificate(String nodeId, ByteString request, StreamObserver<IssueNodeCertificateResponse> answer) {
+  void requestCertificate(String nodeId, ByteString request, StreamObserver<IssueNodeCertificateResponse> response) {
     Caller caller = new Caller(nodeId, Set.of(), "", "", Optional.empty());
     running.ifPresent(now -> Context.current().withValue(Caller.KEY, caller).run(() -> now.certificates()
-        .issueNodeCertificate(IssueNodeCertificateRequest.newBuilder().setCsr(request).build(), answer)));
+        .issueNodeCertificate(IssueNodeCertificateRequest.newBuilder().setCsr(request).build(), response)));
   }
 
   /** The time on this manager's clock. */

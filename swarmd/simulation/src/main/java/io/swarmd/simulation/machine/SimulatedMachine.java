@@ -99,10 +99,10 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener {
   /**
    * Runs the step after a random delay.
    *
-   * @param longest the maximum delay
+   * @param maxDelay the maximum delay
    */
-  void later(Duration longest, Runnable step) {
-    loop.schedule(Duration.ofNanos(environment.random().nextLong(1 + longest.toNanos())), step);
+  void runLater(Duration maxDelay, Runnable step) {
+    loop.schedule(Duration.ofNanos(environment.random().nextLong(1 + maxDelay.toNanos())), step);
   }
 
   void started(Task task) {

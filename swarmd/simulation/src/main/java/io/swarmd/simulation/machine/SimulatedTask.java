@@ -65,17 +65,17 @@ public final class SimulatedTask implements TaskController {
     if (phase != Phase.NEW) {
       return done();
     }
-    if (machine.chance(machine.behavior().stumble())) {
+    if (machine.chance(machine.behavior().failTransiently())) {
       return CompletableFuture.failedFuture(new TemporaryFailure("the registry does not answer"));
     }
     if (preparing.isEmpty()) {
       CompletableFuture<Void> prepared = new CompletableFuture<>();
       preparing = Optional.of(prepared);
       if (task.getCopyFromNodeId().isEmpty()) {
-        machine.later(machine.behavior().prepare(), () -> finishPreparing(prepared));
+        machine.runLater(machine.behavior().prepare(), () -> finishPreparing(prepared));
       } else {
         CompletableFuture<Map<String, Long>> copy = machine.data().beginCopy(task);
-        machine.later(LONGEST_COPY, () -> finishCopying(prepared, copy));
+        machine.runLater(LONGEST_COPY, () -> finishCopying(prepared, copy));
       }
     }
     return preparing.get().copy();
@@ -85,7 +85,7 @@ public final class SimulatedTask implements TaskController {
     if (phase != Phase.NEW || preparing.filter(prepared::equals).isEmpty()) {
       return;
     }
-    if (copy.state() == Future.State.SUCCESS && !machine.chance(machine.behavior().stumble())) {
+    if (copy.state() == Future.State.SUCCESS && !machine.chance(machine.behavior().failTransiently())) {
       machine.data().endCopy(task, copy.resultNow());
       finishPreparing(prepared);
     } else {
@@ -115,7 +115,7 @@ public final class SimulatedTask implements TaskController {
     if (starting.isEmpty()) {
       CompletableFuture<Void> started = new CompletableFuture<>();
       starting = Optional.of(started);
-      machine.later(machine.behavior().start(), () -> finishStarting(started));
+      machine.runLater(machine.behavior().start(), () -> finishStarting(started));
     }
     return starting.get().copy();
   }
@@ -140,10 +140,10 @@ public final class SimulatedTask implements TaskController {
     TaskBehavior behavior = machine.behavior();
     if (ofJob) {
       int code = machine.chance(behavior.failWork()) ? 1 : 0;
-      machine.later(behavior.work(), () -> end(code));
+      machine.runLater(behavior.work(), () -> end(code));
     } else if (machine.chance(behavior.end())) {
       int code = machine.chance(0.5) ? 1 : 0;
-      machine.later(behavior.life(), () -> end(code));
+      machine.runLater(behavior.lifetime(), () -> end(code));
     }
   }
 
@@ -182,7 +182,7 @@ public final class SimulatedTask implements TaskController {
     if (stopping.isEmpty()) {
       CompletableFuture<Void> stopped = new CompletableFuture<>();
       stopping = Optional.of(stopped);
-      machine.later(machine.behavior().stop(), () -> finishStopping(stopped));
+      machine.runLater(machine.behavior().stop(), () -> finishStopping(stopped));
     }
     return stopping.get().copy();
   }

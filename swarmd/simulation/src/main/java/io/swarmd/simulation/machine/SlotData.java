@@ -26,7 +26,7 @@ public final class SlotData {
   private final Map<String, Long> writes = new HashMap<>();
   private final String nodeId;
   private final Observer observer;
-  private Function<String, CompletableFuture<Map<String, Long>>> others = node -> new CompletableFuture<>();
+  private Function<String, CompletableFuture<Map<String, Long>>> remoteReader = node -> new CompletableFuture<>();
 
   SlotData(String nodeId, Observer observer) {
     this.nodeId = nodeId;
@@ -34,8 +34,8 @@ public final class SlotData {
   }
 
   /** @param reader reads all data of the node with the given id; may fail or never complete */
-  public void readOthersBy(Function<String, CompletableFuture<Map<String, Long>>> reader) {
-    others = reader;
+  public void setRemoteReader(Function<String, CompletableFuture<Map<String, Long>>> reader) {
+    remoteReader = reader;
   }
 
   /** The write count of the task's slot on this machine. */
@@ -62,7 +62,7 @@ public final class SlotData {
   /** Discards the local data immediately. Returns the source's data at the time of the request. */
   CompletableFuture<Map<String, Long>> beginCopy(Task task) {
     copied(task).forEach(name -> writes.put(name, TORN));
-    return others.apply(task.getCopyFromNodeId());
+    return remoteReader.apply(task.getCopyFromNodeId());
   }
 
   void endCopy(Task task, Map<String, Long> source) {

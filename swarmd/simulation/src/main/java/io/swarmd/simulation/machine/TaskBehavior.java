@@ -7,17 +7,17 @@ import java.time.Duration;
  * call takes a random part.
  *
  * @param reject that the preparation of a task fails for good
- * @param stumble that a call fails temporarily
+ * @param failTransiently that a call fails temporarily
  * @param failToStart that a task fails at its start
  * @param failBroken that a task with a broken image fails at its start
  * @param end that a task of a service ends by itself, with or without an error
- * @param life how long such a task runs
+ * @param lifetime how long such a task runs
  * @param work how long the task of a job runs
  * @param failWork that the task of a job fails
  */
 public record TaskBehavior(
-    Duration prepare, Duration start, Duration stop, double reject, double stumble, double failToStart,
-    double failBroken, double end, Duration life, Duration work, double failWork) {
+    Duration prepare, Duration start, Duration stop, double reject, double failTransiently, double failToStart,
+    double failBroken, double end, Duration lifetime, Duration work, double failWork) {
 
   /** Tasks are slow to start and stop, and often fail. */
   public static final TaskBehavior ROUGH = new TaskBehavior(Duration.ofSeconds(3), Duration.ofSeconds(2),

@@ -10,10 +10,10 @@ import java.time.Duration;
  * @param lateness maximum delay of a late message
  * @param lose probability that a message is lost; a stream then delivers nothing more until one end closes it
  * @param repeat probability that a message arrives twice
- * @param jam probability that a stream accepts no message for a moment
+ * @param stall probability that a stream accepts no message for a moment
  */
 public record Conditions(
-    Duration delay, double late, Duration lateness, double lose, double repeat, double jam) {
+    Duration delay, double late, Duration lateness, double lose, double repeat, double stall) {
 
   public static final Conditions GOOD =
       new Conditions(Duration.ofMillis(2), 0, Duration.ZERO, 0, 0, 0);

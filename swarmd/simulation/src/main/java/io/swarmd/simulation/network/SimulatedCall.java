@@ -64,7 +64,7 @@ final class SimulatedCall<A> implements DispatcherClient.Call, Outlet<A> {
 
   @Override
   public boolean ready() {
-    boolean free = !network.chance(network.conditions().jam());
+    boolean free = !network.chance(network.conditions().stall());
     if (!free) {
       network.after(network.way(), () -> streams.forEach(OpenStream::ready));
     }

@@ -60,7 +60,7 @@ public interface Observer {
   default void keysReceived(String nodeId, List<EncryptionKey> keys) {}
 
   /** A condition that must always hold was violated. */
-  default void violation(String what) {
-    throw new IllegalStateException(what);
+  default void violation(String description) {
+    throw new IllegalStateException(description);
   }
 }

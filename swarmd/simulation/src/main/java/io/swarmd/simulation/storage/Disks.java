@@ -42,7 +42,7 @@ public final class Disks {
   public static final String DRIVER = "disks";
 
   /** How long agents wait for their drivers. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration DRIVER_TIMEOUT = Duration.ofMinutes(2);
 
   private static final class Disk {
     private Mode mode = Mode.UNKNOWN;
@@ -103,25 +103,25 @@ public final class Disks {
   /**
    * Runs an operation after a delay, or fails.
    *
-   * @param what only one operation per key runs at a time
+   * @param key only one operation per key runs at a time
    */
-  <T> CompletableFuture<T> work(String what, Supplier<T> effect) {
-    if (!busy.add(what)) {
+  <T> CompletableFuture<T> runOperation(String key, Supplier<T> effect) {
+    if (!busy.add(key)) {
       return CompletableFuture.failedFuture(Status.ABORTED.withDescription("an operation is pending").asRuntimeException());
     }
     CompletableFuture<T> answer = new CompletableFuture<>();
-    loop.schedule(PATIENCE, () -> answer.completeExceptionally(
+    loop.schedule(DRIVER_TIMEOUT, () -> answer.completeExceptionally(
         Status.DEADLINE_EXCEEDED.withDescription("the storage does not answer in time").asRuntimeException()));
     Duration longest = chance(behavior.late()) ? behavior.lateness() : behavior.delay();
     loop.schedule(Duration.ofNanos(environment.random().nextLong(1 + longest.toNanos())), () -> {
-      busy.remove(what);
+      busy.remove(key);
       if (chance(behavior.fail())) {
         answer.completeExceptionally(Status.UNAVAILABLE.withDescription("the storage does not answer").asRuntimeException());
         return;
       }
       try {
         T result = effect.get();
-        if (!chance(behavior.forget())) {
+        if (!chance(behavior.loseResponse())) {
           answer.complete(result);
         }
       } catch (RuntimeException refusal) {
@@ -138,38 +138,39 @@ public final class Disks {
   /** Calls the driver's controller. Failures are returned in the response. */
   CompletableFuture<DriverAnswer> call(DriverCall call) {
     try {
-      return answer(call).thenApply(answer -> DriverAnswer.newBuilder().setResponse(answer.toByteString()).build())
+      return dispatch(call).thenApply(answer -> DriverAnswer.newBuilder().setResponse(answer.toByteString()).build())
           .exceptionally(ControllerCalls::failed);
     } catch (InvalidProtocolBufferException unreadable) {
       throw new IllegalArgumentException(unreadable);
     }
   }
 
-  private CompletableFuture<? extends Message> answer(DriverCall call) throws InvalidProtocolBufferException {
+  private CompletableFuture<? extends Message> dispatch(DriverCall call) throws InvalidProtocolBufferException {
     return switch (call.getMethod()) {
       case "ControllerGetCapabilities" -> CompletableFuture.completedFuture(ControllerGetCapabilitiesResponse.newBuilder()
-          .addCapabilities(can(RPC.Type.CREATE_DELETE_VOLUME)).addCapabilities(can(RPC.Type.PUBLISH_UNPUBLISH_VOLUME)).build());
+          .addCapabilities(capability(RPC.Type.CREATE_DELETE_VOLUME))
+          .addCapabilities(capability(RPC.Type.PUBLISH_UNPUBLISH_VOLUME)).build());
       case "CreateVolume" -> {
         CreateVolumeRequest request = CreateVolumeRequest.parseFrom(call.getRequest());
-        yield work(request.getName(), () -> create(request));
+        yield runOperation(request.getName(), () -> create(request));
       }
       case "DeleteVolume" -> {
         DeleteVolumeRequest request = DeleteVolumeRequest.parseFrom(call.getRequest());
-        yield work(request.getVolumeId(), () -> delete(request));
+        yield runOperation(request.getVolumeId(), () -> delete(request));
       }
       case "ControllerPublishVolume" -> {
         ControllerPublishVolumeRequest request = ControllerPublishVolumeRequest.parseFrom(call.getRequest());
-        yield work(request.getVolumeId(), () -> attach(request));
+        yield runOperation(request.getVolumeId(), () -> attach(request));
       }
       case "ControllerUnpublishVolume" -> {
         ControllerUnpublishVolumeRequest request = ControllerUnpublishVolumeRequest.parseFrom(call.getRequest());
-        yield work(request.getVolumeId(), () -> detach(request));
+        yield runOperation(request.getVolumeId(), () -> detach(request));
       }
       default -> throw new IllegalArgumentException(call.getMethod());
     };
   }
 
-  private static ControllerServiceCapability can(RPC.Type type) {
+  private static ControllerServiceCapability capability(RPC.Type type) {
     return ControllerServiceCapability.newBuilder().setRpc(RPC.newBuilder().setType(type)).build();
   }
 

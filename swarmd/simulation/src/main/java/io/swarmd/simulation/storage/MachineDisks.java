@@ -75,7 +75,7 @@ public final class MachineDisks implements NodeStorage {
 
   @Override
   public CompletableFuture<Path> mount(VolumeAssignment volume, Map<String, String> secrets) {
-    return work(volume, () -> {
+    return runOperation(volume, () -> {
       if (!disks.isAttached(volume.getVolumeId(), nodeId)) {
         throw Status.FAILED_PRECONDITION.withDescription("the disk is not attached").asRuntimeException();
       }
@@ -85,7 +85,7 @@ public final class MachineDisks implements NodeStorage {
 
   @Override
   public CompletableFuture<Void> unmount(VolumeAssignment volume) {
-    return work(volume, () -> {
+    return runOperation(volume, () -> {
       running.values().stream().filter(task -> task.getVolumesList().stream()
           .anyMatch(used -> used.getId().equals(volume.getId()))).findFirst().ifPresent(task -> observer.violation(
               "volume " + volume.getVolumeId() + " is unmounted on " + nodeId + " while task " + task.getId() + " uses it"));
@@ -93,9 +93,9 @@ public final class MachineDisks implements NodeStorage {
     });
   }
 
-  private CompletableFuture<Void> work(VolumeAssignment volume, Runnable effect) {
+  private CompletableFuture<Void> runOperation(VolumeAssignment volume, Runnable effect) {
     int begun = outages;
-    return disks.work(nodeId + " " + volume.getId(), () -> {
+    return disks.runOperation(nodeId + " " + volume.getId(), () -> {
       if (begun == outages) {
         effect.run();
       }

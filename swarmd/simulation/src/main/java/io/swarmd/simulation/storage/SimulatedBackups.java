@@ -20,15 +20,15 @@ import java.util.concurrent.CompletableFuture;
 /** The swarm backups on managers and in targets, by location name. A backup takes time. */
 public final class SimulatedBackups {
 
-  private static final Duration WORK = Duration.ofSeconds(5);
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration BACKUP_DURATION = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Environment environment;
   private final EventLoop loop;
   private final Network network;
-  private final Map<String, List<KeptBackup>> places = new TreeMap<>();
+  private final Map<String, List<KeptBackup>> locations = new TreeMap<>();
   private final Set<String> failing = new TreeSet<>();
-  private boolean on;
+  private boolean enabled;
 
   public SimulatedBackups(Environment environment, Network network) {
     this.environment = environment;
@@ -37,8 +37,8 @@ public final class SimulatedBackups {
   }
 
   /** All backups ever stored in a location. */
-  public List<KeptBackup> in(String place) {
-    return places.computeIfAbsent(place, _ -> new ArrayList<>());
+  public List<KeptBackup> in(String location) {
+    return locations.computeIfAbsent(location, _ -> new ArrayList<>());
   }
 
   /** The mutable set of locations where backups fail. */
@@ -48,34 +48,34 @@ public final class SimulatedBackups {
 
   /** The leader's client for the managers. */
   public BackupKeepers from(String leader) {
-    if (!on) {
+    if (!enabled) {
       return BackupKeepers.NONE;
     }
     return (manager, target) -> {
       CompletableFuture<KeptBackups> answer =
           network.call(leader, manager.nodeId(), () -> keep(target.isEmpty() ? manager.nodeId() : target));
-      loop.schedule(LIMIT, () -> answer.completeExceptionally(new IllegalStateException("the manager does not answer")));
+      loop.schedule(TIMEOUT, () -> answer.completeExceptionally(new IllegalStateException("the manager does not answer")));
       return answer;
     };
   }
 
-  private CompletableFuture<KeptBackups> keep(String place) {
+  private CompletableFuture<KeptBackups> keep(String location) {
     CompletableFuture<KeptBackups> answer = new CompletableFuture<>();
-    loop.schedule(WORK, () -> {
-      List<KeptBackup> all = in(place);
-      if (failing.contains(place)) {
+    loop.schedule(BACKUP_DURATION, () -> {
+      List<KeptBackup> all = in(location);
+      if (failing.contains(location)) {
         answer.completeExceptionally(new IllegalStateException("no space left"));
         return;
       }
       all.add(KeptBackup.newBuilder().setName("backup-" + all.size()).setTakenAt(WireTime.timestamp(environment.now())).build());
       answer.complete(KeptBackups.newBuilder()
-          .addAllBackups(all.subList(Math.max(0, all.size() - SwarmBackupRecord.KEPT), all.size())).build());
+          .addAllBackups(all.subList(Math.max(0, all.size() - SwarmBackupRecord.RETAINED_BACKUPS), all.size())).build());
     });
     return answer;
   }
 
   /** Call this before managers start. Backups are off by default, so that tests can check that an idle swarm writes nothing. */
-  public void turnOn() {
-    on = true;
+  public void enable() {
+    enabled = true;
   }
 }

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 /** The images on all machines. A removal takes time, and continues after the requesting manager is lost. */
 public final class SimulatedImages {
 
-  private static final Duration LIST_LIMIT = Duration.ofSeconds(10);
-  private static final Duration REMOVAL = Duration.ofSeconds(30);
-  private static final Duration REMOVAL_LIMIT = Duration.ofMinutes(10);
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration REMOVAL_DURATION = Duration.ofSeconds(30);
+  private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(10);
 
   private final EventLoop loop;
   private final Network network;
@@ -38,11 +38,11 @@ public final class SimulatedImages {
   /** A manager's client for the images. */
   public ImagesOnNodes from(String manager) {
     return new ImagesOnNodes(() -> list(manager),
-        chosen -> ask(manager, chosen.getNodeId(), REMOVAL_LIMIT, () -> remove(chosen)));
+        chosen -> callNode(manager, chosen.getNodeId(), REMOVAL_TIMEOUT, () -> remove(chosen)));
   }
 
   private CompletableFuture<List<NodeImages>> list(String manager) {
-    List<CompletableFuture<NodeImages>> lists = machines.keySet().stream().map(node -> ask(manager, node, LIST_LIMIT,
+    List<CompletableFuture<NodeImages>> lists = machines.keySet().stream().map(node -> callNode(manager, node, LIST_TIMEOUT,
         () -> CompletableFuture.completedFuture(of(node).addAllImages(on(node)).build()))).toList();
     return CompletableFuture.allOf(lists.toArray(CompletableFuture[]::new))
         .thenApply(_ -> lists.stream().map(CompletableFuture::join).toList());
@@ -50,15 +50,15 @@ public final class SimulatedImages {
 
   private CompletableFuture<NodeImages> remove(NodeImages chosen) {
     CompletableFuture<NodeImages> answer = new CompletableFuture<>();
-    loop.schedule(REMOVAL, () -> answer.complete(of(chosen.getNodeId()).addAllImages(chosen.getImagesList().stream()
+    loop.schedule(REMOVAL_DURATION, () -> answer.complete(of(chosen.getNodeId()).addAllImages(chosen.getImagesList().stream()
         .filter(image -> on(chosen.getNodeId()).removeIf(here -> here.getId().equals(image.getId()))).toList()).build()));
     return answer;
   }
 
-  private CompletableFuture<NodeImages> ask(String manager, String node, Duration limit,
+  private CompletableFuture<NodeImages> callNode(String manager, String node, Duration timeout,
       Supplier<CompletableFuture<NodeImages>> work) {
     CompletableFuture<NodeImages> answer = network.call(manager, node, work);
-    loop.schedule(limit, () -> answer.complete(of(node).setError("the node did not answer").build()));
+    loop.schedule(timeout, () -> answer.complete(of(node).setError("the node did not answer").build()));
     return answer;
   }
 

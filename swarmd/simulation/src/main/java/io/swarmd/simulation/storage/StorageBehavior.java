@@ -8,9 +8,9 @@ import java.time.Duration;
  * @param delay the longest that a call takes; each takes a random part
  * @param late that a call takes up to {@link #lateness} instead
  * @param fail that a call fails without any effect
- * @param forget that a call has its effect, but is never answered
+ * @param loseResponse that a call has its effect, but is never answered
  */
-public record StorageBehavior(Duration delay, double late, Duration lateness, double fail, double forget) {
+public record StorageBehavior(Duration delay, double late, Duration lateness, double fail, double loseResponse) {
 
   public static final StorageBehavior GOOD = new StorageBehavior(Duration.ofMillis(500), 0, Duration.ZERO, 0, 0);
   public static final StorageBehavior ROUGH =

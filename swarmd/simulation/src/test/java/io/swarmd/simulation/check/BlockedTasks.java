@@ -20,21 +20,21 @@ final class BlockedTasks {
 
   private BlockedTasks() {}
 
-  static boolean rightly(StoreView view, OwnedResources claims, Service service, Task task) {
+  static boolean isLegitimatelyBlocked(StoreView view, OwnedResources claims, Service service, Task task) {
     if (task.getWaitsForOthers() && service.getWaitsForOthers() && Readiness.missing(service, view).isPresent()) {
       return true;
     }
     return switch (task.getStatus().getState()) {
-      case NEW -> nothingToGive(view, claims, service, task);
+      case NEW -> cannotAllocate(view, claims, service, task);
       case PENDING -> nodes(view, service, task).stream()
           .allMatch(node -> Placement.refusal(view, task, node).isPresent());
       default -> false;
     };
   }
 
-  static boolean rightly(StoreView view, OwnedResources claims, Service service, Collection<Task> tasks) {
+  static boolean isLegitimatelyBlocked(StoreView view, OwnedResources claims, Service service, Collection<Task> tasks) {
     return tasks.stream().anyMatch(task -> task.getStatus().getStateValue() <= TaskState.PENDING_VALUE
-        && rightly(view, claims, service, task));
+        && isLegitimatelyBlocked(view, claims, service, task));
   }
 
   private static Collection<io.swarmd.api.Node> nodes(StoreView view, Service service, Task task) {
@@ -49,7 +49,7 @@ final class BlockedTasks {
    * Whether a network is missing or full, or another service uses a requested port. A task of an earlier version waits for the
    * networks of its service, too (docs/reference/scheduling/networks.md, 3.2).
    */
-  private static boolean nothingToGive(StoreView view, OwnedResources claims, Service service, Task task) {
+  private static boolean cannotAllocate(StoreView view, OwnedResources claims, Service service, Task task) {
     return Stream.of(task.getSpec(), service.getSpec().getTask()).flatMap(spec -> spec.getNetworksList().stream())
             .anyMatch(wanted -> view.get(Table.NETWORK, wanted.getTarget())
                 .map(network -> full(claims, network)).orElse(true))

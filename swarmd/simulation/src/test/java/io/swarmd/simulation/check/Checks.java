@@ -63,7 +63,7 @@ public final class Checks implements Observer {
 
   @Override
   public void networksReceived(String nodeId, NetworksMessage message) {
-    networks(nodeId).take(message);
+    networks(nodeId).receive(message);
   }
 
   @Override

@@ -26,7 +26,7 @@ public final class ClusterRules {
   private int certificates;
   private int roots;
   private int keyChanges;
-  private int neverCame;
+  private int neverConnected;
 
   ClusterRules(WriteAttribution writers, Violations violations) {
     this.writers = writers;
@@ -68,7 +68,7 @@ public final class ClusterRules {
 
   private void deleted(Node node) {
     if (writers.deleters(node).contains("unregistered-nodes")) {
-      neverCame++;
+      neverConnected++;
       if (node.hasDescription()) {
         violations.add("a node was removed as if it had never come: " + node.getId());
       }
@@ -108,7 +108,7 @@ public final class ClusterRules {
   }
 
   /** How many nodes were removed because they never connected. */
-  public int neverCame() {
-    return neverCame;
+  public int neverConnected() {
+    return neverConnected;
   }
 }

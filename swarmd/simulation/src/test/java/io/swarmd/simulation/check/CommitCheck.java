@@ -124,9 +124,9 @@ public final class CommitCheck {
     versions.check(view);
     claims.rebuild(view);
     moves.forget();
-    sticky.forget();
-    rollouts.forget(view);
-    startOrder.forget(view);
+    sticky.reset();
+    rollouts.reset(view);
+    startOrder.reset(view);
     checked = view.version();
     latest = view;
   }

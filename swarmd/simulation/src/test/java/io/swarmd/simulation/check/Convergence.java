@@ -87,7 +87,7 @@ public final class Convergence {
           ? Optional.of("not stopped or not removed: " + TaskRules.describe(task)) : Optional.empty();
     }
     boolean done = TaskStates.completed(task) && task.hasJobIteration();
-    return done || well(task) || BlockedTasks.rightly(view, claims, service.get(), task)
+    return done || well(task) || BlockedTasks.isLegitimatelyBlocked(view, claims, service.get(), task)
         ? Optional.empty() : Optional.of("not running as it should: " + TaskRules.describe(task));
   }
 

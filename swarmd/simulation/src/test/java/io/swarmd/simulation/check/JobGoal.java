@@ -39,7 +39,7 @@ final class JobGoal {
     this.mode = ServiceMode.of(job);
     this.counted = view.find(Index.TASK_BY_SERVICE, job.getId()).stream()
         .filter(task -> task.getJobIteration().equals(job.getJobStatus().getJobIteration())).toList();
-    this.waits = BlockedTasks.rightly(view, claims, job, counted.stream().filter(JobGoal::live).toList());
+    this.waits = BlockedTasks.isLegitimatelyBlocked(view, claims, job, counted.stream().filter(JobGoal::live).toList());
   }
 
   private static boolean live(Task task) {

@@ -36,7 +36,7 @@ final class JobRules {
         case Change.Created<?> created when created.object() instanceof Task task && task.hasJobIteration() ->
             check(task, committed.after());
         case Change.Updated<?> updated when updated.object() instanceof Service job && ServiceMode.of(job).job()
-            && !ScheduleRules.isAbout(job) ->
+            && !ScheduleRules.appliesTo(job) ->
             iterations((Service) updated.old(), job);
         default -> { }
       }

@@ -3,9 +3,9 @@ package io.swarmd.simulation.check;
 /** The number of network messages to a machine, and of the changes in them. */
 public record MessageCount(int messages, int changes) {
 
-  static final MessageCount NOTHING = new MessageCount(0, 0);
+  static final MessageCount ZERO = new MessageCount(0, 0);
 
-  MessageCount and(int moreChanges) {
+  MessageCount plus(int moreChanges) {
     return new MessageCount(messages + 1, changes + moreChanges);
   }
 

@@ -13,7 +13,7 @@ final class NetworkRules {
 
   private NetworkRules() {}
 
-  static Optional<String> refusal(Task task, Node node) {
+  static Optional<String> rejectionReason(Task task, Node node) {
     if (task.getNetworksCount() > 0 && NetworkCarrier.of(node) == NetworkCarrier.NOBODY) {
       return Optional.of("node " + node.getId() + " carries no networks");
     }

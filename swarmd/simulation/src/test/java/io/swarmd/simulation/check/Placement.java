@@ -49,7 +49,7 @@ final class Placement {
         .filter(other -> TaskStates.onAgent(other) && !other.getId().equals(task.getId()))
         .filter(counted).toList();
     return resources(task, node, there).or(() -> ports(task, node, there)).or(() -> replicas(task, node, there))
-        .or(() -> NetworkRules.refusal(task, node)).or(() -> VolumeUse.refusal(view, task, node, counted));
+        .or(() -> NetworkRules.rejectionReason(task, node)).or(() -> VolumeUse.rejectionReason(view, task, node, counted));
   }
 
   /** Tasks of blue-green services do not run on stock Engines. */

@@ -11,7 +11,7 @@ public final class ReceivedNetworks {
   private final String nodeId;
   private final Violations violations;
   private final ReceivedItems items = new ReceivedItems();
-  private MessageCount count = MessageCount.NOTHING;
+  private MessageCount count = MessageCount.ZERO;
   /** The last version that the current agent received. Its successor starts without one. */
   private long version;
 
@@ -24,13 +24,13 @@ public final class ReceivedNetworks {
     version = 0;
   }
 
-  void take(NetworksMessage message) {
+  void receive(NetworksMessage message) {
     if (message.getVersion() < version) {
       violations.add(nodeId + " was told of version " + message.getVersion() + " after " + version);
     }
     version = message.getVersion();
-    items.take(message);
-    count = count.and(message.getChangesCount());
+    items.apply(message);
+    count = count.plus(message.getChangesCount());
   }
 
   /** The current network state of the machine. */

@@ -32,27 +32,27 @@ public final class RolloutRules {
   public static final String PROMOTED_AT = "promoted-at";
 
   /** The tracked state of one service. */
-  private record Known(Set<TaskSpec> promoted, Set<Canary> canaries) {}
+  private record Tracked(Set<TaskSpec> promoted, Set<Canary> canaries) {}
 
   private record Canary(Slot slot, TaskSpec version) {}
 
   private final Violations violations;
-  private final Map<String, Known> services = new HashMap<>();
+  private final Map<String, Tracked> services = new HashMap<>();
 
   RolloutRules(Violations violations) {
     this.violations = violations;
   }
 
-  private Known known(String serviceId) {
-    return services.computeIfAbsent(serviceId, id -> new Known(new HashSet<>(), new HashSet<>()));
+  private Tracked tracked(String serviceId) {
+    return services.computeIfAbsent(serviceId, id -> new Tracked(new HashSet<>(), new HashSet<>()));
   }
 
   private static TaskSpec version(Service service) {
-    return plain(service.getSpec().getTask());
+    return normalize(service.getSpec().getTask());
   }
 
   /** Empty fields and the default restart policy are equivalent to absent ones. */
-  private static TaskSpec plain(TaskSpec spec) {
+  private static TaskSpec normalize(TaskSpec spec) {
     RestartRule rule = RestartRule.of(spec);
     return spec.toBuilder().setPlacement(spec.getPlacement())
         .setResources(spec.getResources().toBuilder().setReservations(spec.getResources().getReservations()))
@@ -66,7 +66,7 @@ public final class RolloutRules {
         before.put(service.getId(), (Service) updated.old());
         changed((Service) updated.old(), service);
       } else if (change instanceof Change.Created<?> && change.object() instanceof Service service) {
-        known(service.getId()).promoted().add(version(service));
+        tracked(service.getId()).promoted().add(version(service));
       }
     }
     Set<String> touched = new HashSet<>(before.keySet());
@@ -82,7 +82,7 @@ public final class RolloutRules {
   }
 
   private void changed(Service old, Service now) {
-    Set<TaskSpec> promoted = known(now.getId()).promoted();
+    Set<TaskSpec> promoted = tracked(now.getId()).promoted();
     Map<String, String> labels = now.getSpec().getAnnotations().getLabelsMap();
     boolean careful = labels.containsKey(RolloutPolicy.CANARY) || labels.containsKey(RolloutPolicy.UPDATE);
     boolean byHand = Long.toString(Table.SERVICE.version(old)).equals(labels.get(PROMOTED_AT));
@@ -107,30 +107,30 @@ public final class RolloutRules {
 
   /** @param states the service before and after the commit, which may hold several writes */
   private void created(Task task, List<Service> states) {
-    Known known = known(task.getServiceId());
-    Canary canary = new Canary(Slot.of(task), plain(task.getSpec()));
-    if (known.promoted().contains(canary.version())) {
+    Tracked tracked = tracked(task.getServiceId());
+    Canary canary = new Canary(Slot.of(task), normalize(task.getSpec()));
+    if (tracked.promoted().contains(canary.version())) {
       return;
     }
     if (states.stream().map(service -> service.getRollout().getTrial()).anyMatch(trial -> task.getSlot() == 0
         ? trial.getCanaryNodesList().contains(task.getNodeId()) : trial.getCanarySlotsList().contains(task.getSlot()))) {
-      known.canaries().add(canary);
+      tracked.canaries().add(canary);
       return;
     }
     // While a service waits for dependencies, a task that exits is replaced by an identical one.
-    boolean again = states.stream().anyMatch(Service::getWaitsForOthers) && known.canaries().contains(canary);
+    boolean again = states.stream().anyMatch(Service::getWaitsForOthers) && tracked.canaries().contains(canary);
     if (!again && task.getTaskSet() == states.getLast().getRollout().getServingSet()) {
       violations.add("made with a version that was not promoted, and no canary: " + TaskRules.describe(task));
     }
   }
 
   private void tasks(Service service, StoreView view) {
-    Known known = known(service.getId());
+    Tracked tracked = tracked(service.getId());
     List<Task> wanted = view.find(Index.TASK_BY_SERVICE, service.getId()).stream().filter(TaskStates::wanted).toList();
     for (Task task : wanted) {
-      TaskSpec version = plain(task.getSpec());
-      if (task.getTaskSet() == service.getRollout().getServingSet() && !known.promoted().contains(version)
-          && !known.canaries().contains(new Canary(Slot.of(task), version))) {
+      TaskSpec version = normalize(task.getSpec());
+      if (task.getTaskSet() == service.getRollout().getServingSet() && !tracked.promoted().contains(version)
+          && !tracked.canaries().contains(new Canary(Slot.of(task), version))) {
         violations.add("serves with a version that was not promoted, and is no canary: " + TaskRules.describe(task));
       }
     }
@@ -143,15 +143,15 @@ public final class RolloutRules {
   }
 
   /** Changes were missed, possibly including promotions. */
-  void forget(StoreView view) {
+  void reset(StoreView view) {
     for (Service service : view.all(Table.SERVICE)) {
-      Known known = known(service.getId());
-      known.promoted().add(plain(service.getPreviousSpec().getTask()));
+      Tracked tracked = tracked(service.getId());
+      tracked.promoted().add(normalize(service.getPreviousSpec().getTask()));
       if (!service.getRollout().hasTrial() || service.getRollout().getTrial().getPromote()) {
-        known.promoted().add(version(service));
+        tracked.promoted().add(version(service));
       }
       view.find(Index.TASK_BY_SERVICE, service.getId())
-          .forEach(task -> known.canaries().add(new Canary(Slot.of(task), plain(task.getSpec()))));
+          .forEach(task -> tracked.canaries().add(new Canary(Slot.of(task), normalize(task.getSpec()))));
     }
   }
 }

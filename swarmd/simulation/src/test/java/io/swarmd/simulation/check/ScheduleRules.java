@@ -24,7 +24,7 @@ final class ScheduleRules {
   }
 
   /** Whether the update status reports the service's next run, or that it is stopped. */
-  static boolean isAbout(Service service) {
+  static boolean appliesTo(Service service) {
     return Schedule.isSet(service.getSpec().getAnnotations()) || EffectiveService.isStopped(service.getSpec());
   }
 

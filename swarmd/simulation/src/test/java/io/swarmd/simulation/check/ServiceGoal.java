@@ -51,7 +51,7 @@ final class ServiceGoal {
         .collect(Collectors.groupingBy(Slot::of));
     standing.replaceAll((slot, tasks) -> standing(tasks));
     standing.values().removeIf(List::isEmpty);
-    this.waits = standing.values().stream().anyMatch(tasks -> BlockedTasks.rightly(view, claims, service, tasks));
+    this.waits = standing.values().stream().anyMatch(tasks -> BlockedTasks.isLegitimatelyBlocked(view, claims, service, tasks));
   }
 
   /** Clocks are wrong in this simulation, so the newest ended task cannot be identified by time. */

@@ -41,10 +41,10 @@ final class StartOrderRules {
         violations.add("a task that waits for other services is " + TaskRules.describe(task));
       }
     }
-    look(committed.after());
+    updateWaiting(committed.after());
   }
 
-  private void look(StoreView view) {
+  private void updateWaiting(StoreView view) {
     Set<String> seen = new HashSet<>();
     for (Service service : view.all(Table.SERVICE)) {
       if (service.getWaitsForOthers()) {
@@ -56,7 +56,7 @@ final class StartOrderRules {
   }
 
   /** Changes were missed. */
-  void forget(StoreView view) {
+  void reset(StoreView view) {
     waiting.clear();
     view.all(Table.SERVICE).stream().filter(Service::getWaitsForOthers).forEach(service -> waiting.put(service.getId(), true));
   }

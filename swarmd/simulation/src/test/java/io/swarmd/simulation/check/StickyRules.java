@@ -33,7 +33,7 @@ import java.util.TreeSet;
 public final class StickyRules {
 
   /** A slot since its last reset. */
-  private static final class Life {
+  private static final class Generation {
     /** The tasks that were assigned in this time. */
     private final Set<String> tasks = new HashSet<>();
     private final Set<String> writers = new TreeSet<>();
@@ -42,7 +42,7 @@ public final class StickyRules {
   }
 
   private final Violations violations;
-  private final Map<String, Life> slots = new HashMap<>();
+  private final Map<String, Generation> slots = new HashMap<>();
   private int returns;
   private int moves;
 
@@ -56,7 +56,7 @@ public final class StickyRules {
       switch (change.object()) {
         case Task task when change instanceof Change.Updated<?> updated && TaskStates.unassigned((Task) updated.old())
             && TaskStates.onAgent(task) && Sticky.isOn(committed.after().get(Table.SERVICE, task.getServiceId())) ->
-            slots.computeIfAbsent(slot(task), id -> new Life()).tasks.add(task.getId());
+            slots.computeIfAbsent(slot(task), id -> new Generation()).tasks.add(task.getId());
         case Resource home when SlotHome.of(home).filter(SlotHome::isForgotten).isPresent() -> slots.remove(home.getId());
         case Service service when !Sticky.isOn(service.getSpec()) ->
             slots.keySet().removeIf(slot -> slot.startsWith(SlotHome.prefix(service.getId())));
@@ -68,7 +68,7 @@ public final class StickyRules {
   private void checkVolumes(Change<?> change, StoreView after) {
     if (change instanceof Change.Updated<?>(var _, Task task, Task old) && TaskStates.unassigned(old)
         && TaskStates.onAgent(task)) {
-      Homes.of(task, after).forEach(home -> slots.computeIfAbsent(home.id(), id -> new Life()).tasks.add(task.getId()));
+      Homes.of(task, after).forEach(home -> slots.computeIfAbsent(home.id(), id -> new Generation()).tasks.add(task.getId()));
     } else if (change.object() instanceof Resource home && VolumeHome.of(home).isPresent() && (change instanceof Change.Deleted<?>
         || change instanceof Change.Updated<?>(var _, var _, Resource old)
             && !VolumeHome.dataId(old).equals(VolumeHome.dataId(home)))) {
@@ -77,7 +77,7 @@ public final class StickyRules {
   }
 
   /** Changes were missed, and one of them may have unpinned a slot. */
-  void forget() {
+  void reset() {
     slots.clear();
   }
 
@@ -92,7 +92,7 @@ public final class StickyRules {
 
   /** @param place must be unique among writers */
   private void written(String data, String place, Task task, String nodeId, long found, boolean starts) {
-    Life life = slots.get(data);
+    Generation life = slots.get(data);
     if (life == null || !life.tasks.contains(task.getId())) {
       return;
     }

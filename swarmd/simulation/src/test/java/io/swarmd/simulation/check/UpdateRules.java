@@ -76,7 +76,7 @@ final class UpdateRules {
     Service before = change.old();
     Service now = change.object();
     if (before.getUpdateStatus().equals(now.getUpdateStatus()) && before.getSpec().equals(now.getSpec())
-        || ScheduleRules.isAbout(now) || scaledByLoad(before, now)) {
+        || ScheduleRules.appliesTo(now) || scaledByLoad(before, now)) {
       return;
     }
     if (follows(before, now) || ConfigRules.changed(before, now)) {
@@ -137,7 +137,7 @@ final class UpdateRules {
         && UnversionedLabels.without(now.getSpec()).equals(UnversionedLabels.without(before.getSpec()));
     return !now.hasUpdateStatus() && (onlySteered || now.hasPreviousSpec() && now.getPreviousSpec().equals(before.getSpec()))
         || state(now) == UpdateState.ROLLBACK_STARTED && now.getPreviousSpec().equals(before.getSpec())
-            && (now.getUpdateStatus().getMessage().equals(ASKED) && now.getSpec().equals(SpecChange.back(before))
+            && (now.getUpdateStatus().getMessage().equals(ASKED) && now.getSpec().equals(SpecChange.rollbackSpec(before))
             || now.getUpdateStatus().getMessage().startsWith(ASKED + " to version "));
   }
 
@@ -157,7 +157,7 @@ final class UpdateRules {
         case COMPLETED -> true;
         case PAUSED -> action == FailureAction.PAUSE;
         case ROLLBACK_STARTED -> action == FailureAction.ROLLBACK
-            && now.getSpec().equals(SpecChange.back(before)) && !now.hasPreviousSpec();
+            && now.getSpec().equals(SpecChange.rollbackSpec(before)) && !now.hasPreviousSpec();
         default -> false;
       };
       case ROLLBACK_STARTED -> state(now) == UpdateState.ROLLBACK_COMPLETED

@@ -15,7 +15,7 @@ import java.util.Map;
 /** Checks that no version of a service is lost or changed afterwards, whoever leads (docs/reference/control/api.md, 7.6). */
 final class VersionRules {
 
-  private static final int KEPT = 10;
+  private static final int RETAINED_VERSIONS = 10;
 
   private final Violations violations;
   /** All versions that each service has had, by their numbers. */
@@ -45,7 +45,7 @@ final class VersionRules {
     List<ServiceVersion> versions = ServiceHistory.of(service, view.get(Table.RESOURCE, service.getId()));
     Map<Long, ServiceSpec> known = seen.computeIfAbsent(service.getId(), id -> new HashMap<>());
     long present = versions.getLast().getNumber();
-    if (versions.size() != Math.min(present, KEPT + 1)) {
+    if (versions.size() != Math.min(present, RETAINED_VERSIONS + 1)) {
       violations.add("service " + service.getId() + " has version " + present + " and a history of " + versions.size());
     }
     for (int at = 0; at < versions.size(); at++) {

@@ -32,7 +32,7 @@ public final class VolumeUse {
   private VolumeUse() {}
 
   /** Why the task cannot have its volumes on the node, or should not have been given them; empty when it can. */
-  static Optional<String> refusal(StoreView view, Task task, Node node, Predicate<Task> counted) {
+  static Optional<String> rejectionReason(StoreView view, Task task, Node node, Predicate<Task> counted) {
     List<RequestedVolume> requested = RequestedVolume.of(task.getSpec());
     boolean isFree = task.getVolumesCount() == 0
         ? canChoose(requested.stream().sorted(Comparator.comparing(mount -> mount.wanted().isGroup())).toList(), Set.of(),

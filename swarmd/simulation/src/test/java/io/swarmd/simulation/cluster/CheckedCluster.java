@@ -84,7 +84,7 @@ public final class CheckedCluster extends Cluster {
   }
 
   /** Registers a node that never connects. */
-  public void joinAndStayAway(SimulatedManager leader) {
+  public void joinWithoutConnecting(SimulatedManager leader) {
     String id = "away-" + ++nodesMade;
     leader.store().ifPresent(store -> store.update(tx -> tx.create(Table.NODE, node(id))));
   }
@@ -118,7 +118,7 @@ public final class CheckedCluster extends Cluster {
     Map<String, Set<String>> running = new TreeMap<>();
     workers().forEach(worker -> running.put(worker.nodeId(), worker.machine().running()));
     return new Convergence(view, commits().claims()).missing(running).or(() -> outdatedNetworks(view))
-        .or(() -> untrusted(view)).or(() -> apart(view)).or(() -> TunnelRules.missing(view))
+        .or(() -> untrusted(view)).or(() -> unpairedEngines(view)).or(() -> TunnelRules.missing(view))
         .or(() -> VolumeUse.misplaced(view, disks().attached()));
   }
 
@@ -134,12 +134,12 @@ public final class CheckedCluster extends Cluster {
   private Optional<String> untrusted(StoreView view) {
     RootCA root = view.all(Table.CLUSTER).iterator().next().getRootCa();
     return root.hasRootRotation() ? Optional.of("the root is still rotated")
-        : workers().stream().map(SimulatedWorker::certificate).filter(certificate -> !certificate.isOf(root.getCaCert()))
+        : workers().stream().map(SimulatedWorker::certificate).filter(certificate -> !certificate.usesRoot(root.getCaCert()))
             .map(certificate -> "a node has another root: " + certificate.tlsInfo()).findFirst();
   }
 
   /** Checks that a Docker Engine on the same machine as a {@code swarmd} node is recognized. */
-  private static Optional<String> apart(StoreView view) {
+  private static Optional<String> unpairedEngines(StoreView view) {
     Map<String, List<Node>> machines =
         view.all(Table.NODE).stream().collect(Collectors.groupingBy(node -> node.getDescription().getHostname()));
     return machines.values().stream().flatMap(here -> {
@@ -155,12 +155,12 @@ public final class CheckedCluster extends Cluster {
   /**
    * Removes the worker from the cluster.
    *
-   * @param atOnce whether it stops at once or keeps running for a while
+   * @param immediately whether it stops at once or keeps running for a while
    */
-  public void remove(SimulatedWorker worker, boolean atOnce) {
+  public void remove(SimulatedWorker worker, boolean immediately) {
     workers().remove(worker);
     commits().cluster().left(worker.nodeId());
-    if (atOnce) {
+    if (immediately) {
       crash(worker, true);
     } else {
       worker.markRemoved();
@@ -176,7 +176,7 @@ public final class CheckedCluster extends Cluster {
 
   /** Gives the worker's machine other hardware and the newest release. */
   public void changeHardware(SimulatedWorker worker, Hardware hardware) {
-    worker.changeHardware(machines.refitted(worker.nodeId(), hardware));
+    worker.changeHardware(machines.upgraded(worker.nodeId(), hardware));
   }
 
   /** Changes the wall clock of one manager or worker. */

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 public final class RandomMachines implements Cluster.Machines {
 
   /** The address of a machine behind NAT. */
-  private static final String BEHIND_ROUTER = "10.0.0.2";
+  private static final String BEHIND_NAT = "10.0.0.2";
 
   private final RandomGenerator random;
   private final Map<String, MachineKind> kinds = new TreeMap<>();
@@ -39,7 +39,7 @@ public final class RandomMachines implements Cluster.Machines {
     hosts.put(nodeId, beside ? others.get(random.nextInt(others.size())) : "host-" + nodeId);
     kinds.put(nodeId, kind);
     if (kind != MachineKind.DOCKER_ENGINE && random.nextInt(6) != 0) {
-      tunnels.put(nodeId, new Tunnel(newKey(), random.nextInt(6) == 0 ? BEHIND_ROUTER : SimulatedMachine.ADDRESS));
+      tunnels.put(nodeId, new Tunnel(newKey(), random.nextInt(6) == 0 ? BEHIND_NAT : SimulatedMachine.ADDRESS));
     }
     return described(nodeId, hardware);
   }
@@ -72,7 +72,7 @@ public final class RandomMachines implements Cluster.Machines {
   }
 
   /** The same machine with other hardware and the newest release. */
-  public NodeDescription refitted(String nodeId, Hardware hardware) {
+  public NodeDescription upgraded(String nodeId, Hardware hardware) {
     kinds.compute(nodeId, (id, kind) -> kind.updated());
     return described(nodeId, hardware);
   }

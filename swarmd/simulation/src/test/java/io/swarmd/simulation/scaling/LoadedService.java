@@ -37,7 +37,7 @@ final class LoadedService {
 
   final StoreFixture store;
   /** Whether new tasks use a full CPU for 30 s. */
-  boolean burns;
+  boolean busyAtStartup;
   /** Whether excess work is queued instead of dropped. */
   boolean queues;
   /** The number of nodes that report nothing. */
@@ -45,7 +45,7 @@ final class LoadedService {
 
   private final SimulatedEnvironment environment;
   private final Random random;
-  private final List<MadeTask> tasks = new ArrayList<>();
+  private final List<FakeTask> tasks = new ArrayList<>();
   /** One for each step. */
   private final List<Long> counts = new ArrayList<>();
   private UsageTracker tracker;
@@ -54,7 +54,7 @@ final class LoadedService {
   private int made;
   private double waitingCpuSeconds;
 
-  private static final class MadeTask {
+  private static final class FakeTask {
     String id;
     int node;
     int runsFrom;
@@ -71,12 +71,12 @@ final class LoadedService {
     service.getSpecBuilder().getReplicatedBuilder().setReplicas(count);
     more.accept(service.getSpecBuilder());
     store.commit(service.build());
-    lead();
+    becomeLeader();
     environment.runFor(Duration.ofMillis(random.nextInt(15_000)));
   }
 
   /** Starts like a new leader, without metrics or history. */
-  void lead() {
+  void becomeLeader() {
     if (runner != null) {
       runner.close();
     }
@@ -108,7 +108,7 @@ final class LoadedService {
   /** @param load CPUs as a function of elapsed seconds */
   long run(int seconds, IntToDoubleFunction load) {
     for (int step = 0; step < seconds / STEP; step++) {
-      keepTasks();
+      reconcileTasks();
       work(load.applyAsDouble(second));
       environment.runFor(Duration.ofSeconds(STEP));
       second += STEP;
@@ -118,15 +118,15 @@ final class LoadedService {
     return count();
   }
 
-  private void keepTasks() {
+  private void reconcileTasks() {
     while (tasks.size() > count()) {
-      MadeTask last = tasks.removeLast();
+      FakeTask last = tasks.removeLast();
       if (last.runsFrom < second) {
         store.delete(Table.TASK, last.id);
       }
     }
     while (tasks.size() < count()) {
-      MadeTask task = new MadeTask();
+      FakeTask task = new FakeTask();
       task.id = "t" + ++made;
       task.node = tasks.size() % NODES;
       task.runsFrom = second + START;
@@ -141,13 +141,13 @@ final class LoadedService {
   }
 
   private void work(double load) {
-    List<MadeTask> running = tasks.stream().filter(task -> task.runsFrom <= second).toList();
+    List<FakeTask> running = tasks.stream().filter(task -> task.runsFrom <= second).toList();
     double left = waitingCpuSeconds + noisy(load * STEP);
     double share = left / Math.max(1, running.size());
-    for (MadeTask task : running) {
+    for (FakeTask task : running) {
       double served = Math.min(STEP, noisy(share));
       left -= served;
-      task.cpuSeconds += burns && second < task.runsFrom + BURN ? STEP : served;
+      task.cpuSeconds += busyAtStartup && second < task.runsFrom + BURN ? STEP : served;
     }
     waitingCpuSeconds = queues ? Math.max(0, left) : 0;
   }
@@ -169,7 +169,7 @@ final class LoadedService {
     environment.runDue();
   }
 
-  long most() {
+  long maxCount() {
     return counts.stream().mapToLong(Long::longValue).max().orElseThrow();
   }
 
@@ -179,14 +179,14 @@ final class LoadedService {
   }
 
   /** How often the scaling direction reversed. */
-  int turns() {
-    int turns = 0;
+  int reversals() {
+    int reversals = 0;
     int direction = 0;
     for (int at = 1; at < counts.size(); at++) {
       int now = Long.compare(counts.get(at), counts.get(at - 1));
-      turns += now * direction < 0 ? 1 : 0;
+      reversals += now * direction < 0 ? 1 : 0;
       direction = now == 0 ? direction : now;
     }
-    return turns;
+    return reversals;
   }
 }

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 /** Six tasks have run for ten minutes with a load that fits them. */
 class ScalerTest {
 
-  private static final double FITTING = 4;
+  private static final double TARGET_LOAD = 4;
   private static final double LOW = 1;
 
   private final LoadedService web = new LoadedService(1, 6, spec -> { });
 
   ScalerTest() {
-    assertThat(web.run(600, FITTING)).isEqualTo(6);
+    assertThat(web.run(600, TARGET_LOAD)).isEqualTo(6);
   }
 
   private String reason() {
@@ -30,23 +30,23 @@ class ScalerTest {
   }
 
   @Test
-  void aServiceThatFitsIsNotWritten() {
+  void serviceOnTargetIsNotWritten() {
     long version = web.store.view().version();
-    web.run(1_800, FITTING);
+    web.run(1_800, TARGET_LOAD);
     assertThat(web.store.view().version()).isEqualTo(version);
     assertThat(reason()).isEqualTo("the count fits the load");
   }
 
   @Test
   @Tag("looks-after-itself-16")
-  void itGrowsWhileAThirdOfTheNodesIsSilent() {
+  void scalesUpWithoutReportsFromAThirdOfNodes() {
     web.silentNodes = LoadedService.NODES / 3;
     assertThat(web.run(600, 10)).isBetween(13L, 17L);
   }
 
   @Test
   @Tag("looks-after-itself-17")
-  void itStaysWhileAllNodesAreSilent() {
+  void keepsCountWithoutReports() {
     web.silentNodes = LoadedService.NODES;
     assertThat(web.run(900, 10)).isEqualTo(6);
     assertThat(web.run(900, LOW)).isEqualTo(6);
@@ -57,7 +57,7 @@ class ScalerTest {
   @Tag("looks-after-itself-18")
   void aNewLeaderShrinksNothingForFiveMinutes() {
     web.run(240, LOW);
-    web.lead();
+    web.becomeLeader();
     assertThat(web.run(295, LOW)).isEqualTo(6);
     assertThat(reason()).startsWith("scales down once the load has been below");
     assertThat(web.run(60, LOW)).isEqualTo(2);
@@ -67,13 +67,13 @@ class ScalerTest {
   @Test
   void aCountThatWasSetByHandStaysForFiveMinutes() {
     scale(20);
-    assertThat(web.run(295, FITTING)).isEqualTo(20);
-    assertThat(web.run(120, FITTING)).isBetween(6L, 7L);
+    assertThat(web.run(295, TARGET_LOAD)).isEqualTo(20);
+    assertThat(web.run(120, TARGET_LOAD)).isBetween(6L, 7L);
   }
 
   @Test
   @Tag("looks-after-itself-23")
-  void atZeroItSleepsUntilSomebodySetsMore() {
+  void pausesAtZeroUntilScaledUpManually() {
     scale(0);
     assertThat(web.run(900, 10)).isZero();
     assertThat(reason()).isEqualTo("not scaled while it has 0 tasks");
@@ -89,10 +89,10 @@ class ScalerTest {
 
   @Test
   @Tag("looks-after-itself-24")
-  void theMostIsNeverPassed() {
+  void neverExceedsMaxReplicas() {
     web.change(service -> service.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.scale.max", "8"));
     web.run(600, 10);
-    assertThat(web.most()).isEqualTo(8);
+    assertThat(web.maxCount()).isEqualTo(8);
     assertThat(reason()).isEqualTo("at its maximum: the load needs more");
   }
 
@@ -115,7 +115,7 @@ class ScalerTest {
   }
 
   @Test
-  void theHelpersLabelsSleepWhileItRuns() {
+  void helperLabelsAreIgnoredWhileHelperRuns() {
     Service.Builder helper = Service.newBuilder().setId("helper");
     helper.getSpecBuilder().getAnnotationsBuilder().setName("helper");
     helper.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("jcwimer/docker-swarm-autoscaler:latest");

@@ -20,7 +20,7 @@ class ScalingTableTest {
   private static final int JUMP = 300;
   private static final IntToDoubleFunction UP_AND_BACK = second -> second >= JUMP && second < JUMP + 1_200 ? 10 : 2;
   private static final Consumer<LoadedService> PLAIN = service -> { };
-  private static final Consumer<LoadedService> BURNS = service -> service.burns = true;
+  private static final Consumer<LoadedService> BUSY_AT_STARTUP = service -> service.busyAtStartup = true;
 
   private static List<LoadedService> runs(
       long first, double reserved, Consumer<LoadedService> kind, int seconds, IntToDoubleFunction load) {
@@ -38,11 +38,11 @@ class ScalingTableTest {
   }
 
   private static void row(String load, long needed, long mostAllowed, long turnsAllowed, List<LoadedService> runs) {
-    long most = runs.stream().mapToLong(LoadedService::most).max().orElseThrow();
-    long turns = median(runs, LoadedService::turns);
+    long most = runs.stream().mapToLong(LoadedService::maxCount).max().orElseThrow();
+    long turns = median(runs, LoadedService::reversals);
     System.out.println("| " + load + " | " + needed + " | " + most + " | " + turns + " | "
-        + runs.stream().mapToLong(LoadedService::turns).max().orElseThrow() + " |");
-    assertThat(runs).allSatisfy(run -> assertThat(run.most()).as(load).isBetween((long) (needed * 0.85), mostAllowed));
+        + runs.stream().mapToLong(LoadedService::reversals).max().orElseThrow() + " |");
+    assertThat(runs).allSatisfy(run -> assertThat(run.maxCount()).as(load).isBetween((long) (needed * 0.85), mostAllowed));
     assertThat(turns).as(load).isLessThanOrEqualTo(turnsAllowed);
   }
 
@@ -58,19 +58,19 @@ class ScalingTableTest {
   }
 
   @Test
-  void tasksThatStartBusilyAskForNoMore() {
-    row("the same; new tasks burn a processor for 30 s", 15, 18, 1, runs(3, 1, BURNS, 2_400, UP_AND_BACK));
+  void startupLoadCausesNoScaleUp() {
+    row("the same; new tasks burn a processor for 30 s", 15, 18, 1, runs(3, 1, BUSY_AT_STARTUP, 2_400, UP_AND_BACK));
   }
 
   @Test
-  void theAimIsAShareOfTheReservation() {
+  void targetIsRelativeToReservation() {
     row("the same; a task reserves 0.25 processors", 58, 70, 1, runs(12, 0.25, PLAIN, 2_400, UP_AND_BACK));
   }
 
   @Test
   @Tag("looks-after-itself-15")
-  void aSteadyLoadHasNoTurn() {
-    row("steady, with that burning", 7, 8, 0, runs(7, 1, BURNS, HOUR, second -> 4.5));
+  void steadyLoadCausesNoReversal() {
+    row("steady, with that burning", 7, 8, 0, runs(7, 1, BUSY_AT_STARTUP, HOUR, second -> 4.5));
   }
 
   @Test
@@ -79,12 +79,12 @@ class ScalingTableTest {
   }
 
   @Test
-  void aWaveHasOneTurn() {
+  void waveCausesOneReversal() {
     row("a wave of an hour", 18, 21, 1, runs(3, 1, PLAIN, HOUR, second -> 7 - 5 * Math.cos(2 * Math.PI * second / HOUR)));
   }
 
   @Test
-  void workThatWaitsAsksForMore() {
+  void queuedWorkCausesScaleUp() {
     row("a jump, and unserved work queues", 15, 32, 1, runs(3, 1, service -> service.queues = true, 2_400, UP_AND_BACK));
   }
 }

@@ -70,7 +70,7 @@ public final class AccessControl {
    */
   static final class AccessFilter extends Handler.Abstract {
 
-    private static final String ASKING = "/api/";
+    private static final String API_PREFIX = "/api/";
     private static final Map<String, String> HEADERS = Map.of(
         "Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
             + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
@@ -80,9 +80,9 @@ public final class AccessControl {
         "Cross-Origin-Opener-Policy", "same-origin",
         "Cross-Origin-Resource-Policy", "same-origin",
         "Cache-Control", "no-cache");
-    private static final Set<String> READING = Set.of("GET", "HEAD");
+    private static final Set<String> READ_METHODS = Set.of("GET", "HEAD");
     private static final Pattern LOCAL_NAME = Pattern.compile("(?i)localhost|.+\\.localhost");
-    private static final Pattern NUMBERS = Pattern.compile("127(\\.\\d{1,3}){3}|\\[?::1]?");
+    private static final Pattern LOOPBACK_ADDRESS = Pattern.compile("127(\\.\\d{1,3}){3}|\\[?::1]?");
 
     private final Access access;
     private final Sessions sessions;
@@ -98,8 +98,9 @@ public final class AccessControl {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
       HEADERS.forEach(response.getHeaders()::put);
-      Optional<Refusal> refusal = Request.getPathInContext(request).startsWith(ASKING) ? refusal(request) : Optional.empty();
-      refusal.ifPresent(why -> {
+      Optional<Rejection> rejection = Request.getPathInContext(request).startsWith(API_PREFIX) ? rejection(request)
+          : Optional.empty();
+      rejection.ifPresent(why -> {
         ObjectNode answer = JsonNodeFactory.instance.objectNode().put("message", why.text);
         if (why.offersProvider) {
           answer.put("provider", true);
@@ -108,33 +109,33 @@ public final class AccessControl {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
         Content.Sink.write(response, true, answer + "\n", callback);
       });
-      return refusal.isPresent();
+      return rejection.isPresent();
     }
 
     /** @param offersProvider whether the page shows the button for a login at the provider */
-    private record Refusal(int status, String text, boolean offersProvider) {
+    private record Rejection(int status, String text, boolean offersProvider) {
 
-      static Optional<Refusal> forbidden(String text) {
-        return Optional.of(new Refusal(403, text, false));
+      static Optional<Rejection> forbidden(String text) {
+        return Optional.of(new Rejection(403, text, false));
       }
     }
 
-    private Optional<Refusal> refusal(Request request) {
+    private Optional<Rejection> rejection(Request request) {
       Optional<Policy> policy;
       try {
         policy = streams.policy();
       } catch (Failure unread) {
-        return Optional.of(new Refusal(unread.status(), unread.getMessage(), false));
+        return Optional.of(new Rejection(unread.status(), unread.getMessage(), false));
       }
       logChange(policy);
-      Optional<Refusal> refusal = foreign(request)
+      Optional<Rejection> rejection = checkOrigin(request)
           .or(() -> policy.isPresent() ? underPolicy(request, policy.get()) : withoutPolicy(request))
-          .or(() -> viewingOnly(request));
+          .or(() -> checkReadOnly(request));
       // A login prompt is not a rejection: each visit begins with one.
-      refusal.filter(why -> policy.isPresent() && why.status == 403).ifPresent(why -> streams.audit().refused(
+      rejection.filter(why -> policy.isPresent() && why.status == 403).ifPresent(why -> streams.audit().rejected(
           RequestUser.of(request).toBuilder().setAddress(RequestUser.address(request)).build(),
           request.getMethod() + " " + Request.getPathInContext(request), why.text));
-      return refusal;
+      return rejection;
     }
 
     private void logChange(Optional<Policy> policy) {
@@ -148,26 +149,26 @@ public final class AccessControl {
       }
     }
 
-    private Optional<Refusal> foreign(Request request) {
-      if (CrossOriginGuard.ask(request.getHeaders())) {
-        return Refusal.forbidden("cross-site requests are not allowed");
+    private Optional<Rejection> checkOrigin(Request request) {
+      if (CrossOriginGuard.isCrossOrigin(request.getHeaders())) {
+        return Rejection.forbidden("cross-site requests are not allowed");
       }
-      return access instanceof Access.ThisMachine && !isNamedAsThisMachine(request)
-          ? Refusal.forbidden("this page is local only: open it as localhost") : Optional.empty();
+      return access instanceof Access.ThisMachine && !hasLocalHostName(request)
+          ? Rejection.forbidden("this page is local only: open it as localhost") : Optional.empty();
     }
 
-    private Optional<Refusal> viewingOnly(Request request) {
-      return access instanceof Access.Certificate(var mayChange) && !READING.contains(request.getMethod())
+    private Optional<Rejection> checkReadOnly(Request request) {
+      return access instanceof Access.Certificate(var mayChange) && !READ_METHODS.contains(request.getMethod())
           && !mayChange.test(certificates(request))
-          ? Refusal.forbidden("your certificate is for viewing only") : Optional.empty();
+          ? Rejection.forbidden("your certificate is for viewing only") : Optional.empty();
     }
 
-    private Optional<Refusal> withoutPolicy(Request request) {
+    private Optional<Rejection> withoutPolicy(Request request) {
       return switch (access) {
         case Access.Certificate _, Access.ThisMachine _ -> Optional.empty();
-        case Access.Provider _ -> Refusal.forbidden("this page is for the users of an access policy, and the swarm has none");
+        case Access.Provider _ -> Rejection.forbidden("this page is for the users of an access policy, and the swarm has none");
         case Access.Login _ -> LoginRoute.PATH.equals(Request.getPathInContext(request)) || isLoggedIn(request)
-            ? Optional.empty() : Optional.of(new Refusal(401, "log in first", false));
+            ? Optional.empty() : Optional.of(new Rejection(401, "log in first", false));
       };
     }
 
@@ -175,14 +176,14 @@ public final class AccessControl {
      * Sets the request's user (docs/reference/teams/web-ui.md, 6.1). Neither the password nor an account on this machine names
      * one.
      */
-    private Optional<Refusal> underPolicy(Request request, Policy policy) {
+    private Optional<Rejection> underPolicy(Request request, Policy policy) {
       String path = Request.getPathInContext(request);
       User user;
       if (access instanceof Access.Certificate(var isOfUsers)) {
         X509Certificate[] chain = certificates(request);
         Optional<User> named = RequestUser.ofConnection(request);
         if (named.isEmpty()) {
-          return Refusal.forbidden("a certificate from swarmctl login is not valid for the web UI");
+          return Rejection.forbidden("a certificate from swarmctl login is not valid for the web UI");
         }
         user = named.get();
         if (!isOfUsers.test(chain)) {
@@ -191,13 +192,13 @@ public final class AccessControl {
         // A connection can outlast its certificate.
         if (Instant.now().isAfter(chain[0].getNotAfter().toInstant())) {
           RequestUser.set(request, user);
-          return Refusal.forbidden("your certificate has expired");
+          return Rejection.forbidden("your certificate has expired");
         }
       } else if (!policy.message().hasOidc()) {
-        return Refusal.forbidden("the swarm has an access policy, so this page must know its users: "
+        return Rejection.forbidden("the swarm has an access policy, so this page must know its users: "
             + "give the policy a login provider (oidc), or serve the page with client certificates");
       } else if (LoginRoute.PATH.equals(path)) {
-        return Optional.of(new Refusal(403, "the swarm has an access policy, so password login is disabled", true));
+        return Optional.of(new Rejection(403, "the swarm has an access policy, so password login is disabled", true));
       } else if (ProviderLogin.PATHS.contains(path)) {
         return Optional.empty();
       } else {
@@ -205,14 +206,14 @@ public final class AccessControl {
         String cookies = String.join("; ", request.getHeaders().getValuesList(HttpHeader.COOKIE));
         Optional<User> known = users.user(users.ticket(Optional.of(cookies), key(request)), policy, Instant.now());
         if (known.isEmpty()) {
-          return Optional.of(new Refusal(401, "log in first", true));
+          return Optional.of(new Rejection(401, "log in first", true));
         }
         user = known.get();
       }
       WebCaller caller = new WebCaller(user.toBuilder().setAddress(RequestUser.address(request)).build(), Optional.of(policy));
       RequestUser.set(request, caller.user());
       return caller.rights().isKnown() ? Optional.empty()
-          : Optional.of(new Refusal(403, caller.refusal(), user.getWay() == User.Way.OIDC));
+          : Optional.of(new Rejection(403, caller.rejectionMessage(), user.getWay() == User.Way.OIDC));
     }
 
     /** A key needs no decoding, so a malformed query cannot fail here. */
@@ -229,13 +230,13 @@ public final class AccessControl {
     /**
      * Prevents DNS rebinding: a foreign site can point its own host name to this machine, but cannot send this machine's name.
      */
-    private static boolean isNamedAsThisMachine(Request request) {
+    private static boolean hasLocalHostName(Request request) {
       String host = request.getHeaders().get(HttpHeader.HOST);
       if (host == null) {
         return true;
       }
       String name = new HostPort(host).getHost();
-      return LOCAL_NAME.matcher(name).matches() || NUMBERS.matcher(name).matches();
+      return LOCAL_NAME.matcher(name).matches() || LOOPBACK_ADDRESS.matcher(name).matches();
     }
 
     private boolean isLoggedIn(Request request) {
@@ -252,15 +253,15 @@ public final class AccessControl {
 
     static final String PATH = "/api/login";
 
-    private static final int AT_A_TIME = 4;
+    private static final int MAX_CONCURRENT_ATTEMPTS = 4;
     private static final int TIMEOUT_SECONDS = 10;
     /** The first half of an IPv6 address names a network, and its owner has all addresses in it. */
-    private static final int OWNED_BYTES = 8;
+    private static final int IPV6_PREFIX_BYTES = 8;
 
     private final String password;
     private final boolean isSecure;
     private final Sessions sessions;
-    private final Map<String, Semaphore> tries = new ConcurrentHashMap<>();
+    private final Map<String, Semaphore> attempts = new ConcurrentHashMap<>();
 
     /** @param isSecure whether browsers send the cookie over TLS only */
     LoginRoute(String password, boolean isSecure, Sessions sessions) {
@@ -274,8 +275,8 @@ public final class AccessControl {
     }
 
     private Reply logIn(Call call) {
-      String owner = owner(call.client());
-      Semaphore own = tries.computeIfAbsent(owner, any -> new Semaphore(AT_A_TIME, true));
+      String owner = rateLimitKey(call.client());
+      Semaphore own = attempts.computeIfAbsent(owner, any -> new Semaphore(MAX_CONCURRENT_ATTEMPTS, true));
       try {
         if (!own.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
           throw new Failure(429, "too many login attempts from your address: try again in a moment");
@@ -284,8 +285,8 @@ public final class AccessControl {
           return checkPassword(call.body().path("password").asText());
         } finally {
           own.release();
-          if (own.availablePermits() == AT_A_TIME) {
-            tries.remove(owner, own);
+          if (own.availablePermits() == MAX_CONCURRENT_ATTEMPTS) {
+            attempts.remove(owner, own);
           }
         }
       } catch (InterruptedException interrupted) {
@@ -294,18 +295,18 @@ public final class AccessControl {
       }
     }
 
-    private static String owner(String address) {
+    private static String rateLimitKey(String address) {
       byte[] bytes = InetAddress.ofLiteral(address).getAddress();
-      return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, OWNED_BYTES));
+      return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, IPV6_PREFIX_BYTES));
     }
 
-    private Reply checkPassword(String typed) throws InterruptedException {
-      if (!MessageDigest.isEqual(bytes(typed), bytes(password))) {
+    private Reply checkPassword(String entered) throws InterruptedException {
+      if (!MessageDigest.isEqual(bytes(entered), bytes(password))) {
         TimeUnit.SECONDS.sleep(1);
         throw new Failure(401, "the password is wrong");
       }
       return new Reply.Text(200, "",
-          Sessions.setCookie(sessions.cookie(), sessions.begin(Instant.now()), Sessions.LONGEST, isSecure));
+          Sessions.setCookie(sessions.cookie(), sessions.begin(Instant.now()), Sessions.MAX_AGE, isSecure));
     }
 
     private static byte[] bytes(String text) {

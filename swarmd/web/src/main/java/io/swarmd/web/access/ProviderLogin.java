@@ -49,20 +49,20 @@ final class ProviderLogin {
   /** These need no user. */
   static final Set<String> PATHS = Set.of(BEGIN, FINISH, LOGOUT);
 
-  private static final Duration LONGEST = Duration.ofMinutes(10);
-  private static final long ANSWER_SECONDS = 30;
-  private static final int AT_A_TIME = 16;
+  private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(10);
+  private static final long RESPONSE_TIMEOUT_SECONDS = 30;
+  private static final int MAX_CONCURRENT = 16;
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final Managers own;
+  private final Managers managers;
   private final WebStreams streams;
   private final boolean isSecure;
   private final Sessions signatures = new Sessions();
-  private final Semaphore free = new Semaphore(AT_A_TIME, true);
+  private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
 
-  /** @param own clients whose calls carry no user */
-  ProviderLogin(Managers own, WebStreams streams, boolean isSecure) {
-    this.own = own;
+  /** @param managers clients whose calls carry no user */
+  ProviderLogin(Managers managers, WebStreams streams, boolean isSecure) {
+    this.managers = managers;
     this.streams = streams;
     this.isSecure = isSecure;
   }
@@ -75,7 +75,7 @@ final class ProviderLogin {
   /** These routes are unauthenticated, and they call the leader and the provider. */
   private Reply limited(Routes.Handler route, Call call) {
     try {
-      if (!free.tryAcquire(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+      if (!permits.tryAcquire(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new Failure(429, "too many login attempts: try again in a moment");
       }
     } catch (InterruptedException interrupted) {
@@ -87,7 +87,7 @@ final class ProviderLogin {
     } catch (StatusRuntimeException refused) {
       throw new Failure(503, "the login cannot be checked: " + refused.getStatus().getDescription());
     } finally {
-      free.release();
+      permits.release();
     }
   }
 
@@ -114,7 +114,7 @@ final class ProviderLogin {
   }
 
   private LoginGrpc.LoginBlockingStub leader() {
-    return LoginGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(OutboundClient.LEADER_TIMEOUT);
+    return LoginGrpc.newBlockingStub(managers.channel().get()).withDeadlineAfter(OutboundClient.LEADER_TIMEOUT);
   }
 
   private LoginProvider endpoints(OidcProvider settings) {
@@ -135,14 +135,14 @@ final class ProviderLogin {
     } catch (IOException unusable) {
       throw new Failure(502, "the provider has no usable authorization_endpoint: " + unusable.getMessage());
     }
-    String cookie = Instant.now().plus(LONGEST).getEpochSecond() + "." + UserSessions.randomText();
+    String cookie = Instant.now().plus(LOGIN_TIMEOUT).getEpochSecond() + "." + UserSessions.randomText();
     Attempt attempt = attempt(cookie, settings, redirect);
     String query = new TreeMap<>(Map.of("response_type", "code", "client_id", provider.getClientId(), "redirect_uri", redirect,
         "scope", String.join(" ", provider.getScopesList()), "state", attempt.state, "nonce", attempt.nonce,
         "code_challenge", Sha256.base64Url(attempt.verifier), "code_challenge_method", "S256")).entrySet().stream()
         .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
         .collect(Collectors.joining("&"));
-    return new Reply.File("application/json", cookie(signatures.cookie(), cookie, LONGEST),
+    return new Reply.File("application/json", cookie(signatures.cookie(), cookie, LOGIN_TIMEOUT),
         bytes(JsonNodeFactory.instance.objectNode().put("url", endpoint + (endpoint.contains("?") ? "&" : "?") + query) + "\n"));
   }
 
@@ -150,52 +150,53 @@ final class ProviderLogin {
     Policy policy = policy();
     OidcProvider settings = policy.message().getOidc();
     String redirect = redirect(call);
-    User stranger = User.newBuilder().setAddress(call.client()).build();
+    User anonymous = User.newBuilder().setAddress(call.client()).build();
     String cookie = UserSessions.value(call.header("Cookie"), signatures.cookie());
     Attempt attempt = attempt(cookie, settings, redirect);
     // Only a cookie from begin() has a matching state, so its time is safe to parse afterwards.
     if (!MessageDigest.isEqual(bytes(attempt.state), bytes(call.body().path("state").asText()))
         || Instant.now().getEpochSecond() >= Long.parseLong(cookie.substring(0, cookie.indexOf('.')))) {
-      throw refuse(stranger, 401, "this login was not started in this browser, or is older than 10 minutes: log in again");
+      throw reject(anonymous, 401, "this login was not started in this browser, or is older than 10 minutes: log in again");
     }
     if (call.body().hasNonNull("error")) {
-      throw refuse(stranger, 401, "the provider rejects the login: " + error(call.body()));
+      throw reject(anonymous, 401, "the provider rejects the login: " + error(call.body()));
     }
     CheckIdTokenResponse checked;
     try {
-      CheckIdTokenRequest tokens = redeem(endpoints(settings), call.body().path("code").asText(), redirect, attempt, stranger);
+      CheckIdTokenRequest tokens = redeem(endpoints(settings), call.body().path("code").asText(), redirect, attempt, anonymous);
       checked = leader().checkIdToken(tokens);
     } catch (StatusRuntimeException refused) {
       throw refused.getStatus().getCode() != Status.Code.UNAUTHENTICATED ? refused
-          : refuse(stranger, 401, String.valueOf(refused.getStatus().getDescription()));
+          : reject(anonymous, 401, String.valueOf(refused.getStatus().getDescription()));
     }
     User user = checked.getUser().toBuilder().setAddress(call.client()).build();
     WebCaller caller = new WebCaller(user, Optional.of(policy));
     if (!caller.rights().isKnown()) {
-      throw refuse(user, 403, caller.refusal() + (checked.getMissingGroups().isEmpty() ? "" : ": " + checked.getMissingGroups()));
+      throw reject(user, 403, caller.rejectionMessage() + (checked.getMissingGroups().isEmpty() ? ""
+          : ": " + checked.getMissingGroups()));
     }
     UserSessions sessions = streams.sessions();
     sessions.end(sessions.ticket(call));
     streams.audit().loggedIn(user, "web page");
     String[] ticket = sessions.begin(user, settings, Instant.now()).split("\\.", 2);
-    return new Reply.File("application/json", cookie(sessions.cookie(), ticket[0], Sessions.LONGEST),
+    return new Reply.File("application/json", cookie(sessions.cookie(), ticket[0], Sessions.MAX_AGE),
         bytes(JsonNodeFactory.instance.objectNode().put(UserSessions.KEY, ticket[1]) + "\n"));
   }
 
   /** Exchanges the code for tokens. */
-  private CheckIdTokenRequest redeem(LoginProvider provider, String code, String redirect, Attempt attempt, User stranger) {
+  private CheckIdTokenRequest redeem(LoginProvider provider, String code, String redirect, Attempt attempt, User anonymous) {
     try (OutboundClient client = new OutboundClient(provider.getCaCertificates())) {
-      JsonNode answer = JSON.readTree(client.post(provider.getTokenEndpoint(), OutboundClient.asClient(provider, Map.of(
+      JsonNode reply = JSON.readTree(client.post(provider.getTokenEndpoint(), OutboundClient.asClient(provider, Map.of(
           "grant_type", "authorization_code", "code", code, "redirect_uri", redirect,
           "code_verifier", attempt.verifier))).body());
-      if (answer.hasNonNull("error")) {
-        throw refuse(stranger, 401, "the provider rejects the login: " + error(answer));
+      if (reply.hasNonNull("error")) {
+        throw reject(anonymous, 401, "the provider rejects the login: " + error(reply));
       }
-      if (!answer.path("id_token").isTextual()) {
+      if (!reply.path("id_token").isTextual()) {
         throw new Failure(502, "the provider's response has no id_token");
       }
-      return CheckIdTokenRequest.newBuilder().setIdToken(answer.path("id_token").asText()).setNonce(attempt.nonce)
-          .setAccessToken(answer.path("access_token").asText("")).build();
+      return CheckIdTokenRequest.newBuilder().setIdToken(reply.path("id_token").asText()).setNonce(attempt.nonce)
+          .setAccessToken(reply.path("access_token").asText("")).build();
     } catch (JsonProcessingException malformed) {
       throw new Failure(502, "the provider's token_endpoint did not return JSON");
     } catch (IOException unreached) {
@@ -203,14 +204,14 @@ final class ProviderLogin {
     }
   }
 
-  private static String error(JsonNode answer) {
-    String more = answer.path("error_description").asText("");
-    return OutboundClient.shown(answer.path("error").asText() + (more.isEmpty() ? "" : " (" + more + ")"));
+  private static String error(JsonNode reply) {
+    String more = reply.path("error_description").asText("");
+    return OutboundClient.shown(reply.path("error").asText() + (more.isEmpty() ? "" : " (" + more + ")"));
   }
 
-  private Failure refuse(User user, int status, String why) {
-    streams.audit().refused(user, "POST " + FINISH, why);
-    return new Failure(status, why);
+  private Failure reject(User user, int status, String reason) {
+    streams.audit().rejected(user, "POST " + FINISH, reason);
+    return new Failure(status, reason);
   }
 
   private Reply logOut(Call call) {
@@ -219,8 +220,8 @@ final class ProviderLogin {
     return new Reply.Text(200, "", cookie(sessions.cookie(), "", Duration.ZERO));
   }
 
-  private Map<String, String> cookie(String name, String value, Duration life) {
-    return Sessions.setCookie(name, value, life, isSecure);
+  private Map<String, String> cookie(String name, String value, Duration lifetime) {
+    return Sessions.setCookie(name, value, lifetime, isSecure);
   }
 
   private static byte[] bytes(String text) {

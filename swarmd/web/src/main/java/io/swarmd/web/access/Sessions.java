@@ -16,9 +16,9 @@ import javax.crypto.spec.SecretKeySpec;
 /** Creates and checks session cookies. A cookie contains the session's expiry, signed with a key that only this process knows. */
 final class Sessions {
 
-  static final Duration LONGEST = Duration.ofHours(12);
+  static final Duration MAX_AGE = Duration.ofHours(12);
 
-  private static final String KIND = "HmacSHA256";
+  private static final String ALGORITHM = "HmacSHA256";
   private static final int KEY_BYTES = 32;
 
   private final SecretKeySpec key;
@@ -27,7 +27,7 @@ final class Sessions {
   Sessions() {
     byte[] random = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(random);
-    key = new SecretKeySpec(random, KIND);
+    key = new SecretKeySpec(random, ALGORITHM);
     cookie = "swarmd-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
   }
 
@@ -40,7 +40,7 @@ final class Sessions {
   }
 
   String begin(Instant now) {
-    String end = Long.toString(now.plus(LONGEST).getEpochSecond());
+    String end = Long.toString(now.plus(MAX_AGE).getEpochSecond());
     return end + "." + sign(end);
   }
 
@@ -52,18 +52,19 @@ final class Sessions {
   }
 
   /** The header that gives a browser a cookie which scripts cannot read, and other sites cannot send. */
-  static Map<String, String> setCookie(String name, String value, Duration life, boolean isSecure) {
+  static Map<String, String> setCookie(String name, String value, Duration lifetime, boolean isSecure) {
     return Map.of("Set-Cookie",
-        name + "=" + value + "; Path=/; HttpOnly; SameSite=Strict; Max-Age=" + life.toSeconds() + (isSecure ? "; Secure" : ""));
+        name + "=" + value + "; Path=/; HttpOnly; SameSite=Strict; Max-Age=" + lifetime.toSeconds() + (isSecure ? "; Secure"
+            : ""));
   }
 
   String sign(String text) {
     try {
-      Mac mac = Mac.getInstance(KIND);
+      Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(key);
       return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("every Java runtime has " + KIND, impossible);
+      throw new IllegalStateException("every Java runtime has " + ALGORITHM, impossible);
     }
   }
 }

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 final class UserSessions {
 
   static final int MAX = 10_000;
-  static final int MAX_OF_USER = 20;
+  static final int MAX_PER_USER = 20;
   static final String KEY = "key";
 
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -75,19 +75,19 @@ final class UserSessions {
   /** Returns the ticket of a new session. At a limit the oldest session ends, so one user cannot push out the others. */
   String begin(User user, OidcProvider provider, Instant now) {
     String ticket = randomText() + "." + randomText();
-    Session session = new Session(user, provider, now.plus(Sessions.LONGEST), new CompletableFuture<>());
+    Session session = new Session(user, provider, now.plus(Sessions.MAX_AGE), new CompletableFuture<>());
     List<String> crowded;
     synchronized (this) {
       sessions.put(ticket, session);
       List<String> own = sessions.entrySet().stream().filter(one -> one.getValue().user.getName().equals(user.getName()))
           .map(Map.Entry::getKey).toList();
-      crowded = new ArrayList<>(own.subList(0, Math.max(0, own.size() - MAX_OF_USER)));
+      crowded = new ArrayList<>(own.subList(0, Math.max(0, own.size() - MAX_PER_USER)));
       if (crowded.isEmpty() && sessions.size() > MAX) {
         crowded.add(sessions.keySet().iterator().next());
       }
     }
     crowded.forEach(this::end);
-    session.timer.completeOnTimeout(true, Sessions.LONGEST.toSeconds(), TimeUnit.SECONDS).thenRun(() -> end(ticket));
+    session.timer.completeOnTimeout(true, Sessions.MAX_AGE.toSeconds(), TimeUnit.SECONDS).thenRun(() -> end(ticket));
     return ticket;
   }
 

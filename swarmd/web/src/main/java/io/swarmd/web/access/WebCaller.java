@@ -38,7 +38,7 @@ public record WebCaller(User user, Optional<Policy> policy) {
   }
 
   /** The error for a user without a role. */
-  String refusal() {
+  String rejectionMessage() {
     return "user " + VisibleText.message(user.getName()) + " has no role in the access policy of this cluster";
   }
 }

@@ -36,13 +36,13 @@ import java.util.function.Predicate;
  */
 public final class WebStreams implements AutoCloseable {
 
-  private static final long ANSWER_SECONDS = 10;
+  private static final long RESPONSE_TIMEOUT_SECONDS = 10;
   private static final long RETRY_MILLIS = 300;
   private static final int ALL_ACTIONS = 7;
 
-  private record Copy(long version, Optional<Policy> policy) {}
+  private record PolicySnapshot(long version, Optional<Policy> policy) {}
 
-  private final Managers own;
+  private final Managers managers;
   private final UserSessions sessions = new UserSessions(ticket -> end(stream -> stream.ticket.equals(ticket)));
   private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
   private volatile Optional<Policy> last = Optional.empty();
@@ -52,9 +52,9 @@ public final class WebStreams implements AutoCloseable {
   private Optional<Channel> audited = Optional.empty();
   private AuditReporter audit = AuditReporter.NONE;
 
-  /** @param own clients whose calls carry no user */
-  public WebStreams(Managers own) {
-    this.own = own;
+  /** @param managers clients whose calls carry no user */
+  public WebStreams(Managers managers) {
+    this.managers = managers;
   }
 
   UserSessions sessions() {
@@ -76,16 +76,16 @@ public final class WebStreams implements AutoCloseable {
     }
   }
 
-  private Copy read() {
+  private PolicySnapshot read() {
     List<ReadObjectsPart> parts = new ArrayList<>();
-    ReplicaGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+    ReplicaGrpc.newBlockingStub(managers.channel().get()).withDeadlineAfter(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .readObjects(ReadObjectsRequest.newBuilder().setWithPolicy(true).build()).forEachRemaining(parts::add);
     Optional<Resource> stored = parts.stream().flatMap(part -> part.getObjectsList().stream()).filter(Object::hasResource)
         .findFirst().map(Object::getResource);
     stored.ifPresent(resource -> endSessionsOfOtherPolicy(resource.getMeta().getCreatedAt()));
     Optional<Policy> policy = stored.map(Policy::of);
     last = policy;
-    return new Copy(parts.getFirst().getVersion(), policy);
+    return new PolicySnapshot(parts.getFirst().getVersion(), policy);
   }
 
   /** A different creation time means that the policy was removed meanwhile, which ends all sessions. */
@@ -98,7 +98,7 @@ public final class WebStreams implements AutoCloseable {
 
   synchronized AuditReporter audit() {
     try {
-      Channel channel = own.channel().get();
+      Channel channel = managers.channel().get();
       if (!audited.equals(Optional.of(channel))) {
         audited = Optional.of(channel);
         audit = AuditReporter.to(channel);
@@ -178,7 +178,7 @@ public final class WebStreams implements AutoCloseable {
   private void watch() {
     WatchRequest.Builder request = WatchRequest.newBuilder().setResumeFrom(Version.newBuilder().setIndex(endOutdated()));
     request.addEntriesBuilder().setKind(Policy.ID).setActionValue(ALL_ACTIONS);
-    for (Iterator<WatchMessage> messages = own.watch().watch(request.build()); messages.hasNext(); ) {
+    for (Iterator<WatchMessage> messages = managers.watch().watch(request.build()); messages.hasNext(); ) {
       if (messages.next().getEventsCount() > 0) {
         endOutdated();
       }
@@ -187,7 +187,7 @@ public final class WebStreams implements AutoCloseable {
 
   /** Ends the streams of other policies, and returns the version of the state that was read. */
   private long endOutdated() {
-    Copy copy = read();
+    PolicySnapshot copy = read();
     end(stream -> !stream.caller.rules().equals(copy.policy.map(Policy::message)));
     return copy.version;
   }

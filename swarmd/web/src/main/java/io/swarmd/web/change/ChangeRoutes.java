@@ -20,7 +20,7 @@ import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.web.detail.ManagerAnswers;
+import io.swarmd.web.detail.ManagerCallHandler;
 import java.util.Map;
 
 /** Changes the availability of nodes and the replicas of services, promotes versions, and rolls back to earlier ones. */
@@ -31,12 +31,12 @@ public record ChangeRoutes(Managers managers) {
   private static final int MAX_REPLICAS = 100_000;
 
   public void routes(Routes routes) {
-    routes.post("/api/nodes/{id}/availability", new ManagerAnswers(this::availability))
-        .post("/api/services/{id}/replicas", new ManagerAnswers(this::replicas))
-        .post("/api/services/{id}/promotion", new ManagerAnswers(this::promotion))
-        .post("/api/services/{id}/rollback", new ManagerAnswers(this::rollback))
-        .post("/api/services/{id}/scaling", new ManagerAnswers(this::scaling))
-        .post("/api/services/{id}/version", new ManagerAnswers(this::version));
+    routes.post("/api/nodes/{id}/availability", new ManagerCallHandler(this::availability))
+        .post("/api/services/{id}/replicas", new ManagerCallHandler(this::replicas))
+        .post("/api/services/{id}/promotion", new ManagerCallHandler(this::promotion))
+        .post("/api/services/{id}/rollback", new ManagerCallHandler(this::rollback))
+        .post("/api/services/{id}/scaling", new ManagerCallHandler(this::scaling))
+        .post("/api/services/{id}/version", new ManagerCallHandler(this::version));
   }
 
   private ObjectNode availability(Call call) {
@@ -105,7 +105,7 @@ public record ChangeRoutes(Managers managers) {
   }
 
   private ObjectNode promotion(Call call) {
-    Service service = seen(call);
+    Service service = requireUnchanged(call);
     if (!service.getRollout().hasTrial()) {
       throw Failure.invalid("no version of the service waits for its promotion");
     }
@@ -117,7 +117,7 @@ public record ChangeRoutes(Managers managers) {
   }
 
   private ObjectNode rollback(Call call) {
-    Service service = seen(call);
+    Service service = requireUnchanged(call);
     if (!service.getRollout().hasTrial() && !service.getRollout().hasKept()) {
       throw Failure.invalid("no version of the service waits for its promotion, and no old tasks are kept");
     }
@@ -128,7 +128,7 @@ public record ChangeRoutes(Managers managers) {
   }
 
   /** The service, if it still has the spec that the user saw. A second click must not undo the first. */
-  private Service seen(Call call) {
+  private Service requireUnchanged(Call call) {
     JsonNode seen = call.body().path("seen");
     if (!seen.isIntegralNumber()) {
       throw Failure.invalid("seen: the number of the service's version is expected");

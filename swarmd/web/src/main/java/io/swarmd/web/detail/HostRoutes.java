@@ -13,7 +13,7 @@ import io.swarmd.model.text.VisibleText;
 public record HostRoutes(Managers managers) {
 
   public void routes(Routes routes) {
-    routes.get("/api/routes", new ManagerAnswers(_ -> list()));
+    routes.get("/api/routes", new ManagerCallHandler(_ -> list()));
   }
 
   private ObjectNode list() {

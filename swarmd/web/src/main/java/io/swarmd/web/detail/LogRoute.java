@@ -24,13 +24,13 @@ import java.util.concurrent.Semaphore;
 public final class LogRoute {
 
   /** Limit of logs that are read at the same time, as each is a stream from the leader. */
-  private static final int MAX = 20;
+  private static final int MAX_STREAMS = 20;
   /** Lines per task to begin with. */
-  private static final int LINES = 100;
+  private static final int TAIL_LINES = 100;
 
   private final Managers managers;
   private final WebStreams streams;
-  private final Semaphore free = new Semaphore(MAX);
+  private final Semaphore permits = new Semaphore(MAX_STREAMS);
 
   public LogRoute(Managers managers, WebStreams streams) {
     this.streams = streams;
@@ -44,16 +44,16 @@ public final class LogRoute {
 
   private Reply follow(Call call, LogSelector.Builder selector) {
     SubscribeLogsRequest request = SubscribeLogsRequest.newBuilder().setSelector(selector)
-        .setOptions(LogSubscriptionOptions.newBuilder().setFollow(true).setTail(-1 - LINES)).build();
+        .setOptions(LogSubscriptionOptions.newBuilder().setFollow(true).setTail(-1 - TAIL_LINES)).build();
     return new Reply.Stream("text/event-stream", (out, client) -> {
-      if (!free.tryAcquire()) {
-        out.write(new LogEvents().failure(MAX + " log streams are already open: close one"));
+      if (!permits.tryAcquire()) {
+        out.write(new LogEvents().failure(MAX_STREAMS + " log streams are already open: close one"));
         return;
       }
       try (WebStreams.OpenStream stream = streams.open(call).orElseThrow(() -> new IOException("the user has lost access"))) {
         copy(request, out, client, stream.context());
       } finally {
-        free.release();
+        permits.release();
       }
     });
   }

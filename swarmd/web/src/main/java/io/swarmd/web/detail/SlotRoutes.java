@@ -28,12 +28,12 @@ import java.util.stream.Collectors;
 public record SlotRoutes(Managers managers) {
 
   public void routes(Routes routes) {
-    routes.get("/api/services/{id}/slots", new ManagerAnswers(this::slots));
+    routes.get("/api/services/{id}/slots", new ManagerCallHandler(this::slots));
   }
 
   /** For pages that may change the swarm. */
   public void changes(Routes routes) {
-    routes.post("/api/services/{id}/forget", new ManagerAnswers(this::forget));
+    routes.post("/api/services/{id}/forget", new ManagerCallHandler(this::forget));
   }
 
   private ObjectNode slots(Call call) {
@@ -59,7 +59,7 @@ public record SlotRoutes(Managers managers) {
     ShownHome shown = shown(call.variable("id"), stored).stream()
         .filter(one -> one.home().nodeId().equals(call.body().path("node").asText())).findFirst()
         .orElseThrow(() -> Failure.invalid("node: slot " + slot + " does not have its data there"));
-    shown.refusalToForget("slot " + slot).ifPresent(why -> {
+    shown.forgetRejection("slot " + slot).ifPresent(why -> {
       throw Failure.invalid(VisibleText.message(why));
     });
     managers.control().updateResource(UpdateResourceRequest.newBuilder().setResourceId(id)

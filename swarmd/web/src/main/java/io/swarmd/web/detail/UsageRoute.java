@@ -18,7 +18,7 @@ import java.util.List;
 public record UsageRoute(Managers managers) {
 
   public void routes(Routes routes) {
-    routes.get("/api/usage", new ManagerAnswers(this::usage));
+    routes.get("/api/usage", new ManagerCallHandler(this::usage));
   }
 
   private ObjectNode usage(Call call) {
@@ -26,7 +26,7 @@ public record UsageRoute(Managers managers) {
     String node = call.text("node");
     boolean ofOne = !service.isEmpty() || !node.isEmpty();
     ListUsageResponse usage =
-        ask(ListUsageRequest.newBuilder().setServiceId(service).setNodeId(node).setTasks(ofOne).setHistory(ofOne).build());
+        query(ListUsageRequest.newBuilder().setServiceId(service).setNodeId(node).setTasks(ofOne).setHistory(ofOne).build());
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     byId(answer.putObject("services"), usage.getServicesList());
     byId(answer.putObject("nodes"), usage.getNodesList());
@@ -37,7 +37,7 @@ public record UsageRoute(Managers managers) {
     return answer;
   }
 
-  private ListUsageResponse ask(ListUsageRequest request) {
+  private ListUsageResponse query(ListUsageRequest request) {
     try {
       return managers.usage().listUsage(request);
     } catch (StatusRuntimeException refused) {
@@ -58,18 +58,18 @@ public record UsageRoute(Managers managers) {
   }
 
   /** Leaves out what was not measured, so that the page does not show it as 0. */
-  private static void putUsage(ObjectNode json, UsageRates use) {
-    if (use.hasCpus()) {
-      json.put("cpus", use.getCpus());
+  private static void putUsage(ObjectNode json, UsageRates rates) {
+    if (rates.hasCpus()) {
+      json.put("cpus", rates.getCpus());
     }
-    if (use.hasMemoryBytes()) {
-      json.put("memory", use.getMemoryBytes());
+    if (rates.hasMemoryBytes()) {
+      json.put("memory", rates.getMemoryBytes());
     }
-    if (use.hasReceived()) {
-      json.put("received", Math.round(use.getReceived()));
+    if (rates.hasReceived()) {
+      json.put("received", Math.round(rates.getReceived()));
     }
-    if (use.hasSent()) {
-      json.put("sent", Math.round(use.getSent()));
+    if (rates.hasSent()) {
+      json.put("sent", Math.round(rates.getSent()));
     }
   }
 }

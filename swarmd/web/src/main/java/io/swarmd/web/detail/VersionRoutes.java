@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 public record VersionRoutes(Managers managers) {
 
   public void routes(Routes routes) {
-    routes.get("/api/services/{id}/versions", new ManagerAnswers(this::versions));
+    routes.get("/api/services/{id}/versions", new ManagerCallHandler(this::versions));
   }
 
   private ObjectNode versions(Call call) {

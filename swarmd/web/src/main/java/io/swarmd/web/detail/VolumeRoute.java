@@ -15,8 +15,9 @@ import io.swarmd.model.volume.LocalVolumeRow;
 public record VolumeRoute(Managers managers) {
 
   public void routes(Routes routes) {
-    routes.get("/api/volumes/stored", new ManagerAnswers(_ -> list(ListLocalVolumesRequest.newBuilder().setStoredOnly(true))));
-    routes.get("/api/volumes/measured", new ManagerAnswers(_ -> list(ListLocalVolumesRequest.newBuilder().setMeasure(true))));
+    routes.get("/api/volumes/stored",
+        new ManagerCallHandler(_ -> list(ListLocalVolumesRequest.newBuilder().setStoredOnly(true))));
+    routes.get("/api/volumes/measured", new ManagerCallHandler(_ -> list(ListLocalVolumesRequest.newBuilder().setMeasure(true))));
   }
 
   private ObjectNode list(ListLocalVolumesRequest.Builder request) {

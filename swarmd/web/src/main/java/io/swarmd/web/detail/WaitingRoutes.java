@@ -20,7 +20,8 @@ import java.util.List;
 public record WaitingRoutes(Managers managers) {
 
   public void routes(Routes routes) {
-    routes.get("/api/waiting", new ManagerAnswers(this::waiting)).get("/api/nodes/{id}/drain", new ManagerAnswers(this::drain));
+    routes.get("/api/waiting", new ManagerCallHandler(this::waiting)).get("/api/nodes/{id}/drain",
+        new ManagerCallHandler(this::drain));
   }
 
   /** Takes the ids of tasks, separated by commas. */

@@ -15,18 +15,18 @@ import java.util.stream.Collectors;
 final class History {
 
   /** Limit of past tasks that browsers get per service. */
-  static final int MAX = 200;
+  static final int MAX_PAST_TASKS = 200;
 
-  private record Past(String service, long made, String json) {}
+  private record Past(String service, long created, String json) {}
 
   /** The addresses of a task by network. */
-  private record Place(String service, Map<String, String> addresses) {}
+  private record TaskAddresses(String service, Map<String, String> addresses) {}
 
   private final Map<String, Past> past = new HashMap<>();
   private final Map<String, Set<String>> byService = new HashMap<>();
-  private final Map<String, Place> places = new HashMap<>();
+  private final Map<String, TaskAddresses> taskAddresses = new HashMap<>();
 
-  void take(Task task) {
+  void update(Task task) {
     remove(task.getId());
     if (TaskEntry.isPast(task)) {
       past.put(task.getId(), new Past(task.getServiceId(), task.getMeta().getCreatedAt().getSeconds(), TaskEntry.of(task)));
@@ -37,12 +37,12 @@ final class History {
         attachment.getAddressesList().stream().findFirst().ifPresent(
             address -> own.put(attachment.getNetwork().getId(), address.replaceFirst("/.*", "")));
       }
-      places.put(task.getId(), new Place(task.getServiceId(), own));
+      taskAddresses.put(task.getId(), new TaskAddresses(task.getServiceId(), own));
     }
   }
 
   void remove(String taskId) {
-    places.remove(taskId);
+    taskAddresses.remove(taskId);
     Past ended = past.remove(taskId);
     if (ended != null) {
       byService.computeIfPresent(ended.service, (service, ids) -> ids.remove(taskId) && ids.isEmpty() ? null : ids);
@@ -52,13 +52,14 @@ final class History {
   /** Returns the past tasks of a service as JSON, by task id, the newest first. */
   List<Map.Entry<String, String>> ofService(String serviceId) {
     return byService.getOrDefault(serviceId, Set.of()).stream()
-        .sorted(Comparator.comparingLong((String id) -> past.get(id).made).reversed().thenComparing(id -> id)).limit(MAX)
+        .sorted(Comparator.comparingLong((String id) -> past.get(id).created).reversed().thenComparing(id -> id))
+        .limit(MAX_PAST_TASKS)
         .map(id -> Map.entry(id, past.get(id).json)).toList();
   }
 
   /** Returns the addresses of all tasks of a service or on a network: by task, then by network. */
   Map<String, Map<String, String>> addresses(String serviceOrNetworkId) {
-    return places.entrySet().stream()
+    return taskAddresses.entrySet().stream()
         .filter(entry -> entry.getValue().service.equals(serviceOrNetworkId)
             || entry.getValue().addresses.containsKey(serviceOrNetworkId))
         .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().addresses));

@@ -16,7 +16,7 @@ final class LiveItems {
   /** Groups of items; the messages contain these names in lower case. */
   enum Kind { SWARM, NODES, SERVICES, TASKS, NETWORKS, SECRETS, CONFIGS, VOLUMES, EVENTS, PROBLEMS }
 
-  private static final String GONE = "null";
+  private static final String REMOVED = "null";
 
   private final Map<Kind, Map<String, String>> all = new EnumMap<>(Kind.class);
   private final Map<Kind, Map<String, String>> changed = new EnumMap<>(Kind.class);
@@ -35,7 +35,7 @@ final class LiveItems {
 
   void remove(Kind kind, String id) {
     if (all.get(kind).remove(id) != null) {
-      changed.computeIfAbsent(kind, first -> new LinkedHashMap<>()).put(id, GONE);
+      changed.computeIfAbsent(kind, first -> new LinkedHashMap<>()).put(id, REMOVED);
     }
   }
 
@@ -54,14 +54,14 @@ final class LiveItems {
   }
 
   /** Returns all items. */
-  String whole() {
+  String snapshot() {
     return json(all);
   }
 
   /** Ids need no escaping: managers or this module generate them from letters, digits and spaces. */
-  private static String json(Map<Kind, Map<String, String>> things) {
+  private static String json(Map<Kind, Map<String, String>> items) {
     StringBuilder json = new StringBuilder("{");
-    things.forEach((kind, entries) -> {
+    items.forEach((kind, entries) -> {
       json.append(json.length() > 1 ? "," : "").append('"').append(kind.name().toLowerCase(Locale.ROOT)).append("\":{");
       int begin = json.length();
       entries.forEach((id, entry) ->

@@ -84,7 +84,7 @@ public record LiveRoute(LiveSwarm swarm, WebStreams streams) {
       throws IOException, InterruptedException {
     String position = after;
     while (true) {
-      LiveUpdates.Part part = updates.next(position, HEARTBEAT_MILLIS, ended);
+      LiveUpdates.Batch part = updates.next(position, HEARTBEAT_MILLIS, ended);
       if (ended.getAsBoolean()) {
         return;
       }
@@ -92,7 +92,7 @@ public record LiveRoute(LiveSwarm swarm, WebStreams streams) {
       for (int at = 1; at <= part.messages().size(); at++) {
         // Only the last event has an id: a browser that is cut off earlier gets all of them again.
         Optional<String> id = at == part.messages().size() ? Optional.of(position) : Optional.empty();
-        write(out, id, part.whole() ? "whole" : "changes", part.messages().get(at - 1));
+        write(out, id, part.isSnapshot() ? "whole" : "changes", part.messages().get(at - 1));
       }
       if (part.messages().isEmpty()) {
         write(out, Optional.empty(), "sign", "{}");

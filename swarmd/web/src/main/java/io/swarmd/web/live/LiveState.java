@@ -79,7 +79,7 @@ final class LiveState {
   }
 
   /** Applies the changes of one transaction. */
-  void take(List<WatchMessage.Event> changes, Instant now) {
+  void applyChanges(List<WatchMessage.Event> changes, Instant now) {
     Set<String> touched = new HashSet<>();
     for (WatchMessage.Event change : changes) {
       if (change.getAction() == WatchActionKind.WATCH_ACTION_REMOVE) {
@@ -149,8 +149,8 @@ final class LiveState {
 
   private void put(Task task, Set<String> touched) {
     known.put(task.getId(), Kind.TASKS);
-    reservations.take(task, touched);
-    history.take(task);
+    reservations.applyChanges(task, touched);
+    history.update(task);
     problems.put(task);
     if (TaskEntry.isPast(task)) {
       items.remove(Kind.TASKS, task.getId());
@@ -244,7 +244,7 @@ final class LiveState {
     private final Map<String, Reserved> byNode = new HashMap<>();
 
     /** Updates the sums for a task, and adds the nodes whose sum changed to {@code touched}. */
-    void take(Task task, Set<String> touched) {
+    void applyChanges(Task task, Set<String> touched) {
       Resources asked = Available.reservedBy(task.getSpec());
       Reserved now = new Reserved(task.getNodeId(), asked.getNanoCpus(), asked.getMemoryBytes());
       Reserved before = TaskStates.onAgent(task) && Available.asksForAny(asked)

@@ -78,7 +78,7 @@ public final class LiveSwarm implements AutoCloseable {
   }
 
   private final Managers managers;
-  private final String own;
+  private final String pageInfo;
   private final Duration linger;
   /** The oldest first. */
   private final Map<Reader, Running> running = new LinkedHashMap<>();
@@ -86,12 +86,12 @@ public final class LiveSwarm implements AutoCloseable {
 
   /**
    * @param managers clients whose calls carry no user
-   * @param own details of this page, in JSON
+   * @param pageInfo details of this page, in JSON
    * @param linger how long to keep watching without browsers, as a reload disconnects only briefly
    */
-  public LiveSwarm(Managers managers, String own, Duration linger) {
+  public LiveSwarm(Managers managers, String pageInfo, Duration linger) {
     this.managers = managers;
-    this.own = own;
+    this.pageInfo = pageInfo;
     this.linger = linger;
   }
 
@@ -107,7 +107,7 @@ public final class LiveSwarm implements AutoCloseable {
     }
     Running watch = running.computeIfAbsent(reader, first -> {
       LiveUpdates updates = new LiveUpdates(caller.rights());
-      updates.setSwarmItem("page", own);
+      updates.setSwarmItem("page", pageInfo);
       return new Running(updates, Watcher.start(managers.as(reader.user), updates, caller.rights().seesAll()));
     });
     viewers++;
@@ -127,11 +127,11 @@ public final class LiveSwarm implements AutoCloseable {
     if (watch != null && --watch.viewers == 0) {
       long last = watch.joins;
       CompletableFuture.delayedExecutor(linger.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-          .execute(() -> endUnlessVisited(reader, watch, last));
+          .execute(() -> stopIfUnused(reader, watch, last));
     }
   }
 
-  private synchronized void endUnlessVisited(Reader reader, Running watch, long last) {
+  private synchronized void stopIfUnused(Reader reader, Running watch, long last) {
     if (watch.joins == last && running.remove(reader, watch)) {
       watch.watcher.close();
     }
@@ -176,7 +176,7 @@ public final class LiveSwarm implements AutoCloseable {
     private static final long RETRY_MILLIS = 300;
     private static final long POLL_MILLIS = 1000;
     private static final long PROBLEMS_MILLIS = 5000;
-    private static final long ANSWER_SECONDS = 3;
+    private static final long RESPONSE_TIMEOUT_SECONDS = 3;
     private static final ListNodesRequest MANAGERS = ListNodesRequest.newBuilder()
         .setFilters(ListNodesRequest.Filters.newBuilder().addRoles(NodeRole.MANAGER)).build();
 
@@ -218,7 +218,7 @@ public final class LiveSwarm implements AutoCloseable {
     private void watch() {
       for (Iterator<WatchMessage> messages = managers.watch().watch(request(read())); messages.hasNext(); ) {
         WatchMessage message = messages.next();
-        updates.change(state -> state.take(message.getEventsList(), Instant.now()));
+        updates.change(state -> state.applyChanges(message.getEventsList(), Instant.now()));
         if (!seesAll && message.getEventsList().stream().anyMatch(Watcher::mayChangeOwner)) {
           return;
         }
@@ -275,7 +275,8 @@ public final class LiveSwarm implements AutoCloseable {
     private void pollManagers() {
       while (!context.isCancelled()) {
         try {
-          show(managers.control().withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS).listNodes(MANAGERS).getNodesList());
+          show(managers.control().withDeadlineAfter(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).listNodes(MANAGERS)
+              .getNodesList());
           pause(POLL_MILLIS);
         } catch (StatusRuntimeException noLeader) {
           updates.setSwarmItem("managers", new Entry().text("trouble", reason(noLeader)).toString());

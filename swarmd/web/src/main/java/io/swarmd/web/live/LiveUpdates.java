@@ -20,15 +20,15 @@ import java.util.function.Function;
 final class LiveUpdates {
 
   /** Time between two messages. */
-  static final int GATHER_MILLIS = 100;
+  static final int BATCH_MILLIS = 100;
 
   /**
    * What to send to a browser next.
    *
    * @param position where to continue, also on another connection
-   * @param whole whether the messages replace everything the browser has
+   * @param isSnapshot whether the messages replace everything the browser has
    */
-  record Part(String position, boolean whole, List<String> messages) {}
+  record Batch(String position, boolean isSnapshot, List<String> messages) {}
 
   /** Distinguishes the positions of this object from those of an earlier one. */
   private final String name = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
@@ -67,7 +67,7 @@ final class LiveUpdates {
   void publish() {
     try {
       while (publishNext()) {
-        TimeUnit.MILLISECONDS.sleep(GATHER_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(BATCH_MILLIS);
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -101,21 +101,21 @@ final class LiveUpdates {
    * Returns the messages after a position, or everything when the position is unknown or too old. Blocks while there is nothing
    * new, and returns no messages on a timeout.
    *
-   * @param gone whether the browser has disconnected
+   * @param disconnected whether the browser has disconnected
    */
-  synchronized Part next(String position, long timeoutMillis, BooleanSupplier gone) throws InterruptedException {
+  synchronized Batch next(String position, long timeoutMillis, BooleanSupplier disconnected) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    for (long left = timeoutMillis; left > 0 && position.equals(position()) && !gone.getAsBoolean();
+    for (long left = timeoutMillis; left > 0 && position.equals(position()) && !disconnected.getAsBoolean();
         left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())) {
       wait(left);
     }
     Optional<List<String>> missed = number(position).flatMap(messages::from);
     if (missed.isPresent()) {
-      return new Part(position(), false, missed.get());
+      return new Batch(position(), false, missed.get());
     }
     // The snapshot includes the pending changes, so its position must be after them. Otherwise the browser would get them twice.
     publishChanges();
-    return new Part(position(), true, List.of(items.whole()));
+    return new Batch(position(), true, List.of(items.snapshot()));
   }
 
   private String position() {

@@ -13,8 +13,8 @@ class SessionsTest {
   @Test
   void sessionIsValidUntilItsEnd() {
     String ticket = sessions.begin(now);
-    assertThat(sessions.isValid(ticket, now.plus(Sessions.LONGEST).minusSeconds(1))).isTrue();
-    assertThat(sessions.isValid(ticket, now.plus(Sessions.LONGEST))).isFalse();
+    assertThat(sessions.isValid(ticket, now.plus(Sessions.MAX_AGE).minusSeconds(1))).isTrue();
+    assertThat(sessions.isValid(ticket, now.plus(Sessions.MAX_AGE))).isFalse();
   }
 
   @Test

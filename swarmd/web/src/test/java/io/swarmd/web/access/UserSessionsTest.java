@@ -26,10 +26,10 @@ class UserSessionsTest {
   }
 
   @Test
-  void aSessionHoldsForItsTimeAndProviderUntilTheLogout() {
+  void sessionIsValidUntilExpiryProviderChangeOrLogout() {
     String ticket = sessions.begin(ALICE, provider, NOW);
-    assertThat(sessions.user(ticket, policy, NOW.plus(Sessions.LONGEST).minusSeconds(1))).contains(ALICE);
-    assertThat(sessions.user(ticket, policy, NOW.plus(Sessions.LONGEST))).isEmpty();
+    assertThat(sessions.user(ticket, policy, NOW.plus(Sessions.MAX_AGE).minusSeconds(1))).contains(ALICE);
+    assertThat(sessions.user(ticket, policy, NOW.plus(Sessions.MAX_AGE))).isEmpty();
     assertThat(sessions.user(ticket, policy("https://other.example.org"), NOW)).isEmpty();
     sessions.end(ticket);
     assertThat(sessions.user(ticket, policy, NOW)).isEmpty();
@@ -40,7 +40,7 @@ class UserSessionsTest {
   void manyLoginsEndOnlyTheOldestOfThatUser() {
     sessions.begin(User.newBuilder().setName("bob").build(), provider, NOW);
     String first = sessions.begin(ALICE, provider, NOW);
-    for (int login = 0; login < UserSessions.MAX_OF_USER; login++) {
+    for (int login = 0; login < UserSessions.MAX_PER_USER; login++) {
       sessions.begin(ALICE, provider, NOW);
     }
     assertThat(ended).containsExactly(first);

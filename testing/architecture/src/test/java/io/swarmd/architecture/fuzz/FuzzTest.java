@@ -17,7 +17,7 @@ class FuzzTest {
 
   @ParameterizedTest
   @EnumSource
-  void knownInputsAreReadOrRefused(Target target) throws IOException {
+  void knownInputsAreParsedOrRejected(Target target) throws IOException {
     try (Stream<Path> files = Files.list(target.inputs())) {
       assertThat(files).isNotEmpty().allSatisfy(file ->
           assertThatCode(() -> target.read(Files.readAllBytes(file))).as("%s", file).doesNotThrowAnyException());

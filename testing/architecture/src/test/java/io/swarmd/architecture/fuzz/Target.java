@@ -49,10 +49,10 @@ public enum Target {
       .latest(Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-11-01T00:00:00Z"), Instant.EPOCH)),
   LABELS(StatusRuntimeException.class, Target::labels),
   TRAEFIK(IllegalArgumentException.class, input -> TraefikLabels.routes(annotations(input))),
-  POLICY(CommandException.class, input -> PolicyRules.faults(
-      (AccessPolicy) hidden("io.swarmd.swarmctl.access.PolicyFile", "read", input, "policy.yml"))),
+  POLICY(CommandException.class, input -> PolicyRules.errors(
+      (AccessPolicy) invokeNonPublic("io.swarmd.swarmctl.access.PolicyFile", "read", input, "policy.yml"))),
   TAR(IOException.class, input ->
-      hidden("io.swarmd.images.TarFile", "write", new ByteArrayInputStream(input), Path.of("/dev/null"))),
+      invokeNonPublic("io.swarmd.images.TarFile", "write", new ByteArrayInputStream(input), Path.of("/dev/null"))),
   GOSSIP(Malformed.class, input -> input.length % 2 == 0 ? Envelopes.datagram(input) : Envelopes.stream(input)),
   HTTP(IOException.class, input -> http(new ByteArrayInputStream(input)));
 
@@ -132,7 +132,7 @@ public enum Target {
     ServiceSpec spec = builder.build();
     return List.of(ExecJob.of(spec), ExecJob.warnings(spec), Schedule.of(spec.getAnnotations()),
         Route.of(spec.getAnnotations()),
-        String.valueOf(hidden("io.swarmd.controlapi.service.SpecRules", "check", true, spec)));
+        String.valueOf(invokeNonPublic("io.swarmd.controlapi.service.SpecRules", "check", true, spec)));
   }
 
   private static Object http(InputStream input) throws IOException {
@@ -145,7 +145,7 @@ public enum Target {
   }
 
   /** Calls a static method that is not public. */
-  private static Object hidden(String type, String name, Object... arguments) throws Exception {
+  private static Object invokeNonPublic(String type, String name, Object... arguments) throws Exception {
     Method method = Stream.of(Class.forName(type).getDeclaredMethods())
         .filter(each -> each.getName().equals(name) && each.getParameterCount() == arguments.length).findFirst().orElseThrow();
     method.setAccessible(true);

@@ -24,10 +24,10 @@ import java.util.stream.Stream;
  */
 record PublicApi(SortedMap<String, Set<String>> members) {
 
-  private static final List<String> LEFT_OUT = List.of("io.swarmd.api", "io.swarmd.swarmd", "io.swarmd.swarmctl");
+  private static final List<String> EXCLUDED = List.of("io.swarmd.api", "io.swarmd.swarmd", "io.swarmd.swarmctl");
   /** Marks a method that implementers must provide. */
   private static final String TO_IMPLEMENT = "abstract ";
-  private static final Set<String> OF_EVERY_CLASS = Set.of("equals", "hashCode", "toString");
+  private static final Set<String> OBJECT_MEMBERS = Set.of("equals", "hashCode", "toString");
   private static final String INDENT = "  ";
 
   static PublicApi of(JavaClasses classes) {
@@ -37,7 +37,7 @@ record PublicApi(SortedMap<String, Set<String>> members) {
   }
 
   private static boolean isPublic(JavaClass found) {
-    return LEFT_OUT.stream().noneMatch(name -> (found.getPackageName() + ".").startsWith(name + "."))
+    return EXCLUDED.stream().noneMatch(name -> (found.getPackageName() + ".").startsWith(name + "."))
         && found.getModifiers().contains(JavaModifier.PUBLIC) && found.getEnclosingClass().map(PublicApi::isPublic).orElse(true);
   }
 
@@ -46,7 +46,7 @@ record PublicApi(SortedMap<String, Set<String>> members) {
     boolean whole = !owner.getModifiers().contains(JavaModifier.ABSTRACT);
     return Stream.of(owner.getConstructors(), owner.getAllMethods(), owner.getAllFields()).flatMap(Collection::stream)
         .filter(member -> has(member, JavaModifier.PUBLIC) && !has(member, JavaModifier.SYNTHETIC)
-            && !(whole && has(member, JavaModifier.ABSTRACT)) && !OF_EVERY_CLASS.contains(member.getName())
+            && !(whole && has(member, JavaModifier.ABSTRACT)) && !OBJECT_MEMBERS.contains(member.getName())
             && member.getOwner().getName().startsWith("io.swarmd"))
         .map(PublicApi::line).collect(TreeSet::new, Set::add, Set::addAll);
   }

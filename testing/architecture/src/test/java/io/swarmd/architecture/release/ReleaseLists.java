@@ -46,8 +46,8 @@ public final class ReleaseLists {
 
   private static Stream<PublicApi> promised(Path root) {
     return PROMISED.stream().flatMap(name -> Stream.of(root, root.resolve("swarmd"))
-            .map(folder -> folder.resolve(name + "/target/classes/io/swarmd/" + name))).filter(Files::exists)
-        .map(folder -> PublicApi.of(new ClassFileImporter()
-            .withImportOption(file -> Path.of(file.asURI()).getParent().equals(folder)).importPath(folder)));
+            .map(directory -> directory.resolve(name + "/target/classes/io/swarmd/" + name))).filter(Files::exists)
+        .map(directory -> PublicApi.of(new ClassFileImporter()
+            .withImportOption(file -> Path.of(file.asURI()).getParent().equals(directory)).importPath(directory)));
   }
 }

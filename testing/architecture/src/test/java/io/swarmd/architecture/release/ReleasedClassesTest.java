@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 class ReleasedClassesTest {
 
   @ArchTest
-  static void everyPromisedMemberIsThere(JavaClasses classes) {
+  static void everyStableMemberExists(JavaClasses classes) {
     PublicApi today = PublicApi.of(classes);
     assertThat(Release.released()).allSatisfy(release -> assertThat(
         PublicApi.parse(Released.lines(release, "classes")).brokenBy(today))

@@ -44,7 +44,7 @@ class ReleasedNamesTest {
   }
 
   @Test
-  void everyLabelSaysFromWhichReleaseItCounts() {
+  void everyLabelDeclaresItsFirstRelease() {
     assertThat(KnownLabels.all()).filteredOn(label -> label.target() == Label.Target.SERVICE).isNotEmpty().allSatisfy(label ->
         assertThat(label.since()).as("the release of %s in KnownLabels", label.name())
             .isEqualTo(Release.released().stream().filter(release -> Released.lines(release, "labels").contains(label.name()))

@@ -21,7 +21,7 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
 import io.swarmd.model.release.NewField;
-import io.swarmd.model.release.NewField.Meanwhile;
+import io.swarmd.model.release.NewField.MixedVersionAction;
 import io.swarmd.model.release.Release;
 import io.swarmd.store.Table;
 import io.swarmd.testtools.Released;
@@ -57,7 +57,7 @@ class StoredFieldsTest {
       Map.entry(WebhookState.getDescriptor(), Release.FOURTH));
 
   @Test
-  void everyStoredFieldSaysFromWhichReleaseItCounts() {
+  void everyStoredFieldDeclaresItsFirstRelease() {
     assertThat(new Walk(NewField.ALL).wrong).as("list these in NewField, with what a leader does until then").isEmpty();
   }
 
@@ -72,11 +72,11 @@ class StoredFieldsTest {
 
   /** The log names top-level fields by number, and those within statuses and attachments if their values are shared. */
   @Test
-  void whatOlderManagersEndOnIsNeverWritten() {
+  void fieldsThatCrashOlderManagersAreNeverWritten() {
     List<Descriptor> composed = List.of(TaskStatus.getDescriptor(), NetworkAttachment.getDescriptor());
     assertThat(NewField.ALL).allSatisfy(added -> {
       Descriptor owner = added.field().getContainingType();
-      assertThat(added.meanwhile() != Meanwhile.WRITE).as("whether the gate checks %s", added.field())
+      assertThat(added.action() != MixedVersionAction.WRITE).as("whether the gate checks %s", added.field())
           .isEqualTo(OBJECTS.contains(owner));
       assertThat(composed.contains(owner) && added.field().getJavaType() == JavaType.MESSAGE)
           .as("whether %s may be shared", added.field()).isFalse();

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 class VersionTest {
 
   @TempDir
-  private Path folder;
+  private Path directory;
 
   private String run(String script) throws IOException, InterruptedException {
     Process shell = new ProcessBuilder("bash", "-ec", script, "test", Checkout.ROOT.toString())
-        .directory(folder.toFile()).redirectErrorStream(true).start();
+        .directory(directory.toFile()).redirectErrorStream(true).start();
     String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     assertThat(shell.waitFor()).as(output).isZero();
     return output;

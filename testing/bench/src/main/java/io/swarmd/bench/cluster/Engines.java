@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 /** Docker Engines as managers. {@code bin/engines} starts and stops them, and this class reads its files. Needs root. */
 public final class Engines implements Managers {
 
-  private static final Duration LOOK = Duration.ofMillis(50);
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final String JOIN_ADDRESS = "10.77.0.11:2377";
 
   private final Path script;
@@ -85,7 +85,7 @@ public final class Engines implements Managers {
     script("restart", Integer.toString(number + 1));
     try (ClusterUnderTest seen = attach(number)) {
       seen.workerToken();
-      Polling.until(count + " managers in the swarm (logs in " + base + ")", LOOK, START_LIMIT,
+      Polling.until(count + " managers in the swarm (logs in " + base + ")", POLL_INTERVAL, START_TIMEOUT,
           () -> seen.reachableManagers() == count);
     }
   }
@@ -95,7 +95,7 @@ public final class Engines implements Managers {
     try (ClusterUnderTest seen = attach()) {
       long before = seen.readyWorkers();
       script("worker", Integer.toString(count + 1));
-      Polling.until("a worker READY", LOOK, START_LIMIT, () -> seen.readyWorkers() > before);
+      Polling.until("a worker READY", POLL_INTERVAL, START_TIMEOUT, () -> seen.readyWorkers() > before);
       return pid(count);
     }
   }

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 /** A {@code swarmd} process on loopback, with its own state directory and log file. Not thread-safe. */
 final class LocalNode implements AutoCloseable {
 
-  private static final Duration LOOK = Duration.ofMillis(10);
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final long STOP_SECONDS = 15;
 
   private final Path state;
@@ -28,16 +28,16 @@ final class LocalNode implements AutoCloseable {
    *
    * @param state directory, named like the node
    * @param javaOptions for its JVM, in addition to those given to this process
-   * @param joining flags for a node that joins an existing swarm
+   * @param joinFlags flags for a node that joins an existing swarm
    */
-  LocalNode(Path program, Path state, Path socket, String javaOptions, List<String> joining) {
+  LocalNode(Path program, Path state, Path socket, String javaOptions, List<String> joinFlags) {
     this.state = state;
     this.socket = socket;
     this.address = "127.0.0.1:" + freePort();
     List<String> command = new ArrayList<>(List.of(program.toString(), "--state-dir", state.toString(),
         "--listen-control-api", socket.toString(), "--listen-remote-api", address,
         "--hostname", state.getFileName().toString(), "--executor", "hollow"));
-    command.addAll(joining);
+    command.addAll(joinFlags);
     this.program = new ProcessBuilder(command).redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
     this.program.environment().merge("SWARMD_JAVA_OPTS", javaOptions, (given, more) -> given + " " + more);
@@ -70,7 +70,7 @@ final class LocalNode implements AutoCloseable {
   }
 
   void awaitSocket() {
-    Polling.until("the control socket of " + state.getFileName() + " (log: " + log() + ")", LOOK, START_LIMIT, () -> {
+    Polling.until("the control socket of " + state.getFileName() + " (log: " + log() + ")", POLL_INTERVAL, START_TIMEOUT, () -> {
       if (!process.isAlive()) {
         throw new BenchFailure(state.getFileName() + " ended at its start; its log is " + log());
       }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     "Measures managers of this project and Docker Engines as managers in turn, and prints how they compare.")
 public final class Compare implements Callable<Integer> {
 
-  private static final int TRIED_DIVISOR = 20;
+  private static final int TRIAL_DIVISOR = 20;
 
   /**
    * A strong reference, because otherwise the logger and its level are garbage collected. Netty warns about options that unix
@@ -70,7 +70,7 @@ public final class Compare implements Callable<Integer> {
   private boolean withoutEngines;
 
   @Option(names = "--try", description = "See whether all works, with a twentieth of all calls, tasks and workers")
-  private boolean tried;
+  private boolean trialRun;
 
   @Option(names = "--json", description = "Print a JSON object for each row, with all its figures")
   private boolean json;
@@ -101,7 +101,7 @@ public final class Compare implements Callable<Integer> {
   public Integer call() {
     if (list) {
       Arrays.stream(Row.values()).forEach(row -> System.out.printf(
-          "%-20s %-66s %s%n", row, row.what, row.goal.text(row.unit)));
+          "%-20s %-66s %s%n", row, row.description, row.goal.text(row.unit)));
       return CommandLine.ExitCode.OK;
     }
     if (rounds < 1 || engineFailovers < 0) {
@@ -121,22 +121,22 @@ public final class Compare implements Callable<Integer> {
       return CommandLine.ExitCode.USAGE;
     }
     if (containers) {
-      Arrays.stream(Row.values()).filter(Row::ofContainers).forEach(only::add);
+      Arrays.stream(Row.values()).filter(Row::needsContainers).forEach(only::add);
     }
     if (teams) {
-      Arrays.stream(Row.values()).filter(Row::ofTeams).forEach(only::add);
+      Arrays.stream(Row.values()).filter(Row::isTeamsRow).forEach(only::add);
     }
     Set<Row> wanted = wanted(only, million);
     Results results = new Results();
     boolean engines = withEngines();
     if (engines) {
       (json ? System.err : System.out).println(Commands.run(List.of("dockerd", "--version")) + "\n");
-    } else if (wanted.removeIf(Row::ofContainers)) {
+    } else if (wanted.removeIf(Row::needsContainers)) {
       System.err.println("compare: the rows with containers are left out, since they need Docker Engines");
     }
     Path root = Path.of(System.getProperty("swarmd.root", "."));
     Plan plan = new Plan(root, measured == null ? root : measured.toAbsolutePath(), release == null && engines, engineFailovers,
-        tried ? TRIED_DIVISOR : 1, Optional.ofNullable(release).map(Path::toAbsolutePath));
+        trialRun ? TRIAL_DIVISOR : 1, Optional.ofNullable(release).map(Path::toAbsolutePath));
     for (int round = 0; round < rounds; round++) {
       measure(plan, wanted, results);
     }
@@ -148,7 +148,7 @@ public final class Compare implements Callable<Integer> {
   static Set<Row> wanted(Set<Row> only, boolean million) {
     Set<Row> wanted = EnumSet.noneOf(Row.class);
     wanted.addAll(only);
-    Arrays.stream(Row.values()).filter(row -> row.ofMillion() ? million : only.isEmpty() && !row.ofTeams())
+    Arrays.stream(Row.values()).filter(row -> row.isMillionRow() ? million : only.isEmpty() && !row.isTeamsRow())
         .forEach(wanted::add);
     return wanted;
   }
@@ -176,7 +176,7 @@ public final class Compare implements Callable<Integer> {
     if (json) {
       lines.forEach(line -> System.out.println(JsonLine.render(line)));
     } else {
-      System.out.println(lines.stream().collect(Collectors.partitioningBy(line -> line.row().ofTeams())).values().stream()
+      System.out.println(lines.stream().collect(Collectors.partitioningBy(line -> line.row().isTeamsRow())).values().stream()
           .filter(table -> !table.isEmpty()).map(MarkdownTable::render).collect(Collectors.joining("\n\n")));
     }
   }
@@ -190,8 +190,8 @@ public final class Compare implements Callable<Integer> {
       List<String> members = new ArrayList<>(List.of("\"row\":\"" + line.row() + "\""));
       for (Side side : Side.values()) {
         String name = side.name().toLowerCase(Locale.ROOT);
-        if (line.figures().containsKey(side)) {
-          members.add("\"" + name + "\":" + line.figures().get(side).stream().map(JsonLine::number)
+        if (line.samples().containsKey(side)) {
+          members.add("\"" + name + "\":" + line.samples().get(side).stream().map(JsonLine::number)
               .collect(Collectors.joining(",", "[", "]")));
         }
         if (line.failures().containsKey(side)) {
@@ -225,7 +225,7 @@ public final class Compare implements Callable<Integer> {
       String head = """
           | | %s | %s | Times as fast | Goal | Cores other programs used |
           |---|---|---|---|---|---|
-          """.formatted(first.row().ofTeams() ? "20 teams, as a member" : Side.SWARMD.title, first.other().title);
+          """.formatted(first.row().isTeamsRow() ? "20 teams, as a member" : Side.SWARMD.title, first.other().title);
       return lines.stream().map(MarkdownTable::render).collect(Collectors.joining("\n", head, ""));
     }
 
@@ -234,12 +234,12 @@ public final class Compare implements Callable<Integer> {
       String ours = side(line, Side.SWARMD);
       String ratio = ofRatio && line.timesAsFast().isPresent()
           ? String.format(Locale.ROOT, "%.2f x", line.timesAsFast().getAsDouble()) : "";
-      return Stream.of(line.row().what,
+      return Stream.of(line.row().description,
               line.missed() && !ofRatio ? bold(ours) : ours,
               side(line, line.other()),
               line.missed() && ofRatio ? bold(ratio) : ratio,
               line.goal().text(line.row().unit),
-              line.figures().isEmpty() ? "" : String.format(Locale.ROOT, "%.2f", line.otherCores()))
+              line.samples().isEmpty() ? "" : String.format(Locale.ROOT, "%.2f", line.otherCores()))
           .collect(Collectors.joining(" | ", "| ", " |"));
     }
 

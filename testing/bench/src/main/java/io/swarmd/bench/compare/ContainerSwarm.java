@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ContainerSwarm implements Measured {
 
   private static final String IMAGE = "sleeper:1";
-  private static final Duration LOOK = Duration.ofMillis(100);
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final EngineMachine manager;
   private final EngineMachine worker;
@@ -52,7 +52,7 @@ final class ContainerSwarm implements Measured {
     manager.swarm("swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address() + ":2377");
     worker.swarm("swarm", "join", "--advertise-addr", worker.address(), "--listen-addr", worker.address() + ":2377",
         "--token", manager.swarm("swarm", "join-token", "--quiet", "worker"), manager.address() + ":2377");
-    Polling.until("two nodes READY", LOOK, LIMIT,
+    Polling.until("two nodes READY", POLL_INTERVAL, TIMEOUT,
         () -> manager.swarm("node", "ls", "--format={{.Status}}").equals("Ready\nReady"));
     manager.swarm("network", "create", "--driver=overlay", "net");
   }
@@ -92,7 +92,7 @@ final class ContainerSwarm implements Measured {
   }
 
   /** Seconds until a service of one container has this many. */
-  double grow(String service, int replicas) {
+  double scaleUp(String service, int replicas) {
     return untilStarted(replicas - 1, "service", "scale", "--detach", service + "=" + replicas);
   }
 
@@ -122,7 +122,7 @@ final class ContainerSwarm implements Measured {
   private double untilStarted(int containers, String... command) {
     double seconds = seconds(started, started.get() + containers, command);
     // A container that exits immediately must not count, and this step must not overlap with the next.
-    Polling.until("all tasks RUNNING", LOOK, LIMIT,
+    Polling.until("all tasks RUNNING", POLL_INTERVAL, TIMEOUT,
         () -> manager.swarm("service", "ls", "--format={{.Replicas}}").lines().allMatch(line -> line.matches("(\\d+)/\\1")));
     return seconds;
   }
@@ -130,7 +130,8 @@ final class ContainerSwarm implements Measured {
   private double seconds(AtomicInteger events, int goal, String... command) {
     long start = System.nanoTime();
     manager.swarm(command);
-    Polling.until("the end of docker " + command[0] + " " + command[1], Duration.ofMillis(5), LIMIT, () -> events.get() >= goal);
+    Polling.until("the end of docker " + command[0] + " " + command[1], Duration.ofMillis(5), TIMEOUT,
+        () -> events.get() >= goal);
     return (System.nanoTime() - start) / 1e9;
   }
 

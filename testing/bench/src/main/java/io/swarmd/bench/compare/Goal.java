@@ -5,30 +5,30 @@ import java.util.OptionalDouble;
 /** The goal of a row: a multiple of the Engines' speed, or a fixed value. */
 sealed interface Goal {
 
-  record TimesAsFast(double least) implements Goal {}
+  record TimesAsFast(double min) implements Goal {}
 
-  record AtMost(double most) implements Goal {}
+  record AtMost(double max) implements Goal {}
 
-  static Goal timesAsFast(double least) {
-    return new TimesAsFast(least);
+  static Goal timesAsFast(double min) {
+    return new TimesAsFast(min);
   }
 
-  static Goal atMost(double most) {
-    return new AtMost(most);
+  static Goal atMost(double max) {
+    return new AtMost(max);
   }
 
   /** Whether the goal is certainly missed. */
-  default boolean missedBy(OptionalDouble figure, OptionalDouble ratio) {
+  default boolean missedBy(OptionalDouble value, OptionalDouble ratio) {
     return switch (this) {
-      case TimesAsFast(double least) -> ratio.isPresent() && ratio.getAsDouble() < least;
-      case AtMost(double most) -> figure.isPresent() && figure.getAsDouble() > most;
+      case TimesAsFast(double min) -> ratio.isPresent() && ratio.getAsDouble() < min;
+      case AtMost(double max) -> value.isPresent() && value.getAsDouble() > max;
     };
   }
 
   default String text(Unit unit) {
     return switch (this) {
-      case TimesAsFast(double least) -> Unit.plain(least) + " x";
-      case AtMost(double most) -> most == 0 ? "0" : "at most " + unit.exactly(most);
+      case TimesAsFast(double min) -> Unit.plain(min) + " x";
+      case AtMost(double max) -> max == 0 ? "0" : "at most " + unit.exactly(max);
     };
   }
 }

@@ -9,14 +9,14 @@ import java.util.OptionalDouble;
  * A row with its measurements.
  *
  * @param other the baseline for {@link Side#SWARMD}
- * @param figures in the order of measurement
+ * @param samples in the order of measurement
  * @param failures why a side's results are missing
  * @param otherCores CPU cores that other programs used meanwhile
  */
-record Line(Row row, Side other, Map<Side, List<Double>> figures, Map<Side, String> failures, double otherCores) {
+record Line(Row row, Side other, Map<Side, List<Double>> samples, Map<Side, String> failures, double otherCores) {
 
   OptionalDouble median(Side side) {
-    List<Double> measured = figures.getOrDefault(side, List.of());
+    List<Double> measured = samples.getOrDefault(side, List.of());
     return measured.isEmpty() ? OptionalDouble.empty()
         : OptionalDouble.of(Median.of(measured.stream().mapToDouble(Double::doubleValue).toArray()));
   }

@@ -10,7 +10,7 @@ interface Measured extends AutoCloseable {
   List<Long> pids();
 
   /** The results measured during its start. */
-  default Map<Row, Double> startFigures() {
+  default Map<Row, Double> startupResults() {
     return Map.of();
   }
 

@@ -16,6 +16,6 @@ record Plan(Path root, Path measured, boolean withEngines, int engineFailovers, 
 
   /** The baseline for {@link Side#SWARMD}. */
   Side other(Row row) {
-    return row.ofTeams() ? Side.NO_POLICY : release.isPresent() ? Side.RELEASE : Side.ENGINE;
+    return row.isTeamsRow() ? Side.NO_POLICY : release.isPresent() ? Side.RELEASE : Side.ENGINE;
   }
 }

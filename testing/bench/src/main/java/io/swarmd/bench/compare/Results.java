@@ -1,6 +1,6 @@
 package io.swarmd.bench.compare;
 
-import io.swarmd.bench.measure.OtherPrograms.Use;
+import io.swarmd.bench.measure.OtherPrograms.Usage;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -9,18 +9,18 @@ import java.util.Map;
 /** All measurements so far. */
 final class Results {
 
-  private final Map<Row, Map<Side, List<Double>>> figures = new EnumMap<>(Row.class);
+  private final Map<Row, Map<Side, List<Double>>> samples = new EnumMap<>(Row.class);
   private final Map<Row, Map<Side, String>> failures = new EnumMap<>(Row.class);
-  private final Map<Row, Use> others = new EnumMap<>(Row.class);
+  private final Map<Row, Usage> others = new EnumMap<>(Row.class);
 
-  void add(Row row, Side side, double figure, Use usedByOthers) {
-    figures.computeIfAbsent(row, key -> new EnumMap<>(Side.class))
-        .computeIfAbsent(side, key -> new ArrayList<>()).add(figure);
-    others.merge(row, usedByOthers, Use::plus);
+  void add(Row row, Side side, double sample, Usage usedByOthers) {
+    samples.computeIfAbsent(row, key -> new EnumMap<>(Side.class))
+        .computeIfAbsent(side, key -> new ArrayList<>()).add(sample);
+    others.merge(row, usedByOthers, Usage::plus);
   }
 
   boolean has(Row row, Side side) {
-    return figures.getOrDefault(row, Map.of()).containsKey(side);
+    return samples.getOrDefault(row, Map.of()).containsKey(side);
   }
 
   /** Keeps only the first reason. */
@@ -33,7 +33,7 @@ final class Results {
   }
 
   Line line(Row row, Side other) {
-    return new Line(row, other, figures.getOrDefault(row, Map.of()), failures.getOrDefault(row, Map.of()),
-        others.getOrDefault(row, Use.NONE).cores());
+    return new Line(row, other, samples.getOrDefault(row, Map.of()), failures.getOrDefault(row, Map.of()),
+        others.getOrDefault(row, Usage.NONE).cores());
   }
 }

@@ -36,28 +36,28 @@ enum Row {
   MILLION_DOWN("the same until all are gone", Unit.SECONDS, Goal.atMost(240)),
   MILLION_LEADS_LOST("leadership lost meanwhile", Unit.TIMES, Goal.atMost(0));
 
-  final String what;
+  final String description;
   final Unit unit;
   final Goal goal;
 
-  Row(String what, Unit unit, Goal goal) {
-    this.what = what;
+  Row(String description, Unit unit, Goal goal) {
+    this.description = description;
     this.unit = unit;
     this.goal = goal;
   }
 
   /** Whether both sides need Engines for the row. */
-  boolean ofContainers() {
+  boolean needsContainers() {
     return compareTo(MEMORY_BESIDE_ENGINE) <= 0;
   }
 
   /** Whether the row compares a policy of 20 teams with none, and is measured only on request. */
-  boolean ofTeams() {
+  boolean isTeamsRow() {
     return compareTo(TEAMS_CALLER) >= 0 && compareTo(TEAMS_LIST) <= 0;
   }
 
   /** Whether the row takes minutes and is measured only on request. */
-  boolean ofMillion() {
+  boolean isMillionRow() {
     return compareTo(MILLION_UP) >= 0;
   }
 

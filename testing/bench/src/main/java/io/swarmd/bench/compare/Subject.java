@@ -31,7 +31,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       new Subject(EnumSet.of(Row.FAILOVER), Nodes::loseLeader),
       new Subject(EnumSet.of(Row.START), Programs::start),
       new Subject(EnumSet.of(Row.MANAGER_MEMORY, Row.WORKER_MEMORY, Row.NODE_LS), Programs::idle),
-      new Subject(EnumSet.range(Row.TEAMS_CALLER, Row.TEAMS_LIST), Teams::besideNone),
+      new Subject(EnumSet.range(Row.TEAMS_CALLER, Row.TEAMS_LIST), Teams::compareWithNoPolicy),
       new Subject(EnumSet.of(Row.MILLION_UP, Row.MILLION_DOWN, Row.MILLION_LEADS_LOST), Tasks::million));
 
   /** Real containers on two machines, in one overlay network. */
@@ -70,7 +70,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
 
     private static void first(Turns<ContainerSwarm> turns) {
       // Otherwise the last swarm created would be measured while still initializing.
-      Programs.rest();
+      Programs.settle();
       turns.measure(Row.MEMORY_BESIDE_ENGINE, swarm -> Programs.mib(swarm.workerPid()));
       turns.measure(Row.FIRST_SERVICE, swarm -> swarm.create("first", ON_WORKER));
     }
@@ -78,7 +78,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     private static void twenty(Trial trial, Turns<ContainerSwarm> turns, int lists) {
       int replicas = 1 + trial.size(19);
       turns.warmUp(swarm -> swarm.create("many", "node.platform.os==linux"));
-      turns.measure(Row.GROW, swarm -> swarm.grow("many", replicas));
+      turns.measure(Row.GROW, swarm -> swarm.scaleUp("many", replicas));
       turns.repeat(Row.DOCKER_LISTS, lists, swarm -> swarm.list("many"));
       if (trial.wants(Row.REPLACE) || trial.wants(Row.REMOVE)) {
         turns.measure(Row.REPLACE, swarm -> swarm.replace("many", replicas));
@@ -212,7 +212,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
 
     private Teams() {}
 
-    static void besideNone(Trial trial) {
+    static void compareWithNoPolicy(Trial trial) {
       Map<Row, ToDoubleFunction<Swarm>> steps = new EnumMap<>(Map.of(
           Row.TEAMS_CALLER, swarm -> swarm.create(trial.size(1000), 1),
           Row.TEAMS_CALLERS_16, swarm -> swarm.create(trial.size(3000), 16),
@@ -274,7 +274,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
 
     private static final int STARTS = 3;
     private static final int LISTS = 7;
-    private static final Duration REST = Duration.ofSeconds(5);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
     private static final double KIB_PER_MIB = 1024;
 
     private Programs() {}
@@ -289,7 +289,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     static void idle(Trial trial) {
       try (Turns<Swarm> turns = trial.start(1)) {
         if (trial.wants(Row.MANAGER_MEMORY)) {
-          turns.measure(Row.MANAGER_MEMORY, swarm -> restingMib(swarm.managers().pids().getFirst()));
+          turns.measure(Row.MANAGER_MEMORY, swarm -> idleMib(swarm.managers().pids().getFirst()));
         }
         if (trial.wants(Row.NODE_LS)) {
           turns.warmUp(Programs::listNodes);
@@ -298,7 +298,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
           }
         }
         if (trial.wants(Row.WORKER_MEMORY)) {
-          turns.measure(Row.WORKER_MEMORY, swarm -> restingMib(swarm.managers().startWorker()));
+          turns.measure(Row.WORKER_MEMORY, swarm -> idleMib(swarm.managers().startWorker()));
         }
       }
     }
@@ -309,13 +309,13 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       return (System.nanoTime() - start) / 1e9;
     }
 
-    private static void rest() {
-      long end = System.nanoTime() + REST.toNanos();
-      Polling.until("the end of the wait", Duration.ofMillis(100), REST.multipliedBy(2), () -> System.nanoTime() >= end);
+    private static void settle() {
+      long end = System.nanoTime() + SETTLE_TIME.toNanos();
+      Polling.until("the end of the wait", Duration.ofMillis(100), SETTLE_TIME.multipliedBy(2), () -> System.nanoTime() >= end);
     }
 
-    private static double restingMib(long pid) {
-      rest();
+    private static double idleMib(long pid) {
+      settle();
       return mib(pid);
     }
 

@@ -27,8 +27,8 @@ final class Swarm implements Measured {
 
   private static final int REPORTS_PER_CALL = 1000;
   private static final int JOINS_IN_FLIGHT = 32;
-  private static final Duration LOOK = Duration.ofMillis(10);
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
   private final Managers managers;
   private final ClusterUnderTest cluster;
@@ -43,7 +43,7 @@ final class Swarm implements Measured {
     this.managers = managers;
     this.cluster = managers.attach();
     this.called = cluster;
-    Polling.until("a manager READY", LOOK, START_LIMIT, () -> cluster.readyManagers() > 0);
+    Polling.until("a manager READY", POLL_INTERVAL, START_TIMEOUT, () -> cluster.readyManagers() > 0);
     this.startSeconds = (System.nanoTime() - startNanos) / 1e9;
     this.fleet = new Fleet(new Admission(cluster.joinAddress(), cluster.workerToken()), REPORTS_PER_CALL);
     cluster.drainManagers();
@@ -66,7 +66,7 @@ final class Swarm implements Measured {
 
   /** Seconds from the start until the node of the first manager was READY. */
   @Override
-  public Map<Row, Double> startFigures() {
+  public Map<Row, Double> startupResults() {
     return Map.of(Row.START, startSeconds);
   }
 

@@ -2,7 +2,7 @@ package io.swarmd.bench.compare;
 
 import io.swarmd.bench.cluster.Engines;
 import io.swarmd.bench.cluster.LocalManagers;
-import io.swarmd.bench.measure.OtherPrograms.Use;
+import io.swarmd.bench.measure.OtherPrograms.Usage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,8 +56,8 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
   Turns<Swarm> startWithTeams(int workers) {
     Turns<Swarm> turns = new Turns<>(this);
     for (Side side : List.of(Side.SWARMD, Side.NO_POLICY)) {
-      String folder = side == Side.SWARMD ? "hollow" : "hollow-no-policy";
-      turns.enter(side, () -> Swarm.start(() -> LocalManagers.startIn(folder, plan.measured(), 1, "")));
+      String directory = side == Side.SWARMD ? "hollow" : "hollow-no-policy";
+      turns.enter(side, () -> Swarm.start(() -> LocalManagers.startIn(directory, plan.measured(), 1, "")));
     }
     turns.warmUp(swarm -> swarm.join(size(workers)));
     turns.prepare((side, swarm) -> swarm.useTeams(side == Side.SWARMD));
@@ -72,8 +72,8 @@ record Trial(Plan plan, Set<Row> wanted, Results results) {
     }
   }
 
-  void keep(Side side, Map<Row, Double> figures, Use usedByOthers) {
-    figures.forEach((row, figure) -> {
+  void recordResults(Side side, Map<Row, Double> samples, Usage usedByOthers) {
+    samples.forEach((row, figure) -> {
       if (wants(row)) {
         results.add(row, side, figure, usedByOthers);
       }

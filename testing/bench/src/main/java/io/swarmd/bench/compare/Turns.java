@@ -32,7 +32,7 @@ final class Turns<S extends Measured> implements AutoCloseable {
   void enter(Side side, Supplier<S> start) {
     step(side, Set.of(Row.START), () -> {
       swarms.put(side, start.get());
-      return swarms.get(side).startFigures();
+      return swarms.get(side).startupResults();
     });
   }
 
@@ -82,7 +82,7 @@ final class Turns<S extends Measured> implements AutoCloseable {
     try {
       OtherPrograms others = OtherPrograms.watch(processes(side));
       Map<Row, Double> figures = step.get();
-      trial.keep(side, figures, others.until(processes(side)));
+      trial.recordResults(side, figures, others.until(processes(side)));
     } catch (RuntimeException failed) {
       trial.failed(side, rows, failed);
       leave(side);

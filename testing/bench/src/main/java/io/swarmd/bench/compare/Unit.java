@@ -20,24 +20,24 @@ enum Unit {
   }
 
   /** Formats a measured value. */
-  String text(double figure) {
-    return String.format(Locale.ROOT, "%." + decimals + "f", figure) + suffix;
+  String text(double value) {
+    return String.format(Locale.ROOT, "%." + decimals + "f", value) + suffix;
   }
 
   /** Formats a goal as short as possible. */
-  String exactly(double figure) {
-    return plain(figure) + suffix;
+  String exactly(double value) {
+    return plain(value) + suffix;
   }
 
-  static String plain(double figure) {
-    return BigDecimal.valueOf(figure).stripTrailingZeros().toPlainString();
+  static String plain(double value) {
+    return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
   }
 
   /** The speedup of the first value; empty if the unit is not a speed. */
-  OptionalDouble timesAsFast(double figure, double than) {
+  OptionalDouble timesAsFast(double value, double baseline) {
     return switch (this) {
-      case PER_SECOND -> OptionalDouble.of(figure / than);
-      case SECONDS -> OptionalDouble.of(than / figure);
+      case PER_SECOND -> OptionalDouble.of(value / baseline);
+      case SECONDS -> OptionalDouble.of(baseline / value);
       case MIB, TIMES -> OptionalDouble.empty();
     };
   }

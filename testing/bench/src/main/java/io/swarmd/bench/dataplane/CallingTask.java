@@ -22,32 +22,32 @@ import java.util.stream.IntStream;
 final class CallingTask implements AutoCloseable {
 
   private final Process process;
-  private final PrintStream asked;
-  private final BufferedReader figures;
+  private final PrintStream requests;
+  private final BufferedReader results;
 
   CallingTask(NetworkNamespace namespace) throws IOException {
     String java = ProcessHandle.current().info().command().orElse("java");
     process = new ProcessBuilder("nsenter", "--net=" + namespace.path(), java, "-XX:+UseSerialGC",
         "-cp", System.getProperty("java.class.path"), Caller.class.getName())
         .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    asked = new PrintStream(process.getOutputStream(), true, StandardCharsets.US_ASCII);
-    figures = process.inputReader(StandardCharsets.US_ASCII);
+    requests = new PrintStream(process.getOutputStream(), true, StandardCharsets.US_ASCII);
+    results = process.inputReader(StandardCharsets.US_ASCII);
   }
 
   /** Bytes per second over one connection to the first address. */
   double stream(List<String> addresses, int millis) {
-    return ask("stream", addresses, millis);
+    return measure("stream", addresses, millis);
   }
 
   /** Connections per second, to all addresses in turn. */
   double connections(List<String> addresses, int millis) {
-    return ask("connections", addresses, millis);
+    return measure("connections", addresses, millis);
   }
 
-  private double ask(String kind, List<String> addresses, int millis) {
-    asked.println(kind + " " + millis + " " + String.join(",", addresses));
+  private double measure(String kind, List<String> addresses, int millis) {
+    requests.println(kind + " " + millis + " " + String.join(",", addresses));
     try {
-      String figure = figures.readLine();
+      String figure = results.readLine();
       if (figure == null) {
         throw new BenchFailure("the calling task has ended");
       }
@@ -59,7 +59,7 @@ final class CallingTask implements AutoCloseable {
 
   @Override
   public void close() {
-    asked.close();
+    requests.close();
     process.destroyForcibly();
   }
 
@@ -76,11 +76,11 @@ final class CallingTask implements AutoCloseable {
     private Caller() {}
 
     public static void main(String[] arguments) throws Exception {
-      try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS); Scanner asked = new Scanner(System.in)) {
-        while (asked.hasNext()) {
-          String kind = asked.next();
-          long nanos = asked.nextLong() * 1_000_000;
-          List<InetSocketAddress> servers = List.of(asked.next().split(",")).stream()
+      try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS); Scanner requests = new Scanner(System.in)) {
+        while (requests.hasNext()) {
+          String kind = requests.next();
+          long nanos = requests.nextLong() * 1_000_000;
+          List<InetSocketAddress> servers = List.of(requests.next().split(",")).stream()
               .map(address -> new InetSocketAddress(address, Server.PORT)).toList();
           System.out.println(kind.equals("stream") ? stream(servers.getFirst(), nanos) : connections(clients, servers, nanos));
         }

@@ -64,7 +64,7 @@ public final class DataPlane implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Kernel kernel = new LinuxKernel();
-    List<String> missing = kernel.abilities().missing();
+    List<String> missing = kernel.capabilities().missing();
     if (!missing.isEmpty()) {
       throw new BenchFailure("networks cannot be carried here: " + String.join("; ", missing));
     }
@@ -113,7 +113,7 @@ public final class DataPlane implements Callable<Integer> {
     }
     show(List.of(attaching.many()));
     if (parts.contains(Part.IDLE)) {
-      show(List.of(Resting.measure(near, Attaching.AT_ONCE)));
+      show(List.of(IdleCost.measure(near, Attaching.CONCURRENT_STARTS)));
     }
     attaching.end();
   }
@@ -159,9 +159,9 @@ public final class DataPlane implements Callable<Integer> {
             Pairs.measure(PAIRS, () -> caller.connections(virtual, MILLIS), () -> caller.connections(tasks, MILLIS));
         return List.of(
             Row.atLeast("TCP stream by a virtual IP / direct, " + place, streams.ratio(), STREAM_GOAL,
-                beside(streams, GIGABIT_BYTES, "Gbit/s")),
+                formatComparison(streams, GIGABIT_BYTES, "Gbit/s")),
             Row.atLeast("connections by a virtual IP / direct, " + place, connections.ratio(), CONNECTIONS_GOAL,
-                beside(connections, 1, "per s")));
+                formatComparison(connections, 1, "per s")));
       } finally {
         for (AutoCloseable resource : open.reversed()) {
           close(resource);
@@ -177,7 +177,7 @@ public final class DataPlane implements Callable<Integer> {
       }
     }
 
-    private static String beside(Pairs pairs, double unit, String name) {
+    private static String formatComparison(Pairs pairs, double unit, String name) {
       return Row.number("%.1f and %.1f %s", Median.of(pairs.ours()) / unit, Median.of(pairs.plain()) / unit, name);
     }
   }
@@ -243,7 +243,7 @@ public final class DataPlane implements Callable<Integer> {
     private static final int WARM_UP_PAIRS = 20;
     /** Longer than a node waits before it prepares namespaces for the next tasks. */
     private static final int QUIET_MILLIS = 1_500;
-    static final int AT_ONCE = 50;
+    static final int CONCURRENT_STARTS = 50;
     private static final double GOAL_MILLIS = 20;
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -264,9 +264,9 @@ public final class DataPlane implements Callable<Integer> {
     private final List<TaskController> started = new ArrayList<>();
     private int number;
 
-    /** @param folder for the files that describe running processes */
-    Attaching(Machine machine, Path folder) throws IOException {
-      executor = new NetworkedExecutor(ProcessExecutor.open(folder, Optional.of(machine.networks())), machine.networks());
+    /** @param directory for the files that describe running processes */
+    Attaching(Machine machine, Path directory) throws IOException {
+      executor = new NetworkedExecutor(ProcessExecutor.open(directory, Optional.of(machine.networks())), machine.networks());
     }
 
     /** Starts single tasks: right after each other, and after pauses, as when one task is replaced. */
@@ -308,10 +308,10 @@ public final class DataPlane implements Callable<Integer> {
     Row many() {
       long began = System.nanoTime();
       List<CompletableFuture<Void>> starts =
-          IntStream.range(0, AT_ONCE).mapToObj(task -> begin(ClusterState.other(++number))).toList();
+          IntStream.range(0, CONCURRENT_STARTS).mapToObj(task -> begin(ClusterState.other(++number))).toList();
       long failed = starts.stream().filter(start -> start.handle((done, failure) -> failure != null).join()).count();
       double seconds = (System.nanoTime() - began) / NANOS_PER_MILLI / 1e3;
-      return new Row(AT_ONCE + " tasks started at once: without a network", Long.toString(failed), "0", failed == 0,
+      return new Row(CONCURRENT_STARTS + " tasks started at once: without a network", Long.toString(failed), "0", failed == 0,
           Row.number("all run after %.1f s", seconds));
     }
 
@@ -323,13 +323,13 @@ public final class DataPlane implements Callable<Integer> {
   }
 
   /** Measures what the networks of an idle node cost. They are compared with the kernel once a minute. */
-  private static final class Resting {
+  private static final class IdleCost {
 
     private static final int SETTLING_SECONDS = 8;
     private static final int SECONDS = 60;
     private static final double GOAL_PERCENT = 1;
 
-    private Resting() {}
+    private IdleCost() {}
 
     /** Starts once everything that the tasks need is written, including files. */
     static Row measure(Machine machine, int tasks) throws InterruptedException {

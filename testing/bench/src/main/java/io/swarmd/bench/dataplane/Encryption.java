@@ -23,7 +23,7 @@ import java.util.List;
 final class Encryption {
 
   private static final Network CLEAR = network("clear", 1);
-  private static final Network SAFE = network("safe", 2);
+  private static final Network ENCRYPTED = network("safe", 2);
   private static final double MEGABIT_BYTES = 125e3;
 
   private Encryption() {}
@@ -46,7 +46,7 @@ final class Encryption {
 
   private static Task task(int machine) {
     Task.Builder task = Task.newBuilder().setId("task" + machine);
-    List.of(CLEAR, SAFE).forEach(network -> task.addNetworksBuilder().setNetwork(network)
+    List.of(CLEAR, ENCRYPTED).forEach(network -> task.addNetworksBuilder().setNetwork(network)
         .addAddresses(address(network, machine) + "/24"));
     return task.build();
   }
@@ -64,9 +64,9 @@ final class Encryption {
       far.networks().update(state);
       try (NetworkNamespace there = far.open(task(4)); Server server = new Server(there);
           CallingTask caller = new CallingTask(near.open(task(3)))) {
-        Pairs streams = Pairs.measure(pairs, () -> caller.stream(List.of(address(SAFE, 4)), millis),
+        Pairs streams = Pairs.measure(pairs, () -> caller.stream(List.of(address(ENCRYPTED, 4)), millis),
             () -> caller.stream(List.of(address(CLEAR, 4)), millis));
-        return Row.only("TCP stream encrypted / in clear, between two", streams.ratio(), Row.number(
+        return Row.withoutGoal("TCP stream encrypted / in clear, between two", streams.ratio(), Row.number(
             "%.0f and %.0f Mbit/s; encrypted by %s", Median.of(streams.ours()) / MEGABIT_BYTES,
             Median.of(streams.plain()) / MEGABIT_BYTES, wireGuard.name()));
       } finally {
@@ -79,7 +79,7 @@ final class Encryption {
   /** Starts a machine whose tunnel has the address that managers would give it. */
   private static Machine start(int number, Kernel kernel, WireGuard wireGuard) {
     Machine machine = Machine.start(number, kernel, new TunnelSettings(
-        wireGuard, TunnelSettings.USUAL_PORT, () -> "", Path.of("/run/tunnel" + number)));
+        wireGuard, TunnelSettings.DEFAULT_PORT, () -> "", Path.of("/run/tunnel" + number)));
     Node.Builder node = Node.newBuilder().setId(Machine.id(number));
     node.getTunnelBuilder().setAddress(tunnelAddress(number));
     machine.networks().configure(node.build());
@@ -92,7 +92,7 @@ final class Encryption {
 
   private static NetworksMessage state(Machine near, Machine far) {
     NetworksMessage.Builder state = NetworksMessage.newBuilder().setComplete(true).setVersion(1);
-    List.of(CLEAR, SAFE).forEach(network -> {
+    List.of(CLEAR, ENCRYPTED).forEach(network -> {
       state.addChangesBuilder().setNetwork(CarriedNetwork.newBuilder().setNetworkId(network.getId()).setNetwork(network));
       List.of(3, 4).forEach(machine -> state.addChangesBuilder().setEndpoint(NetworkEndpoint.newBuilder()
           .setTaskId("task" + machine).setNetworkId(network.getId()).setNodeId(Machine.id(machine)).setServing(true)

@@ -132,7 +132,7 @@ final class Machine implements AutoCloseable {
   /** The published ports of the node. Their rules are written last, which shows when a message has been applied completely. */
   private static final class WatchedPorts implements PublishedPorts {
 
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
     private final PublishedPorts ports;
     private final ReentrantLock lock = new ReentrantLock();
@@ -159,10 +159,10 @@ final class Machine implements AutoCloseable {
     void await(long wanted) throws InterruptedException {
       lock.lock();
       try {
-        for (long left = TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS); version < wanted;) {
+        for (long left = TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS); version < wanted;) {
           left = written.awaitNanos(left);
           if (left <= 0) {
-            throw new BenchFailure("the kernel lacks networks that managers announced, after " + PATIENCE_SECONDS + " s");
+            throw new BenchFailure("the kernel lacks networks that managers announced, after " + TIMEOUT_SECONDS + " s");
           }
         }
       } finally {
@@ -195,8 +195,8 @@ final class Machine implements AutoCloseable {
   private record MachineKernel(NetworkNamespace own, Kernel kernel) implements Kernel {
 
     @Override
-    public KernelCapabilities abilities() {
-      return kernel.abilities();
+    public KernelCapabilities capabilities() {
+      return kernel.capabilities();
     }
 
     @Override
@@ -205,8 +205,8 @@ final class Machine implements AutoCloseable {
     }
 
     @Override
-    public NetworkNamespace createNameless(Map<String, String> settings) {
-      return kernel.createNameless(settings);
+    public NetworkNamespace createAnonymous(Map<String, String> settings) {
+      return kernel.createAnonymous(settings);
     }
 
     @Override

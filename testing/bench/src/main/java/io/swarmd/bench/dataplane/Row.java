@@ -7,30 +7,31 @@ import java.util.Locale;
  *
  * @param detail the measurements behind the result
  */
-record Row(String what, String figure, String goal, boolean met, String detail) {
+record Row(String description, String result, String goal, boolean met, String detail) {
 
   static final String HEAD = String.format("%-62s %9s  %-9s %-6s %s", "", "measured", "goal", "", "from");
 
   /** A result without a goal. */
-  static Row only(String what, double figure, String detail) {
-    return new Row(what, number("%.3f", figure), "", true, detail);
+  static Row withoutGoal(String description, double result, String detail) {
+    return new Row(description, number("%.3f", result), "", true, detail);
   }
 
-  static Row atLeast(String what, double figure, double goal, String detail) {
-    return new Row(what, number("%.2f", figure), number("%.2f", goal), figure >= goal, detail);
+  static Row atLeast(String description, double result, double goal, String detail) {
+    return new Row(description, number("%.2f", result), number("%.2f", goal), result >= goal, detail);
   }
 
   /** @param unit such as {@code ms} */
-  static Row below(String what, double figure, double goal, String unit, String detail) {
-    return new Row(what, number("%.1f ", figure) + unit, number("< %.0f ", goal) + unit, figure < goal, detail);
+  static Row below(String description, double result, double goal, String unit, String detail) {
+    return new Row(description, number("%.1f ", result) + unit, number("< %.0f ", goal) + unit, result < goal, detail);
   }
 
-  static String number(String format, Object... figures) {
-    return String.format(Locale.ROOT, format, figures);
+  static String number(String format, Object... values) {
+    return String.format(Locale.ROOT, format, values);
   }
 
   @Override
   public String toString() {
-    return String.format("%-62s %9s  %-9s %-6s %s", what, figure, goal, goal.isEmpty() ? "" : met ? "met" : "MISSED", detail);
+    return String.format("%-62s %9s  %-9s %-6s %s", description, result, goal, goal.isEmpty() ? "" : met ? "met" : "MISSED",
+        detail);
   }
 }

@@ -12,14 +12,14 @@ final class Server implements AutoCloseable {
 
   static final int PORT = 8000;
 
-  private static final int AT_ONCE = 4;
+  private static final int CONCURRENCY = 4;
   private static final int BUFFER_BYTES = 1 << 18;
 
   private final ServerSocketChannel listening;
 
   Server(NetworkNamespace namespace) {
     listening = namespace.listen(new InetSocketAddress("0.0.0.0", PORT));
-    for (int thread = 0; thread < AT_ONCE; thread++) {
+    for (int thread = 0; thread < CONCURRENCY; thread++) {
       Thread.ofPlatform().daemon().start(this::serve);
     }
   }

@@ -8,8 +8,8 @@ public final class Median {
   private Median() {}
 
   /** Returns the upper median. Needs at least one value. */
-  public static double of(double... figures) {
-    double[] sorted = figures.clone();
+  public static double of(double... values) {
+    double[] sorted = values.clone();
     Arrays.sort(sorted);
     return sorted[sorted.length / 2];
   }

@@ -31,12 +31,12 @@ public final class OtherPrograms {
    *
    * @param cpuSeconds the total of all other programs
    */
-  public record Use(double seconds, double cpuSeconds) {
+  public record Usage(double seconds, double cpuSeconds) {
 
-    public static final Use NONE = new Use(0, 0);
+    public static final Usage NONE = new Usage(0, 0);
 
-    public Use plus(Use other) {
-      return new Use(seconds + other.seconds, cpuSeconds + other.cpuSeconds);
+    public Usage plus(Usage other) {
+      return new Usage(seconds + other.seconds, cpuSeconds + other.cpuSeconds);
     }
 
     /** The average number of busy CPU cores. */
@@ -51,10 +51,10 @@ public final class OtherPrograms {
   }
 
   /** The usage until now, with the managers that run now. */
-  public Use until(List<Long> managers) {
+  public Usage until(List<Long> managers) {
     double all = ProcessUse.machineCpuSeconds() - machineBefore;
     double others = all - ours(before, used(managers), children);
-    return new Use((System.nanoTime() - startNanos) / NANOS_PER_SECOND, Math.max(0, others));
+    return new Usage((System.nanoTime() - startNanos) / NANOS_PER_SECOND, Math.max(0, others));
   }
 
   /**

@@ -22,21 +22,21 @@ class CompareTest {
   }
 
   @Test
-  void aMillionTasksAreMeasuredOnlyWhenAskedFor() {
-    assertThat(Compare.wanted(Set.of(), false)).contains(Row.START, Row.NODE_LS).noneMatch(Row::ofMillion);
-    assertThat(Compare.wanted(Set.of(), true)).contains(Row.START, Row.MILLION_UP).noneMatch(Row::ofTeams);
+  void millionTasksAreMeasuredOnlyOnRequest() {
+    assertThat(Compare.wanted(Set.of(), false)).contains(Row.START, Row.NODE_LS).noneMatch(Row::isMillionRow);
+    assertThat(Compare.wanted(Set.of(), true)).contains(Row.START, Row.MILLION_UP).noneMatch(Row::isTeamsRow);
     assertThat(Compare.wanted(Set.of(Row.START), false)).containsExactly(Row.START);
     assertThat(Compare.wanted(Set.of(Row.MILLION_UP), false)).containsExactly(Row.MILLION_UP);
   }
 
   @Test
-  void aFolderWithoutTheProgramIsRefused(@TempDir Path empty) {
+  void directoryWithoutProgramIsRejected(@TempDir Path empty) {
     assertThat(Compare.commandLine().execute("--engine", empty.toString())).isEqualTo(2);
     assertThat(Compare.commandLine().execute("--swarmd", empty.toString())).isEqualTo(2);
   }
 
   @Test
-  void aRowThatIsNotThereIsNamed() {
+  void unknownRowIsReported() {
     assertThatThrownBy(() -> Compare.commandLine().parseArgs("--only", "start,fast"))
         .isInstanceOf(ParameterException.class).hasMessageContaining("there is no row 'fast'");
   }

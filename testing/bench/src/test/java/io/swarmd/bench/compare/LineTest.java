@@ -13,7 +13,7 @@ class LineTest {
   }
 
   @Test
-  void moreASecondIsQuicker() {
+  void higherRateIsFaster() {
     assertThat(line(Row.CALLERS_16, List.of(100.0, 900.0, 300.0), List.of(200.0)).timesAsFast()).hasValue(1.5);
   }
 
@@ -34,13 +34,13 @@ class LineTest {
   }
 
   @Test
-  void aGoalOfItsOwnIsMissedAboveIt() {
+  void absoluteGoalIsMissedAboveIt() {
     assertThat(line(Row.MANAGER_MEMORY, List.of(136.0), List.of(900.0)).missed()).isTrue();
     assertThat(line(Row.MANAGER_MEMORY, List.of(135.0), List.of(1.0)).missed()).isFalse();
   }
 
   @Test
-  void withoutEnginesNobodyKnowsWhetherAGoalAgainstThemIsMissed() {
+  void relativeGoalIsUndecidedWithoutEngines() {
     Line alone = new Line(Row.CALLERS_16, Side.ENGINE, Map.of(Side.SWARMD, List.of(1.0)), Map.of(), 0);
 
     assertThat(alone.timesAsFast()).isEmpty();
@@ -48,12 +48,12 @@ class LineTest {
   }
 
   @Test
-  void besideAnotherCheckoutTheGoalIsToBeAsFast() {
-    assertThat(beside(95).missed()).isFalse();
-    assertThat(beside(85).missed()).isTrue();
+  void goalAgainstAnotherCheckoutIsEqualSpeed() {
+    assertThat(againstCheckout(95).missed()).isFalse();
+    assertThat(againstCheckout(85).missed()).isTrue();
   }
 
-  private static Line beside(double ours) {
+  private static Line againstCheckout(double ours) {
     return new Line(Row.CALLERS_64, Side.RELEASE, Map.of(Side.SWARMD, List.of(ours), Side.RELEASE, List.of(100.0)), Map.of(), 0);
   }
 }

@@ -16,14 +16,14 @@ class RenderingTest {
       Map.of(Side.SWARMD, List.of(2.5)), Map.of(Side.ENGINE, "no \"dockerd\"\n| at all"), 0);
 
   @Test
-  void theTableHasMediansAndWhatMissesItsGoalIsBold() {
+  void tableShowsMediansAndMissedGoalsInBold() {
     assertThat(MarkdownTable.render(List.of(MISSED, FAILED)).lines().skip(2)).containsExactly(
         "| 10,000 tasks on 100 workers, warm manager | 2.00 s | 4.00 s | **2.00 x** | 4 x | 0.13 |",
         "| start of a manager until its node is READY | **2.50 s** | failed: no \"dockerd\" / at all |  | at most 1.8 s | 0.00 |");
   }
 
   @Test
-  void jsonHasEveryFigure() {
+  void jsonHasEveryResult() {
     assertThat(JsonLine.render(MISSED)).isEqualTo("{\"row\":\"tasks-10000\",\"swarmd\":[2.000,1.000,3.000],"
         + "\"engine\":[4.000],\"times_as_fast\":2.000,\"goal_missed\":true,\"other_cores\":0.125}");
     assertThat(JsonLine.render(FAILED)).contains("\"engine_failed\":\"no \\\"dockerd\\\" | at all\"");

@@ -3,7 +3,7 @@ package io.swarmd.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.bench.cluster.BenchFailure;
-import io.swarmd.bench.measure.OtherPrograms.Use;
+import io.swarmd.bench.measure.OtherPrograms.Usage;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -27,22 +27,22 @@ class TurnsTest {
 
     assertThat(results.line(Row.CALLERS_16, Side.ENGINE).failures()).isEqualTo(Map.of(Side.ENGINE, "no disk"));
     assertThat(results.line(Row.CALLERS_64, Side.ENGINE).failures()).isEqualTo(Map.of(Side.ENGINE, "no disk"));
-    assertThat(results.line(Row.CALLERS_16, Side.ENGINE).figures()).isEmpty();
+    assertThat(results.line(Row.CALLERS_16, Side.ENGINE).samples()).isEmpty();
   }
 
   @Test
-  void rowsThatWereMeasuredBeforeAFailureStand() {
-    trial.keep(Side.SWARMD, Map.of(Row.CALLERS_16, 5.0, Row.START, 2.0), Use.NONE);
+  void rowsMeasuredBeforeFailureAreKept() {
+    trial.recordResults(Side.SWARMD, Map.of(Row.CALLERS_16, 5.0, Row.START, 2.0), Usage.NONE);
 
     trial.failed(Side.SWARMD, Set.of(Row.CALLERS_64), new BenchFailure("gone"));
 
     assertThat(results.line(Row.CALLERS_16, Side.ENGINE).failures()).isEmpty();
     assertThat(results.line(Row.CALLERS_64, Side.ENGINE).failures()).containsEntry(Side.SWARMD, "gone");
-    assertThat(results.line(Row.START, Side.ENGINE).figures()).as("a row that was not requested").isEmpty();
+    assertThat(results.line(Row.START, Side.ENGINE).samples()).as("a row that was not requested").isEmpty();
   }
 
   @Test
-  void aTrialDoesLessButNeverNothing() {
+  void trialSizeIsReducedButNeverZero() {
     assertThat(trial.size(1000)).isEqualTo(50);
     assertThat(trial.size(10)).isEqualTo(1);
   }

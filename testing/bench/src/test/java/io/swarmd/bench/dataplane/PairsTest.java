@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class PairsTest {
 
   @Test
-  void theRatioIsThatOfThePairsInTheMiddleWhateverTheMachineDidMeanwhile() {
+  void ratioIsMedianOfPairsDespiteLoad() {
     Pairs pairs = new Pairs(new double[] {90, 9, 500}, new double[] {100, 10, 50});
 
     assertThat(pairs.ratio()).isEqualTo(0.9);

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 class MedianTest {
 
   @Test
-  void isTheFigureInTheMiddleWhateverTheOrder() {
+  void returnsMiddleValueInAnyOrder() {
     assertThat(Median.of(9, 1, 500)).isEqualTo(9);
     assertThat(Median.of(7)).isEqualTo(7);
   }
 
   @Test
-  void ofTwoInTheMiddleTheUpperOneCounts() {
+  void returnsUpperMedianForEvenCount() {
     assertThat(Median.of(4, 1, 3, 2)).isEqualTo(3);
   }
 }

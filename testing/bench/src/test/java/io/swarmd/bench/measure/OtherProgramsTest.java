@@ -2,7 +2,7 @@ package io.swarmd.bench.measure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.bench.measure.OtherPrograms.Use;
+import io.swarmd.bench.measure.OtherPrograms.Usage;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -16,12 +16,12 @@ class OtherProgramsTest {
   private static final long RESTARTED = 3;
 
   @Test
-  void aManagerThatBeganMeanwhileIsOneOfOurs() {
+  void managerStartedMeanwhileIsExcluded() {
     assertThat(OtherPrograms.ours(Map.of(SELF, 10.0), Map.of(SELF, 11.0, MANAGER, 4.0), Set.of())).isEqualTo(5);
   }
 
   @Test
-  void whatAnEndedChildUsedIsCountedByItsParentAndOnlyOnce() {
+  void exitedChildIsCountedOnceThroughParent() {
     double ours = OtherPrograms.ours(
         Map.of(SELF, 10.0, MANAGER, 20.0), Map.of(SELF, 32.0, RESTARTED, 3.0), Set.of(MANAGER));
 
@@ -38,7 +38,7 @@ class OtherProgramsTest {
 
   @Test
   void longSpansWeighMore() {
-    assertThat(new Use(9, 0).plus(new Use(1, 2)).cores()).isEqualTo(0.2);
-    assertThat(Use.NONE.cores()).isZero();
+    assertThat(new Usage(9, 0).plus(new Usage(1, 2)).cores()).isEqualTo(0.2);
+    assertThat(Usage.NONE.cores()).isZero();
   }
 }

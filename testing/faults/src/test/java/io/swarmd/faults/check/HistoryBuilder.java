@@ -59,29 +59,29 @@ final class HistoryBuilder {
   }
 
   /** Returns the same message with the replaced objects. */
-  static WatchEvent instead(WatchEvent event, ObjectState... old) {
+  static WatchEvent replacing(WatchEvent event, ObjectState... old) {
     return new WatchEvent(event.received(), event.version(), event.changes(), List.of(old));
   }
 
-  HistoryBuilder asked(long start, long end, Request request, Answer answer) {
+  HistoryBuilder addRequest(long start, long end, Request request, Answer answer) {
     operations.add(new Operation("c" + operations.size(), "m1", start, end, request, answer));
     return this;
   }
 
   HistoryBuilder creates(long start, long end, ObjectState result) {
-    return asked(start, end, create(result.value()), new Answer.Shown(result));
+    return addRequest(start, end, create(result.value()), new Answer.Shown(result));
   }
 
   HistoryBuilder updates(long start, long end, long of, ObjectState result) {
-    return asked(start, end, update(result.id(), of, result.value()), new Answer.Shown(result));
+    return addRequest(start, end, update(result.id(), of, result.value()), new Answer.Shown(result));
   }
 
   HistoryBuilder removes(long start, long end, String id) {
-    return asked(start, end, remove(id), new Answer.Removed());
+    return addRequest(start, end, remove(id), new Answer.Removed());
   }
 
   HistoryBuilder reads(long start, long end, ObjectState result) {
-    return asked(start, end, read(result.id()), new Answer.Shown(result));
+    return addRequest(start, end, read(result.id()), new Answer.Shown(result));
   }
 
   HistoryBuilder lists(long start, long end, ObjectState... results) {
@@ -89,11 +89,11 @@ final class HistoryBuilder {
   }
 
   HistoryBuilder lists(long start, long end, Selection selection, ObjectState... results) {
-    return asked(start, end, new Request.ReadAll(selection), new Answer.Listed(List.of(results)));
+    return addRequest(start, end, new Request.ReadAll(selection), new Answer.Listed(List.of(results)));
   }
 
-  HistoryBuilder refused(long start, long end, Request request, String code, String text) {
-    return asked(start, end, request, new Answer.Refused(code, text));
+  HistoryBuilder rejected(long start, long end, Request request, String code, String text) {
+    return addRequest(start, end, request, new Answer.Refused(code, text));
   }
 
   /** The watch stays open until the end. */

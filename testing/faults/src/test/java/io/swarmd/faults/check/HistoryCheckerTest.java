@@ -2,10 +2,10 @@ package io.swarmd.faults.check;
 
 import static io.swarmd.faults.check.HistoryBuilder.create;
 import static io.swarmd.faults.check.HistoryBuilder.created;
-import static io.swarmd.faults.check.HistoryBuilder.instead;
 import static io.swarmd.faults.check.HistoryBuilder.read;
 import static io.swarmd.faults.check.HistoryBuilder.remove;
 import static io.swarmd.faults.check.HistoryBuilder.removed;
+import static io.swarmd.faults.check.HistoryBuilder.replacing;
 import static io.swarmd.faults.check.HistoryBuilder.seen;
 import static io.swarmd.faults.check.HistoryBuilder.update;
 import static io.swarmd.faults.check.HistoryBuilder.updated;
@@ -83,23 +83,23 @@ class HistoryCheckerTest {
           .holds("m2", 3, "e", "o", B)),
       row("a read beside a write may show either", plain().reads(26, 40, A).reads(26, 40, B).lists(26, 40, A)),
       row("a failed write that was done", plain(created("y", 5, "c"))
-          .refused(40, 90, create("c"), "DEADLINE_EXCEEDED", "late").watches(3, created("y", 5, "c"))),
+          .rejected(40, 90, create("c"), "DEADLINE_EXCEEDED", "late").watches(3, created("y", 5, "c"))),
       row("a failed write that was not done",
-          plain().refused(40, 90, create("c"), "UNAVAILABLE", "io exception")),
-      row("a removal", removal().refused(60, 61, read("x"), "NOT_FOUND", "service x not found")
+          plain().rejected(40, 90, create("c"), "UNAVAILABLE", "io exception")),
+      row("a removal", removal().rejected(60, 61, read("x"), "NOT_FOUND", "service x not found")
           .lists(60, 61).holds("m1", 5, "e", "o")),
-      row("out of sequence", plain().refused(40, 41, update("x", 2, "c"), "UNKNOWN", OUT_OF_SEQUENCE)),
+      row("out of sequence", plain().rejected(40, 41, update("x", 2, "c"), "UNKNOWN", OUT_OF_SEQUENCE)),
       row("the system's own change of an object", plain(updated("x", 4, "b")).reads(50, 51, seen("x", 4, "b"))),
       row("a watch that is resumed", plain().watchesUntilCutOff(0, CUT_OFF, created("x", 2, "a"))
           .watches(2, updated("x", 3, "b"))),
       row("what nobody watched is taken from the answers", alone().creates(15, 21, A).updates(25, 31, 2, B)
           .watches(8).reads(40, 41, B)),
       row("a removal that nobody watched", alone().creates(15, 21, A).removes(30, 31, "x").watches(8)
-          .refused(40, 41, read("x"), "NOT_FOUND", "service x not found").holds("m1", 9, "e", "o")),
+          .rejected(40, 41, read("x"), "NOT_FOUND", "service x not found").holds("m1", 9, "e", "o")),
       row("lists of one half", plain().lists(32, 33, EVEN, B).lists(32, 33, ODD).lists(26, 40, ODD, A)),
-      row("old objects", withOld(instead(updated("x", 3, "b"), A), instead(updated("x", 4, "b"), B))),
+      row("old objects", withOld(replacing(updated("x", 3, "b"), A), replacing(updated("x", 4, "b"), B))),
       row("a node, which nobody created", alone().watches(0, node(ObjectChange.Kind.CREATED, 2, ""),
-          node(ObjectChange.Kind.UPDATED, 3, "a")).asked(25, 31, new Request.Update(ObjectKind.NODE, "n", 2, "a"),
+          node(ObjectChange.Kind.UPDATED, 3, "a")).addRequest(25, 31, new Request.Update(ObjectKind.NODE, "n", 2, "a"),
           new Answer.Shown(new ObjectState(ObjectKind.NODE, "n", 3, "a")))));
 
   private static HistoryBuilder withOld(WatchEvent... more) {
@@ -121,12 +121,12 @@ class HistoryCheckerTest {
           .creates(15, 21, A).creates(15, 91, seen("z", 9, "z")).updates(25, 31, 2, B), LOST),
       row("a removal that did not last", alone().watches(0, created("x", 2, "a")).creates(15, 21, A)
           .removes(30, 31, "x"), LOST),
-      row("an object that is not found", plain().refused(40, 41, read("x"), "NOT_FOUND",
-          "service x not found").refused(42, 43, remove("x"), "UNAVAILABLE", "io exception"), LOST),
-      row("an object that is gone without a request", plain().refused(40, 41, read("x"), "NOT_FOUND",
+      row("an object that is not found", plain().rejected(40, 41, read("x"), "NOT_FOUND",
+          "service x not found").rejected(42, 43, remove("x"), "UNAVAILABLE", "io exception"), LOST),
+      row("an object that is gone without a request", plain().rejected(40, 41, read("x"), "NOT_FOUND",
           "service x not found"), LOST, WRONG_REFUSAL),
       row("two watchers told differently", plain().watches(2, updated("x", 3, "c"))
-          .refused(20, 25, update("x", 2, "c"), "UNAVAILABLE", "io exception"), VERSION_TWICE),
+          .rejected(20, 25, update("x", 2, "c"), "UNAVAILABLE", "io exception"), VERSION_TWICE),
       row("an answer other than what was committed", plain().updates(25, 31, 2, seen("x", 3, "c")), VERSION_TWICE),
       row("a read other than what was committed", plain().reads(40, 41, seen("x", 3, "c")), VERSION_TWICE),
       row("created twice", alone().watches(0, created("x", 2, "a"), created("y", 4, "a")).creates(15, 21, A),
@@ -137,7 +137,7 @@ class HistoryCheckerTest {
       row("a value nobody wrote", plain(updated("x", 4, "c")), NEVER_WRITTEN),
       row("a value before it was written", alone().watches(0, created("x", 2, "a")).creates(25, 31, A), NEVER_WRITTEN),
       row("a value of another object", plain(updated("x", 4, "c"))
-          .refused(15, 90, update("y", 2, "c"), "UNAVAILABLE", "io exception"), NEVER_WRITTEN),
+          .rejected(15, 90, update("y", 2, "c"), "UNAVAILABLE", "io exception"), NEVER_WRITTEN),
       row("a removal nobody asked for", alone().watches(0, created("x", 2, "a"), removed("x", 3, A)).creates(15, 21, A),
           NEVER_WRITTEN),
       row("a read of what was never committed", plain().reads(40, 41, seen("y", 1, "y")), NEVER_WRITTEN),
@@ -146,7 +146,7 @@ class HistoryCheckerTest {
           WRITTEN_OVER),
       row("a change after the removal", alone()
           .watches(0, created("x", 2, "a"), removed("x", 3, A), updated("x", 4, "a")).creates(15, 21, A)
-          .refused(22, 23, remove("x"), "UNAVAILABLE", "io exception"), RESURRECTED),
+          .rejected(22, 23, remove("x"), "UNAVAILABLE", "io exception"), RESURRECTED),
       row("a read of before an acknowledged write", plain().reads(32, 33, A), STALE_READ),
       row("a read of before what another was shown",
           plain().reads(26, 28, B).reads(29, 40, A), STALE_READ),
@@ -166,20 +166,20 @@ class HistoryCheckerTest {
       row("a watch resumed too early", plain().watches(2, created("x", 2, "a"), updated("x", 3, "b")), WATCH_DISORDER),
       row("an object under another version", alone().watches(0, created("x", 2, "a"),
           new WatchEvent(40, 4, updated("x", 3, "b").changes(), List.of())).creates(15, 21, A)
-          .refused(25, 31, update("x", 2, "b"), "UNAVAILABLE", "io exception"), WATCH_DISORDER),
+          .rejected(25, 31, update("x", 2, "b"), "UNAVAILABLE", "io exception"), WATCH_DISORDER),
       row("a change left out", plain().watches(0, updated("x", 3, "b")), WATCH_INCOMPLETE),
       row("a change left out before the stream broke",
           plain().watchesUntilCutOff(0, CUT_OFF, updated("x", 3, "b")), WATCH_INCOMPLETE),
       row("a watcher that hears no more", plain().watches(0, created("x", 2, "a")), WATCH_INCOMPLETE),
-      row("an old object that never was", withOld(instead(updated("x", 3, "b"), seen("x", 2, "c"))), WRONG_OLD_OBJECT),
+      row("an old object that never was", withOld(replacing(updated("x", 3, "b"), seen("x", 2, "c"))), WRONG_OLD_OBJECT),
       row("an update without its old object after one with it",
-          withOld(instead(updated("x", 3, "b"), A), updated("x", 4, "b")), WRONG_OLD_OBJECT),
-      row("a code of our own fault", plain().refused(40, 41, read("x"), "INTERNAL", "null"), WRONG_REFUSAL),
-      row("a text nobody knows", plain().refused(40, 41, read("x"), "UNKNOWN", "unexpected failure: oops"),
+          withOld(replacing(updated("x", 3, "b"), A), updated("x", 4, "b")), WRONG_OLD_OBJECT),
+      row("a code of our own fault", plain().rejected(40, 41, read("x"), "INTERNAL", "null"), WRONG_REFUSAL),
+      row("a text nobody knows", plain().rejected(40, 41, read("x"), "UNKNOWN", "unexpected failure: oops"),
           WRONG_REFUSAL),
       row("out of sequence without a rival", alone().watches(0, created("x", 2, "a")).creates(15, 21, A)
-          .refused(25, 31, update("x", 2, "b"), "UNKNOWN", OUT_OF_SEQUENCE), WRONG_REFUSAL),
-      row("a read out of sequence", plain().refused(40, 41, read("x"), "UNKNOWN", OUT_OF_SEQUENCE),
+          .rejected(25, 31, update("x", 2, "b"), "UNKNOWN", OUT_OF_SEQUENCE), WRONG_REFUSAL),
+      row("a read out of sequence", plain().rejected(40, 41, read("x"), "UNKNOWN", OUT_OF_SEQUENCE),
           WRONG_REFUSAL),
       row("a watch refused for no reason", plain().watchesUntilCutOff(3, new Answer.Refused("INTERNAL", "null")),
           WRONG_REFUSAL),

@@ -1,6 +1,6 @@
 package io.swarmd.faults.cluster;
 
-import static io.swarmd.testtools.Waits.PATIENCE_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Cluster;
@@ -109,7 +109,7 @@ public final class Managers implements AutoCloseable {
   }
 
   public static ControlGrpc.ControlBlockingStub control(ManagerProcess manager) {
-    return ControlGrpc.newBlockingStub(manager.channel()).withInterceptors(new CallDeadline(PATIENCE_SECONDS));
+    return ControlGrpc.newBlockingStub(manager.channel()).withInterceptors(new CallDeadline(WAIT_TIMEOUT_SECONDS));
   }
 
   /** How many managers the leader can reach, as reported by this manager. */

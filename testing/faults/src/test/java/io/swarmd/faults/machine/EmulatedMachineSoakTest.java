@@ -36,7 +36,7 @@ class EmulatedMachineSoakTest {
 
   @AfterEach
   void switchOff() {
-    Machine.endAll();
+    Machine.stopAll();
   }
 
   private static Path deb() throws IOException {
@@ -59,7 +59,7 @@ class EmulatedMachineSoakTest {
   }
 
   @Test
-  void aManagerOnDebiansKernelLosesNothingWithItsPower() throws IOException {
+  void managerOnDebianKernelSurvivesPowerLoss() throws IOException {
     Path deb = deb();
     Machine.prepare();
     for (Machine machine : List.of(EMULATED, WORKER)) {

@@ -43,7 +43,7 @@ class InstalledSwarmTest {
   private static final Machine WORKER = new Machine(2, Map.of("KIND", "container"));
   private static final Machine PLAIN = new Machine(3, Map.of("KIND", "container", "WITHOUT", Machine.NO_DOCKER));
   /** Far less than the minute between two reconciliations. */
-  private static final Duration AT_ONCE = Duration.ofSeconds(20);
+  private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(20);
   private static final String RESTORED = "another program has changed this node's network";
   private static final String CONTEXT = """
       docker context create swarm --docker host=unix:///run/swarmd-docker.sock
@@ -83,7 +83,7 @@ class InstalledSwarmTest {
       docker stack deploy -d -c compose.yaml shop
       """;
   private static final String PROCESS = "pid=$(pgrep -of '^busybox httpd -p 80')\n";
-  private static final String WAY_OUT = PROCESS + "nsenter -t $pid -n curl -sSf -m 2 198.51.100.2:8080";
+  private static final String EGRESS = PROCESS + "nsenter -t $pid -n curl -sSf -m 2 198.51.100.2:8080";
 
   private static Path today;
   private static boolean failed;
@@ -96,7 +96,7 @@ class InstalledSwarmTest {
     throw failure;
   };
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static void each(Consumer<Machine> work, Machine... machines) {
     Stream.of(machines).map(machine -> CompletableFuture.runAsync(() -> work.accept(machine), Thread::startVirtualThread))
@@ -135,7 +135,7 @@ class InstalledSwarmTest {
 
   @AfterAll
   static void switchOff() {
-    Machine.endAll();
+    Machine.stopAll();
   }
 
   private static void join(Machine machine) {
@@ -147,19 +147,19 @@ class InstalledSwarmTest {
   private static void awaitTasks(int count) {
     MANAGER.awaitSuccess("docker service ps -f desired-state=running $(docker service ls -q) | tee /dev/stderr "
         + "| grep -cE 'Running +Running' | grep -x " + count);
-    MANAGER.awaitAnswer(8080, Machine.PATIENCE);
-    MANAGER.awaitAnswer(8090, Machine.PATIENCE);
-    WORKER.awaitAnswer(8080, Machine.PATIENCE);
+    MANAGER.awaitResponse(8080, Machine.TIMEOUT);
+    MANAGER.awaitResponse(8090, Machine.TIMEOUT);
+    WORKER.awaitResponse(8080, Machine.TIMEOUT);
   }
 
   /** Calls the manager's port 8080 all the time, while the work runs and a little longer. */
   private void withoutLostCalls(Runnable work) throws IOException {
-    Path calls = folder.resolve("calls");
+    Path calls = directory.resolve("calls");
     Process caller = Machine.script("switch", "bash", "-c",
-        "while [ -d " + folder + " ]; do curl -sSf -m 10 198.51.100.2:8080 || date +%T; sleep 0.1; done")
+        "while [ -d " + directory + " ]; do curl -sSf -m 10 198.51.100.2:8080 || date +%T; sleep 0.1; done")
         .redirectErrorStream(true).redirectOutput(calls.toFile()).start();
     try {
-      await("both tasks answer").atMost(Machine.PATIENCE).until(() -> Files.readAllLines(calls).containsAll(List.of("m1", "m2")));
+      await("both tasks answer").atMost(Machine.TIMEOUT).until(() -> Files.readAllLines(calls).containsAll(List.of("m1", "m2")));
       work.run();
     } finally {
       caller.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -185,7 +185,7 @@ class InstalledSwarmTest {
 
   @Test
   @Order(2)
-  void checkNamesWhatIsInTheWayOfAMachineThatThenJoinsBehindUfw() {
+  void checkReportsProblemsAndMachineThenJoinsBehindUfw() {
     PLAIN.install(today);
     PLAIN.run("""
         [ -z "$(command -v java)" ]
@@ -204,10 +204,10 @@ class InstalledSwarmTest {
         + "host busybox sh /srv/server http://198.51.100.2:8080");
     awaitTasks(4);
 
-    PLAIN.awaitAnswer(8070, Machine.PATIENCE);
-    MANAGER.awaitAnswer(8070, AT_ONCE);
-    PLAIN.awaitAnswer(8090, AT_ONCE);
-    PLAIN.run(WAY_OUT);
+    PLAIN.awaitResponse(8070, Machine.TIMEOUT);
+    MANAGER.awaitResponse(8070, REPAIR_TIMEOUT);
+    PLAIN.awaitResponse(8090, REPAIR_TIMEOUT);
+    PLAIN.run(EGRESS);
     assertThat(PLAIN.run("swarmd check")).contains("ufw allows the ports", "packets of 1500 bytes reach 198.51.100.2",
         "overlay traffic gets to 198.51.100.2 and back", "overlay traffic gets to 198.51.100.3 and back");
     assertThat(PLAIN.log()).doesNotContain("SWARMD_FLAGS");
@@ -218,12 +218,13 @@ class InstalledSwarmTest {
   void portsAnswerByIpv6BehindUfwAndDocker() {
     MANAGER.run("ip address add 2001:db8::2/64 dev eth0 nodad");
     WORKER.run("ip address add 2001:db8::3/64 dev eth0 nodad");
-    WORKER.awaitSuccess("curl -sSf -m 3 'http://[2001:db8::2]:8080' && curl -sSf -m 3 'http://[2001:db8::2]:8070'", AT_ONCE);
+    WORKER.awaitSuccess("curl -sSf -m 3 'http://[2001:db8::2]:8080' && curl -sSf -m 3 'http://[2001:db8::2]:8070'",
+        REPAIR_TIMEOUT);
   }
 
   @Test
   @Order(4)
-  void whatOtherProgramsDeleteIsBackAtOnceAndLoggedOnce() {
+  void externalDeletionsAreRepairedImmediatelyAndLoggedOnce() {
     String pid = PLAIN.run(PROCESS + "echo $pid");
     for (String deletion : List.of("systemctl restart nftables", "ip link delete swarmd-gw", "ip link set swarmd-gw down",
         "ip route flush dev swarmd-gw", "ip link delete swarmd-g2", "ip link set swarmd-g2 nomaster",
@@ -231,9 +232,9 @@ class InstalledSwarmTest {
         "sysctl net.ipv4.ip_forward=0")) {
       long before = restorations(PLAIN);
       PLAIN.run(deletion);
-      await(deletion).atMost(AT_ONCE).pollInSameThread().until(() -> restorations(PLAIN) > before);
-      MANAGER.awaitAnswer(8070, AT_ONCE);
-      PLAIN.awaitSuccess(WAY_OUT, AT_ONCE);
+      await(deletion).atMost(REPAIR_TIMEOUT).pollInSameThread().until(() -> restorations(PLAIN) > before);
+      MANAGER.awaitResponse(8070, REPAIR_TIMEOUT);
+      PLAIN.awaitSuccess(EGRESS, REPAIR_TIMEOUT);
       // A restart of nftables deletes twice: at its stop and at its start.
       assertThat(restorations(PLAIN) - before).as(deletion + "\n" + PLAIN.log())
           .isBetween(1L, deletion.contains("nftables") ? 2L : 1L);
@@ -260,17 +261,17 @@ class InstalledSwarmTest {
 
   @Test
   @Order(5)
-  void containersStayApartWhenAllRulesAreFlushed() {
+  void containersStayIsolatedWhenAllRulesAreFlushed() {
     String inWeb = "docker -c default exec $(docker -c default ps -q -f name=shop_web) /bin/busybox ";
     String other = WORKER.run("docker -c default exec $(docker -c default ps -q -f name=shop_other) /bin/busybox "
         + "ip -6 address show out0 | grep -o 'fd73[^/]*'");
     String peek = inWeb + "wget -T 2 -q -O - 'http://[" + other + "]:81'";
     WORKER.run("nft flush ruleset");
-    WORKER.awaitAnswer(8090, AT_ONCE);
+    WORKER.awaitResponse(8090, REPAIR_TIMEOUT);
 
-    WORKER.awaitSuccess("curl -sSf -m 3 'http://[" + other + "]:81'", AT_ONCE);
+    WORKER.awaitSuccess("curl -sSf -m 3 'http://[" + other + "]:81'", REPAIR_TIMEOUT);
     assertThat(WORKER.attempt(peek).text()).containsAnyOf("unreachable", "timed out");
-    await().atMost(AT_ONCE).until(() -> WORKER.log().contains("the rules that isolate containers"));
+    await().atMost(REPAIR_TIMEOUT).until(() -> WORKER.log().contains("the rules that isolate containers"));
   }
 
   @Test
@@ -281,10 +282,10 @@ class InstalledSwarmTest {
     assertThat(closed).contains("firewalld blocks port 4789/udp", "overlay traffic does not get to 198.51.100.2");
     PLAIN.run(fixes(closed, "firewall-cmd"));
 
-    MANAGER.awaitAnswer(8070, AT_ONCE);
-    PLAIN.awaitAnswer(8070, AT_ONCE);
-    PLAIN.awaitAnswer(8090, AT_ONCE);
-    PLAIN.awaitSuccess(WAY_OUT, AT_ONCE);
+    MANAGER.awaitResponse(8070, REPAIR_TIMEOUT);
+    PLAIN.awaitResponse(8070, REPAIR_TIMEOUT);
+    PLAIN.awaitResponse(8090, REPAIR_TIMEOUT);
+    PLAIN.awaitSuccess(EGRESS, REPAIR_TIMEOUT);
   }
 
   @Test
@@ -297,7 +298,7 @@ class InstalledSwarmTest {
     }
     assertThat(WORKER.run("journalctl -u docker -o cat")).doesNotContain("Unable to connect to plugin", "Force shutdown");
     awaitTasks(4);
-    MANAGER.awaitAnswer(8070, Machine.PATIENCE);
+    MANAGER.awaitResponse(8070, Machine.TIMEOUT);
   }
 
   @Test

@@ -24,16 +24,16 @@ record Machine(int number, Map<String, String> settings) {
 
   static final Path ROOT = Checkout.ROOT;
   static final String NO_DOCKER = "docker.socket docker.service containerd.service";
-  static final Duration PATIENCE = Duration.ofMinutes(3);
+  static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** Creates the disk image if there is none, and stops the machines of an earlier run. */
   static void prepare() {
     assumeTrue(execute(script("possible")).succeeded(), "machines need root, loop devices and cgroup v2");
     execute(script("build")).orFail();
-    endAll();
+    stopAll();
   }
 
-  static void endAll() {
+  static void stopAll() {
     execute(script("down"));
   }
 
@@ -97,7 +97,7 @@ record Machine(int number, Map<String, String> settings) {
   }
 
   void awaitSuccess(String script) {
-    awaitSuccess(script, PATIENCE);
+    awaitSuccess(script, TIMEOUT);
   }
 
   void install(Path deb) {
@@ -114,7 +114,7 @@ record Machine(int number, Map<String, String> settings) {
     return execute(script("switch", "curl", "-sSf", "-m", "3", address() + ":" + port));
   }
 
-  void awaitAnswer(int port, Duration limit) {
+  void awaitResponse(int port, Duration limit) {
     await().atMost(limit).pollInSameThread().untilAsserted(() -> {
       Output answer = call(port);
       assertThat(answer.succeeded()).as("port %d of m%d: %s", port, number, answer.text()).isTrue();

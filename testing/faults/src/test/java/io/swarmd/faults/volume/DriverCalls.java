@@ -16,10 +16,10 @@ import java.util.TreeSet;
 /** Follows the calls to CSI plugins, and finds those that endanger a volume. Not thread-safe. */
 final class DriverCalls {
 
-  private record Place(String volume, String node) implements Comparable<Place> {
+  private record Placement(String volume, String node) implements Comparable<Placement> {
 
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(Placement other) {
       return toString().compareTo(other.toString());
     }
 
@@ -29,8 +29,8 @@ final class DriverCalls {
     }
   }
 
-  private final Set<Place> attached = new TreeSet<>();
-  private final Set<Place> staged = new TreeSet<>();
+  private final Set<Placement> attached = new TreeSet<>();
+  private final Set<Placement> staged = new TreeSet<>();
   private final List<String> violations = new ArrayList<>();
 
   static DriverCalls of(List<Call> calls) {
@@ -44,7 +44,7 @@ final class DriverCalls {
     switch (call.method()) {
       case "ControllerPublishVolume" -> {
         ControllerPublishVolumeRequest request = request(call, ControllerPublishVolumeRequest.class);
-        Place place = new Place(request.getVolumeId(), request.getNodeId());
+        Placement place = new Placement(request.getVolumeId(), request.getNodeId());
         boolean single = request.getVolumeCapability().getAccessMode().getMode() == Mode.SINGLE_NODE_WRITER;
         if (single) {
           attached.stream().filter(other -> other.volume().equals(place.volume()) && !other.equals(place))
@@ -56,7 +56,7 @@ final class DriverCalls {
       }
       case "ControllerUnpublishVolume" -> {
         ControllerUnpublishVolumeRequest request = request(call, ControllerUnpublishVolumeRequest.class);
-        Place place = new Place(request.getVolumeId(), request.getNodeId());
+        Placement place = new Placement(request.getVolumeId(), request.getNodeId());
         if (staged.contains(place)) {
           violations.add(place + " was to be detached while it was mounted");
         }
@@ -66,12 +66,12 @@ final class DriverCalls {
       }
       case "NodeStageVolume" -> {
         if (call.succeeded()) {
-          staged.add(new Place(request(call, NodeStageVolumeRequest.class).getVolumeId(), call.node()));
+          staged.add(new Placement(request(call, NodeStageVolumeRequest.class).getVolumeId(), call.node()));
         }
       }
       case "NodeUnstageVolume" -> {
         if (call.succeeded()) {
-          staged.remove(new Place(request(call, NodeUnstageVolumeRequest.class).getVolumeId(), call.node()));
+          staged.remove(new Placement(request(call, NodeUnstageVolumeRequest.class).getVolumeId(), call.node()));
         }
       }
       default -> { /* endangers nothing */ }
@@ -92,8 +92,8 @@ final class DriverCalls {
 
   /** The volumes that are still attached or mounted, each with its node. */
   List<String> inUse() {
-    Set<Place> all = new TreeSet<>(attached);
+    Set<Placement> all = new TreeSet<>(attached);
     all.addAll(staged);
-    return all.stream().map(Place::toString).toList();
+    return all.stream().map(Placement::toString).toList();
   }
 }

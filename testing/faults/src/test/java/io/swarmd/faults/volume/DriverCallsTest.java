@@ -30,7 +30,7 @@ class DriverCallsTest {
   }
 
   @Test
-  void itMayNotBeAttachedToTwoNodesEvenIfTheDriverRefuses() {
+  void attachingToTwoNodesIsViolationEvenIfRejected() {
     assertThat(DriverCalls.of(List.of(attach("n1", "OK"), attach("n2", "FAILED_PRECONDITION"))).violations())
         .containsExactly("data on n2 was to be attached while it was on n1");
   }

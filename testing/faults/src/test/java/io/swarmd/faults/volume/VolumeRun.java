@@ -52,15 +52,15 @@ public final class VolumeRun implements AutoCloseable {
   private static final String SHARED = "shared";
   private static final List<String> VOLUMES = List.of("one", "two", "three", SHARED);
 
-  private final Folder folder;
+  private final Folder directory;
   private final Lan lan;
   private final FolderStore store;
   private final Managers managers;
   private final List<StorageNode> nodes = new ArrayList<>();
   private final List<VolumeUser> users = new ArrayList<>();
 
-  private VolumeRun(Folder folder, Lan lan, FolderStore store, Managers managers) {
-    this.folder = folder;
+  private VolumeRun(Folder directory, Lan lan, FolderStore store, Managers managers) {
+    this.directory = directory;
     this.lan = lan;
     this.store = store;
     this.managers = managers;
@@ -68,10 +68,10 @@ public final class VolumeRun implements AutoCloseable {
 
   /** @param base for state and logs, which are kept at the end */
   public static VolumeRun start(Path base) throws IOException {
-    Folder folder = Folder.create();
-    Lan lan = new Lan(folder.path());
+    Folder directory = Folder.create();
+    Lan lan = new Lan(directory.path());
     Managers managers = Managers.start(base, MANAGERS, new LanNetwork(lan, MANAGERS));
-    VolumeRun run = new VolumeRun(folder, lan, FolderStore.in(base.resolve("store")), managers);
+    VolumeRun run = new VolumeRun(directory, lan, FolderStore.in(base.resolve("store")), managers);
     try {
       run.fill(base);
       return run;
@@ -83,7 +83,7 @@ public final class VolumeRun implements AutoCloseable {
 
   private void fill(Path base) {
     for (int number = 1; number <= NODES; number++) {
-      nodes.add(StorageNode.start("n" + number, lan, store, folder.path(), base, managers.network().address(0),
+      nodes.add(StorageNode.start("n" + number, lan, store, directory.path(), base, managers.network().address(0),
           managers.joinTokens()));
     }
     for (String volume : VOLUMES) {
@@ -202,7 +202,7 @@ public final class VolumeRun implements AutoCloseable {
         wrong.addAll(user.violations(store.volume("id-" + user.volume())));
       }
     }
-    Path complaints = VolumeUser.complaints(store.folder().getParent());
+    Path complaints = VolumeUser.errorsFile(store.directory().getParent());
     if (Files.exists(complaints)) {
       wrong.addAll(Files.readAllLines(complaints));
     }
@@ -243,6 +243,6 @@ public final class VolumeRun implements AutoCloseable {
   public void close() throws IOException {
     lan.close();
     managers.close();
-    folder.close();
+    directory.close();
   }
 }

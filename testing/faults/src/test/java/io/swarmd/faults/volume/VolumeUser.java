@@ -79,8 +79,8 @@ record VolumeUser(String service, String volume, int replicas, boolean writes, P
   ServiceSpec spec() {
     String target = directory.resolve("seen").resolve(volume).toString();
     ContainerSpec process = ContainerSpec.newBuilder().setImage("host")
-        .addAllArgs(List.of("python3", "-c", writes ? WRITER : READER, target, acknowledged().toString(), looks().toString(),
-            complaints(directory).toString()))
+        .addAllArgs(List.of("python3", "-c", writes ? WRITER : READER, target, acknowledged().toString(), readsFile().toString(),
+            errorsFile(directory).toString()))
         .addEnv("TASK={{.Task.Name}} on {{.Node.Hostname}}")
         .addMounts(Mount.newBuilder().setType(Mount.Type.CLUSTER).setSource(volume).setTarget(target).setReadonly(!writes))
         .build();
@@ -94,18 +94,18 @@ record VolumeUser(String service, String volume, int replicas, boolean writes, P
     return directory.resolve(volume + ".acknowledged");
   }
 
-  private Path looks() {
+  private Path readsFile() {
     return directory.resolve(service + ".looks");
   }
 
   /** The file in which tasks report errors. */
-  static Path complaints(Path directory) {
+  static Path errorsFile(Path directory) {
     return directory.resolve("complaints");
   }
 
   /** Grows as long as a task does its work. */
   long progress() {
-    Path file = writes ? acknowledged() : looks();
+    Path file = writes ? acknowledged() : readsFile();
     try {
       return Files.exists(file) ? Files.size(file) : 0;
     } catch (IOException failure) {

@@ -57,13 +57,13 @@ class ChangedPortsTest {
     machines.running().docker(command.toArray(String[]::new)).orFail();
   }
 
-  private void awaitAnswers(String address) {
+  private void awaitResponses(String address) {
     await(address + " answers").atMost(Swarm.PATIENCE)
         .until(() -> Shop.get(machines.client(), address + ":8014").text().contains("Directory listing"));
   }
 
   @Test
-  void aPortOfEveryNodeBecomesEachNodesOwnAndBack() {
+  void portSwitchesFromIngressToHostModeAndBack() {
     create("changed", "--mode", "global", "--publish", "8014:7000", PythonImage.NAME, "python3", "-m", "http.server", "7000");
     machines.swarm().awaitRunning("changed", machines.nodes().size());
 
@@ -78,11 +78,11 @@ class ChangedPortsTest {
     await("the port is of mode " + to).atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(machines.running()
         .docker("service", "inspect", "--format", "{{.UpdateStatus.State}} {{(index .Endpoint.Ports 0).PublishMode}}", "changed")
         .orFail()).isEqualTo("completed " + to));
-    machines.nodes().forEach(node -> awaitAnswers(machines.ipv4(node.machine())));
+    machines.nodes().forEach(node -> awaitResponses(machines.ipv4(node.machine())));
   }
 
   @Test
-  void whoSendsDatagramsWithoutAPauseReachesEachRelease() throws IOException {
+  void continuousUdpClientReachesEachRelease() throws IOException {
     Swarmd one = machines.nodes().getFirst();
     Swarmd other = machines.nodes().getLast();
     List<String> addresses =
@@ -90,14 +90,14 @@ class ChangedPortsTest {
     List<Daemon> senders = new ArrayList<>();
     try {
       for (String address : addresses) {
-        senders.add(machines.client().daemon(answersFrom(address), List.of("python3", "-c", SEND, address)));
+        senders.add(machines.client().daemon(responsesFrom(address), List.of("python3", "-c", SEND, address)));
       }
       for (String release : List.of("first", "second")) {
         create("steady", "--env", "RELEASE=" + release, "--publish", "7713:7001/udp", PythonImage.NAME,
             "python3", "-c", ANSWER);
         for (String address : addresses) {
           await(release + " answers at " + address).atMost(Swarm.PATIENCE)
-              .until(() -> Files.readString(answersFrom(address)).endsWith(release + "\n"));
+              .until(() -> Files.readString(responsesFrom(address)).endsWith(release + "\n"));
         }
         machines.running().docker("service", "rm", "steady").orFail();
         await("its tasks are gone").atMost(Swarm.PATIENCE).until(() -> machines.swarm().running("steady").isEmpty());
@@ -107,7 +107,7 @@ class ChangedPortsTest {
     }
   }
 
-  private Path answersFrom(String address) {
-    return machines.folder().resolve("heard-" + address.replace(':', '.'));
+  private Path responsesFrom(String address) {
+    return machines.directory().resolve("heard-" + address.replace(':', '.'));
   }
 }

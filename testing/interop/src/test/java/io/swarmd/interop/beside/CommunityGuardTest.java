@@ -47,7 +47,7 @@ class CommunityGuardTest {
   @Test
   void programsSeeTheSwarmAndChangeNothing() throws IOException {
     assumeTrue(Files.isExecutable(Path.of("/usr/sbin/haproxy")), "no HAProxy");
-    Path eventLog = Files.createDirectories(machines.folder().resolve("guard")).resolve("events");
+    Path eventLog = Files.createDirectories(machines.directory().resolve("guard")).resolve("events");
     Path configuration = Files.writeString(eventLog.resolveSibling("haproxy.cfg"), Files.readString(
         CommunityImages.file("haproxy.cfg")).replace("SOCKET", manager.dockerHost().replace("unix://", "")));
     Daemon proxy = manager.machine().daemon(eventLog.resolveSibling("log"),

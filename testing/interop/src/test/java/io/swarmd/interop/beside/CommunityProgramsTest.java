@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Timeout;
 class CommunityProgramsTest {
 
   /** One of them waits a minute before its first health check. */
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final String APP = "127.0.0.1:5000/app:latest";
   /** Hides other files in these directories, which belong to the host of the test machines. */
-  private static final String OWN_FOLDERS = """
+  private static final String OWN_DIRECTORIES = """
       mount -t tmpfs tmpfs /run
       mkdir -p /run/docker /run/netns /var/lib/docker
       mount -t tmpfs tmpfs /var/lib/docker
@@ -43,7 +43,7 @@ class CommunityProgramsTest {
 
   /** @param socket where containers that mount Docker's socket find it */
   private static void prepare(Machine machine, Path socket) {
-    machine.run("sh", "-ec", OWN_FOLDERS, "folders", socket.toString()).orFail();
+    machine.run("sh", "-ec", OWN_DIRECTORIES, "folders", socket.toString()).orFail();
   }
 
   private String docker(String line) {
@@ -58,7 +58,7 @@ class CommunityProgramsTest {
   }
 
   private void awaitLine(String service, String pattern) {
-    await(service + " says " + pattern).atMost(PATIENCE).untilAsserted(() ->
+    await(service + " says " + pattern).atMost(TIMEOUT).untilAsserted(() ->
         assertThat(manager.docker("service", "logs", "--raw", "--tail", "20", service).text().lines())
             .anyMatch(line -> line.matches(pattern)));
   }
@@ -74,7 +74,7 @@ class CommunityProgramsTest {
       manager = swarm.running();
       docker("network create --driver overlay proxy");
       deploy("swarmpit", "shepherd", "flow", "books", "portainer", "visualizer", "monitoring");
-      isKeptNew(engines.of(manager));
+      assertAutoUpdated(engines.of(manager));
       isServed();
       findTheirNodes();
       awaitLine("swarmpit_app", "measured (\\d+) of \\1 tasks on 2 nodes");
@@ -117,11 +117,11 @@ class CommunityProgramsTest {
   }
 
   /** Checks that a service is updated when a new release of its image is published. */
-  private void isKeptNew(Engine engine) {
+  private void assertAutoUpdated(Engine engine) {
     push(engine, "1");
     awaitLine("shepherd_shepherd", "updated shepherd_app .*");
     String digest = push(engine, "2");
-    await("the second release").atMost(PATIENCE).untilAsserted(() ->
+    await("the second release").atMost(TIMEOUT).untilAsserted(() ->
         assertThat(docker("service ps shepherd_app --no-trunc -f desired-state=running --format {{.Image}}/{{.CurrentState}}"))
             .startsWith(APP + "@" + digest + "/Running"));
   }
@@ -130,18 +130,18 @@ class CommunityProgramsTest {
   private static String push(Engine engine, String release) {
     engine.docker("create", "--name", "release" + release, EngineImage.NAME, "true").orFail();
     engine.docker("commit", "--change", "ENV RELEASE=" + release, "release" + release, APP).orFail();
-    await("the registry").atMost(PATIENCE).until(() -> engine.docker("push", APP).succeeded());
+    await("the registry").atMost(TIMEOUT).until(() -> engine.docker("push", APP).succeeded());
     return engine.docker("image", "inspect", "--format", "{{index .RepoDigests 0}}", APP).orFail().replaceFirst(".*@", "");
   }
 
   private void isServed() {
-    awaitAnswer("here");
+    awaitResponse("here");
     docker("stack rm books");
-    awaitAnswer("");
+    awaitResponse("");
   }
 
-  private void awaitAnswer(String text) {
-    await("the proxy says " + text).atMost(PATIENCE).untilAsserted(() -> {
+  private void awaitResponse(String text) {
+    await("the proxy says " + text).atMost(TIMEOUT).untilAsserted(() -> {
       Output answer = manager.machine().run("curl", "-s", "--max-time", "10", "http://127.0.0.1/books");
       assertThat(answer.succeeded()).as("answered").isTrue();
       assertThat(answer.text()).isEqualTo(text);

@@ -112,7 +112,7 @@ class ContainerAccessTest {
   void largeInputAndOutputAreUnchanged() throws IOException {
     byte[] much = new byte[20 << 20];
     new Random(1).nextBytes(much);
-    Path file = Files.write(machines.folder().resolve("much"), much);
+    Path file = Files.write(machines.directory().resolve("much"), much);
     assertThat(shell("docker exec -i " + container + " cat < " + file + " | cmp - " + file)).isEqualTo(new Output(0, ""));
     shell("docker cp " + file + " " + container + ":/tmp/copied").orFail();
     shell("docker cp " + container + ":/tmp/copied " + file + ".back && cmp " + file + " " + file + ".back").orFail();
@@ -120,7 +120,7 @@ class ContainerAccessTest {
 
   @Test
   @Order(3)
-  void aTerminalIsCarriedWithItsSize() {
+  void terminalIsForwardedWithItsSize() {
     String there = "until [ $LINES.$COLUMNS = 33.99 ]; do sleep 0.05; done; read line; [ -t 0 ] && echo got $line; exit 3";
     String exec = "docker -H " + entry.dockerHost() + " exec -it " + container + " bash -O checkwinsize -c \"$THERE\"";
     Output typed = entry.machine().run("env", "THERE=" + there, "bash", "-c",
@@ -139,7 +139,7 @@ class ContainerAccessTest {
     assertThat(entry.docker("logs", "--tail", "2", container).orFail()).matches("line \\d+\nline \\d+");
     assertThat(entry.docker("top", container).orFail()).contains("bash");
     assertThat(entry.docker("stats", "--no-stream", "--format", "{{.Name}}", container).orFail()).isEqualTo(container);
-    Path toTask = machines.folder().resolve("followed");
+    Path toTask = machines.directory().resolve("followed");
     Daemon following = entry.machine().daemon(toTask,
         List.of("docker", "-H", entry.dockerHost(), "logs", "-f", "--tail", "1", container));
     await("lines come").atMost(Swarm.PATIENCE).until(() -> Files.readAllLines(toTask).size() > 5);
@@ -148,7 +148,7 @@ class ContainerAccessTest {
 
   @Test
   @Order(5)
-  void itsTaskIsStillFoundByItsOwnIdAndItsLifeIsTheSwarms() {
+  void taskIsFoundByIdAndSwarmOwnsContainerLifecycle() {
     Task task = machines.swarm().running("talking").getFirst();
     assertThat(entry.docker("inspect", "--format", "{{.Status.ContainerStatus.ContainerID}}", task.getId()).orFail())
         .isEqualTo(task.getStatus().getContainer().getContainerId());
@@ -173,7 +173,7 @@ class ContainerAccessTest {
     entry.docker("exec", "-d", container, "python3", "-m", "http.server", "8000", "--bind", "127.0.0.1").orFail();
     List<String> forward = new ArrayList<>(swarmctl);
     forward.addAll(List.of("port-forward", "talking", "8088:8000"));
-    Daemon forwarding = entry.machine().daemon(machines.folder().resolve("forwarding"), forward);
+    Daemon forwarding = entry.machine().daemon(machines.directory().resolve("forwarding"), forward);
     try {
       await("the port leads there").atMost(Swarm.PATIENCE).until(() ->
           Shop.get(entry.machine(), "localhost:8088").text().contains("Directory listing"));
@@ -200,7 +200,7 @@ class ContainerAccessTest {
   @Tag("teams-17")
   void aMemberReachesItsOwnContainersAndItsTaskSeesItsTeamAlone() throws IOException {
     Path mounted = teamSocket(runner.socket().getParent()).getParent();
-    Path policy = Files.writeString(machines.folder().resolve("access.yml"), """
+    Path policy = Files.writeString(machines.directory().resolve("access.yml"), """
         teams:
           shop: {members: [nobody], stacks: [shop], allow: {mounts: [%s]}}
           pay: {members: [bob], stacks: [pay]}
@@ -219,7 +219,7 @@ class ContainerAccessTest {
       member("cp", own + ":/tmp/copied", policy + ".back").orFail();
       assertThat(Path.of(policy + ".back")).hasSameTextualContentAs(policy);
 
-      Daemon forwarding = entry.machine().daemon(machines.folder().resolve("member-forwarding"),
+      Daemon forwarding = entry.machine().daemon(machines.directory().resolve("member-forwarding"),
           asNobody(swarmctl("-H", entry.dockerHost(), "port-forward", "shop_web", "8089:8000")));
       try {
         await("the port leads there").atMost(Swarm.PATIENCE).untilAsserted(() ->

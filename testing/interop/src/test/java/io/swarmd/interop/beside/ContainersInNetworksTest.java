@@ -42,7 +42,7 @@ class ContainersInNetworksTest {
     first.docker(words).orFail();
   }
 
-  private boolean knows(Task task, String name) {
+  private boolean resolves(Task task, String name) {
     return shop.in(task, "getent", "ahostsv4", name).succeeded();
   }
 
@@ -51,11 +51,11 @@ class ContainersInNetworksTest {
   @Tag("containers-22")
   void aTaskKnowsTheServicesOfAllItsNetworksAndOfNoOther() {
     Task catalog = shop.task("catalog");
-    assertThat(List.of("web", "visits", "store", "worker")).as("of three networks").allMatch(name -> knows(catalog, name));
-    assertThat(knows(shop.task("web"), "store")).isFalse();
+    assertThat(List.of("web", "visits", "store", "worker")).as("of three networks").allMatch(name -> resolves(catalog, name));
+    assertThat(resolves(shop.task("web"), "store")).isFalse();
     Task inside = shop.task("worker");
-    assertThat(List.of("store", "catalog")).allMatch(name -> knows(inside, name));
-    assertThat(knows(inside, "web")).isFalse();
+    assertThat(List.of("store", "catalog")).allMatch(name -> resolves(inside, name));
+    assertThat(resolves(inside, "web")).isFalse();
     String line = "exec 3<> /dev/tcp/" + machines.running().address().replace(':', '/');
     assertThat(shop.in(catalog, "bash", "-c", line).succeeded()).isTrue();
     assertThat(shop.in(inside, "bash", "-c", line).text()).contains("Network is unreachable");
@@ -63,13 +63,13 @@ class ContainersInNetworksTest {
 
   @Test
   @Tag("containers-7")
-  void aPortOfTheNodeLeadsToItsTaskUnlessItIsTaken() {
+  void hostPortReachesTaskUnlessInUse() {
     Swarmd host = shop.node(shop.task("visits"));
     for (Swarmd entry : machines.nodes()) {
       Output answer = Shop.get(machines.client(), machines.ipv4(entry.machine()) + ":" + Shop.HOST_PORT);
       assertThat(answer.succeeded()).as(answer.text()).isEqualTo(entry == host);
     }
-    Daemon other = first.machine().daemon(machines.folder().resolve("other"),
+    Daemon other = first.machine().daemon(machines.directory().resolve("other"),
         List.of("/usr/bin/python3", "-m", "http.server", Integer.toString(TAKEN_PORT)));
     try {
       await().atMost(Swarm.PATIENCE).until(() -> first.machine().run("bash", "-c",

@@ -74,7 +74,7 @@ class EngineRestartsTest {
   private static StoreConnection open(Supplier<StoreConnection> call) {
     return await("an answer").atMost(Swarm.PATIENCE).until(() -> {
       StoreConnection begun = call.get();
-      if (!"1".equals(begun.ask("put figs 1"))) {
+      if (!"1".equals(begun.query("put figs 1"))) {
         begun.close();
       }
       return begun;
@@ -94,16 +94,16 @@ class EngineRestartsTest {
     Set<String> before = runningTasks();
     Task here = keeperOn(node);
     try (StoreConnection inside = inside(node); StoreConnection outside = outside(node)) {
-      assertThat(inside.ask("put pears 3")).isEqualTo("3");
-      assertThat(outside.ask("put plums 4")).isEqualTo("4");
+      assertThat(inside.query("put pears 3")).isEqualTo("3");
+      assertThat(outside.query("put plums 4")).isEqualTo("4");
       engine.stop();
-      assertThat(inside.ask("get pears")).isEqualTo("3");
-      assertThat(outside.ask("get plums")).isEqualTo("4");
+      assertThat(inside.query("get pears")).isEqualTo("3");
+      assertThat(outside.query("get plums")).isEqualTo("4");
       assertThat(shop.in(here, "getent", "hosts", "catalog").orFail()).as("while it is away").contains("catalog");
       assertThat(shop.page(node)).containsKey("goods");
       engine.start();
-      assertThat(inside.ask("get pears")).isEqualTo("3");
-      assertThat(outside.ask("get plums")).isEqualTo("4");
+      assertThat(inside.query("get pears")).isEqualTo("3");
+      assertThat(outside.query("get plums")).isEqualTo("4");
     }
     assertThat(shop.in(here, "getent", "hosts", "catalog").orFail()).contains("catalog");
     machines.running().docker("service", "create", "-d", "--name", "later", "--constraint", "node.hostname==m1",
@@ -113,7 +113,7 @@ class EngineRestartsTest {
     machines.swarm().remove("later");
     assertThat(runningTasks()).isEqualTo(before);
     try (StoreConnection again = outside(node)) {
-      assertThat(again.ask("put pears 5")).isEqualTo("5");
+      assertThat(again.query("put pears 5")).isEqualTo("5");
     }
   }
 
@@ -121,25 +121,25 @@ class EngineRestartsTest {
   @Tag("containers-13")
   void tasksHaveTheirNetworksAgainAfterTheEndOfTheirEngineAndAfterAReboot() {
     Swarmd node = machines.nodes().getLast();
-    assertThat(node.machine().name()).isEqualTo(SharedShop.ENDS_CONTAINERS);
+    assertThat(node.machine().name()).isEqualTo(SharedShop.STOPS_CONTAINERS);
     engines.of(node).stop();
     // An Engine that is stopping still starts the successor of a task, which then ends with it.
     Set<String> before = runningTasks();
     engines.of(node).start();
-    awaitAnotherThan(before, node);
+    awaitReplacement(before, node);
 
     Set<String> then = runningTasks();
     MachineSwarm.cutPower(node);
     machines.restorePower(node);
     machines.awaitReady();
-    awaitAnotherThan(then, machines.nodes().getLast());
+    awaitReplacement(then, machines.nodes().getLast());
     shop.awaitOpen();
   }
 
   /** The Engine releases interfaces only once, to whichever process then serves its networks. */
   @Test
   @Tag("containers-11")
-  void nothingIsLeftOfContainersThatEndWhileNobodyServesThem() {
+  void containersExitingWhileDaemonIsDownLeakNothing() {
     Swarmd node = machines.nodes().get(1);
     Engine engine = engines.of(node);
     node.kill();
@@ -159,12 +159,12 @@ class EngineRestartsTest {
             .noneMatch(line -> line.matches("\\d+: sw[0-9a-f]{12}.*")));
   }
 
-  private void awaitAnotherThan(Set<String> tasks, Swarmd node) {
+  private void awaitReplacement(Set<String> tasks, Swarmd node) {
     await("another task").atMost(Swarm.PATIENCE).ignoreExceptions()
         .until(() -> !tasks.contains(keeperOn(node).getId()));
     try (StoreConnection inside = inside(node); StoreConnection outside = outside(node)) {
-      assertThat(inside.ask("put pears 3")).isEqualTo("3");
-      assertThat(outside.ask("put plums 4")).isEqualTo("4");
+      assertThat(inside.query("put pears 3")).isEqualTo("3");
+      assertThat(outside.query("put plums 4")).isEqualTo("4");
     }
   }
 }

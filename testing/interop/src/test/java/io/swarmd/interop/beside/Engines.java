@@ -41,9 +41,9 @@ final class Engines implements MachineSwarm.Executors {
   }
 
   /** Gives each machine its own empty, memory-backed directory for the Engine's plugins and the state of running containers. */
-  private static void emptyWhenSwitchedOn(Machine machine, Path folder) {
-    machine.run("mkdir", "-p", folder.toString()).orFail();
-    machine.run("mount", "-t", "tmpfs", "tmpfs", folder.toString()).orFail();
+  private static void emptyWhenSwitchedOn(Machine machine, Path directory) {
+    machine.run("mkdir", "-p", directory.toString()).orFail();
+    machine.run("mount", "-t", "tmpfs", "tmpfs", directory.toString()).orFail();
   }
 
   Engine of(Swarmd node) {

@@ -88,9 +88,9 @@ class FullDisksSoakTest implements MachineSwarm.Executors {
   }
 
   @Test
-  void oldImagesGoAndRollbacksStillWork() throws IOException {
+  void oldImagesArePrunedAndRollbacksStillWork() throws IOException {
     String registry = TestRegistry.start(machines.client(), machines.ipv4(machines.client()),
-        machines.folder().resolve("registry")).name();
+        machines.directory().resolve("registry")).name();
     for (int version = 1; version <= 3; version++) {
       build("app:latest", version);
       if (version == 1) {
@@ -113,13 +113,13 @@ class FullDisksSoakTest implements MachineSwarm.Executors {
     build("only:1", 0);
     build(registry + "/pushed:1", 0);
     docker(BUILDER, "push", registry + "/pushed:1");
-    docker(BUILDER, "save", "-o", machines.folder() + "/base.tar", EngineImage.NAME);
-    docker(WORKER, "load", "-i", machines.folder() + "/base.tar");
+    docker(BUILDER, "save", "-o", machines.directory() + "/base.tar", EngineImage.NAME);
+    docker(WORKER, "load", "-i", machines.directory() + "/base.tar");
 
     swarmctl.shows("cluster", "update", "default", "--label-add", "swarmd.prune-images=false");
     docker(BUILDER, "node", "update", "--label-add", "swarmd.prune-images=false", WORKER);
     ALL.forEach(node -> fill(node, 92));
-    ALL.forEach(node -> awaitUse(node, "90%"));
+    ALL.forEach(node -> awaitUsage(node, "90%"));
     ALL.forEach(node -> assertThat(images(node)).contains("old:1"));
 
     swarmctl.shows("cluster", "update", "default", "--label-rm", "swarmd.prune-images");
@@ -150,7 +150,7 @@ class FullDisksSoakTest implements MachineSwarm.Executors {
       for (String node : List.of(WORKER, PODMAN)) {
         node(node).machine().run("bash", "-c", "cat /dev/zero >> $0/filler", disks.get(node).toString());
       }
-      awaitUse(PODMAN, "95%");
+      awaitUsage(PODMAN, "95%");
       awaitPruned(WORKER, image);
       assertThat(images(BUILDER)).contains(image);
       await().atMost(Swarm.PATIENCE).until(() -> Files.readString(node(BUILDER).log()).contains("Podman needs 1 MiB"));
@@ -210,10 +210,10 @@ class FullDisksSoakTest implements MachineSwarm.Executors {
 
   private void empty(String node) {
     node(node).machine().run("rm", disks.get(node) + "/filler").orFail();
-    awaitUse(node, "");
+    awaitUsage(node, "");
   }
 
-  private void awaitUse(String node, String share) {
+  private void awaitUsage(String node, String share) {
     await(node + " reports its disk").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(machines.swarm().awaitReady(node)
         .getDescription().getEngine().getLabelsOrDefault(DiskLabels.USED, "")).isEqualTo(share));
   }

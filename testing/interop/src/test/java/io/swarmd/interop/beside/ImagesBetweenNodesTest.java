@@ -82,7 +82,7 @@ class ImagesBetweenNodesTest {
   @Tag("images-between-nodes-3")
   @Tag("images-between-nodes-4")
   @Tag("images-between-nodes-7")
-  void whatOneNodeBuiltAllRunAndATagBuiltAnewUpdatesThem() {
+  void imageBuiltOnOneNodeRunsOnAllAndRebuildUpdatesThem() {
     build(manager, "myapp:1");
     manager.docker("service", "create", "--name", "web", "--mode", "global", "--stop-grace-period", "0s", "myapp:1").orFail();
     awaitBuild("web", builds);
@@ -99,7 +99,7 @@ class ImagesBetweenNodesTest {
 
   /** Docker 29 and deployment tools send no digest. */
   @Test
-  void aTagMeansWhatTheManagerHadAtEachDeploy() {
+  void tagResolvesToManagersImageAtEachDeploy() {
     Engine engine = engines.of(manager);
     build(manager, "release:1");
     engine.docker("tag", "release:1", "app:latest").orFail();
@@ -133,12 +133,12 @@ class ImagesBetweenNodesTest {
 
   /** Stack files are copied to nodes too, so this test reuses these machines. */
   @Test
-  void filesBesideAComposeFileReachEveryNodeAndComeBackWithTheirVersion(@TempDir Path folder) throws IOException {
-    Path script = Files.createDirectories(folder.resolve("conf/bin")).resolve("greet");
+  void filesBesideAComposeFileReachEveryNodeAndComeBackWithTheirVersion(@TempDir Path directory) throws IOException {
+    Path script = Files.createDirectories(directory.resolve("conf/bin")).resolve("greet");
     Files.setAttribute(Files.writeString(script, "#!/bin/bash\necho one\n"), "unix:mode", 0755);
-    Files.setAttribute(Files.writeString(folder.resolve("conf/key"), "hush"), "unix:mode", 0600);
-    Files.createSymbolicLink(folder.resolve("conf/greet"), Path.of("bin/greet"));
-    String file = Files.writeString(folder.resolve("compose.yaml"), """
+    Files.setAttribute(Files.writeString(directory.resolve("conf/key"), "hush"), "unix:mode", 0600);
+    Files.createSymbolicLink(directory.resolve("conf/greet"), Path.of("bin/greet"));
+    String file = Files.writeString(directory.resolve("compose.yaml"), """
         services:
           web:
             image: %s
@@ -173,7 +173,7 @@ class ImagesBetweenNodesTest {
   @Test
   @Tag("soak")
   @Tag("looks-after-itself-38")
-  void drainsTakeAVolumeAlongAndNoLineIsMissing() {
+  void drainsMoveVolumeWithoutDataLoss() {
     manager.docker("service", "create", "--detach", "--name", "counter", "--label", "swarmd.sticky=move", "--no-resolve-image",
         "--mount", "type=volume,target=/data", "--restart-delay", "0s", "--stop-grace-period", "0s", PythonImage.NAME,
         "bash", "-c", """

@@ -60,7 +60,7 @@ class ImagesPastManagersTest {
 
   @Test
   @Tag("images-between-nodes-5")
-  void managersCarryNothingOfAnImage() {
+  void imageBypassesManagers() {
     long atManager = received(manager);
     long atReader = received(reader);
 

@@ -70,7 +70,7 @@ class Ipv6CallersTest {
     return from.run("/usr/bin/python3", "-c", CALL, protocol, host, Integer.toString(port)).text();
   }
 
-  private static void assertAnswers() {
+  private static void assertResponds() {
     Machine client = machines.client();
     for (Swarmd entry : machines.nodes()) {
       String name = entry.machine().name();
@@ -103,16 +103,16 @@ class Ipv6CallersTest {
   }
 
   @Test
-  void everyNodeLeadsThemToTheContainerWhichSeesTheirAddress() {
+  void everyNodeForwardsToContainerAndPreservesClientAddress() {
     create("web", "--publish", "mode=host,published=7002,target=80", PythonImage.NAME, "/usr/bin/python3", "-c", SERVE);
-    assertAnswers();
+    assertResponds();
     Swarmd node = machines.nodes().getFirst();
     assertThat(call(machines.client(), "tcp", machines.ipv6(node.machine()), 7002)).as("the Engine answers").isNotEmpty();
 
     Engine engine = engines.of(node);
     engine.docker("restart", engine.container("web").orElseThrow()).orFail();
     await("another container").atMost(Swarm.PATIENCE).until(() -> engine.container("web").isPresent());
-    assertAnswers();
+    assertResponds();
     remove("web");
   }
 
@@ -121,7 +121,7 @@ class Ipv6CallersTest {
     machines.running().docker("network", "create", "-d", "overlay", "back").orFail();
     create("inside", "--network", "back", "--restart-condition", "none", "--sysctl", "net.ipv6.conf.lo.disable_ipv6=0",
         PythonImage.NAME, "/usr/bin/python3", "-c", SERVE);
-    assertAnswers();
+    assertResponds();
     Engine engine = engines.of(machines.nodes().getFirst());
     assertThat(engine.docker("logs", engine.container("inside").orElseThrow()).text())
         .as("a setting for programs that look for IPv6 only when they start").contains("lo");
@@ -132,7 +132,7 @@ class Ipv6CallersTest {
         .isEqualTo(machines.ipv6(machines.client()));
     node.start();
     machines.awaitReady();
-    assertAnswers();
+    assertResponds();
     remove("inside");
   }
 }

@@ -109,7 +109,7 @@ class LocalVolumesSoakTest {
   }
 
   private Output deploy(int version) throws IOException {
-    Path file = Files.writeString(machines.folder().resolve("compose.yaml"),
+    Path file = Files.writeString(machines.directory().resolve("compose.yaml"),
         FILE.replace("%s", PythonImage.NAME).replace("$V", Integer.toString(version)));
     return swarmctl("stack", "deploy", "--resolve-image", "never", "-c", file.toString(), "shop");
   }
@@ -121,8 +121,8 @@ class LocalVolumesSoakTest {
         .as(() -> swarmctl("stack", "ps", "--no-trunc", "shop").text()).containsExactly(shared, own, own));
   }
 
-  private String rows(Swarmd node, String service, String folder) {
+  private String rows(Swarmd node, String service, String directory) {
     Engine engine = engines.of(node);
-    return engine.container(service).map(id -> engine.in(id, "echo $(cat /" + folder + "/rows)").text().strip()).orElse("");
+    return engine.container(service).map(id -> engine.in(id, "echo $(cat /" + directory + "/rows)").text().strip()).orElse("");
   }
 }

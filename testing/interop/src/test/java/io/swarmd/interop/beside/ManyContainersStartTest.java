@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(SharedShop.LOCK)
 class ManyContainersStartTest {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(25);
+  private static final Duration TIMEOUT = Duration.ofMinutes(25);
   /**
    * If virtual IPs did not work yet, the kernel would retry the connection after one second, and the call would fail after
    * three.
@@ -45,7 +45,7 @@ class ManyContainersStartTest {
     machines.running().docker("service", "create", "-d", "--name", "starts", "--mode", "replicated-job", "--replicas", "200",
         "--max-concurrent", "6", "--network", "shop_back", "--restart-condition", "none", "--no-resolve-image",
         PythonImage.NAME, "bash", "-c", CONNECT_AT_ONCE).orFail();
-    await("200 starts").atMost(PATIENCE).pollInterval(Duration.ofSeconds(3)).untilAsserted(() ->
+    await("200 starts").atMost(TIMEOUT).pollInterval(Duration.ofSeconds(3)).untilAsserted(() ->
         assertThat(machines.swarm().tasks("starts")).hasSize(200)
             .allMatch(task -> task.getStatus().getState().getNumber() > TaskState.RUNNING.getNumber()));
     assertThat(machines.swarm().tasks("starts"))
@@ -58,7 +58,7 @@ class ManyContainersStartTest {
   void fiftyThatStartTogetherHaveAddressesOfTheirOwn() {
     machines.running().docker("service", "create", "-d", "--name", "crowd", "--replicas", "50", "--network", "shop_back",
         "--no-resolve-image", PythonImage.NAME, "bash", "-c", CONNECT_AT_ONCE + " && exec sleep 3600").orFail();
-    await("50 run").atMost(PATIENCE).pollInterval(Duration.ofSeconds(3))
+    await("50 run").atMost(TIMEOUT).pollInterval(Duration.ofSeconds(3))
         .until(() -> machines.swarm().running("crowd").size() == 50);
     assertThat(machines.swarm().tasks("crowd")).as("none failed").hasSize(50);
     Set<String> given = new HashSet<>();

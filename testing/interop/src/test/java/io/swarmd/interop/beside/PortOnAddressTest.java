@@ -47,11 +47,11 @@ class PortOnAddressTest {
   }
 
   private void deploy(String address) throws IOException {
-    Path file = Files.writeString(machines.folder().resolve("admin.yml"), application(address));
+    Path file = Files.writeString(machines.directory().resolve("admin.yml"), application(address));
     machines.running().docker("stack", "deploy", "--resolve-image", "never", "-c", file.toString(), "admin").orFail();
   }
 
-  private static boolean answers(Machine from, String address) {
+  private static boolean responds(Machine from, String address) {
     return Shop.get(from, address).text().contains("Directory listing");
   }
 
@@ -62,7 +62,7 @@ class PortOnAddressTest {
     for (int port : new int[] {8016, 8017}) {
       for (Swarmd node : machines.nodes()) {
         await(port + " answers on " + node.machine().name()).atMost(Swarm.PATIENCE)
-            .until(() -> answers(node.machine(), "127.0.0.1:" + port));
+            .until(() -> responds(node.machine(), "127.0.0.1:" + port));
         String address = machines.ipv4(node.machine()) + ":" + port;
         assertThat(Shop.get(machines.client(), address).text()).as(address).contains("Connection refused");
       }
@@ -72,7 +72,7 @@ class PortOnAddressTest {
     for (int port : new int[] {8016, 8017}) {
       for (Swarmd node : machines.nodes()) {
         await(port + " is open on " + node.machine().name()).atMost(Swarm.PATIENCE)
-            .until(() -> answers(machines.client(), machines.ipv4(node.machine()) + ":" + port));
+            .until(() -> responds(machines.client(), machines.ipv4(node.machine()) + ":" + port));
       }
     }
     machines.running().docker("stack", "rm", "admin").orFail();

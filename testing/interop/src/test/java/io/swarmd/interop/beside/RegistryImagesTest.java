@@ -47,9 +47,9 @@ class RegistryImagesTest {
     machines = cluster.machines();
     manager = machines.leader();
     registry = TestRegistry.start(
-        machines.client(), machines.ipv4(machines.client()), machines.folder().resolve("registry"));
+        machines.client(), machines.ipv4(machines.client()), machines.directory().resolve("registry"));
     Machine machine = machines.lan().machine("stock");
-    stock = new Engine(machine, machines.folder().resolve("stock"), Engine.program(SharedEngines.ALLOW_TEST_REGISTRY));
+    stock = new Engine(machine, machines.directory().resolve("stock"), Engine.program(SharedEngines.ALLOW_TEST_REGISTRY));
     Commands.joinedOrJoining(stock.join(manager.docker("swarm", "join-token", "-q", "worker").orFail().strip(),
         machines.ipv4(machine), manager.address()));
     machines.swarm().awaitReady("stock");
@@ -65,7 +65,7 @@ class RegistryImagesTest {
 
   @BeforeEach
   void open() {
-    registry.refuse(0);
+    registry.rejectWith(0);
   }
 
   @AfterEach
@@ -101,7 +101,7 @@ class RegistryImagesTest {
     machines.swarm().awaitRunning("shared", 2);
     assertThat(registry.callers("shared")).hasSize(1);
 
-    registry.refuse(503);
+    registry.rejectWith(503);
     manager.docker("service", "update", "-d", "--constraint-rm", "node.hostname!=m3", "shared").orFail();
     machines.swarm().awaitRunning("shared", MACHINES);
     assertThat(registry.callers("shared")).hasSize(1);
@@ -127,7 +127,7 @@ class RegistryImagesTest {
 
   @Test
   @Tag("images-between-nodes-22")
-  void anImageThatIsForTheRegistryAloneIsPulledByEachNode() {
+  void registryOnlyImageIsPulledByEachNode() {
     create("separate", push("separate:1", "one"), "--mode", "global", "--constraint", "node.hostname!=stock",
         "--label", "swarmd.registry-only=true");
     machines.swarm().awaitRunning("separate", MACHINES);
@@ -161,7 +161,7 @@ class RegistryImagesTest {
   }
 
   private static void logIn(String password) throws IOException {
-    Path file = machines.folder().resolve("login");
+    Path file = machines.directory().resolve("login");
     Files.writeString(file, "{\"username\":\"ci\",\"password\":\"" + password + "\"}");
     manager.docker("secret", "create", "--label", "swarmd.registry=" + registry.name(), "login" + ++logins, file.toString())
         .orFail();
@@ -195,7 +195,7 @@ class RegistryImagesTest {
   @Test
   void anUpdateWithoutItsLoginRollsBackAndAnExpiredLoginOfTheSwarmIsPassedOver() throws IOException {
     String image = push("locked:2", "two");
-    String config = machines.folder().resolve("ci").toString();
+    String config = machines.directory().resolve("ci").toString();
     manager.docker("service", "create", "-d", "--name", "locked", "--stop-grace-period", "0s", "--no-resolve-image",
         "--constraint", "node.hostname==m1", "--update-failure-action", "rollback", "--update-monitor", "1s", PythonImage.NAME,
         "sleep", "1000").orFail();

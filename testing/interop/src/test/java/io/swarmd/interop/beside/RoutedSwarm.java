@@ -45,7 +45,7 @@ final class RoutedSwarm implements AutoCloseable {
     client = machines.client();
   }
 
-  void startAuthority() throws IOException {
+  void startCa() throws IOException {
     String own = machines.ipv4(client);
     certificate("pebble", "IP:" + own);
     Files.writeString(file("pebble.json"), """
@@ -72,7 +72,7 @@ final class RoutedSwarm implements AutoCloseable {
   }
 
   Path file(String name) {
-    return machines.folder().resolve(name);
+    return machines.directory().resolve(name);
   }
 
   Swarmd node(int number) {
@@ -117,7 +117,7 @@ final class RoutedSwarm implements AutoCloseable {
         .text();
   }
 
-  void awaitAnswer(String url, String part) {
+  void awaitResponse(String url, String part) {
     await(url).atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(get(url)).contains(part));
   }
 
@@ -129,7 +129,7 @@ final class RoutedSwarm implements AutoCloseable {
 
   /** Starts requests, and waits until each kind has an answer. */
   Client load(String host) {
-    awaitAnswer("https://" + host, "version=1");
+    awaitResponse("https://" + host, "version=1");
     Client load = start(client, "load", host);
     load.awaitVersion("1");
     return load;

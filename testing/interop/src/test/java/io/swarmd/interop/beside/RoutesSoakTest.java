@@ -37,15 +37,15 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.SAME_THREAD)
 class RoutesSoakTest {
 
-  private static final String DOOR = "swarmd-door";
+  private static final String PROXY = "swarmd-door";
   private static RoutedSwarm swarm;
 
   @BeforeAll
   static void start() throws IOException {
     swarm = new RoutedSwarm(3);
-    swarm.startAuthority();
+    swarm.startCa();
     swarm.create("calm", "calm.test", PROCESS);
-    swarm.awaitAnswer("https://calm.test", "version=1");
+    swarm.awaitResponse("https://calm.test", "version=1");
   }
 
   @AfterAll
@@ -53,8 +53,8 @@ class RoutesSoakTest {
     swarm.close();
   }
 
-  private static Task door() {
-    return swarm.swarm().awaitRunning(DOOR, 1).getFirst();
+  private static Task proxy() {
+    return swarm.swarm().awaitRunning(PROXY, 1).getFirst();
   }
 
   private static long pid(Task task) {
@@ -117,7 +117,7 @@ class RoutesSoakTest {
       assertThat(load.lost()).isEmpty();
     }
     swarm.docker("service scale -d late=0");
-    swarm.awaitAnswer("https://late.test", "status=503");
+    swarm.awaitResponse("https://late.test", "status=503");
     assertThat(swarm.ctl("route ls")).contains("late.test: no task runs");
   }
 
@@ -151,15 +151,15 @@ class RoutesSoakTest {
     } finally {
       swarm.machines.lan().plug(swarm.node(3).machine());
       swarm.machines.awaitReady();
-      swarm.awaitAnswer("https://calm.test", "version=1");
+      swarm.awaitResponse("https://calm.test", "version=1");
     }
   }
 
   @Test
   @Tag("routes-12")
   @Tag("routes-13")
-  void doorGoesOnWithoutItsDaemonAndWithoutALeader() throws IOException {
-    Task before = door();
+  void proxyKeepsRunningWithoutDaemonOrLeader() throws IOException {
+    Task before = proxy();
     try (Client load = swarm.load("calm.test"); Client talk = swarm.start(swarm.client, "talk", "calm.test")) {
       talk.awaitEcho();
       swarm.node(1).kill();
@@ -169,23 +169,23 @@ class RoutesSoakTest {
       swarm.node(1).start();
       swarm.machines.awaitReady();
       swarm.create("after", "after.test", PROCESS);
-      swarm.awaitAnswer("https://after.test", "version=1");
+      swarm.awaitResponse("https://after.test", "version=1");
       talk.awaitEcho();
       assertThat(load.lost()).isEmpty();
     }
-    assertThat(pid(door())).isEqualTo(pid(before));
+    assertThat(pid(proxy())).isEqualTo(pid(before));
   }
 
   @Test
   @Tag("routes-14")
-  void newDoorGetsConnectionsOnceItIsFilled() throws IOException {
+  void newProxyGetsConnectionsOnceConfigured() throws IOException {
     try (Client load = swarm.load("calm.test")) {
-      swarm.update(DOOR, "--force");
+      swarm.update(PROXY, "--force");
       swarm.load("calm.test").close();
       assertThat(load.lost()).isEmpty();
     }
     try (Client load = swarm.load("calm.test")) {
-      swarm.node(1).machine().run("kill", "-9", Long.toString(pid(door()))).orFail();
+      swarm.node(1).machine().run("kill", "-9", Long.toString(pid(proxy()))).orFail();
       await().atMost(Swarm.PATIENCE).until(() -> !load.lost().isEmpty());
       load.awaitVersion("1");
       assertThat(load.lost()).noneMatch(line -> line.matches(".*(lost \\d|UNRECOGNIZED).*"));
@@ -197,14 +197,14 @@ class RoutesSoakTest {
   @Tag("routes-16")
   @Tag("routes-17")
   @Tag("routes-30")
-  void stackComesAndGoesBesideOthers() throws IOException {
+  void stackIsDeployedAndRemovedAlongsideOthers() throws IOException {
     try (Client load = swarm.load("calm.test"); Client talk = swarm.start(swarm.client, "talk", "calm.test")) {
       for (int round = 0; round < 2; round++) {
         swarm.docker("network create -d overlay --subnet 10.77.0.0/24 other");
         swarm.create("other", "other.example.com", PROCESS + " --network other");
         await().atMost(Swarm.PATIENCE).until(() ->
             swarm.curl("--cacert", swarm.file("root").toString(), "https://other.example.com").text().startsWith("version=1"));
-        assertThat(passesTheDoor()).isFalse();
+        assertThat(passesTheProxy()).isFalse();
         swarm.swarm().remove("other");
         swarm.docker("network rm other");
       }
@@ -220,12 +220,12 @@ class RoutesSoakTest {
   }
 
   /** Gives two tasks routes to each other by the proxy, and calls one from the other. */
-  private static boolean passesTheDoor() {
+  private static boolean passesTheProxy() {
     Task other = swarm.swarm().running("other").getFirst();
     Task calm = swarm.swarm().running("calm").getFirst();
     for (Task[] pair : new Task[][] {{other, calm}, {calm, other}}) {
       swarm.node(3).machine().run("nsenter", "-t", "" + pid(pair[0]), "-n", "ip", "route", "replace", address(pair[1], pair[1]),
-          "via", address(door(), pair[0])).orFail();
+          "via", address(proxy(), pair[0])).orFail();
     }
     return swarm.node(3).machine().run("nsenter", "-t", "" + pid(other), "-n", "curl", "-m", "2", address(calm, calm))
         .succeeded();
@@ -253,19 +253,19 @@ class RoutesSoakTest {
   }
 
   @Test
-  void wrongPortIsNamedUntilItIsMended() {
+  void wrongPortIsReportedUntilFixed() {
     swarm.create("deaf", "deaf.test:81", PROCESS);
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
       swarm.get("https://deaf.test", "-m", "3");
       assertThat(swarm.ctl("route ls")).contains("deaf.test: no task takes connections on port 81");
     });
     swarm.docker("service update -d --no-resolve-image --label-add swarmd.route=deaf.test deaf");
-    swarm.awaitAnswer("https://deaf.test.", "version=1");
+    swarm.awaitResponse("https://deaf.test.", "version=1");
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.ctl("route ls")).doesNotContain("deaf.test: "));
   }
 
   @Test
-  void serviceGrowsByItsRequests() {
+  void serviceAutoscalesOnRequests() {
     swarm.create("busy", "busy.test", PROCESS + " --label swarmd.scale.requests=1 --label swarmd.scale.max=3");
     try (Client _ = swarm.load("busy.test")) {
       await().atMost(Swarm.PATIENCE.multipliedBy(2)).until(() -> swarm.swarm().running("busy").size() == 3);
@@ -275,7 +275,7 @@ class RoutesSoakTest {
   }
 
   @Test
-  void canaryIsRolledBackByTheDoorsCounts() throws IOException {
+  void canaryIsRolledBackByTheProxiesCounts() throws IOException {
     swarm.create("bird", "bird.test", PROCESS + " --replicas 2 --label swarmd.canary=1 --label swarmd.canary.errors=route");
     swarm.swarm().awaitRunning("bird", 2);
     try (Client _ = swarm.load("bird.test")) {

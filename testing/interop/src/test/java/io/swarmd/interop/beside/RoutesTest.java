@@ -31,13 +31,13 @@ class RoutesTest {
   @BeforeAll
   static void start() throws IOException {
     swarm = new RoutedSwarm(2);
-    swarm.startAuthority();
+    swarm.startCa();
     swarm.docker("secret create people " + Files.writeString(swarm.file("people"), "\ufeffann:open sesame\r\n"));
     swarm.docker("secret create own " + swarm.certificate("first", "DNS:own.example.com"));
     swarm.create("shop", SHOP + ", a.test/api strip, b.test/api, www.test redirect=" + SHOP + ", in.test users=people, "
         + "own.example.com cert=own, bare.test plain, *.all.test", CONTAINER + " --replicas 2");
     swarm.swarm().awaitRunning("shop", 2);
-    swarm.awaitAnswer("https://" + SHOP, "version=1");
+    swarm.awaitResponse("https://" + SHOP, "version=1");
   }
 
   @AfterAll
@@ -48,7 +48,7 @@ class RoutesTest {
   @Test
   @Tag("routes-1")
   @Tag("routes-2")
-  void everyNodeAnswersWithTheCertificateOfTheCaAndPassesOnTheClient() throws IOException {
+  void everyNodeServesIssuedCertificateAndForwardsClientAddress() throws IOException {
     String root = swarm.file("root").toString();
     await().atMost(Swarm.PATIENCE).untilAsserted(() ->
         assertThat(swarm.curl("--cacert", root, "https://" + SHOP).text()).as(swarm.ctl("route ls")).startsWith("version="));
@@ -85,7 +85,7 @@ class RoutesTest {
   @Test
   @Tag("routes-4")
   @Tag("routes-5")
-  void namesPathsAndPasswordsChooseTheAnswer() throws IOException {
+  void hostsPathsAndPasswordsDetermineResponse() throws IOException {
     assertThat(swarm.get("http://other.test")).endsWith("=404");
     assertThat(swarm.get("https://other.test")).endsWith("=000");
     assertThat(swarm.get("https://a.test/api/x?y")).contains("path=/x?y ");
@@ -106,20 +106,20 @@ class RoutesTest {
 
   @Test
   @Tag("routes-25")
-  void changedCertificateIsServedByTheSameDoor() {
+  void changedCertificateIsServedByTheSameProxy() {
     assertThat(swarm.curl("--cacert", swarm.file("first").toString(), "https://own.example.com").text()).startsWith("version=");
-    String door = swarm.swarm().running("swarmd-door").getFirst().getId();
+    String proxy = swarm.swarm().running("swarmd-door").getFirst().getId();
     String second = swarm.certificate("second", "DNS:own.example.com").toString();
 
     swarm.ctl("secret update own --file " + second);
 
     await().atMost(Swarm.PATIENCE).until(() -> swarm.curl("--cacert", second, "https://own.example.com").succeeded());
-    assertThat(swarm.swarm().running("swarmd-door").getFirst().getId()).isEqualTo(door);
+    assertThat(swarm.swarm().running("swarmd-door").getFirst().getId()).isEqualTo(proxy);
   }
 
   /** The proxy is the only task of m1, and joined the network after its start. */
   @Test
-  void networkCheckTestsFromAndToTheDoor() {
+  void networkCheckTestsFromAndToTheProxy() {
     assertThat(swarm.ctl("network check front")).containsPattern("m1 +m2 .* ok").containsPattern("m2 +m1 .* ok")
         .doesNotContain("Not tested");
   }

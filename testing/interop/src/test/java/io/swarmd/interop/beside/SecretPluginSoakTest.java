@@ -51,7 +51,7 @@ class SecretPluginSoakTest {
     try (MachineSwarm machines = MachineSwarm.start(1, 2, engines)) {
       Swarmd manager = machines.leader();
       Swarm swarm = machines.swarm();
-      install(manager, machines.folder().resolve("plugin"));
+      install(manager, machines.directory().resolve("plugin"));
       String[] create = {"secret", "create", "--driver", PLUGIN, "--label", "path=shop/db", "password"};
       assertThat(manager.docker(create).text()).contains("plugin \"" + PLUGIN + "\" not found");
 
@@ -75,13 +75,13 @@ class SecretPluginSoakTest {
     }
   }
 
-  private static void install(Swarmd node, Path folder) throws IOException {
-    Path root = Files.createDirectories(folder.resolve("rootfs"));
-    Files.writeString(folder.resolve("config.json"), CONFIG);
+  private static void install(Swarmd node, Path directory) throws IOException {
+    Path root = Files.createDirectories(directory.resolve("rootfs"));
+    Files.writeString(directory.resolve("config.json"), CONFIG);
     Files.writeString(root.resolve("driver.py"), DRIVER);
     node.machine().run("bash", "-c", "export DOCKER_HOST=$0; docker export $(docker create $1 sh) | tar -x -C $2",
         node.dockerHost(), PythonImage.NAME, root.toString()).orFail();
-    node.docker("plugin", "create", PLUGIN, folder.toString()).orFail();
+    node.docker("plugin", "create", PLUGIN, directory.toString()).orFail();
   }
 
   private static List<Task> checkValues(Swarm swarm, int count) {

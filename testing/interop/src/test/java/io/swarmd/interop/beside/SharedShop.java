@@ -17,7 +17,7 @@ final class SharedShop extends SharedSwarmExtension {
   static final String LOCK = "the shop on machines with an Engine";
 
   /** The Engine on this machine stops its containers when it stops; the others keep them running. */
-  static final String ENDS_CONTAINERS = "m3";
+  static final String STOPS_CONTAINERS = "m3";
 
   private static final int MACHINES = 3;
 
@@ -28,7 +28,7 @@ final class SharedShop extends SharedSwarmExtension {
   @Override
   protected Started start(Class<?> parameterType) throws IOException {
     Engines engines = new Engines(machine ->
-        machine.equals(ENDS_CONTAINERS) ? Engine.program() : Engine.program("--live-restore"));
+        machine.equals(STOPS_CONTAINERS) ? Engine.program() : Engine.program("--live-restore"));
     Shop shop = new Shop(MachineSwarm.start(MACHINES, MACHINES, engines), PythonImage.NAME);
     shop.deploy("1");
     shop.awaitOpen();

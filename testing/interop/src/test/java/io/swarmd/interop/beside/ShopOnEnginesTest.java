@@ -38,13 +38,13 @@ class ShopOnEnginesTest {
   }
 
   private Load load() {
-    return new Load(machines.client(), machines.folder(), PER_SECOND,
+    return new Load(machines.client(), machines.directory(), PER_SECOND,
         machines.nodes().stream().map(entry -> machines.ipv4(entry.machine())).toList());
   }
 
   @Test
   @Tag("containers-17")
-  void everyMachineLeadsToEveryTaskWhichSeesWhoAsked() {
+  void everyMachineForwardsToEveryTaskWithClientAddress() {
     for (Swarmd entry : machines.nodes()) {
       awaitPages(entry, 3);
     }
@@ -63,7 +63,7 @@ class ShopOnEnginesTest {
   }
 
   @Test
-  void tasksThatComeAreAskedToo() {
+  void newTasksReceiveRequests() {
     machines.running().docker("service", "scale", "shop_web=5").orFail();
     machines.swarm().awaitRunning("shop_web", 5);
     awaitPages(machines.running(), 5);

@@ -22,9 +22,9 @@ final class StoreConnection implements AutoCloseable {
   private final Process caller;
   private final BufferedReader answers;
 
-  /** @param place command prefix that runs the client in the right place */
-  StoreConnection(Machine machine, List<String> place, String host, int port) {
-    List<String> command = new ArrayList<>(place);
+  /** @param commandPrefix command prefix that runs the client in the right place */
+  StoreConnection(Machine machine, List<String> commandPrefix, String host, int port) {
+    List<String> command = new ArrayList<>(commandPrefix);
     command.addAll(List.of("/usr/bin/python3", "-u", "-c", CALLER, host, Integer.toString(port)));
     try {
       caller = machine.command(command).redirectErrorStream(true).start();
@@ -35,7 +35,7 @@ final class StoreConnection implements AutoCloseable {
   }
 
   /** Returns the store's response, or the error. */
-  String ask(String line) {
+  String query(String line) {
     try {
       caller.outputWriter().write(line + "\n");
       caller.outputWriter().flush();

@@ -66,7 +66,7 @@ final class TestRegistry {
   }
 
   /** Rejects all requests with this HTTP status; 0 to stop. */
-  void refuse(int status) {
+  void rejectWith(int status) {
     write("refusal", Integer.toString(status));
   }
 
@@ -148,11 +148,11 @@ final class TestRegistry {
         Matcher upload = UPLOAD.matcher(path);
         Matcher blob = BLOB.matcher(path);
         if (!refusal.isEmpty() && !refusal.equals("0")) {
-          answer(call, Integer.parseInt(refusal), "{\"errors\":[{\"code\":\"TOOMANYREQUESTS\",\"message\":\"refused\"}]}");
+          respond(call, Integer.parseInt(refusal), "{\"errors\":[{\"code\":\"TOOMANYREQUESTS\",\"message\":\"refused\"}]}");
         } else if (!login.isEmpty()
             && !given.equals("Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)))) {
           call.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"test\"");
-          answer(call, 401, "{\"errors\":[{\"code\":\"UNAUTHORIZED\",\"message\":\"authentication required\"}]}");
+          respond(call, 401, "{\"errors\":[{\"code\":\"UNAUTHORIZED\",\"message\":\"authentication required\"}]}");
         } else if (manifest.matches()) {
           manifest(call, manifest.group(1).replace('/', '_'), manifest.group(2));
         } else if (upload.matches()) {
@@ -164,7 +164,7 @@ final class TestRegistry {
           }
           send(call, blob.group(2), "application/octet-stream");
         } else {
-          answer(call, path.equals("/v2/") ? 200 : 404, "{}");
+          respond(call, path.equals("/v2/") ? 200 : 404, "{}");
         }
       }
     }
@@ -186,12 +186,12 @@ final class TestRegistry {
           Files.writeString(name, digest + " " + call.getRequestHeaders().getFirst("Content-Type"));
         }
         call.getResponseHeaders().set("Docker-Content-Digest", digest);
-        answer(call, 201, "");
+        respond(call, 201, "");
       } else if (Files.exists(tag)) {
         String[] known = Files.readString(tag).split(" ");
         send(call, known[0], known[1]);
       } else {
-        answer(call, 404, "{\"errors\":[{\"code\":\"MANIFEST_UNKNOWN\",\"message\":\"manifest unknown\"}]}");
+        respond(call, 404, "{\"errors\":[{\"code\":\"MANIFEST_UNKNOWN\",\"message\":\"manifest unknown\"}]}");
       }
     }
 
@@ -204,18 +204,18 @@ final class TestRegistry {
       }
       if (call.getRequestMethod().equals("PUT")) {
         Files.move(file, directory.resolve(call.getRequestURI().getQuery().replaceFirst(".*digest=", "")));
-        answer(call, 201, "");
+        respond(call, 201, "");
       } else {
         call.getResponseHeaders().set("Location", begun.isEmpty() ? path + id : path);
         call.getResponseHeaders().set("Range", "0-" + Math.max(0, Files.size(file) - 1));
-        answer(call, 202, "");
+        respond(call, 202, "");
       }
     }
 
     private void send(HttpExchange call, String digest, String type) throws IOException {
       Path file = directory.resolve(digest);
       if (!Files.exists(file)) {
-        answer(call, 404, "{\"errors\":[{\"code\":\"BLOB_UNKNOWN\",\"message\":\"blob unknown\"}]}");
+        respond(call, 404, "{\"errors\":[{\"code\":\"BLOB_UNKNOWN\",\"message\":\"blob unknown\"}]}");
         return;
       }
       call.getResponseHeaders().set("Content-Type", type);
@@ -229,7 +229,7 @@ final class TestRegistry {
       }
     }
 
-    private static void answer(HttpExchange call, int status, String text) throws IOException {
+    private static void respond(HttpExchange call, int status, String text) throws IOException {
       byte[] body = text.getBytes(StandardCharsets.UTF_8);
       call.getResponseHeaders().set("Content-Type", "application/json");
       call.sendResponseHeaders(status, body.length == 0 || call.getRequestMethod().equals("HEAD") ? -1 : body.length);

@@ -222,7 +222,7 @@ class VolumeBackupsSoakTest {
   }
 
   @Test
-  void folderOfANodeOutlivesFailuresAndTheHome() throws Exception {
+  void directoryOfANodeOutlivesFailuresAndTheHome() throws Exception {
     Machine.needPrograms();
     Tools.need("restic");
     assumeThat(Path.of(BIN, "pg_amcheck")).exists();

@@ -38,7 +38,7 @@ class WorkshopTest {
   @Test
   void allCommandsOfTheWorkshop() throws IOException {
     Swarmd first = machines.nodes().getFirst();
-    Path eventLog = machines.folder().resolve("events");
+    Path eventLog = machines.directory().resolve("events");
     Daemon events = first.machine().daemon(eventLog, List.of("docker", "-H", first.dockerHost(), "events", "--format",
         "{{.Type}} {{.Action}} {{.Actor.Attributes.name}}"));
     try {
@@ -48,7 +48,7 @@ class WorkshopTest {
       secretsAndConfigs();
       stack();
       lock();
-      authority();
+      certificateAuthority();
       leaving();
       await("events").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(Files.readAllLines(eventLog)).contains(
           "service create hello", "service remove hello", "node update m2", "network create back", "secret create word-2",
@@ -129,7 +129,7 @@ class WorkshopTest {
   private void secretsAndConfigs() throws IOException {
     for (String name : List.of("word-1", "word-2", "motto")) {
       docker((name.equals("motto") ? "config" : "secret") + " create " + name + " "
-          + Files.writeString(machines.folder().resolve(name), "this is " + name + "\n"));
+          + Files.writeString(machines.directory().resolve(name), "this is " + name + "\n"));
     }
     create("--name reader --secret source=word-1,target=word --config source=motto,target=/motto",
         "cat /run/secrets/word /motto");
@@ -161,7 +161,7 @@ class WorkshopTest {
     docker("swarm update --autolock=false");
   }
 
-  private void authority() {
+  private void certificateAuthority() {
     String before = docker("swarm ca");
     docker("swarm ca --rotate --quiet");
     assertThat(docker("swarm ca")).contains("BEGIN CERTIFICATE").isNotEqualTo(before);

@@ -1,9 +1,9 @@
 package io.swarmd.interop.gossip;
 
 import static io.swarmd.interop.gossip.GossipingEngine.CONTAINER_ADDRESS;
-import static io.swarmd.interop.gossip.GossipingEngine.HERE;
-import static io.swarmd.interop.gossip.GossipingEngine.PATIENCE;
-import static io.swarmd.interop.gossip.GossipingEngine.THERE;
+import static io.swarmd.interop.gossip.GossipingEngine.ENGINE_ADDRESS;
+import static io.swarmd.interop.gossip.GossipingEngine.LOCAL_ADDRESS;
+import static io.swarmd.interop.gossip.GossipingEngine.TIMEOUT;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -63,11 +63,13 @@ class GossipWithEngineTest implements GossipListener {
   @BeforeEach
   void join() throws IOException {
     // A process that another test is starting holds the sockets of the last member for a moment.
-    gossip = await().atMost(PATIENCE).ignoreException(IOException.class).pollDelay(Duration.ZERO)
-        .until(() -> GossipMember.start(new GossipSettings(ip(HERE), ip(HERE)), new RealEnvironment(), this), Objects::nonNull);
+    gossip = await().atMost(TIMEOUT).ignoreException(IOException.class).pollDelay(Duration.ZERO)
+        .until(() -> GossipMember.start(new GossipSettings(ip(LOCAL_ADDRESS), ip(LOCAL_ADDRESS)), new RealEnvironment(), this),
+            Objects::nonNull);
     gossip.keys(engine.keys());
-    gossip.engines(Set.of(ip(THERE)));
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(members).extracting(Member::address).containsExactly(ip(THERE)));
+    gossip.engines(Set.of(ip(ENGINE_ADDRESS)));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(members).extracting(Member::address)
+        .containsExactly(ip(ENGINE_ADDRESS)));
   }
 
   @AfterEach
@@ -84,7 +86,8 @@ class GossipWithEngineTest implements GossipListener {
     String address = "10.9.0." + number;
     ServiceRecord record = new ServiceRecord("web." + number, "web", "service", Optional.empty(), List.of(), List.of("shop"),
         List.of(), false);
-    return new Endpoint(new Peer(ip(address), 24, "02:42:0a:09:00:%02x".formatted(number), ip(HERE)), Optional.of(record));
+    return new Endpoint(new Peer(ip(address), 24, "02:42:0a:09:00:%02x".formatted(number), ip(LOCAL_ADDRESS)),
+        Optional.of(record));
   }
 
   private void announce(int... numbers) {
@@ -93,7 +96,7 @@ class GossipWithEngineTest implements GossipListener {
   }
 
   private static void awaitAddresses(String name, String... addresses) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(engine.lookUp(name)).containsExactlyInAnyOrder(addresses));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(engine.lookUp(name)).containsExactlyInAnyOrder(addresses));
   }
 
   @Test
@@ -111,15 +114,15 @@ class GossipWithEngineTest implements GossipListener {
   void weReceiveTheEndpointsOfEngines() {
     announce();
 
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(endpoints).extracting(known -> known.endpoint().peer())
-        .contains(new Peer(ip(CONTAINER_ADDRESS), 24, "02:42:0a:09:00:4d", ip(THERE))));
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(endpoints).as("its load balancer, too").hasSize(2)
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(endpoints).extracting(known -> known.endpoint().peer())
+        .contains(new Peer(ip(CONTAINER_ADDRESS), 24, "02:42:0a:09:00:4d", ip(ENGINE_ADDRESS))));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(endpoints).as("its load balancer, too").hasSize(2)
         .extracting(EngineEndpoint::engine).containsOnly(members.getFirst()));
   }
 
   @Test
   @Tag("gossip-16")
-  void aTaskThatEndsLeavesTheNames() {
+  void stoppedTaskIsRemovedFromDns() {
     announce(10, 11);
     awaitAddresses("tasks.web", "10.9.0.10", "10.9.0.11");
 
@@ -146,7 +149,7 @@ class GossipWithEngineTest implements GossipListener {
   void manyTasksComeAtOnce() {
     announce(IntStream.range(80, 250).toArray());
 
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(engine.lookUp("web.249")).containsExactly("10.9.0.249"));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(engine.lookUp("web.249")).containsExactly("10.9.0.249"));
     awaitAddresses("web.80", "10.9.0.80");
   }
 
@@ -155,16 +158,16 @@ class GossipWithEngineTest implements GossipListener {
   @Tag("gossip-24")
   void anEngineThatIsKilledComesBackUnderAnotherName() {
     announce();
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(endpoints).hasSize(2));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(endpoints).hasSize(2));
     Member former = members.getFirst();
 
     engine.engine.kill();
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(endpoints).hasSize(2)
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(endpoints).hasSize(2)
         .allMatch(known -> known.engine().state() == Member.State.FAILED));
     engine.engine.start();
     engine.startContainer();
 
-    await().atMost(PATIENCE).untilAsserted(() -> {
+    await().atMost(TIMEOUT).untilAsserted(() -> {
       assertThat(members).singleElement().isNotEqualTo(former).extracting(Member::state).isEqualTo(Member.State.ALIVE);
       assertThat(endpoints).hasSize(2).extracting(EngineEndpoint::engine).containsOnly(members.getFirst());
     });

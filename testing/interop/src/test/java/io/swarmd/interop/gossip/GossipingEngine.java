@@ -20,25 +20,25 @@ import java.util.regex.Pattern;
 /** An Engine with its own swarm and a container on a network. This machine is at the other end of its link. */
 final class GossipingEngine implements AutoCloseable {
 
-  static final String HERE = "203.0.113.129";
-  static final String THERE = "203.0.113.130";
+  static final String LOCAL_ADDRESS = "203.0.113.129";
+  static final String ENGINE_ADDRESS = "203.0.113.130";
   static final String CONTAINER = "guest";
   static final String CONTAINER_ADDRESS = "10.9.0.77";
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Pattern KEYS = Pattern.compile("New memberlist node .* Keys:\\[\\[([0-9 ]+)] \\[([0-9 ]+)] "
       + "\\[([0-9 ]+)]]");
 
-  private final Folder folder = Folder.create();
+  private final Folder directory = Folder.create();
   private final Machine machine;
   final Engine engine;
   final String network;
 
   GossipingEngine() throws IOException {
-    machine = Machine.start("gossip", folder.path());
-    machine.plugInto(HERE, THERE);
-    engine = new Engine(machine, folder.path().resolve("engine"));
+    machine = Machine.start("gossip", directory.path());
+    machine.plugInto(LOCAL_ADDRESS, ENGINE_ADDRESS);
+    engine = new Engine(machine, directory.path().resolve("engine"));
     EngineImage.importInto(engine);
-    engine.docker("swarm", "init", "--advertise-addr", THERE, "--listen-addr", THERE + ":2377").orFail();
+    engine.docker("swarm", "init", "--advertise-addr", ENGINE_ADDRESS, "--listen-addr", ENGINE_ADDRESS + ":2377").orFail();
     network = engine.docker("network", "create", "--driver", "overlay", "--attachable", "--subnet", "10.9.0.0/24", "mixed")
         .orFail();
     startContainer();
@@ -46,7 +46,7 @@ final class GossipingEngine implements AutoCloseable {
 
   /** Retries, because a busy Engine may fail the first time. */
   void startContainer() {
-    await().atMost(PATIENCE).until(() -> {
+    await().atMost(TIMEOUT).until(() -> {
       engine.docker("rm", "--force", CONTAINER);
       return engine.docker("run", "--detach", "--name", CONTAINER, "--network", "mixed", "--ip", CONTAINER_ADDRESS,
           EngineImage.NAME, "sleep", "10000").succeeded();
@@ -89,6 +89,6 @@ final class GossipingEngine implements AutoCloseable {
   @Override
   public void close() throws IOException {
     machine.close();
-    folder.close();
+    directory.close();
   }
 }

@@ -1,6 +1,6 @@
 package io.swarmd.interop.page;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(400)
 class PageInBrowserTest {
 
-  private static final Path PICTURES = Path.of("target", "page");
+  private static final Path SCREENSHOTS = Path.of("target", "page");
   private static final String HARMFUL = "shop_<img src=x onerror=alert(1)>";
   private static final String LONG_ERROR = "starting container failed: "
       + "failed to create task: /usr/local/lib/modules/a-name-without-any-end/".repeat(8);
@@ -54,7 +54,7 @@ class PageInBrowserTest {
   @BeforeAll
   static void startBrowser() throws Exception {
     assumeTrue(Browser.program().isPresent(), "no chromium: nobody looks at the page");
-    Files.createDirectories(PICTURES);
+    Files.createDirectories(SCREENSHOTS);
     browser = Browser.start();
   }
 
@@ -98,7 +98,7 @@ class PageInBrowserTest {
 
   /** Waits for texts. Fails if the page reports an error. */
   private static void shows(String... texts) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).contains(texts).doesNotContain("Page error"));
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(browser.text()).contains(texts).doesNotContain("Page error"));
   }
 
   private static void press(String button) {
@@ -117,14 +117,14 @@ class PageInBrowserTest {
   }
 
   @Test
-  void aHalfDoneUpgradeNeedsALook() throws IOException {
+  void partialUpgradeIsShownAsProblem() throws IOException {
     manager.put(running("m1", NodeRole.MANAGER, "0.5.20270105.080000"), running("m2", NodeRole.MANAGER, ""),
         running("w1", NodeRole.WORKER, "0.1.20261230.235959"));
     open("");
     shows("m2, w1 still run 0.4.20261230.235959 or 0.3: the upgrade to 0.5.20270105.080000 is incomplete; new features wait");
-    browser.picture(PICTURES.resolve("upgrade.png"), true);
+    browser.screenshot(SCREENSHOTS.resolve("upgrade.png"), true);
     manager.put(running("m2", NodeRole.MANAGER, "0.5.20270105.080000"), running("w1", NodeRole.WORKER, "0.5.20270105.080000"));
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("incomplete", "0.5.2027"));
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(browser.text()).doesNotContain("incomplete", "0.5.2027"));
     open("#/node/w1");
     shows("swarmd version", "0.5.20270105.080000");
   }
@@ -149,17 +149,17 @@ class PageInBrowserTest {
         TestObjects.task("t1", web, 1, "m1", TaskState.RUNNING).toBuilder().setSpecVersion(web.getSpecVersion()).build());
     open("#/service/s1");
     shows("A new version is awaiting promotion", "1 of 2 tasks runs the new version", "Canaries", "7.5 % of 40 requests");
-    browser.picture(PICTURES.resolve("canary.png"), true);
+    browser.screenshot(SCREENSHOTS.resolve("canary.png"), true);
 
     press("Promote");
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(manager.serviceUpdates()).singleElement()
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(manager.serviceUpdates()).singleElement()
         .matches(update -> update.getSpec().getAnnotations().containsLabels("swarmd.promote")));
   }
 
   @ParameterizedTest
   @CsvSource({"swarm, Services", "services, 4/4", "service/harmful, Why 1 task is pending", "node/w1, Preview drain",
       "networks, 10.0.1.0/24", "volumes, pending creation: no node has it", "names, Configs", "events, was deployed"})
-  void everyPageFitsAPhoneAndTakesNamesForText(String path, String text) throws IOException {
+  void everyPageFitsPhoneAndEscapesNames(String path, String text) throws IOException {
     deploySome();
     manager.put(TestObjects.network("n1", HARMFUL, "10.0.1.0/24"), TestObjects.secret("x1", HARMFUL),
         TestObjects.volume("v1", HARMFUL, "no node has it"), TestObjects.volume("v2", "data", ""));
@@ -169,7 +169,7 @@ class PageInBrowserTest {
     shows(text, HARMFUL);
     assertThat(browser.evaluate("document.querySelectorAll('main img').length").asInt()).isZero();
     assertThat(browser.evaluate("document.documentElement.scrollWidth").asInt()).isLessThanOrEqualTo(390);
-    browser.picture(PICTURES.resolve("phone-" + path.replaceFirst("/.*", "") + ".png"), true);
+    browser.screenshot(SCREENSHOTS.resolve("phone-" + path.replaceFirst("/.*", "") + ".png"), true);
   }
 
   @Test
@@ -179,7 +179,7 @@ class PageInBrowserTest {
     shows("insufficient resources on 2 nodes: m2 (0.5 of 1.5 CPUs left)", "non-zero exit (1)", "failed");
     press("Show logs");
     shows("listening on port 80", "GET /cart 200", "<img src=x onerror=alert(1)>");
-    browser.picture(PICTURES.resolve("service.png"), true);
+    browser.screenshot(SCREENSHOTS.resolve("service.png"), true);
   }
 
   /** The fake leader has two points of memory, and one of CPU and of sent bytes. */
@@ -198,11 +198,11 @@ class PageInBrowserTest {
     shows("25%\t64 MiB\t-\t0 B/s", "-\t-\t-\t-", "1 task has no usage data");
     assertThat(browser.evaluate("[...document.querySelectorAll('.curve .grid + path')].map(one => one.getAttribute('d')).join()")
         .asText()).isEqualTo("M900 50.0h0,M890 100.0h0L900 36.0,");
-    browser.picture(PICTURES.resolve("usage.png"), true);
+    browser.screenshot(SCREENSHOTS.resolve("usage.png"), true);
   }
 
   @Test
-  void aFormerVersionComesBackByAPress() throws IOException {
+  void buttonRollsBackToEarlierVersion() throws IOException {
     Service.Builder changed = harmful.toBuilder().setPreviousSpec(harmful.getSpec());
     changed.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("shop:2");
     changed.getUpdateStatusBuilder().setState(UpdateState.PAUSED)
@@ -210,15 +210,15 @@ class PageInBrowserTest {
     manager.put(TestObjects.node("m1", NodeRole.MANAGER), changed.build());
     open("#/service/harmful");
     shows("image shop:2", "paused: task t9: <b>1</b>");
-    browser.picture(PICTURES.resolve("versions.png"), true);
+    browser.screenshot(SCREENSHOTS.resolve("versions.png"), true);
     browser.evaluate("[...document.querySelectorAll('td button')].find(one => one.textContent === 'Roll back').click()");
-    await().atMost(PATIENCE).untilAsserted(() ->
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() ->
         assertThat(manager.serviceUpdates()).extracting(UpdateServiceRequest::getRollbackTo).containsExactly(1L));
   }
 
   /** Its only task has failed and will not be replaced. */
   @Test
-  void aServiceNeedsALookUntilItRuns() throws IOException {
+  void serviceIsShownAsProblemUntilItRuns() throws IOException {
     Service rejected = TestObjects.service("rejected", "shop_rejected", 1);
     manager.put(TestObjects.node("m1", NodeRole.MANAGER), rejected,
         TestObjects.failed("r1", rejected, 1, "m1", LONG_ERROR, 1200));
@@ -229,8 +229,8 @@ class PageInBrowserTest {
     assertThat(browser.text()).doesNotContain("No past tasks");
     int narrowest = browser.evaluate("Math.min(...[...document.querySelectorAll('th')].filter(head => head.offsetWidth > 0)"
         + ".map(head => head.offsetWidth))").asInt();
-    assertThat(narrowest).as("the narrowest column of %s", PICTURES.resolve("rejected.png")).isGreaterThanOrEqualTo(90);
-    browser.picture(PICTURES.resolve("rejected.png"), true);
+    assertThat(narrowest).as("the narrowest column of %s", SCREENSHOTS.resolve("rejected.png")).isGreaterThanOrEqualTo(90);
+    browser.screenshot(SCREENSHOTS.resolve("rejected.png"), true);
     Task begun = TestObjects.task("r2", rejected, 1, "m1", TaskState.STARTING);
     manager.put(begun.toBuilder().setStatus(begun.getStatus().toBuilder()
         .setTimestamp(Timestamp.newBuilder().setSeconds(Instant.now().getEpochSecond()))).build());
@@ -239,7 +239,7 @@ class PageInBrowserTest {
   }
 
   @Test
-  void textsThatNobodySeesAreWrittenOut() {
+  void invisibleCharactersAreEscaped() {
     Service coloured = TestObjects.service("coloured", "web", 1);
     manager.put(TestObjects.node("m1", NodeRole.MANAGER), coloured,
         TestObjects.failed("c1", coloured, 1, "m1", "\u001b[31mred\u202eder\rno", 60));
@@ -254,19 +254,19 @@ class PageInBrowserTest {
     shows("worker, active");
     press("Preview drain");
     shows("1 task would be pending", "1 task moves to m2", "Drain now");
-    browser.picture(PICTURES.resolve("node.png"), true);
+    browser.screenshot(SCREENSHOTS.resolve("node.png"), true);
     press("Drain now");
     shows("drained", "Activate");
   }
 
   @Test
-  void theKeyboardLeadsEverywhere() {
+  void supportsKeyboardNavigation() {
     deploySome();
     open("");
     shows("w1");
     browser.press("/", SLASH);
     browser.type("w2");
-    await().atMost(PATIENCE).until(() -> browser.evaluate("document.querySelectorAll('.node').length").asInt() == 1);
+    await().atMost(WAIT_TIMEOUT).until(() -> browser.evaluate("document.querySelectorAll('.node').length").asInt() == 1);
     for (int presses = 0; presses < 20 && !browser.evaluate("document.activeElement.matches('.node a')").asBoolean(); presses++) {
       browser.press("Tab", TAB);
     }
@@ -280,17 +280,17 @@ class PageInBrowserTest {
     deploySome();
     open("");
     shows("w1");
-    manager.goAway();
+    manager.disconnect();
     shows("This manager is not responding", "w1");
-    manager.comeBack();
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(browser.text()).doesNotContain("is not responding"));
+    manager.reconnect();
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(browser.text()).doesNotContain("is not responding"));
     page.close();
     shows("Disconnected from swarmd on m1 since", "w1");
-    browser.picture(PICTURES.resolve("lost.png"), false);
+    browser.screenshot(SCREENSHOTS.resolve("lost.png"), false);
   }
 
   @Test
-  void whoeverLogsInSeesTheSwarm() throws IOException {
+  void loggedInUserSeesSwarm() throws IOException {
     deploySome();
     page.close();
     serve(new Access.Login("at three in the morning"));
@@ -314,6 +314,6 @@ class PageInBrowserTest {
     open("");
     shows("w17 has been down", "; 50 tasks ran there", "w197");
     assertThat(browser.evaluate("document.querySelectorAll('.node').length").asInt()).isEqualTo(200);
-    browser.picture(PICTURES.resolve("many-" + width + "-" + scheme + ".png"), false);
+    browser.screenshot(SCREENSHOTS.resolve("many-" + width + "-" + scheme + ".png"), false);
   }
 }

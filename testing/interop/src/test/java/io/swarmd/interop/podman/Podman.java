@@ -81,7 +81,7 @@ public final class Podman {
   /** Starts the service. Containers keep running without it. */
   void start() {
     service = machine.daemon(directory.resolve("log"), command("system", "service", "--time=0", "unix://" + SOCKET));
-    awaitAnswer();
+    awaitResponse();
   }
 
   /** Uses systemd's socket activation, which starts the service on demand, and again after it has exited. */
@@ -91,10 +91,10 @@ public final class Podman {
         + " \"$@\"; done", "podman.socket"));
     command.addAll(command("system", "service", "--time=" + idleSeconds));
     service = machine.daemon(directory.resolve("log"), command);
-    awaitAnswer();
+    awaitResponse();
   }
 
-  private void awaitAnswer() {
+  private void awaitResponse() {
     await("Podman answers").atMost(Swarm.PATIENCE).until(() -> docker("version").succeeded());
   }
 

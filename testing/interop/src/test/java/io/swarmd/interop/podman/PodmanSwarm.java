@@ -127,18 +127,18 @@ final class PodmanSwarm implements AutoCloseable {
   }
 
   /** The response that an external client gets from a node's port. */
-  Output ask(String node, int port) {
+  Output query(String node, int port) {
     return machines.client().run("timeout", "5", "bash", "-c", "exec 3<> /dev/tcp/" + address(node) + "/" + port + " && cat <&3");
   }
 
-  void awaitAnswer(String node, int port) {
-    await(node + " answers at " + port).atMost(Swarm.PATIENCE).until(() -> !ask(node, port).text().isBlank()
-        && ask(node, port).succeeded());
+  void awaitResponse(String node, int port) {
+    await(node + " answers at " + port).atMost(Swarm.PATIENCE).until(() -> !query(node, port).text().isBlank()
+        && query(node, port).succeeded());
   }
 
   /** The number of failed external requests during an action. */
   int failuresDuring(String node, int port, Runnable work) {
-    Path answers = machines.folder().resolve("answers-" + port);
+    Path answers = machines.directory().resolve("answers-" + port);
     var client = machines.client().daemon(answers, List.of("bash", "-c", """
         while :; do
           timeout 5 bash -c "exec 3<> /dev/tcp/$0/$1 && read -r answer <&3" && echo answered || echo failed

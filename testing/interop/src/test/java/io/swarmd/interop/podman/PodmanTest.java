@@ -42,7 +42,7 @@ class PodmanTest {
 
   private static final String WAIT = "exec sleep 10000";
   /** Sends each client the address it calls from. */
-  private static final String WHO = """
+  private static final String ECHO_ADDRESS = """
       exec perl -MIO::Socket::INET -e '
         my $server = IO::Socket::INET->new(LocalPort => 80, Listen => 16, ReuseAddr => 1) or die "cannot listen: $!";
         while (my $caller = $server->accept) { print $caller $caller->peerhost, "\\n"; close $caller; }'
@@ -143,10 +143,10 @@ class PodmanTest {
   @Test
   @Needs("curl")
   @Tag("looks-after-itself-48")
-  void aWorkerServesWhatAContainerUses() {
-    swarm.create("measured", WHO, on(LINKED), "--publish", "8099:80");
+  void workerExportsContainerUsage() {
+    swarm.create("measured", ECHO_ADDRESS, on(LINKED), "--publish", "8099:80");
     String container = only("measured").getStatus().getContainer().getContainerId();
-    swarm.awaitAnswer(LINKED, 8099);
+    swarm.awaitResponse(LINKED, 8099);
     List<String> figures = swarm.node(LINKED).machine().run("curl", "-s", "http://127.0.0.1:9323/metrics").orFail().lines()
         .filter(line -> line.contains("id=\"/docker/" + container + "\"") && !line.endsWith(" 0.0"))
         .map(line -> line.substring(0, line.indexOf('{'))).toList();
@@ -247,7 +247,7 @@ class PodmanTest {
   }
 
   @Test
-  void dockersWordsForLogsAndTheMachineWork() {
+  void dockerNamesForLogsAndHostWork() {
     swarm.create("prepared", WAIT, on(FOUND), "--publish", "8088:80", "--host", "machine:host-gateway", "--log-driver",
         "json-file", "--log-opt", "max-size=1m", "--log-opt", "max-file=3");
     swarm.create("bridged", WAIT, on(FOUND), "--host", "machine:host-gateway");
@@ -313,20 +313,20 @@ class PodmanTest {
   @Test
   @Tag("podman-8")
   void aPublishedPortShowsTheAddressOfTheClient() {
-    swarm.create("who", WHO, on(FOUND), "--publish", "8081:80", "--publish", "mode=host,published=8082,target=80");
+    swarm.create("who", ECHO_ADDRESS, on(FOUND), "--publish", "8081:80", "--publish", "mode=host,published=8082,target=80");
     only("who");
     String client = swarm.machines().ipv4(swarm.machines().client());
     for (String entry : List.of(FOUND, LINKED, DOCKER)) {
-      swarm.awaitAnswer(entry, 8081);
-      assertThat(swarm.ask(entry, 8081).text().strip()).isEqualTo(client);
+      swarm.awaitResponse(entry, 8081);
+      assertThat(swarm.query(entry, 8081).text().strip()).isEqualTo(client);
     }
-    swarm.awaitAnswer(FOUND, 8082);
-    assertThat(swarm.ask(FOUND, 8082).text().strip()).isEqualTo(client);
+    swarm.awaitResponse(FOUND, 8082);
+    assertThat(swarm.query(FOUND, 8082).text().strip()).isEqualTo(client);
   }
 
   @Test
   @Tag("podman-9")
-  void tasksGoOnWhilePodmanIsReplaced() {
+  void tasksKeepRunningWhilePodmanIsReplaced() {
     swarm.create("lasting", WAIT, on(FOUND));
     Task lasting = only("lasting");
     swarm.create("ending", WAIT, on(FOUND));
@@ -340,10 +340,10 @@ class PodmanTest {
 
   @Test
   @Tag("podman-10")
-  void trafficGoesOnWhileSwarmdIsRestarted() {
+  void trafficContinuesWhileSwarmdRestarts() {
     swarm.create("page", "exec serve 80", on(LINKED), "--publish", "8083:80");
     Task task = only("page");
-    swarm.awaitAnswer(LINKED, 8083);
+    swarm.awaitResponse(LINKED, 8083);
     int failures = swarm.failuresDuring(LINKED, 8083, () -> {
       swarm.node(LINKED).kill();
       Restarts.start(List.of(swarm.node(LINKED)));
@@ -364,7 +364,7 @@ class PodmanTest {
     // The node itself must see that the container is gone: it may be back before the manager has missed it.
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.docker("inspect", "--format",
         "{{.Status.ContainerStatus.ExitCode}}", before.getId())).isEqualTo("255"));
-    swarm.awaitAnswer(LINKED, 8084);
+    swarm.awaitResponse(LINKED, 8084);
   }
 
   @Test
@@ -373,7 +373,7 @@ class PodmanTest {
     swarm.create("updated", "exec serve 80", on(FOUND), "--publish", "8086:80", "--update-order", "start-first",
         "--update-monitor", "1s", "--health-cmd", "ask 127.0.0.1 80", "--health-interval", "1s", "--health-retries", "60");
     Task former = only("updated");
-    swarm.awaitAnswer(LINKED, 8086);
+    swarm.awaitResponse(LINKED, 8086);
     assertThat(swarm.failuresDuring(LINKED, 8086, () -> {
       swarm.docker("service", "update", "--detach", "--no-resolve-image", "--env-add", "RELEASE=2", "updated");
       awaitOther("updated", former);
@@ -383,7 +383,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-13")
-  void podmanMayEndWhileNobodyCallsIt() {
+  void podmanMayExitWhileIdle() {
     swarm.podman(LINKED).stop();
     swarm.podman(LINKED).startOnDemand(1);
     try {
@@ -416,12 +416,12 @@ class PodmanTest {
   /** The table says what works with a Docker Engine, with Podman and with neither. */
   @Test
   @Tag("soak")
-  void theManualSaysWhatWorksWhere() throws IOException {
+  void manualFeatureTableIsAccurate() throws IOException {
     List<String> nodes = List.of(DOCKER, FOUND, PLAIN);
     List<List<String>> rows = Files.readAllLines(Checkout.file("docs/docker/podman.md")).stream()
         .filter(line -> line.startsWith("| "))
         .map(line -> List.of(line.substring(2).split(" \\| ?"))).filter(row -> row.size() == nodes.size() + 1).skip(1).toList();
-    Map<String, Predicate<String>> trials = new Possibilities(swarm, nodes).trials();
+    Map<String, Predicate<String>> trials = new FeatureProbes(swarm, nodes).probes();
     assertThat(rows).extracting(List::getFirst).containsExactlyElementsOf(trials.keySet());
     for (List<String> row : rows) {
       for (int column = 1; column <= nodes.size(); column++) {

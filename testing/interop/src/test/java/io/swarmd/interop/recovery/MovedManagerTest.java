@@ -39,7 +39,7 @@ class MovedManagerTest {
   }
 
   @AfterEach
-  void pullOut() throws IOException {
+  void unplug() throws IOException {
     lan.close();
     folder.close();
   }
@@ -63,7 +63,7 @@ class MovedManagerTest {
   }
 
   @Test
-  void theAddressItIsStartedWithCountsBeforeTheOneDockerGaveOnce() {
+  void daemonFlagOverridesSavedAddress() {
     Machine machine = lan.machine("m1");
     String old = lan.address(machine);
     try (Swarmd before = swarmd(machine, old)) {

@@ -46,8 +46,8 @@ class CarefulUpdatesTest {
         .flatMap(List::stream).toArray(String[]::new));
     List<String> command = new ArrayList<>(List.of(PYTHON, PROGRAMS.resolve("client.py").toString()));
     machines.nodes().forEach(node -> command.add(machines.ipv4(node.machine())));
-    client = machines.client().daemon(machines.folder().resolve("answers"), command);
-    awaitAnswers("blue");
+    client = machines.client().daemon(machines.directory().resolve("answers"), command);
+    awaitResponses("blue");
   }
 
   @AfterEach
@@ -60,26 +60,26 @@ class CarefulUpdatesTest {
     }
   }
 
-  private List<String> answers() throws IOException {
-    String written = Files.readString(machines.folder().resolve("answers"));
+  private List<String> responses() throws IOException {
+    String written = Files.readString(machines.directory().resolve("answers"));
     return written.substring(0, written.lastIndexOf('\n') + 1).lines().toList();
   }
 
-  private void awaitAnswers(String version) throws IOException {
-    int before = answers().size();
+  private void awaitResponses(String version) throws IOException {
+    int before = responses().size();
     await("answers of " + version).atMost(Swarm.PATIENCE)
-        .until(() -> answers().stream().skip(before).filter(version::equals).count() >= ENOUGH);
+        .until(() -> responses().stream().skip(before).filter(version::equals).count() >= ENOUGH);
   }
 
   /** The responses on new connections, without repetitions. */
-  private List<String> turns() throws IOException {
-    List<String> turns = new ArrayList<>();
-    answers().stream().filter(answer -> !answer.startsWith("open"))
-        .filter(answer -> turns.isEmpty() || !turns.getLast().equals(answer)).forEachOrdered(turns::add);
-    return turns;
+  private List<String> transitions() throws IOException {
+    List<String> transitions = new ArrayList<>();
+    responses().stream().filter(answer -> !answer.startsWith("open"))
+        .filter(answer -> transitions.isEmpty() || !transitions.getLast().equals(answer)).forEachOrdered(transitions::add);
+    return transitions;
   }
 
-  private String askedByATask(String name) {
+  private String queryFromTask(String name) {
     return swarmctl.shows("task", "exec", machines.swarm().running("web").getFirst().getId(), PYTHON, "-c",
         "import http.client as h; c = h.HTTPConnection('" + name + "', 8000); c.request('GET', '/'); "
             + "print(c.getresponse().read().decode())");
@@ -94,19 +94,19 @@ class CarefulUpdatesTest {
   void aPromotionMovesAllTrafficAtOnce() throws IOException {
     start(1, 2, "--blue-green");
     assertThat(swarmctl.shows("service", "update", "web", "--env", "VERSION=green", "--wait")).contains("service promote web");
-    assertThat(Stream.of("next.web", "web", "tasks.web").map(this::askedByATask)).containsExactly("green", "blue", "blue");
-    assertThat(turns()).containsExactly("blue");
+    assertThat(Stream.of("next.web", "web", "tasks.web").map(this::queryFromTask)).containsExactly("green", "blue", "blue");
+    assertThat(transitions()).containsExactly("blue");
     assertThat(swarmctl.shows("service", "ls")).contains("2/2");
 
     swarmctl.shows("service", "promote", "web", "--wait");
-    awaitAnswers("green");
-    assertThat(Stream.of("web", "tasks.web").map(this::askedByATask)).containsExactly("green", "green");
-    assertThat(turns()).containsExactly("blue", "green");
+    awaitResponses("green");
+    assertThat(Stream.of("web", "tasks.web").map(this::queryFromTask)).containsExactly("green", "green");
+    assertThat(transitions()).containsExactly("blue", "green");
 
     swarmctl.shows("service", "rollback", "web");
-    awaitAnswers("blue");
-    assertThat(turns()).containsExactly("blue", "green", "blue");
-    assertThat(answers()).filteredOn(answer -> answer.startsWith("open")).containsOnly("open blue");
+    awaitResponses("blue");
+    assertThat(transitions()).containsExactly("blue", "green", "blue");
+    assertThat(responses()).filteredOn(answer -> answer.startsWith("open")).containsOnly("open blue");
   }
 
   /** One task in each set, so that nodes have to pass connections on while they learn of the change. */
@@ -117,23 +117,24 @@ class CarefulUpdatesTest {
     swarmctl.shows("service", "update", "web", "--env", "VERSION=green", "--wait");
     swarmctl.shows("service", "promote", "web");
     for (int round = 0; round < 10; round++) {
-      awaitAnswers("green");
+      awaitResponses("green");
       swarmctl.shows("service", "rollback", "web");
-      awaitAnswers("blue");
+      awaitResponses("blue");
       swarmctl.shows("service", "rollback", "web");
     }
-    System.out.println(answers().size() + " answers changed their version " + (turns().size() - 1) + " times in 21 moves");
-    assertThat(answers()).noneMatch(answer -> answer.contains("failed"));
+    System.out.println(responses().size() + " answers changed their version " + (transitions().size() - 1)
+        + " times in 21 moves");
+    assertThat(responses()).noneMatch(answer -> answer.contains("failed"));
   }
 
   @Test
   @Tag("soak")
   @Tag("looks-after-itself-30")
-  void aCanaryWithMoreErrorsIsTakenBack() throws IOException {
+  void canaryWithMoreErrorsIsRolledBack() throws IOException {
     start(1, 3);
     swarmctl.shows("service", "update", "web", "--env", "VERSION=bad", "--canary", "1", "--canary-errors",
         "8000/metrics requests_total{code=~\"5..\"} requests_total", "--wait");
-    awaitAnswers("bad");
+    awaitResponses("bad");
     await("the first shares").atMost(Duration.ofMinutes(1)).until(() -> swarmctl.shows("service", "status", "web"),
         status -> status.contains("0.0% of") || !web().getRollout().hasTrial());
 

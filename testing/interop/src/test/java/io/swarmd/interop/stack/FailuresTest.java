@@ -54,18 +54,18 @@ class FailuresTest {
   }
 
   /** Starts a service that answers on port {@link LineClient#PORT} of every machine. */
-  private List<Task> talk(int replicas, String... flags) {
+  private List<Task> startLineService(int replicas, String... flags) {
     List<String> line = new ArrayList<>(List.of("service", "create", "--detach", "--name", "talk", "--hostname",
         "{{.Task.Slot}}", "--replicas", Integer.toString(replicas), "--publish", LineClient.PORT + ":80"));
     line.addAll(List.of(flags));
     line.addAll(List.of("host", "/usr/bin/python3", "-c", LineClient.SERVER));
     node(1).docker(line.toArray(String[]::new)).orFail();
     List<Task> tasks = machines.swarm().awaitRunning("talk", replicas);
-    machines.nodes().forEach(node -> await("it answers").atMost(Swarm.PATIENCE).until(() -> answers(node)));
+    machines.nodes().forEach(node -> await("it answers").atMost(Swarm.PATIENCE).until(() -> responds(node)));
     return tasks;
   }
 
-  private boolean answers(Swarmd entry) {
+  private boolean responds(Swarmd entry) {
     return machines.client().run("bash", "-c", "exec 3<> /dev/tcp/" + machines.ipv4(entry.machine()) + "/" + LineClient.PORT
         + " && echo who >&3 && read -t 10 name <&3").succeeded();
   }
@@ -94,16 +94,16 @@ class FailuresTest {
 
   @Test
   @Tag("data-plane-17")
-  void trafficGoesOnWithoutManagersAndTheirReturnChangesNothingInTheKernel() {
+  void trafficContinuesWithoutManagersAndTheirReturnLeavesKernelUnchanged() {
     node(1).docker("network", "create", "--driver", "overlay", "inner").orFail();
-    talk(3, "--network", "inner");
+    startLineService(3, "--network", "inner");
     List<String> before = kernel(node(2));
     assertThat(before).anyMatch(line -> line.contains("swarmd_mesh")).anyMatch(line -> line.contains("vx0"));
-    try (LineClient talk = new LineClient(machines.client(), machines.folder(), List.of(address(2), address(3)))) {
+    try (LineClient talk = new LineClient(machines.client(), machines.directory(), List.of(address(2), address(3)))) {
       node(1).kill();
       for (int call = 0; call < 10; call++) {
-        assertThat(answers(node(2))).isTrue();
-        assertThat(answers(node(3))).isTrue();
+        assertThat(responds(node(2))).isTrue();
+        assertThat(responds(node(3))).isTrue();
       }
       awaitMore(talk, address(2));
       awaitMore(talk, address(3));
@@ -120,9 +120,9 @@ class FailuresTest {
 
   @Test
   @Tag("data-plane-14")
-  void aMachineThatDiesTakesItsOwnConnectionsAloneAndIsAvoided() {
-    talk(2, "--constraint", "node.hostname==m3");
-    try (LineClient talk = new LineClient(machines.client(), machines.folder(), List.of(address(1), address(2)))) {
+  void deadMachineLosesOnlyItsConnectionsAndIsAvoided() {
+    startLineService(2, "--constraint", "node.hostname==m3");
+    try (LineClient talk = new LineClient(machines.client(), machines.directory(), List.of(address(1), address(2)))) {
       awaitMore(talk, address(1));
       awaitMore(talk, address(2));
       MachineSwarm.cutPower(node(2));
@@ -140,7 +140,7 @@ class FailuresTest {
     MachineSwarm.cutPower(node(3));
     awaitDown(node(3));
     for (int call = 0; call < 30; call++) {
-      assertThat(answers(node(1))).isTrue();
+      assertThat(responds(node(1))).isTrue();
     }
     machines.restorePower(node(3));
     machines.awaitReady();
@@ -152,10 +152,10 @@ class FailuresTest {
 
   @Test
   @Tag("data-plane-18")
-  void aDaemonThatStartsAgainKeepsConnectionsAndRemovesWhatGoneTasksLeft() {
+  void restartedDaemonKeepsConnectionsAndCleansUpRemovedTasks() {
     Swarmd node = node(2);
-    List<Task> tasks = talk(2, "--constraint", "node.hostname==m2");
-    try (LineClient talk = new LineClient(machines.client(), machines.folder(), List.of(address(2)))) {
+    List<Task> tasks = startLineService(2, "--constraint", "node.hostname==m2");
+    try (LineClient talk = new LineClient(machines.client(), machines.directory(), List.of(address(2)))) {
       awaitMore(talk, address(2));
       String partner = talk.from(address(2)).getLast();
       Task gone = tasks.stream().filter(task -> !partner.equals(Long.toString(task.getSlot()))).findFirst().orElseThrow();

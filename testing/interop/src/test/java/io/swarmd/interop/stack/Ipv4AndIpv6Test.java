@@ -32,7 +32,7 @@ class Ipv4AndIpv6Test {
       while (my $caller = $server->accept) { print $caller "$ARGV[0]\\n", 'x' x 1_000_000; close $caller }
       """;
   /** Prints the name and the number of bytes after it. */
-  private static final String ASK = """
+  private static final String QUERY = """
       use IO::Socket::IP;
       my $socket = IO::Socket::IP->new(PeerHost => $ARGV[0], PeerPort => 80, Timeout => 20) or die $@;
       my $name = <$socket>; chomp $name;
@@ -56,7 +56,7 @@ class Ipv4AndIpv6Test {
           print(errno.errorcode.get(refused.errno, refused), end="")
       """;
   /** An external name server that resolves every name to 203.0.113.7. */
-  private static final String WORLD = """
+  private static final String EXTERNAL_DNS = """
       import socket
       server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
       server.bind(("127.0.0.1", 53))
@@ -80,11 +80,11 @@ class Ipv4AndIpv6Test {
     Machine.needPrograms();
     machines = MachineSwarm.start(1, 1);
     Machine machine = machines.client();
-    machine.daemon(machines.folder().resolve("world"), List.of("/usr/bin/python3", "-c", WORLD));
-    engine = new Engine(machine, machines.folder().resolve("engine"));
+    machine.daemon(machines.directory().resolve("world"), List.of("/usr/bin/python3", "-c", EXTERNAL_DNS));
+    engine = new Engine(machine, machines.directory().resolve("engine"));
     EngineImage.importInto(engine);
     Swarmd manager = machines.running();
-    box = new Swarmd(machine, machines.ipv4(machine), machines.folder().resolve("box"), "--hostname", "box", "--executor",
+    box = new Swarmd(machine, machines.ipv4(machine), machines.directory().resolve("box"), "--hostname", "box", "--executor",
         "docker", "--engine-addr", engine.address(), "--join-addr", manager.address(), "--join-token",
         manager.docker("swarm", "join-token", "-q", "worker").orFail());
     machines.swarm().awaitReady("box");
@@ -151,14 +151,14 @@ class Ipv4AndIpv6Test {
         assertThat(virtualAddresses(to)).hasSize(2);
         Stream.of(addresses(to), virtualAddresses(to), List.of(to, "tasks." + to)).flatMap(List::stream).forEach(address ->
             await(from + " to " + address).atMost(Swarm.PATIENCE).untilAsserted(() ->
-                assertThat(in(from, "perl", "-e", ASK, address).text()).isEqualTo(to + " 1000000")));
+                assertThat(in(from, "perl", "-e", QUERY, address).text()).isEqualTo(to + " 1000000")));
       }
     }
   }
 
   @Test
   @Tag("data-plane-1")
-  void theLargestPacketPassesAndOneByteMoreIsRefusedAtOnce() {
+  void largestPacketPassesAndLargerIsRejectedImmediately() {
     for (String address : addresses("boxed")) {
       await().atMost(Swarm.PATIENCE).untilAsserted(() ->
           assertThat(in("plain", "/usr/bin/python3", "-c", PING, address, "100").text()).isEqualTo("100"));
@@ -166,7 +166,7 @@ class Ipv4AndIpv6Test {
       assertThat(in("plain", "/usr/bin/python3", "-c", PING, address, "" + (MTU + 1)).text()).isEqualTo("EMSGSIZE");
       // The kernel answers echoes before the program listens.
       await().atMost(Swarm.PATIENCE).untilAsserted(() ->
-          assertThat(in("plain", "perl", "-e", ASK, address).text()).isEqualTo("boxed 1000000"));
+          assertThat(in("plain", "perl", "-e", QUERY, address).text()).isEqualTo("boxed 1000000"));
     }
   }
 

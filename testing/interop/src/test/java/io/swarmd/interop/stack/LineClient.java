@@ -43,9 +43,9 @@ final class LineClient implements AutoCloseable {
   private final Path answers;
   private final Daemon client;
 
-  /** @param folder for a file with the answers */
-  LineClient(Machine machine, Path folder, List<String> hosts) {
-    this.answers = folder.resolve("talk" + System.nanoTime());
+  /** @param directory for a file with the answers */
+  LineClient(Machine machine, Path directory, List<String> hosts) {
+    this.answers = directory.resolve("talk" + System.nanoTime());
     List<String> command = new ArrayList<>(List.of("/usr/bin/python3", "-c", CLIENT, Integer.toString(PORT)));
     command.addAll(hosts);
     this.client = machine.daemon(answers, command);

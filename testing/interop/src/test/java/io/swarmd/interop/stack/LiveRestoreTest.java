@@ -40,7 +40,7 @@ class LiveRestoreTest {
       }
       """;
 
-  private Folder folder;
+  private Folder directory;
   private Lan lan;
   private Machine client;
   private Machine machine;
@@ -48,8 +48,8 @@ class LiveRestoreTest {
   @BeforeEach
   void plugIn() throws IOException {
     Machine.needPrograms();
-    folder = Folder.create();
-    lan = new Lan(folder.path());
+    directory = Folder.create();
+    lan = new Lan(directory.path());
     client = lan.machine("client");
     machine = lan.machine("m1");
   }
@@ -58,19 +58,19 @@ class LiveRestoreTest {
   void unplug() throws IOException {
     if (lan != null) {
       lan.close();
-      folder.close();
+      directory.close();
     }
   }
 
   private Swarmd node(String... flags) {
     List<String> all = new ArrayList<>(List.of("--hostname", "m1", "--live-restore", "--listen-engine-api",
-        "unix://" + folder.path().resolve("m1/docker.sock")));
+        "unix://" + directory.path().resolve("m1/docker.sock")));
     all.addAll(List.of(flags));
-    return new Swarmd(machine, lan.address(machine), folder.path().resolve("m1"), all.toArray(String[]::new));
+    return new Swarmd(machine, lan.address(machine), directory.path().resolve("m1"), all.toArray(String[]::new));
   }
 
   @Test
-  void theNextStartTakesUpProcesses() {
+  void nextStartAdoptsProcesses() {
     try (Swarmd node = node("--executor", "process")) {
       Task task = stopAndStart(node, "host", "/usr/bin/python3", "-m", "http.server", "80");
 
@@ -82,8 +82,8 @@ class LiveRestoreTest {
   }
 
   @Test
-  void theNextStartTakesUpContainers() {
-    try (Engine engine = new Engine(machine, folder.path().resolve("engine"))) {
+  void nextStartAdoptsContainers() {
+    try (Engine engine = new Engine(machine, directory.path().resolve("engine"))) {
       EngineImage.importInto(engine);
       try (Swarmd node = node("--executor", "docker", "--engine-addr", engine.address())) {
         Task task = stopAndStart(node, EngineImage.NAME, "perl", "-e", PAGE);
@@ -105,7 +105,7 @@ class LiveRestoreTest {
     String address = lan.address(machine);
     await("the page").atMost(Swarm.PATIENCE).until(
         () -> Shop.get(client, address + ":" + Shop.PAGE_PORT).succeeded());
-    try (Load load = new Load(client, folder.path(), PER_SECOND, List.of(address))) {
+    try (Load load = new Load(client, directory.path(), PER_SECOND, List.of(address))) {
       load.listen();
       node.stop();
       load.listen();

@@ -45,10 +45,10 @@ public final class Load implements AutoCloseable {
     }
   }
 
-  /** @param folder for a file with the answers */
-  public Load(Machine client, Path folder, int perSecond, List<String> hosts) {
+  /** @param directory for a file with the answers */
+  public Load(Machine client, Path directory, int perSecond, List<String> hosts) {
     this.perSecond = perSecond;
-    this.answers = folder.resolve("answers" + System.nanoTime());
+    this.answers = directory.resolve("answers" + System.nanoTime());
     List<String> command = new ArrayList<>(List.of("/usr/bin/python3", Shop.file("client.py").toString(),
         Integer.toString(perSecond)));
     command.addAll(hosts);

@@ -164,7 +164,7 @@ public final class MachineSwarm implements AutoCloseable {
         .allMatch(known -> known.getStatus().getState() == NodeStatus.State.DOWN));
   }
 
-  public Path folder() {
+  public Path directory() {
     return folder.path();
   }
 

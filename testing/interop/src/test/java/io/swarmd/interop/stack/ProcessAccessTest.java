@@ -65,7 +65,7 @@ class ProcessAccessTest {
   }
 
   @Test
-  void aCommandIsWithTheTask() {
+  void commandRunsInTaskEnvironment() {
     Output output = await("the shell has started Python").atMost(Swarm.PATIENCE).until(
         () -> exec("-w", "/tmp", "web", "sh", "-c", "hostname; id -un; pwd; ps -e -o comm=; exit 7"),
         seen -> seen.text().contains("python3"));
@@ -77,9 +77,9 @@ class ProcessAccessTest {
   }
 
   @Test
-  void aTerminalHasTheSizeAndTheKeysOfOnesOwn() throws Exception {
+  void terminalForwardsSizeAndKeys() throws Exception {
     String there = "tty; stty size; read line; echo got $line; trap 'echo caught; exit 3' INT; echo waiting; sleep 60 & wait";
-    Path typed = Files.writeString(machines.folder().resolve("typed"), "stty rows 33 cols 99\nexec "
+    Path typed = Files.writeString(machines.directory().resolve("typed"), "stty rows 33 cols 99\nexec "
         + swarmctl("task", "exec", "-it", "web", "sh", "-c", there).stream()
             .map(word -> "'" + word.replace("'", "'\\''") + "'").collect(Collectors.joining(" ")) + "\n");
     Process process = manager.machine().command(
@@ -103,7 +103,7 @@ class ProcessAccessTest {
 
   @Test
   void aPortInTheTasksOwnNetworkIsReached() {
-    Daemon forwarding = manager.machine().daemon(machines.folder().resolve("forwarding"),
+    Daemon forwarding = manager.machine().daemon(machines.directory().resolve("forwarding"),
         swarmctl("port-forward", "web", "8088:8000"));
     try {
       await("the port leads there").atMost(Swarm.PATIENCE).until(() ->

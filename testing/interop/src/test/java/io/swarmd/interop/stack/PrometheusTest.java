@@ -27,21 +27,21 @@ class PrometheusTest {
 
   /** Copies the example configuration, with another path of the socket and shorter intervals. */
   private Path configuration(Swarmd manager) throws IOException {
-    Path directory = Files.createDirectories(machines.folder().resolve("prometheus"));
+    Path directory = Files.createDirectories(machines.directory().resolve("prometheus"));
     Files.copy(EXAMPLES.resolve("alerts.yml"), directory.resolve("alerts.yml"));
     String text = Files.readString(EXAMPLES.resolve("prometheus.yml"))
-        .replace("/var/run/docker.sock", machines.folder().resolve(manager.machine().name() + "/docker.sock").toString())
+        .replace("/var/run/docker.sock", machines.directory().resolve(manager.machine().name() + "/docker.sock").toString())
         .replace("scrape_interval: 15s", "scrape_interval: 1s\n  evaluation_interval: 1s");
     return Files.writeString(directory.resolve("prometheus.yml"), text);
   }
 
-  private static String answer(Machine machine, String query) {
+  private static String runQuery(Machine machine, String query) {
     return machine.run("curl", "-sG", "http://127.0.0.1:9090/api/v1/query", "--data-urlencode", "query=" + query).text();
   }
 
   private static void awaitValue(Machine machine, String query, String value) {
     await(query + " is " + value).atMost(Swarm.PATIENCE)
-        .untilAsserted(() -> assertThat(answer(machine, query)).contains("\"" + value + "\"]"));
+        .untilAsserted(() -> assertThat(runQuery(machine, query)).contains("\"" + value + "\"]"));
   }
 
   @AfterEach

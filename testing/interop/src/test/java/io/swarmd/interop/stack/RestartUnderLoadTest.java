@@ -32,17 +32,17 @@ class RestartUnderLoadTest {
 
   /** Prevents a daemon from being considered down while it restarts on a slow machine. */
   @BeforeEach
-  void patientManagers() {
+  void extendHeartbeat() {
     machines.heartbeat("60s");
   }
 
   @AfterEach
-  void usualHeartbeat() {
+  void resetHeartbeat() {
     machines.heartbeat("5s");
   }
 
   private Load load() {
-    return new Load(machines.client(), machines.folder(), PER_SECOND,
+    return new Load(machines.client(), machines.directory(), PER_SECOND,
         machines.nodes().stream().map(entry -> machines.ipv4(entry.machine())).toList());
   }
 

@@ -17,13 +17,13 @@ public final class Restarts {
   private Restarts() {}
 
   public static void start(List<Swarmd> ended) {
-    Map<Swarmd, Long> before = ended.stream().collect(Collectors.toMap(node -> node, Restarts::timesLetIn));
+    Map<Swarmd, Long> before = ended.stream().collect(Collectors.toMap(node -> node, Restarts::admissionCount));
     ended.forEach(Swarmd::start);
     await("all are let in").atMost(Swarm.PATIENCE)
-        .until(() -> ended.stream().allMatch(node -> timesLetIn(node) > before.get(node)));
+        .until(() -> ended.stream().allMatch(node -> admissionCount(node) > before.get(node)));
   }
 
-  private static long timesLetIn(Swarmd node) {
+  private static long admissionCount(Swarmd node) {
     try {
       return Files.readString(node.log()).lines().filter(line -> line.contains("node is ready")).count();
     } catch (IOException failure) {

@@ -89,14 +89,14 @@ class ShopTest {
   }
 
   @Test
-  void onlyFromInternalNetworksThereIsNoWayOut() {
+  void onlyInternalNetworksHaveNoEgress() {
     String line = "exec 3<> /dev/tcp/" + machines.running().address().replace(':', '/');
     assertThat(shop.in(shop.task("web"), "bash", "-c", line).succeeded()).isTrue();
     assertThat(shop.in(shop.task("worker"), "bash", "-c", line).text()).contains("Network is unreachable");
   }
 
   @Test
-  void tasksThatComeTakePartAndThoseThatGoAreLeftOut() {
+  void newTasksGetTrafficAndRemovedOnesDoNot() {
     machines.running().docker("service", "scale", "shop_web=5").orFail();
     machines.swarm().awaitRunning("shop_web", 5);
     Set<String> pages = new HashSet<>();

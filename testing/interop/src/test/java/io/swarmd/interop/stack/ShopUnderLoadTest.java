@@ -32,12 +32,12 @@ class ShopUnderLoadTest {
   }
 
   @AfterEach
-  void usualHeartbeat() {
+  void resetHeartbeat() {
     machines.heartbeat("5s");
   }
 
   private Load load(Stream<Swarmd> entries) {
-    return new Load(machines.client(), machines.folder(), PER_SECOND,
+    return new Load(machines.client(), machines.directory(), PER_SECOND,
         entries.map(entry -> machines.ipv4(entry.machine())).toList());
   }
 

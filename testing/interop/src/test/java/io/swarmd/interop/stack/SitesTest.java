@@ -64,14 +64,14 @@ class SitesTest {
       }
       for (Swarmd entry : machines.nodes()) {
         await("all answer on " + entry.machine().name()).atMost(Swarm.PATIENCE).untilAsserted(() ->
-            assertThat(answers(entry, machines.ipv4(entry.machine()))).containsExactlyInAnyOrderElementsOf(all));
+            assertThat(respondingHosts(entry, machines.ipv4(entry.machine()))).containsExactlyInAnyOrderElementsOf(all));
       }
       assertThat(machines.lan().counted()).as("packets in clear").isZero();
     }
   }
 
   /** Calls a node's published port from the node itself, as others may not reach it. Returns the hosts that answer. */
-  private static List<String> answers(Swarmd node, String address) {
+  private static List<String> respondingHosts(Swarmd node, String address) {
     return node.machine().run("bash", "-c", "for call in $(seq 30); do exec 3<> /dev/tcp/" + address + "/" + LineClient.PORT
         + "; echo who >&3; read -t 5 name <&3; echo $name; exec 3>&-; done | sort -u").orFail().lines().toList();
   }

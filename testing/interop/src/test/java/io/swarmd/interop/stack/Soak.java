@@ -34,8 +34,8 @@ public final class Soak {
     shop.awaitOpen();
     MachineSwarm machines = shop.machines();
     List<String> hosts = machines.nodes().stream().map(node -> machines.ipv4(node.machine())).toList();
-    try (Load load = new Load(machines.client(), machines.folder(), perSecond, hosts)) {
-      List<ExplainedFault> incidents = trouble(load);
+    try (Load load = new Load(machines.client(), machines.directory(), perSecond, hosts)) {
+      List<ExplainedFault> incidents = injectFaults(load);
       List<Request> requests = load.end();
       List<Request> failed = requests.stream().filter(Request::failed).toList();
       incidents.forEach(incident -> System.out.printf("%-32s %6d ms  %d requests failed%n", incident.what(),
@@ -45,7 +45,7 @@ public final class Soak {
     }
   }
 
-  private List<ExplainedFault> trouble(Load load) {
+  private List<ExplainedFault> injectFaults(Load load) {
     List<ExplainedFault> incidents = new ArrayList<>();
     long end = System.nanoTime() + time.toNanos();
     while (System.nanoTime() < end) {

@@ -43,15 +43,15 @@ class UpgradeSoakTest {
   private static final int PORT = 8080;
 
   private final List<Swarmd> nodes = new ArrayList<>();
-  private Folder folder;
+  private Folder directory;
   private Lan lan;
   private Machine client;
 
   @BeforeEach
   void plugIn() throws IOException {
     Machine.needPrograms();
-    folder = Folder.create();
-    lan = new Lan(folder.path());
+    directory = Folder.create();
+    lan = new Lan(directory.path());
     client = lan.machine("client");
   }
 
@@ -60,13 +60,13 @@ class UpgradeSoakTest {
     nodes.forEach(Swarmd::close);
     if (lan != null) {
       lan.close();
-      folder.close();
+      directory.close();
     }
   }
 
   private Swarmd node(BuiltProgram program, String name, String... flags) {
     Machine machine = lan.machine(name);
-    Swarmd node = new Swarmd(program, machine, lan.address(machine), folder.path().resolve(name), Stream.concat(
+    Swarmd node = new Swarmd(program, machine, lan.address(machine), directory.path().resolve(name), Stream.concat(
         Stream.of("--hostname", name, "--executor", "process", "--election-tick", "40"), Stream.of(flags))
         .toArray(String[]::new));
     nodes.add(node);
@@ -95,7 +95,7 @@ class UpgradeSoakTest {
         .collect(Collectors.toSet());
   }
 
-  private boolean answers(String machine) {
+  private boolean responds(String machine) {
     return nodes.stream().filter(node -> node.machine().name().equals(machine)).allMatch(node -> client.run("curl", "-s",
         "-m", "5", "http://" + lan.address(node.machine()) + ":" + PORT).succeeded());
   }
@@ -104,10 +104,10 @@ class UpgradeSoakTest {
   private List<Swarmd> inOrder() {
     String leader = swarm().nodes().stream().filter(node -> node.getManagerStatus().getLeader()).findFirst().orElseThrow()
         .getDescription().getHostname();
-    return nodes.stream().sorted((one, other) -> Integer.compare(turn(one, leader), turn(other, leader))).toList();
+    return nodes.stream().sorted((one, other) -> Integer.compare(upgradeRank(one, leader), upgradeRank(other, leader))).toList();
   }
 
-  private static int turn(Swarmd node, String leader) {
+  private static int upgradeRank(Swarmd node, String leader) {
     String name = node.machine().name();
     return name.equals(leader) ? 1 : name.startsWith("m") ? 0 : 2;
   }
@@ -127,11 +127,11 @@ class UpgradeSoakTest {
     join(released, "w1", first, worker);
     join(released, "w2", first, worker);
     String key = swarm().swarmctl().shows("cluster", "unlock-key", "default").replaceAll("(?s).*(SWMKEY\\S+).*", "$1");
-    try (Engine engine = new Engine(lan.machine("e1"), folder.path().resolve("engine"))) {
+    try (Engine engine = new Engine(lan.machine("e1"), directory.path().resolve("engine"))) {
       EngineImage.importInto(engine);
       engine.join(worker, lan.address(engine.machine()), first.address()).orFail();
       swarm().awaitReady("e1");
-      Path word = folder.path().resolve("word");
+      Path word = directory.path().resolve("word");
       swarm().swarmctl().shows("secret", "create", "word", "--file", write(word));
       create(first, "web", 5, "--image", "host", "--args", "sleep,10000", "--constraint", "node.hostname!=e1");
       create(first, "page", 2, "--image", "host", "--args", "python3,-m,http.server," + PORT, "--ports",
@@ -139,7 +139,7 @@ class UpgradeSoakTest {
       create(first, "knowing", 3, "--image", "host", "--args", "sleep,10000", "--secret", "word", "--constraint",
           "node.hostname!=e1");
       create(first, "contained", 2, "--image", EngineImage.NAME, "--args", "sleep,10000", "--constraint", "node.hostname==e1");
-      Path backup = folder.path().resolve("before.backup");
+      Path backup = directory.path().resolve("before.backup");
       String restoreKey = swarm().swarmctl().shows("cluster", "backup", "--output", backup.toString())
           .replaceAll("(?s).*(SWMKEY\\S+).*", "$1");
       Set<String> before = tasks();
@@ -150,7 +150,7 @@ class UpgradeSoakTest {
       for (Swarmd node : inOrder()) {
         upgrade(node, key);
         assertThat(tasks()).as("tasks once " + node.machine().name() + " is today's").isEqualTo(before);
-        assertThat(pages).allMatch(this::answers);
+        assertThat(pages).allMatch(this::responds);
         nodes.stream().filter(each -> each.machine().name().startsWith("m")).forEach(each ->
             create(each, "by-" + each.machine().name() + "-after-" + node.machine().name(), 1, "--image", "host", "--args",
                 "sleep,10000", "--constraint", "node.hostname!=e1"));

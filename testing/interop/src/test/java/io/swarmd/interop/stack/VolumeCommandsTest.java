@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class VolumeCommandsTest {
 
-  private Folder folder;
+  private Folder directory;
   private Lan lan;
   private FolderStore store;
   private Daemon driver;
@@ -38,17 +38,17 @@ class VolumeCommandsTest {
 
   @BeforeEach
   void start() throws IOException {
-    folder = Folder.create();
-    lan = new Lan(folder.path());
+    directory = Folder.create();
+    lan = new Lan(directory.path());
     Machine machine = lan.machine("m1");
     assumeTrue(machine.run("docker", "volume", "ls", "--help").text().contains("--cluster"),
         "this docker has no cluster volumes");
-    store = FolderStore.in(folder.path().resolve("store"));
-    Path drivers = folder.path().resolve("csi");
-    driver = machine.daemon(folder.path().resolve("driver.log"), FolderDriver.command(
+    store = FolderStore.in(directory.path().resolve("store"));
+    Path drivers = directory.path().resolve("csi");
+    driver = machine.daemon(directory.path().resolve("driver.log"), FolderDriver.command(
         Files.createDirectories(drivers.resolve("folders")).resolve("csi.sock"), store, Settings.of("m1")));
-    node = new Swarmd(machine, lan.address(machine), folder.path().resolve("m1"), "--hostname", "m1", "--executor", "process",
-        "--csi-dir", drivers.toString(), "--listen-engine-api", "unix://" + folder.path().resolve("m1/docker.sock"));
+    node = new Swarmd(machine, lan.address(machine), directory.path().resolve("m1"), "--hostname", "m1", "--executor", "process",
+        "--csi-dir", drivers.toString(), "--listen-engine-api", "unix://" + directory.path().resolve("m1/docker.sock"));
     node.enter("init");
   }
 
@@ -60,7 +60,7 @@ class VolumeCommandsTest {
       driver.kill();
     }
     lan.close();
-    folder.close();
+    directory.close();
   }
 
   private String docker(String... words) {
@@ -77,7 +77,7 @@ class VolumeCommandsTest {
   @Tag("cluster-volumes-24")
   @Tag("cluster-volumes-26")
   @Tag("cluster-volumes-40")
-  void aVolumeIsMadeUsedPausedAndRemoved() {
+  void volumeIsCreatedUsedPausedAndRemoved() {
     docker("volume", "create", "--driver", "folders", "--type", "mount", "--sharing", "all", "--required-bytes", "1M", "data");
     awaitVolumes("data folders active created");
     assertThat(docker("volume", "inspect", "--format", "{{.Scope}} {{.ClusterVolume.Spec.AccessMode.Sharing}} "

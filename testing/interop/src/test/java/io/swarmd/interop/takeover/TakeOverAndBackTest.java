@@ -87,7 +87,7 @@ class TakeOverAndBackTest {
       Engine last = swarm.beside(DockerSwarm.LAST, "m1",
           Stream.concat(Stream.of("nsenter", "--net=/run/netns/inner"), Engine.program().stream()).toList());
       swarm.joinAsLast(last, "0.0.0.0");
-      Commands.inSequence(() -> last.docker("node", "demote", idOf(swarm.engine("m1")))).orFail();
+      Commands.retryOnConflict(() -> last.docker("node", "demote", idOf(swarm.engine("m1")))).orFail();
       await("one manager").atMost(Swarm.PATIENCE).until(() ->
           last.docker("node", "ls", "--filter", "role=manager", "-q").text().lines().count() == 1);
       swarm.awaitWorker("m1");

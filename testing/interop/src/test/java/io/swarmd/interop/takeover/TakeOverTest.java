@@ -97,7 +97,7 @@ class TakeOverTest {
   @Tag("takeover-15")
   @Tag("takeover-18")
   @Tag("takeover-20")
-  void aSwarmIsMovedWithAllItHas() throws IOException {
+  void swarmIsMovedWithAllObjects() throws IOException {
     Engine manager = swarm.engine("m1");
     manager.docker("network", "create", "--driver", "overlay", "--attachable", "back").orFail();
     manager.docker("hush".getBytes(), "secret", "create", "password", "-").orFail();

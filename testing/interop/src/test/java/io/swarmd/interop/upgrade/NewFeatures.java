@@ -70,20 +70,20 @@ final class NewFeatures {
           "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
           .map(command -> new Feature(Release.FOURTH, command))).toList();
 
-  private final Path folder;
+  private final Path directory;
   /** What "cluster backup-keys" printed, for each round that could use the features of 0.4. */
   private final Map<Integer, String> backupKeys = new TreeMap<>();
   private int round;
 
-  NewFeatures(Path folder) throws IOException {
-    this.folder = folder;
-    Files.writeString(folder.resolve("url"), "http://127.0.0.1:1/");
+  NewFeatures(Path directory) throws IOException {
+    this.directory = directory;
+    Files.writeString(directory.resolve("url"), "http://127.0.0.1:1/");
     // No task uses the secret, so the driver is never called.
-    Files.writeString(folder.resolve("vault.sock"), "");
-    Files.writeString(folder.resolve("old"), "old");
-    Files.writeString(folder.resolve("new"), "new");
-    Files.writeString(folder.resolve("login"), "{\"username\":\"ci\",\"password\":\"hush\"}");
-    Files.writeString(folder.resolve("access.yml"), "admins: [admin]\n");
+    Files.writeString(directory.resolve("vault.sock"), "");
+    Files.writeString(directory.resolve("old"), "old");
+    Files.writeString(directory.resolve("new"), "new");
+    Files.writeString(directory.resolve("login"), "{\"username\":\"ci\",\"password\":\"hush\"}");
+    Files.writeString(directory.resolve("access.yml"), "admins: [admin]\n");
   }
 
   /**
@@ -91,7 +91,7 @@ final class NewFeatures {
    *
    * @param oldest the release of m1, which is upgraded last
    */
-  void askAll(Swarm swarm, Release oldest) {
+  void requestAll(Swarm swarm, Release oldest) {
     round++;
     ALWAYS.forEach(command -> run(swarm, command).orFail());
     for (Feature feature : NEW) {
@@ -126,7 +126,7 @@ final class NewFeatures {
   }
 
   private Output run(Swarm swarm, String command) {
-    return swarm.swarmctl().run(command.replace("ROUND", "" + round).replace("FOLDER", folder.toString()).split(" ", -1));
+    return swarm.swarmctl().run(command.replace("ROUND", "" + round).replace("FOLDER", directory.toString()).split(" ", -1));
   }
 
   /** The name that an object had in the last round. */

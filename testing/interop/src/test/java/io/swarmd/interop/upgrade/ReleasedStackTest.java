@@ -29,7 +29,7 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.release.Release;
-import io.swarmd.model.route.DoorSecrets;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.raftstore.StoppedManager;
@@ -152,11 +152,11 @@ class ReleasedStackTest {
         .contains("shop.test:3000/api strip, own.test cert=own-certificate");
     assertThat(all(Secret.class).filter(secret -> Table.SECRET.objectName(secret).equals("own-certificate"))
         .map(secret -> secret.getSpec().getData().toStringUtf8())).containsExactly(text("certificate.pem") + text("key.pem"));
-    assertThat(DoorSecrets.settings(secret(DoorSecrets.SETTINGS))).isEqualTo(DoorSettings.newBuilder()
+    assertThat(ProxySecrets.settings(secret(ProxySecrets.SETTINGS))).isEqualTo(DoorSettings.newBuilder()
         .setAcmeUrl("https://127.0.0.1:14000/dir").setAcmeEmail("admin@shop.test").addTrustedProxies("192.0.2.0/24").build());
 
-    DoorKeys keys = DoorSecrets.keys(secret(DoorSecrets.KEYS));
-    HostCertificate host = DoorSecrets.certificate(secret(DoorSecrets.idOf("shop.test")));
+    DoorKeys keys = ProxySecrets.keys(secret(ProxySecrets.KEYS));
+    HostCertificate host = ProxySecrets.certificate(secret(ProxySecrets.idOf("shop.test")));
     assertThat(keys.getLocalCa()).isEqualToIgnoringWhitespace(text("route-ca.pem"));
     assertThat(host.getHost()).isEqualTo("shop.test");
     assertThat(List.of(keys.getAccountKey(), keys.getLocalCaKey(), host.getIssued().getPem()))

@@ -72,15 +72,15 @@ class UpgradeTest {
   private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
   private Release release;
   private BuiltProgram released;
-  private Folder folder;
+  private Folder directory;
   private Lan lan;
   private List<Task> tasks;
 
   @BeforeEach
   void plugIn() throws IOException {
     Tools.need(Tools.ROOT, "ip", "nft", "nsenter", "unshare", "python3", "curl", "git", "mvn");
-    folder = Folder.create();
-    lan = new Lan(folder.path());
+    directory = Folder.create();
+    lan = new Lan(directory.path());
   }
 
   @AfterEach
@@ -89,7 +89,7 @@ class UpgradeTest {
     nodes.values().forEach(Swarmd::close);
     if (lan != null) {
       lan.close();
-      folder.close();
+      directory.close();
     }
   }
 
@@ -113,29 +113,29 @@ class UpgradeTest {
     release = from;
     released = ReleasedBuild.program(release.commit(), "swarmd");
     begin();
-    NewFeatures features = new NewFeatures(folder.path());
+    NewFeatures features = new NewFeatures(directory.path());
     Machine client = lan.machine("client");
     List<Swarmd> managers = MANAGERS.stream().map(nodes::get).toList();
     writer.scheduleWithFixedDelay(() -> write(managers.get(writes.get() % managers.size())), 0, 200, TimeUnit.MILLISECONDS);
-    try (Load load = new Load(client, folder.path(), 10, nodes.values().stream().map(this::address).toList())) {
+    try (Load load = new Load(client, directory.path(), 10, nodes.values().stream().map(this::address).toList())) {
       upgrade("m3");
-      features.askAll(swarm("m3"), release);
+      features.requestAll(swarm("m3"), release);
       if (release.isBefore(Release.THIRD)) {
         assertThat(swarm("m3").swarmctl().run("service", "rollback", features.last("used"), "--to", "1").text())
             .contains("upgrade m1 (" + release + ")");
       }
-      lead("m3");
-      features.askAll(swarm("m3"), release);
+      forceLeader("m3");
+      features.requestAll(swarm("m3"), release);
       swarm("m3").swarmctl().shows("service", "rollback", features.last("used"), "--to", "1");
       assertThat(swarm("m3").swarmctl().shows("node", "ls")).containsPattern("m1 .* " + Pattern.quote(release.toString()))
           .containsPattern("m3 .* " + Pattern.quote(Release.CURRENT + "."));
 
       upgrade("m2");
-      lead("m1");
-      features.askAll(swarm("m2"), release);
-      lead("m2");
+      forceLeader("m1");
+      features.requestAll(swarm("m2"), release);
+      forceLeader("m2");
       upgrade("m1");
-      features.askAll(swarm("m1"), Release.CURRENT);
+      features.requestAll(swarm("m1"), Release.CURRENT);
       if (release.isBefore(Release.THIRD)) {
         olderNodesAreKeptOut(features, client);
       }
@@ -191,11 +191,12 @@ class UpgradeTest {
     if (!release.isBefore(Release.FOURTH)) {
       all.addAll(List.of(secretDrivers()));
     }
-    nodes.put(name, new Swarmd(released, machine, lan.address(machine), folder.path().resolve(name), all.toArray(String[]::new)));
+    nodes.put(name, new Swarmd(released, machine, lan.address(machine), directory.path().resolve(name),
+        all.toArray(String[]::new)));
   }
 
   private String[] secretDrivers() {
-    return new String[] {"--secret-driver-dir", folder.path().toString()};
+    return new String[] {"--secret-driver-dir", directory.path().toString()};
   }
 
   private void join(String name, String token) {
@@ -237,7 +238,7 @@ class UpgradeTest {
   }
 
   /** Cuts the leader off while the third manager lacks an entry. Raft then lets only the chosen one win. */
-  private void lead(String chosen) {
+  private void forceLeader(String chosen) {
     String former = leader(chosen);
     if (former.equals(chosen)) {
       return;

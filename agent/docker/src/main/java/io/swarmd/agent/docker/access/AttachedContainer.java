@@ -28,19 +28,19 @@ final class AttachedContainer implements TaskConnection {
   private static final Pattern NO_PROGRAM = Pattern.compile("executable file.*not found|exec: .*no such file or directory");
   private static final Pattern NOT_EXECUTABLE = Pattern.compile("exec: .*(permission denied|is a directory)");
   /** Bytes buffered for the client before the command blocks. */
-  private static final int AHEAD = 256 << 10;
+  private static final int READ_AHEAD_BYTES = 256 << 10;
   /** Far more than an Engine and its pipes hold. */
-  private static final int AHEAD_AFTER_END = 16 << 20;
+  private static final int READ_AHEAD_AFTER_EXIT_BYTES = 16 << 20;
   private static final int POLL_MILLIS = 100;
 
-  private record Part(byte[] bytes, boolean isError) {}
+  private record Chunk(byte[] bytes, boolean isError) {}
 
   private final Engine engine;
   private final InspectContainerResponse container;
   private final SocketConnection connection;
   /** An empty element marks the end of output. */
-  private final BlockingQueue<Optional<Part>> parts = new LinkedBlockingQueue<>();
-  private final Semaphore room = new Semaphore(AHEAD);
+  private final BlockingQueue<Optional<Chunk>> chunks = new LinkedBlockingQueue<>();
+  private final Semaphore capacity = new Semaphore(READ_AHEAD_BYTES);
   private volatile boolean closed;
   private volatile boolean broken;
 
@@ -92,14 +92,14 @@ final class AttachedContainer implements TaskConnection {
   @Override
   public OptionalInt listen(Listener listener) throws IOException, InterruptedException {
     Thread.ofPlatform().name("from-container").daemon().start(new ReadAhead()::run);
-    for (Optional<Part> next = parts.take(); next.isPresent(); next = parts.take()) {
+    for (Optional<Chunk> next = chunks.take(); next.isPresent(); next = chunks.take()) {
       byte[] bytes = next.get().bytes();
       if (next.get().isError()) {
         listener.errorOutput(bytes, bytes.length);
       } else {
         listener.output(bytes, bytes.length);
       }
-      room.release(bytes.length);
+      capacity.release(bytes.length);
     }
     if (broken) {
       throw new IOException("the container's output was interrupted");
@@ -125,46 +125,46 @@ final class AttachedContainer implements TaskConnection {
         if (hasTerminal()) {
           connection.listen(this);
         } else {
-          ContainerAccess.frames(connection, this);
+          ContainerAccess.demultiplex(connection, this);
         }
       } catch (IOException failure) {
         // An Engine resets the connection if the command has left input unread. All output comes before that.
         broken = closed || !String.valueOf(failure.getMessage()).contains("reset");
       } finally {
-        parts.add(Optional.empty());
+        chunks.add(Optional.empty());
       }
     }
 
     @Override
     public void output(byte[] bytes, int length) throws IOException {
-      add(new Part(Arrays.copyOf(bytes, length), false));
+      add(new Chunk(Arrays.copyOf(bytes, length), false));
     }
 
     @Override
     public void errorOutput(byte[] bytes, int length) throws IOException {
-      add(new Part(Arrays.copyOf(bytes, length), true));
+      add(new Chunk(Arrays.copyOf(bytes, length), true));
     }
 
-    private void add(Part part) throws IOException {
+    private void add(Chunk part) throws IOException {
       try {
-        while (!room.tryAcquire(part.bytes().length, POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        while (!capacity.tryAcquire(part.bytes().length, POLL_MILLIS, TimeUnit.MILLISECONDS)) {
           if (closed) {
             throw new IOException("the client disconnected");
           }
-          if (!hasEnded && !runs()) {
+          if (!hasEnded && !isRunning()) {
             hasEnded = true;
-            room.release(AHEAD_AFTER_END);
+            capacity.release(READ_AHEAD_AFTER_EXIT_BYTES);
           }
         }
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException();
       }
-      parts.add(Optional.of(part));
+      chunks.add(Optional.of(part));
     }
 
     /** The Engine itself would respond only after those two seconds. */
-    private boolean runs() {
+    private boolean isRunning() {
       Long pid = container.getState().getPidLong();
       return !engine.isOnThisMachine() || (pid != null && pid > 0 && ProcessHandle.of(pid).isPresent());
     }

@@ -43,7 +43,7 @@ import java.util.regex.Pattern;
  */
 public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> container) implements TaskAccess {
 
-  private static final int PART_BYTES = 32 << 10;
+  private static final int CHUNK_BYTES = 32 << 10;
   private static final int ERROR_OUTPUT = 2;
   private static final int RESERVED_BYTES = 3;
 
@@ -54,7 +54,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
     SocketConnection connection = new SocketConnection(EngineSocket.begin(engine.address(), EngineCall.newBuilder()
         .setMethod("POST").setTarget("/containers/" + made.getId() + "/attach?stream=1&stdout=1&stderr=1" + input)
         .addHeaders(header("Upgrade", "tcp")).addHeaders(header("Content-Length", "0")).build()));
-    return takeOver(connection, new byte[0], "attach to the container", command, () -> {
+    return hijack(connection, new byte[0], "attach to the container", command, () -> {
       AttachedContainer.start(start);
       return new AttachedContainer(engine, container.get(), connection);
     });
@@ -63,19 +63,19 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
   /**
    * Sends the body of a request that hijacks its connection for a command's streams. Closes the connection on failure.
    *
-   * @param what the action, for the error message
+   * @param action the action, for the error message
    */
-  private static TaskConnection takeOver(SocketConnection connection, byte[] body, String what, TaskCommand asked,
+  private static TaskConnection hijack(SocketConnection connection, byte[] body, String action, TaskCommand requested,
       Supplier<TaskConnection> command) throws IOException {
     try {
       EngineSocket.write(connection.socket(), ByteBuffer.wrap(body));
       String status = EngineSocket.head(connection.socket()).lines().findFirst().orElse("");
       if (!status.matches("HTTP/1\\.1 (101|200) .*")) {
-        throw new IllegalStateException("the Engine failed to " + what + ": " + status);
+        throw new IllegalStateException("the Engine failed to " + action + ": " + status);
       }
       TaskConnection begun = command.get();
-      if (asked.hasSize()) {
-        begun.resize(asked.getSize().getRows(), asked.getSize().getColumns());
+      if (requested.hasSize()) {
+        begun.resize(requested.getSize().getRows(), requested.getSize().getColumns());
       }
       return begun;
     } catch (IOException | RuntimeException failure) {
@@ -104,7 +104,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
 
   @Override
   public TaskConnection call(EngineCall call) throws IOException {
-    if (!call.getHeadersList().stream().allMatch(ContainerCalls::isPlain)) {
+    if (!call.getHeadersList().stream().allMatch(ContainerCalls::isValidHeader)) {
       throw new IllegalStateException("a header of the request cannot be passed on");
     }
     String target = ContainerCalls.target(call, container.get().getId(),
@@ -113,9 +113,9 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
   }
 
   /** Demultiplexes a framed stdout and stderr stream. */
-  static void frames(SocketConnection connection, TaskConnection.Listener listener) throws IOException {
+  static void demultiplex(SocketConnection connection, TaskConnection.Listener listener) throws IOException {
     DataInputStream input = new DataInputStream(Channels.newInputStream(connection.socket()));
-    byte[] part = new byte[PART_BYTES];
+    byte[] part = new byte[CHUNK_BYTES];
     for (int stream = input.read(); stream >= 0; stream = input.read()) {
       input.skipNBytes(RESERVED_BYTES);
       long left = Integer.toUnsignedLong(input.readInt());
@@ -148,23 +148,23 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
     /** The Engine accepts terminal sizes and knows the exit code only after a short delay, so calls are repeated. */
     private static final int MAX_POLLS = 100;
     private static final int POLL_MILLIS = 20;
-    private static final int UNKNOWN_END = 255;
+    private static final int UNKNOWN_EXIT_CODE = 255;
 
-    static TaskConnection start(Engine engine, String containerId, TaskCommand asked) throws IOException {
+    static TaskConnection start(Engine engine, String containerId, TaskCommand requested) throws IOException {
       String id = engine.ask(client -> {
-        ExecCreateCmd create = client.execCreateCmd(containerId).withAttachStdin(asked.getInput()).withAttachStdout(true)
-            .withAttachStderr(true).withTty(asked.getTerminal()).withEnv(asked.getEnvironmentList())
-            .withCmd(asked.getWordsList().toArray(String[]::new));
-        return (asked.getUser().isEmpty() ? create : create.withUser(asked.getUser()))
-            .withWorkingDir(asked.getDirectory().isEmpty() ? null : asked.getDirectory()).exec().getId();
+        ExecCreateCmd create = client.execCreateCmd(containerId).withAttachStdin(requested.getInput()).withAttachStdout(true)
+            .withAttachStderr(true).withTty(requested.getTerminal()).withEnv(requested.getEnvironmentList())
+            .withCmd(requested.getWordsList().toArray(String[]::new));
+        return (requested.getUser().isEmpty() ? create : create.withUser(requested.getUser()))
+            .withWorkingDir(requested.getDirectory().isEmpty() ? null : requested.getDirectory()).exec().getId();
       });
-      byte[] body = ("{\"Detach\":false,\"Tty\":" + asked.getTerminal() + "}").getBytes(StandardCharsets.US_ASCII);
+      byte[] body = ("{\"Detach\":false,\"Tty\":" + requested.getTerminal() + "}").getBytes(StandardCharsets.US_ASCII);
       SocketChannel socket = EngineSocket.begin(engine.address(), EngineCall.newBuilder().setMethod("POST")
           .setTarget("/exec/" + id + "/start").addHeaders(header("Upgrade", "tcp"))
           .addHeaders(header("Content-Type", "application/json")).addHeaders(header("Content-Length", "" + body.length)).build());
       SocketConnection connection = new SocketConnection(socket);
-      return takeOver(connection, body, "start the command", asked,
-          () -> new ContainerCommand(engine, id, asked.getTerminal(), connection));
+      return hijack(connection, body, "start the command", requested,
+          () -> new ContainerCommand(engine, id, requested.getTerminal(), connection));
     }
 
     @Override
@@ -184,14 +184,14 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
           engine.ask(client -> client.resizeExecCmd(id).withSize(rows, columns).exec());
           return;
         } catch (EngineRefusal tooEarly) {
-          if (!shown().isRunning() || !pause()) {
+          if (!inspectExec().isRunning() || !pause()) {
             return;
           }
         }
       }
     }
 
-    private InspectExecResponse shown() {
+    private InspectExecResponse inspectExec() {
       return engine.ask(client -> client.inspectExecCmd(id).exec());
     }
 
@@ -208,7 +208,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
     /** Engines have no call for this. On this machine the command is a process that belongs to the container's control group. */
     @Override
     public void kill() {
-      InspectExecResponse command = shown();
+      InspectExecResponse command = inspectExec();
       if (engine.isOnThisMachine() && command.isRunning() && command.getPidLong() != null) {
         long pid = command.getPidLong();
         try {
@@ -226,13 +226,13 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
       if (terminal) {
         connection.listen(listener);
       } else {
-        frames(connection, listener);
+        demultiplex(connection, listener);
       }
-      InspectExecResponse end = shown();
+      InspectExecResponse end = inspectExec();
       for (int look = 0; look < MAX_POLLS && end.isRunning() && pause(); look++) {
-        end = shown();
+        end = inspectExec();
       }
-      return OptionalInt.of(end.getExitCodeLong() == null ? UNKNOWN_END : end.getExitCodeLong().intValue());
+      return OptionalInt.of(end.getExitCodeLong() == null ? UNKNOWN_EXIT_CODE : end.getExitCodeLong().intValue());
     }
 
     @Override
@@ -247,12 +247,12 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
    */
   static final class ContainerCalls {
 
-    private static final Map<String, Set<String>> ABOUT_CONTAINER = Map.of(
+    private static final Map<String, Set<String>> CONTAINER_CALLS = Map.of(
         "GET", Set.of("json", "logs", "stats", "top", "changes", "archive", "export"),
         "HEAD", Set.of("archive"),
         "PUT", Set.of("archive"),
         "POST", Set.of("exec", "attach", "resize", "wait"));
-    private static final Map<String, Set<String>> ABOUT_COMMAND =
+    private static final Map<String, Set<String>> EXEC_CALLS =
         Map.of("GET", Set.of("json"), "POST", Set.of("start", "resize"));
     private static final Pattern CONTAINER = Pattern.compile("(/v[0-9.]+)?/containers/[^/?]+/([a-z]+)(\\?[!-~]*)?");
     private static final Pattern COMMAND = Pattern.compile("(?:/v[0-9.]+)?/exec/([0-9a-f]+)/([a-z]+)(?:\\?[!-~]*)?");
@@ -269,19 +269,19 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
      */
     static String target(EngineCall call, String containerId, Function<String, String> owner) {
       Matcher container = CONTAINER.matcher(call.getTarget());
-      if (container.matches() && allows(ABOUT_CONTAINER, call, container.group(2))) {
+      if (container.matches() && allows(CONTAINER_CALLS, call, container.group(2))) {
         return text(container.group(1)) + "/containers/" + containerId + "/" + container.group(2) + text(container.group(3));
       }
       Matcher command = COMMAND.matcher(call.getTarget());
-      if (command.matches() && allows(ABOUT_COMMAND, call, command.group(2))
+      if (command.matches() && allows(EXEC_CALLS, call, command.group(2))
           && owner.apply(command.group(1)).equals(containerId)) {
         return call.getTarget();
       }
       throw new IllegalStateException("this cannot be done to a task on another node: the swarm starts and stops its tasks");
     }
 
-    private static boolean allows(Map<String, Set<String>> calls, EngineCall call, String what) {
-      return calls.getOrDefault(call.getMethod(), Set.of()).contains(what);
+    private static boolean allows(Map<String, Set<String>> calls, EngineCall call, String action) {
+      return calls.getOrDefault(call.getMethod(), Set.of()).contains(action);
     }
 
     private static String text(String group) {
@@ -289,7 +289,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
     }
 
     /** Whether a header contains no characters that would break the request. */
-    static boolean isPlain(EngineHeader header) {
+    static boolean isValidHeader(EngineHeader header) {
       return NAME.matcher(header.getName()).matches() && VALUE.matcher(header.getValue()).matches();
     }
   }
@@ -298,7 +298,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
   private static final class EngineSocket {
 
     /** Hop-by-hop headers, which are replaced here. */
-    private static final Set<String> OF_CONNECTION =
+    private static final Set<String> HOP_BY_HOP_HEADERS =
         Set.of("host", "connection", "upgrade", "keep-alive", "proxy-connection", "te", "trailer", "expect");
     private static final int MAX_HEAD_BYTES = 64 << 10;
 
@@ -318,7 +318,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
       if (leaves) {
         sent.addHeaders(header("Upgrade", "tcp"));
       }
-      call.getHeadersList().stream().filter(header -> !OF_CONNECTION.contains(header.getName().toLowerCase(Locale.ROOT)))
+      call.getHeadersList().stream().filter(header -> !HOP_BY_HOP_HEADERS.contains(header.getName().toLowerCase(Locale.ROOT)))
           .forEach(sent::addHeaders);
       SocketChannel socket = open(address);
       try {

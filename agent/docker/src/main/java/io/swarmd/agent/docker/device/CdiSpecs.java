@@ -35,16 +35,16 @@ final class CdiSpecs {
 
   private record Parsed(long modified, long size, Map<String, Device> devices) {}
 
-  private Map<File, Parsed> known = Map.of();
+  private Map<File, Parsed> cache = Map.of();
 
   /** The devices by qualified name. On a name conflict, the later directory wins. */
-  synchronized Map<String, Device> in(List<Path> folders) {
+  synchronized Map<String, Device> scan(List<Path> directories) {
     Map<File, Parsed> now = new HashMap<>();
     Map<String, Device> devices = new TreeMap<>();
-    for (Path folder : folders) {
-      File[] files = folder.toFile().listFiles(file -> file.getName().matches(".*\\.(json|yaml)") && file.isFile());
+    for (Path directory : directories) {
+      File[] files = directory.toFile().listFiles(file -> file.getName().matches(".*\\.(json|yaml)") && file.isFile());
       for (File file : files == null ? List.<File>of() : Stream.of(files).sorted().toList()) {
-        Parsed parsed = known.get(file);
+        Parsed parsed = cache.get(file);
         if (parsed == null || parsed.modified() != file.lastModified() || parsed.size() != file.length()) {
           parsed = new Parsed(file.lastModified(), file.length(), read(file));
         }
@@ -52,7 +52,7 @@ final class CdiSpecs {
         devices.putAll(parsed.devices());
       }
     }
-    known = now;
+    cache = now;
     return devices;
   }
 

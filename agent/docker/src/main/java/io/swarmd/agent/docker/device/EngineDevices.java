@@ -28,11 +28,11 @@ public final class EngineDevices {
 
   private static final Logger log = LoggerFactory.getLogger(EngineDevices.class);
   /** From this version of the API on, an Engine lists its CDI devices. */
-  private static final int LISTS_DEVICES = 50;
+  private static final int MIN_DEVICE_LIST_API = 50;
 
   private final Path dev;
-  private final List<Path> podmanFolders;
-  private final boolean seesMachine;
+  private final List<Path> podmanDirectories;
+  private final boolean seesHost;
   private final CdiSpecs specs = new CdiSpecs();
   private volatile NodeDevices found = NodeDevices.UNKNOWN;
   /** Present for a Podman whose API ignores requests for CDI devices. */
@@ -40,14 +40,14 @@ public final class EngineDevices {
   private List<String> withHooks = List.of();
 
   public EngineDevices() {
-    this(DeviceFiles.DEV, List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi")), DeviceFiles.areOfTheMachine());
+    this(DeviceFiles.DEV, List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi")), DeviceFiles.isHostDev());
   }
 
-  /** @param seesMachine false inside a container, where the Engine may see files that this process cannot */
-  EngineDevices(Path dev, List<Path> podmanFolders, boolean seesMachine) {
+  /** @param seesHost false inside a container, where the Engine may see files that this process cannot */
+  EngineDevices(Path dev, List<Path> podmanDirectories, boolean seesHost) {
     this.dev = dev;
-    this.podmanFolders = podmanFolders;
-    this.seesMachine = seesMachine;
+    this.podmanDirectories = podmanDirectories;
+    this.seesHost = seesHost;
   }
 
   /** The result of the last discovery. */
@@ -64,25 +64,25 @@ public final class EngineDevices {
    */
   public synchronized NodeDescription addTo(NodeDescription node, JsonNode info, String podman, boolean isLocal) {
     List<String> files = isLocal ? DeviceFiles.in(dev) : List.of();
-    boolean isSure = isLocal && seesMachine;
+    boolean isSure = isLocal && seesHost;
     boolean isOff = podman.isEmpty() && info.path("CDISpecDirs").isEmpty();
     Optional<List<String>> cdi;
     if (isOff) {
       cdi = Optional.of(List.of());
-    } else if (podman.isEmpty() && EngineApi.of(node.getEngine()).filter(api -> api.minor() >= LISTS_DEVICES).isPresent()) {
+    } else if (podman.isEmpty() && EngineApi.of(node.getEngine()).filter(api -> api.minor() >= MIN_DEVICE_LIST_API).isPresent()) {
       cdi = Optional.of(info.path("DiscoveredDevices").valueStream()
           .filter(device -> device.path("Source").asText().equals("cdi")).map(device -> device.path("ID").asText()).toList());
     } else {
-      cdi = Optional.of(isLocal ? inFolders(info, podman) : List.<String>of()).filter(names -> isSure || !names.isEmpty());
+      cdi = Optional.of(isLocal ? inDirectories(info, podman) : List.<String>of()).filter(names -> isSure || !names.isEmpty());
     }
     // NVIDIA's hook creates a GPU's device files when a container requests it.
-    List<String> ofGpus = !isLocal ? files : Stream.concat(DeviceFiles.withoutOtherGraphics(files, dev.getParent()).stream(),
+    List<String> gpuFiles = !isLocal ? files : Stream.concat(DeviceFiles.withoutOtherGraphics(files, dev.getParent()).stream(),
         DeviceFiles.ofNvidiaDriver(dev.getParent()).stream()).distinct().toList();
-    List<Gpu> gpus = gpus(cdi.orElse(List.of()), ofGpus, !podman.isEmpty());
+    List<Gpu> gpus = gpus(cdi.orElse(List.of()), gpuFiles, !podman.isEmpty());
     // An Engine's own label is for GPUs that are not found here. The Engine then chooses them itself.
-    String said = node.getEngine().getLabelsOrDefault(NodeRequirement.GPUS, Integer.toString(gpus.size()));
+    String declared = node.getEngine().getLabelsOrDefault(NodeRequirement.GPUS, Integer.toString(gpus.size()));
     found = new NodeDevices(Optional.of(files).filter(_ -> isSure), cdi, isOff,
-        said.equals(Integer.toString(gpus.size())) ? gpus : List.of());
+        declared.equals(Integer.toString(gpus.size())) ? gpus : List.of());
     NodeDescription.Builder described = node.toBuilder();
     found.addTo(described);
     return described.build();
@@ -97,9 +97,9 @@ public final class EngineDevices {
         .toList();
   }
 
-  private List<String> inFolders(JsonNode info, String podman) {
-    Map<String, CdiSpecs.Device> devices = new TreeMap<>(specs.in(!podman.isEmpty() ? podmanFolders
-        : info.path("CDISpecDirs").valueStream().map(folder -> Path.of(folder.asText())).toList()));
+  private List<String> inDirectories(JsonNode info, String podman) {
+    Map<String, CdiSpecs.Device> devices = new TreeMap<>(specs.scan(!podman.isEmpty() ? podmanDirectories
+        : info.path("CDISpecDirs").valueStream().map(directory -> Path.of(directory.asText())).toList()));
     boolean ignoresRequests = podman.matches("([0-4]\\.|5\\.[0-3]\\.).*");
     if (ignoresRequests) {
       List<String> leftOut = devices.keySet().stream().filter(name -> devices.get(name).hasHooks()).toList();

@@ -30,9 +30,9 @@ public final class EngineInfo implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(EngineInfo.class);
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration SIGN = Duration.ofSeconds(2);
-  private static final Duration ANSWER = Duration.ofSeconds(10);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final String PODMAN_VERSION = "libpod-api-version";
   private static final String UNIX = "unix://";
 
@@ -42,21 +42,21 @@ public final class EngineInfo implements AutoCloseable {
   private final EngineDevices devices = new EngineDevices();
   private final CompletableFuture<NodeDescription> first = new CompletableFuture<>();
   private volatile boolean closed;
-  private volatile Answers answers;
+  private volatile CachedInfo cachedInfo;
 
   /**
    * How the Engine described itself.
    *
    * @param podman the version of Podman; empty for other Engines
    */
-  private record Answers(String podman, Info info) {}
+  private record CachedInfo(String podman, Info info) {}
 
   /** Starts waiting for the first response. */
   public EngineInfo(Engine engine, Executor threads) {
     this.engine = engine;
     this.threads = threads;
     threads.execute(this::awaitFirst);
-    CompletableFuture.delayedExecutor(ANSWER.toSeconds(), TimeUnit.SECONDS, threads).execute(() -> {
+    CompletableFuture.delayedExecutor(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS, threads).execute(() -> {
       if (isWaiting()) {
         log.warn("the Engine at {} does not respond yet: this node accepts no tasks until it does", engine.address());
       }
@@ -65,13 +65,14 @@ public final class EngineInfo implements AutoCloseable {
 
   /** @throws IllegalStateException if nothing or something else than an Engine listens at the address, with the reason */
   public static void requirePresence(Engine engine) {
-    requirePresence(engine, SIGN);
+    requirePresence(engine, PING_TIMEOUT);
   }
 
-  static void requirePresence(Engine engine, Duration silence) {
-    CompletableFuture<Void> sign = ping(engine);
+  static void requirePresence(Engine engine, Duration pingTimeout) {
+    CompletableFuture<Void> pingResult = ping(engine);
     // A starting Engine accepts connections and responds later. Without a listener, the ping eventually fails.
-    await(listens(engine.address()) ? sign.completeOnTimeout(null, silence.toMillis(), TimeUnit.MILLISECONDS) : sign);
+    await(listens(engine.address()) ? pingResult.completeOnTimeout(null, pingTimeout.toMillis(), TimeUnit.MILLISECONDS)
+        : pingResult);
   }
 
   /** Like {@link #requirePresence}, but a timeout is a failure. */
@@ -84,9 +85,9 @@ public final class EngineInfo implements AutoCloseable {
         () -> engine.ask(client -> client.pingCmd().exec()), work -> Thread.ofVirtual().name("ping").start(work));
   }
 
-  private static void await(CompletableFuture<Void> sign) {
+  private static void await(CompletableFuture<Void> pingResult) {
     try {
-      sign.join();
+      pingResult.join();
     } catch (CompletionException failure) {
       throw new IllegalStateException(
           Objects.requireNonNullElse(failure.getCause().getMessage(), "the Engine does not respond"), failure.getCause());
@@ -114,7 +115,8 @@ public final class EngineInfo implements AutoCloseable {
   public static boolean isPodman(Engine engine) {
     return CompletableFuture.supplyAsync(
             () -> Optional.of(engine.ping().containsKey(PODMAN_VERSION)), work -> Thread.ofVirtual().name("ping").start(work))
-        .completeOnTimeout(Optional.empty(), SIGN.toSeconds(), TimeUnit.SECONDS).exceptionally(away -> Optional.empty()).join()
+        .completeOnTimeout(Optional.empty(), PING_TIMEOUT.toSeconds(), TimeUnit.SECONDS).exceptionally(away -> Optional.empty())
+        .join()
         .orElseGet(() -> isPodmanSocket(engine.address()));
   }
 
@@ -134,11 +136,11 @@ public final class EngineInfo implements AutoCloseable {
   private void awaitFirst() {
     while (isWaiting()) {
       try {
-        NodeDescription answer = describe();
-        log.info("tasks run as containers of the Engine {} at {}", answer.getEngine().getEngineVersion(), engine.address());
-        first.complete(answer);
+        NodeDescription response = describe();
+        log.info("tasks run as containers of the Engine {} at {}", response.getEngine().getEngineVersion(), engine.address());
+        first.complete(response);
       } catch (TemporaryFailure away) {
-        LockSupport.parkNanos(PAUSE.toNanos());
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
       } catch (RuntimeException refusal) {
         first.completeExceptionally(refusal);
       }
@@ -151,10 +153,10 @@ public final class EngineInfo implements AutoCloseable {
    */
   private NodeDescription describe() {
     String podman = engine.ping().getOrDefault(PODMAN_VERSION, "");
-    Answers last = answers;
+    CachedInfo last = cachedInfo;
     if (podman.isEmpty() || last == null || !last.podman().equals(podman)) {
-      last = new Answers(podman, engine.ask(client -> client.infoCmd().exec()));
-      answers = last;
+      last = new CachedInfo(podman, engine.ask(client -> client.infoCmd().exec()));
+      cachedInfo = last;
     }
     // The client library has no device fields.
     return devices.addTo(EngineDescription.of(engine, last.info(), space), JSON.valueToTree(last.info().getRawValues()), podman,
@@ -167,15 +169,15 @@ public final class EngineInfo implements AutoCloseable {
   }
 
   /** Queries the current description. Fails if an Engine that responded before times out. */
-  public CompletableFuture<NodeDescription> ask() {
+  public CompletableFuture<NodeDescription> query() {
     if (!first.isDone()) {
       return first.copy();
     }
     return CompletableFuture.supplyAsync(this::describe, threads)
-        .completeOnTimeout(null, ANSWER.toSeconds(), TimeUnit.SECONDS).thenApply(description -> {
+        .completeOnTimeout(null, RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS).thenApply(description -> {
           if (description == null) {
             throw new TemporaryFailure(
-                "the Engine at " + engine.address() + " does not respond within " + ANSWER.toSeconds() + " s");
+                "the Engine at " + engine.address() + " does not respond within " + RESPONSE_TIMEOUT.toSeconds() + " s");
           }
           return description;
         });

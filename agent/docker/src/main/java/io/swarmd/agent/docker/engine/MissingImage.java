@@ -12,13 +12,13 @@ public final class MissingImage {
 
   private static final Pattern HOST = Pattern.compile("https?://([^/\"\\s]+)");
   private static final Pattern REPETITION = Pattern.compile("(: [^:]+)\\1$");
-  private static final String LINK = ": ";
+  private static final String SEPARATOR = ": ";
 
   private MissingImage() {}
 
   /** The message, for example {@code No such image: web:1 (registry.example: no such host)}. */
-  public static String text(ImageReference image, String refusal) {
-    return textWith(image, reason(refusal));
+  public static String text(ImageReference image, String errorMessage) {
+    return textWith(image, reason(errorMessage));
   }
 
   /** The same with a reason that is short already. */
@@ -33,15 +33,15 @@ public final class MissingImage {
   }
 
   /** If the registry could not be reached, the reason is at the end of the message; if it answered, at the beginning. */
-  public static String reason(String refusal) {
-    String text = REPETITION.matcher(refusal.strip()).replaceFirst("$1");
+  public static String reason(String errorMessage) {
+    String text = REPETITION.matcher(errorMessage.strip()).replaceFirst("$1");
     Matcher host = HOST.matcher(text);
-    String last = text.substring(text.lastIndexOf(LINK) < 0 ? 0 : text.lastIndexOf(LINK) + LINK.length());
+    String last = text.substring(text.lastIndexOf(SEPARATOR) < 0 ? 0 : text.lastIndexOf(SEPARATOR) + SEPARATOR.length());
     if (host.find()) {
-      boolean late = last.contains("imeout") || last.contains("deadline exceeded");
-      return host.group(1) + LINK + (late ? "no answer" : last);
+      boolean timedOut = last.contains("imeout") || last.contains("deadline exceeded");
+      return host.group(1) + SEPARATOR + (timedOut ? "no answer" : last);
     }
-    String first = text.split(LINK, 2)[0];
+    String first = text.split(SEPARATOR, 2)[0];
     return first.contains(" ") ? first : text;
   }
 }

@@ -10,21 +10,21 @@ import java.util.function.Consumer;
 /** Reports containers that join or leave networks. There are no such events while the Engine is down. */
 public final class NetworkEvents implements AutoCloseable {
 
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Engine engine;
-  private final Consumer<String> moved;
+  private final Consumer<String> onChange;
   private volatile Stream current = new Stream();
   private volatile boolean closed;
 
   /**
    * Reads events until closed.
    *
-   * @param moved receives the id of the container
+   * @param onChange receives the id of the container
    */
-  public NetworkEvents(Engine engine, Executor threads, Consumer<String> moved) {
+  public NetworkEvents(Engine engine, Executor threads, Consumer<String> onChange) {
     this.engine = engine;
-    this.moved = moved;
+    this.onChange = onChange;
     threads.execute(this::listen);
   }
 
@@ -33,7 +33,7 @@ public final class NetworkEvents implements AutoCloseable {
       Stream stream = new Stream();
       current = stream;
       stream.untilItEnds();
-      LockSupport.parkNanos(PAUSE.toNanos());
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
     }
   }
 
@@ -53,7 +53,7 @@ public final class NetworkEvents implements AutoCloseable {
     @Override
     public void onNext(Event event) {
       if (event.getActor() != null && event.getActor().getAttributes() != null) {
-        moved.accept(event.getActor().getAttributes().getOrDefault("container", ""));
+        onChange.accept(event.getActor().getAttributes().getOrDefault("container", ""));
       }
     }
   }

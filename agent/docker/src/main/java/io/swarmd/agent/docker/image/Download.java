@@ -68,17 +68,18 @@ public final class Download extends AnswerStream<PullResponseItem> {
       run(engine, repository, digest, login);
       return;
     }
-    try (InputStream answer = engine.post(PODMAN_PULL + URLEncoder.encode(repository + "@" + digest, StandardCharsets.UTF_8),
+    try (InputStream responseBody =
+        engine.post(PODMAN_PULL + URLEncoder.encode(repository + "@" + digest, StandardCharsets.UTF_8),
         Map.of("X-Registry-Auth", Base64.getUrlEncoder().encodeToString(JSON.writeValueAsBytes(login))))) {
-      Thread.startVirtualThread(() -> follow(answer));
+      Thread.startVirtualThread(() -> follow(responseBody));
       await();
     } catch (IOException broken) {
       throw new IllegalStateException("cannot parse Podman's response: " + broken.getMessage(), broken);
     }
   }
 
-  private void follow(InputStream answer) {
-    try (MappingIterator<JsonNode> items = JSON.readerFor(JsonNode.class).readValues(answer)) {
+  private void follow(InputStream responseBody) {
+    try (MappingIterator<JsonNode> items = JSON.readerFor(JsonNode.class).readValues(responseBody)) {
       while (items.hasNextValue()) {
         JsonNode item = items.nextValue();
         progress.incrementAndGet();
@@ -95,7 +96,7 @@ public final class Download extends AnswerStream<PullResponseItem> {
   private void await() {
     try {
       long before = -1;
-      while (!isOver()) {
+      while (!isFinished()) {
         if (progress.get() == before) {
           close();
           throw new IllegalStateException("the pull has made no progress for " + STALLED_MINUTES + " minutes");
@@ -107,7 +108,7 @@ public final class Download extends AnswerStream<PullResponseItem> {
     }
   }
 
-  private boolean isOver() throws InterruptedException {
+  private boolean isFinished() throws InterruptedException {
     try {
       end.get(STALLED_MINUTES, TimeUnit.MINUTES);
       return true;

@@ -15,7 +15,7 @@ import java.util.Optional;
 final class EngineBlobs implements ReceivedImage.LocalBlobs {
 
   /** Below this size, a transfer is cheaper than having the Engine save an image. */
-  private static final long WORTH_BYTES = 1 << 20;
+  private static final long MIN_REUSE_BYTES = 1 << 20;
 
   private final EngineImages images;
   private Optional<Map<String, String>> imagesByLayer = Optional.empty();
@@ -26,7 +26,7 @@ final class EngineBlobs implements ReceivedImage.LocalBlobs {
 
   @Override
   public Optional<InputStream> open(Blob blob, long offset) throws IOException {
-    if (blob.size() < WORTH_BYTES) {
+    if (blob.size() < MIN_REUSE_BYTES) {
       return Optional.empty();
     }
     String id = layers().get(blob.digest());

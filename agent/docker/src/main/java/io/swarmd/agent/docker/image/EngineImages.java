@@ -32,9 +32,9 @@ import java.util.stream.StreamSupport;
 final class EngineImages {
 
   /** Engines treat a name such as {@code db} as an id prefix, and anyone can craft an image with such an id. */
-  private static final Pattern LIKE_AN_ID = Pattern.compile("[0-9a-f]{1,11}");
+  private static final Pattern ID_PREFIX = Pattern.compile("[0-9a-f]{1,11}");
   private static final String NO_SPACE = "no space left on device";
-  private static final long PODMAN_NEEDS_BYTES = 1 << 20;
+  private static final long PODMAN_MIN_FREE_BYTES = 1 << 20;
 
   private final Engine engine;
   private final SavedImages saved;
@@ -48,18 +48,18 @@ final class EngineImages {
   Optional<JsonNode> inspect(String name) {
     try {
       return Optional.of(engine.json("/images/" + name + "/json"));
-    } catch (EngineRefusal refused) {
-      if (refused.isNotFound()) {
+    } catch (EngineRefusal rejected) {
+      if (rejected.isNotFound()) {
         return Optional.empty();
       }
-      throw refused;
+      throw rejected;
     }
   }
 
   /** Finds an image by id, tag or digest. A digest overrides the rest of the reference. */
   Optional<JsonNode> find(String reference) {
     String digest = reference.substring(reference.indexOf('@') + 1);
-    Optional<JsonNode> named = inspect(LIKE_AN_ID.matcher(reference).matches() ? reference + ":latest" : reference);
+    Optional<JsonNode> named = inspect(ID_PREFIX.matcher(reference).matches() ? reference + ":latest" : reference);
     if (named.isPresent() || !Blob.isDigest(digest)) {
       return named;
     }
@@ -77,7 +77,7 @@ final class EngineImages {
 
   /** The image with this manifest, under any name. Engines use the manifest or config digest as its id. */
   Optional<String> idOf(Manifest manifest) {
-    return Stream.of(saved.id(manifest.digest()), Optional.of(manifest.settings()), Optional.of(manifest.digest()))
+    return Stream.of(saved.id(manifest.digest()), Optional.of(manifest.configDigest()), Optional.of(manifest.digest()))
         .flatMap(Optional::stream).filter(Blob::isDigest).flatMap(id -> inspect(id).stream()).map(EngineImages::id).findFirst();
   }
 
@@ -94,7 +94,7 @@ final class EngineImages {
   Set<String> registryNames(JsonNode image) {
     Set<String> names = new TreeSet<>(saved.registryNames().of(id(image)));
     image.path("RepoDigests").forEach(name -> names.add(name.asText()));
-    names.removeIf(name -> name.startsWith("<none>") || PassingName.isOne(name));
+    names.removeIf(name -> name.startsWith("<none>") || TemporaryName.isTemporary(name));
     return names;
   }
 
@@ -113,9 +113,9 @@ final class EngineImages {
    */
   Predicate<JsonNode> inRegistry() {
     return EngineInfo.isPodman(engine) ? _ -> false : image -> image.path("RepoDigests").valueStream().map(JsonNode::asText)
-        .anyMatch(name -> !name.startsWith("<none>") && !PassingName.isOne(name))
+        .anyMatch(name -> !name.startsWith("<none>") && !TemporaryName.isTemporary(name))
         && (!image.has("Descriptor") || inspect(id(image)).stream().flatMap(whole -> whole.at("/Identity/Pull").valueStream())
-            .anyMatch(pull -> !PassingName.isOne(pull.path("Repository").asText())));
+            .anyMatch(pull -> !TemporaryName.isTemporary(pull.path("Repository").asText())));
   }
 
   /** True for the containerd image store before API 1.53. */
@@ -141,7 +141,7 @@ final class EngineImages {
   static List<String> names(JsonNode image) {
     List<String> names = new ArrayList<>();
     image.path("RepoTags").forEach(name -> names.add(name.asText()));
-    names.removeIf(name -> name.startsWith("<none>") || PassingName.isOne(name));
+    names.removeIf(name -> name.startsWith("<none>") || TemporaryName.isTemporary(name));
     return names;
   }
 
@@ -192,17 +192,17 @@ final class EngineImages {
     List<String> names = new ArrayList<>(names(image.get()));
     image.get().path("RepoDigests").forEach(name -> names.add(name.asText()));
     names.add(id);
-    requireRoomForPodman();
+    requireSpaceForPodman();
     Optional<EngineRefusal> noSpace = Optional.empty();
     for (String name : names) {
       try {
         removeName(name);
-      } catch (EngineRefusal refused) {
+      } catch (EngineRefusal rejected) {
         // Docker fails to save its list of names, but has dropped the name. The last call needs no space, and frees some.
-        if (!refused.answer().contains(NO_SPACE) || EngineInfo.isPodman(engine)) {
-          throw refused;
+        if (!rejected.answer().contains(NO_SPACE) || EngineInfo.isPodman(engine)) {
+          throw rejected;
         }
-        noSpace = Optional.of(refused);
+        noSpace = Optional.of(rejected);
       }
     }
     boolean gone = inspect(id).isEmpty();
@@ -215,10 +215,10 @@ final class EngineImages {
   }
 
   /** If Podman cannot save its list of images, it forgets the image and keeps the files. */
-  private void requireRoomForPodman() {
+  private void requireSpaceForPodman() {
     if (EngineInfo.isPodman(engine) && engine.isOnThisMachine()) {
       File root = new File(engine.json("/info").path("DockerRootDir").asText());
-      if (root.getTotalSpace() > 0 && root.getFreeSpace() < PODMAN_NEEDS_BYTES) {
+      if (root.getTotalSpace() > 0 && root.getFreeSpace() < PODMAN_MIN_FREE_BYTES) {
         throw new IllegalStateException("Podman needs 1 MiB at " + root + " to remove an image: free some space there");
       }
     }
@@ -227,9 +227,9 @@ final class EngineImages {
   void removeName(String name) {
     try {
       engine.ask(client -> client.removeImageCmd(name).exec());
-    } catch (EngineRefusal refused) {
-      if (!refused.isNotFound() && !refused.isConflict()) {
-        throw refused;
+    } catch (EngineRefusal rejected) {
+      if (!rejected.isNotFound() && !rejected.isConflict()) {
+        throw rejected;
       }
     }
   }
@@ -253,11 +253,11 @@ final class EngineImages {
   }
 
   /** An image's temporary name while the Engine pulls it from the loopback registry. */
-  record PassingName(String registry, String digest) {
+  record TemporaryName(String registry, String digest) {
 
     private static final String REPOSITORY = "/from-another-node";
 
-    static boolean isOne(String name) {
+    static boolean isTemporary(String name) {
       return name.startsWith("127.0.0.1:") && name.contains(REPOSITORY);
     }
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageExchange implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ImageExchange.class);
-  private static final Duration SWEEP = Duration.ofMinutes(1);
+  private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
 
   private final Engine engine;
   private final EngineImages images;
@@ -57,7 +57,7 @@ public final class ImageExchange implements AutoCloseable {
         directory.resolve("saved"), id -> engine.open("/images/" + id + "/get").getBody(), InstantSource.system()));
     this.names = new LocalNames(images, new OwnTags(directory.resolve("own-tags")));
     this.received = new ReceivedBlobs(directory.resolve("received"), InstantSource.system());
-    sweeper.scheduleWithFixedDelay(this::sweep, SWEEP.toSeconds(), SWEEP.toSeconds(), TimeUnit.SECONDS);
+    sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_INTERVAL.toSeconds(), SWEEP_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
   private void sweep() {
@@ -70,10 +70,10 @@ public final class ImageExchange implements AutoCloseable {
   }
 
   /** Removes temporary names left by pulls that a process exit interrupted. */
-  public void removeRemains() {
+  public void removeLeftovers() {
     String own = registry().address();
     images.all().flatMap(image -> StreamSupport.stream(image.path("RepoDigests").spliterator(), false))
-        .map(JsonNode::asText).filter(name -> EngineImages.PassingName.isOne(name) && !name.startsWith(own)).toList()
+        .map(JsonNode::asText).filter(name -> EngineImages.TemporaryName.isTemporary(name) && !name.startsWith(own)).toList()
         .forEach(images::removeName);
   }
 
@@ -87,12 +87,12 @@ public final class ImageExchange implements AutoCloseable {
   }
 
   /** The id of a local image, even if the Engine no longer knows the requested digest. */
-  public Optional<String> idHere(String reference) {
+  public Optional<String> localId(String reference) {
     return images.find(reference).map(EngineImages::id);
   }
 
   /** The id of an image that another node or a manager described, if the Engine has it. */
-  public Optional<String> idHere(ImageDescription image) {
+  public Optional<String> localId(ImageDescription image) {
     return Optional.of(image.getId()).filter(id -> !id.isEmpty()).flatMap(images::inspect).map(EngineImages::id)
         .or(() -> image.getManifest().isEmpty() ? Optional.empty()
             : images.idOf(new Manifest(image.getMediaType(), image.getManifest().toStringUtf8())));
@@ -104,12 +104,12 @@ public final class ImageExchange implements AutoCloseable {
    * @param offered the source node's description; empty if the image was already local
    */
   public String name(String id, ImageReference wanted, Optional<ImageDescription> offered) {
-    return names.give(id, wanted, offered, false);
+    return names.assign(id, wanted, offered, false);
   }
 
   /** Like {@link #name}, for a newly received image, which may take over a tag set by swarmd. */
-  public String nameArrived(String id, ImageReference wanted, Optional<ImageDescription> offered) {
-    return names.give(id, wanted, offered, true);
+  public String nameReceived(String id, ImageReference wanted, Optional<ImageDescription> offered) {
+    return names.assign(id, wanted, offered, true);
   }
 
   ClusterImages cluster() {
@@ -132,7 +132,7 @@ public final class ImageExchange implements AutoCloseable {
     return received;
   }
 
-  Lock transferOf(String digest) {
+  Lock transferLock(String digest) {
     return transfers.computeIfAbsent(digest, none -> new ReentrantLock());
   }
 

@@ -29,7 +29,7 @@ final class ImageRequestHandler implements OfferedImages {
 
   private static final int BUFFER = 1 << 17;
   /** Longer than the leader's response time. */
-  private static final Duration BEGINS_WITHIN = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   private final EngineImages images;
   private final LocalNames names;
@@ -47,12 +47,12 @@ final class ImageRequestHandler implements OfferedImages {
   }
 
   @Override
-  public void answer(ImageCall call, OutputStream answer) throws IOException {
+  public void handle(ImageCall call, OutputStream answer) throws IOException {
     switch (call.getCallCase()) {
       case DESCRIBE -> answer.write(describe(call.getDescribe()).toByteArray());
       case READ -> {
         if (permits.require(call.getRead()).getStillReceives()) {
-          awaitBeginning(call.getRead().getImageDigest());
+          awaitTransferStart(call.getRead().getImageDigest());
         }
         try (InputStream blob = open(call.getRead())) {
           if (call.getRead().hasCompressedFrom()) {
@@ -64,7 +64,7 @@ final class ImageRequestHandler implements OfferedImages {
           }
         }
       }
-      case REGISTRY -> answer.write(registries.ask(call.getRegistry()).toByteArray());
+      case REGISTRY -> answer.write(registries.lookup(call.getRegistry()).toByteArray());
       case LIST -> answer.write(list().toByteArray());
       case REMOVE -> answer.write(remove(call.getRemove().getIdsList()).toByteArray());
       case PERMIT -> {
@@ -78,9 +78,9 @@ final class ImageRequestHandler implements OfferedImages {
   }
 
   /** The leader assigns sources to concurrent requesters at once, so a reader may arrive before this node's transfer starts. */
-  private void awaitBeginning(String digest) throws IOException {
+  private void awaitTransferStart(String digest) throws IOException {
     if (received.image(digest).isEmpty() && images.find(digest).isEmpty()) {
-      received.await(digest, BEGINS_WITHIN);
+      received.await(digest, START_TIMEOUT);
     }
   }
 

@@ -66,7 +66,7 @@ public final class ImageTransfer implements BlobSources {
     if (!manifest.digest().equals(image.getDigest())) {
       throw new IllegalStateException(source.node.getNodeName() + " describes another image than " + image.getDigest());
     }
-    Lock lock = exchange.transferOf(image.getDigest());
+    Lock lock = exchange.transferLock(image.getDigest());
     lock(lock);
     try {
       Optional<String> here = exchange.images().idOf(manifest);
@@ -79,14 +79,14 @@ public final class ImageTransfer implements BlobSources {
   private void lock(Lock lock) {
     try {
       while (!lock.tryLock(1, TimeUnit.SECONDS)) {
-        requireWanted();
+        checkNotCancelled();
       }
     } catch (InterruptedException interrupted) {
       throw new IllegalStateException("interrupted", interrupted);
     }
   }
 
-  private void requireWanted() {
+  private void checkNotCancelled() {
     if (cancelled) {
       throw new CancellationException("the pull was cancelled");
     }
@@ -95,41 +95,41 @@ public final class ImageTransfer implements BlobSources {
   private String pull() {
     LoopbackRegistry registry = exchange.registry();
     ReceivedImage coming = exchange.received().receive(manifest, this, new EngineBlobs(exchange.images()));
-    EngineImages.PassingName passing = new EngineImages.PassingName(registry.address(), manifest.digest());
+    EngineImages.TemporaryName temporary = new EngineImages.TemporaryName(registry.address(), manifest.digest());
     try (LoopbackRegistry.Login login = registry.admit(coming)) {
       AuthConfig own = new AuthConfig().withRegistryAddress(registry.address())
           .withUsername(login.user()).withPassword(login.password());
-      pull(passing, own);
+      pull(temporary, own);
       pulled = true;
-      String id = EngineImages.id(exchange.images().inspect(passing.text())
+      String id = EngineImages.id(exchange.images().inspect(temporary.text())
           .orElseThrow(() -> new IllegalStateException("the Engine does not keep image " + name)));
       exchange.images().remember(id, manifest, image.getRegistryNamesList());
       return id;
     } catch (IOException unwritten) {
       throw new IllegalStateException("image " + name + " cannot be recorded: " + unwritten.getMessage(), unwritten);
     } finally {
-      coming.end();
+      coming.finish();
     }
   }
 
-  private void pull(EngineImages.PassingName passing, AuthConfig login) {
+  private void pull(EngineImages.TemporaryName temporary, AuthConfig login) {
     for (int attempt = 1; ; attempt++) {
       download = new Download();
-      requireWanted();
+      checkNotCancelled();
       try {
-        download.runWithoutTls(exchange.engine(), passing.repository(), passing.digest(), login);
+        download.runWithoutTls(exchange.engine(), temporary.repository(), temporary.digest(), login);
         return;
       } catch (CancellationException | TemporaryFailure passed) {
         throw passed;
       } catch (RuntimeException failure) {
-        if (attempt == ATTEMPTS || ended().isPresent()) {
+        if (attempt == ATTEMPTS || terminalFailure().isPresent()) {
           throw failure;
         }
       }
     }
   }
 
-  private synchronized Optional<IOException> ended() {
+  private synchronized Optional<IOException> terminalFailure() {
     return end;
   }
 
@@ -137,9 +137,9 @@ public final class ImageTransfer implements BlobSources {
    * Removes the name by which the Engine pulled the image. The image needs another one by then. Only the transfer that pulled it
    * may do so: Podman finds the image by the digest also without that name, and would remove the image itself.
    */
-  public void removePassingName() {
+  public void removeTemporaryName() {
     if (pulled) {
-      exchange.images().removeName(new EngineImages.PassingName(exchange.registry().address(), manifest.digest()).text());
+      exchange.images().removeName(new EngineImages.TemporaryName(exchange.registry().address(), manifest.digest()).text());
     }
   }
 
@@ -196,13 +196,13 @@ public final class ImageTransfer implements BlobSources {
       throw new IOException("no task needs the image any more");
     }
     if (failed.contains(source.node.getNodeId())) {
-      source = new NodeSource(another());
+      source = new NodeSource(nextSource());
     }
     return source;
   }
 
   /** Asks the managers for a node that has the same image and did not fail. */
-  private ImageSource another() throws IOException {
+  private ImageSource nextSource() throws IOException {
     try {
       Optional<FindImageResponse> found = exchange.cluster().find(
           FindImageRequest.newBuilder().setTaskId(taskId).addAllFailedNodes(failed).build());
@@ -226,7 +226,7 @@ public final class ImageTransfer implements BlobSources {
 
   /** Aborts the pull, which the Engine would retry for minutes. */
   @Override
-  public void gaveUp(IOException reason) {
+  public void abort(IOException reason) {
     synchronized (this) {
       end = Optional.of(reason);
     }

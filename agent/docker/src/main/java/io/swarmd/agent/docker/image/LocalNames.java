@@ -15,7 +15,7 @@ final class LocalNames {
 
   private static final int SHORT_ID = 12;
   /** A tag has 128 characters at most, with the id. */
-  private static final int KEPT_OF_TAG = 100;
+  private static final int MAX_TAG_PREFIX = 100;
 
   private final EngineImages images;
   private final OwnTags ownTags;
@@ -37,14 +37,14 @@ final class LocalNames {
    * @param offered the source node's description; empty if the image was already local
    * @param hasArrived whether the image is new on this node
    */
-  synchronized String give(String id, ImageReference wanted, Optional<ImageDescription> offered, boolean hasArrived) {
+  synchronized String assign(String id, ImageReference wanted, Optional<ImageDescription> offered, boolean hasArrived) {
     String tag = ImageName.of(wanted.text()).tag();
     String plain = wanted.repository() + ":" + tag;
     Optional<JsonNode> holder = tag.isEmpty() ? Optional.empty() : images.inspect(plain);
     if (holder.map(EngineImages::id).filter(id::equals).isPresent()) {
       return plain;
     }
-    boolean getsTag = !tag.isEmpty() && offered.filter(image -> isCalled(image, plain)).isPresent()
+    boolean getsTag = !tag.isEmpty() && offered.filter(image -> hasName(image, plain)).isPresent()
         && (holder.isEmpty() || hasArrived && ownTags.isOwn(plain, EngineImages.id(holder.get()))
             || isLikePull(wanted, offered.get(), holder.get()));
     String given = getsTag ? tag : tagWithId(tag, id);
@@ -55,7 +55,7 @@ final class LocalNames {
     return wanted.repository() + ":" + given;
   }
 
-  private static boolean isCalled(ImageDescription image, String name) {
+  private static boolean hasName(ImageDescription image, String name) {
     return image.getNamesList().stream().map(ImageName::of).anyMatch(ImageName.of(name)::equals);
   }
 
@@ -68,7 +68,7 @@ final class LocalNames {
   /** With the word sha256 in it, this is not mistaken for a tag that ends in a commit's hash. */
   private static String tagWithId(String tag, String id) {
     String hex = id.substring(id.indexOf(':') + 1);
-    return (tag.isEmpty() ? "" : tag.substring(0, Math.min(tag.length(), KEPT_OF_TAG)) + "-") + "sha256-"
+    return (tag.isEmpty() ? "" : tag.substring(0, Math.min(tag.length(), MAX_TAG_PREFIX)) + "-") + "sha256-"
         + hex.substring(0, SHORT_ID);
   }
 }

@@ -9,14 +9,14 @@ import java.util.Map;
 /** Stores the leader's permits to read this node's images. The oldest are evicted first. Thread-safe. */
 final class ReadPermits {
 
-  private static final int MOST = 10_000;
+  private static final int MAX_PERMITS = 10_000;
 
   private final Map<ByteString, ImagePermit> permits = new LinkedHashMap<>() {
     private static final long serialVersionUID = 1;
 
     @Override
     protected boolean removeEldestEntry(Map.Entry<ByteString, ImagePermit> eldest) {
-      return size() > MOST;
+      return size() > MAX_PERMITS;
     }
   };
 

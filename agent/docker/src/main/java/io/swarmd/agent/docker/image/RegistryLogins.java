@@ -8,7 +8,7 @@ import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.http.CredentialHelper;
 import io.swarmd.model.image.ImageName;
-import io.swarmd.model.image.RegistryRefusal;
+import io.swarmd.model.image.PullFailureKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class RegistryLogins {
   private static final Logger log = LoggerFactory.getLogger(RegistryLogins.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String HUB = "https://index.docker.io/v1/";
-  private static final int SECONDS = 30;
+  private static final int HELPER_TIMEOUT_SECONDS = 30;
 
   private RegistryLogins() {}
 
@@ -38,7 +38,7 @@ public final class RegistryLogins {
    * Tries the task's credentials, then this node's, until the registry accepts one. Pulls anonymously if there are none. Throws
    * the first error if all are rejected.
    */
-  public static void tryEach(ImageReference image, List<AuthConfig> ofTask, Consumer<AuthConfig> pull) {
+  public static void tryEach(ImageReference image, List<AuthConfig> taskLogins, Consumer<AuthConfig> pull) {
     List<RuntimeException> refusals = new ArrayList<>();
     Predicate<AuthConfig> isTaken = login -> {
       try {
@@ -46,14 +46,14 @@ public final class RegistryLogins {
         return true;
       } catch (RuntimeException failure) {
         if (failure instanceof TemporaryFailure
-            || RegistryRefusal.of(String.valueOf(failure.getMessage())) != RegistryRefusal.DENIED) {
+            || PullFailureKind.of(String.valueOf(failure.getMessage())) != PullFailureKind.DENIED) {
           throw failure;
         }
         refusals.add(failure);
         return false;
       }
     };
-    if (ofTask.stream().filter(login -> !login.equals(new AuthConfig())).distinct().anyMatch(isTaken)
+    if (taskLogins.stream().filter(login -> !login.equals(new AuthConfig())).distinct().anyMatch(isTaken)
         || of(registry(image.repository()), System.getenv()).filter(isTaken).isPresent()) {
       return;
     }
@@ -70,35 +70,36 @@ public final class RegistryLogins {
   }
 
   static Optional<AuthConfig> of(String registry, Map<String, String> environment) {
-    String folder = environment.getOrDefault("DOCKER_CONFIG", environment.getOrDefault("HOME", "/root") + "/.docker");
-    Path file = Path.of(folder, "config.json");
+    String directory = environment.getOrDefault("DOCKER_CONFIG", environment.getOrDefault("HOME", "/root") + "/.docker");
+    Path file = Path.of(directory, "config.json");
     if (!Files.isReadable(file)) {
       return Optional.empty();
     }
     try {
       JsonNode settings = JSON.readTree(Files.readString(file));
       String program = settings.path("credHelpers").path(registry).asText(settings.path("credsStore").asText(""));
-      return program.isEmpty() ? Optional.empty() : ask(new CredentialHelper(program, SECONDS), registry, environment);
+      return program.isEmpty() ? Optional.empty() : queryHelper(new CredentialHelper(program, HELPER_TIMEOUT_SECONDS), registry,
+          environment);
     } catch (IOException unreadable) {
       log.warn("logins for registries cannot be read from {}: {}", file, unreadable.getMessage());
       return Optional.empty();
     }
   }
 
-  private static Optional<AuthConfig> ask(CredentialHelper helper, String registry, Map<String, String> environment)
+  private static Optional<AuthConfig> queryHelper(CredentialHelper helper, String registry, Map<String, String> environment)
       throws IOException {
-    Optional<String> answer = helper.ask(registry, environment.getOrDefault("PATH", ""), environment);
+    Optional<String> response = helper.query(registry, environment.getOrDefault("PATH", ""), environment);
     try {
-      return answer.isEmpty() ? Optional.empty() : Optional.of(login(JSON.readTree(answer.get()), registry));
+      return response.isEmpty() ? Optional.empty() : Optional.of(login(JSON.readTree(response.get()), registry));
     } catch (JacksonException _) {
       throw helper.unreadable();
     }
   }
 
-  private static AuthConfig login(JsonNode answer, String registry) {
+  private static AuthConfig login(JsonNode response, String registry) {
     AuthConfig login = new AuthConfig().withRegistryAddress(registry);
-    String user = answer.path("Username").asText();
-    String secret = answer.path("Secret").asText();
+    String user = response.path("Username").asText();
+    String secret = response.path("Secret").asText();
     return user.equals(CredentialHelper.TOKEN) ? login.withIdentityToken(secret) : login.withUsername(user).withPassword(secret);
   }
 }

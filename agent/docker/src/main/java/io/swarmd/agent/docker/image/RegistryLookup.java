@@ -28,7 +28,7 @@ public final class RegistryLookup {
     this.engine = engine;
   }
 
-  RegistryAnswer ask(RegistryQuery query) {
+  RegistryAnswer lookup(RegistryQuery query) {
     if (OFFLINE_PREFERRED || EngineInfo.isPodman(engine)) {
       return RegistryAnswer.getDefaultInstance();
     }

@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 final class TransferProgress {
 
   private static final int MEGABYTE = 1_000_000;
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   /** Most transfers finish sooner. */
-  private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long INITIAL_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final String image;
   private final long size;
@@ -24,14 +24,14 @@ final class TransferProgress {
     this.size = size;
     this.listener = listener;
     this.nanos = nanos;
-    this.nextNanos = nanos.getAsLong() + FIRST_NANOS;
+    this.nextNanos = nanos.getAsLong() + INITIAL_DELAY_NANOS;
   }
 
   synchronized void add(int more, String from) {
     bytes += more;
     long now = nanos.getAsLong();
     if (now - nextNanos >= 0) {
-      nextNanos = now + PAUSE_NANOS;
+      nextNanos = now + INTERVAL_NANOS;
       listener.accept(image + " from " + from + ": " + bytes / MEGABYTE + " of " + size / MEGABYTE + " MB");
     }
   }

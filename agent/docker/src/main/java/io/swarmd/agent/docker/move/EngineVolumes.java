@@ -67,7 +67,7 @@ final class EngineVolumes {
   record Volume(String name, String directory, String createdAt, Map<String, String> labels, boolean isLocal) {}
 
   /** A container that mounts a volume. */
-  record User(String id, String name, boolean runs, JsonNode labels) {
+  record User(String id, String name, boolean isRunning, JsonNode labels) {
 
     boolean isTask() {
       return labels.has("com.docker.swarm.task.id");
@@ -84,7 +84,7 @@ final class EngineVolumes {
   }
 
   /** The chunks of an archive; an empty chunk marks the end. */
-  interface Pieces {
+  interface Chunks {
     byte[] next() throws IOException;
   }
 
@@ -151,20 +151,21 @@ final class EngineVolumes {
   /**
    * Removes any volume.
    *
-   * @param mayGo matches the exited containers that may be removed too
-   * @param what names the volume in the error
+   * @param removable matches the exited containers that may be removed too
+   * @param description names the volume in the error
    */
-  void remove(String name, Predicate<User> mayGo, String what) {
+  void remove(String name, Predicate<User> removable, String description) {
     List<User> users = users(name);
-    users.stream().filter(user -> user.runs() || !mayGo.test(user)).findFirst().ifPresent(user -> {
-      throw new IllegalStateException("container " + user.name() + " uses " + what + " on this node: remove that container");
+    users.stream().filter(user -> user.isRunning() || !removable.test(user)).findFirst().ifPresent(user -> {
+      throw new IllegalStateException("container " + user.name() + " uses " + description
+          + " on this node: remove that container");
     });
     removeHelpers();
-    users.forEach(user -> removeIfThere(client -> client.removeContainerCmd(user.id()).withRemoveVolumes(false).exec()));
-    removeIfThere(client -> client.removeVolumeCmd(name).exec());
+    users.forEach(user -> removeIfExists(client -> client.removeContainerCmd(user.id()).withRemoveVolumes(false).exec()));
+    removeIfExists(client -> client.removeVolumeCmd(name).exec());
   }
 
-  private void removeIfThere(Function<DockerClient, Void> removal) {
+  private void removeIfExists(Function<DockerClient, Void> removal) {
     try {
       engine.ask(removal);
     } catch (EngineRefusal refused) {
@@ -186,8 +187,8 @@ final class EngineVolumes {
 
   private void removeHelper(String id) {
     try {
-      removeIfThere(client -> client.removeContainerCmd(HELPER + "-" + id).exec());
-      removeIfThere(client -> client.removeImageCmd(HELPER_IMAGE + id).exec());
+      removeIfExists(client -> client.removeContainerCmd(HELPER + "-" + id).exec());
+      removeIfExists(client -> client.removeImageCmd(HELPER_IMAGE + id).exec());
     } catch (RuntimeException failure) {
       log.warn("container {}-{} or its image may be left: {}", HELPER, id, failure.getMessage());
     }
@@ -271,7 +272,7 @@ final class EngineVolumes {
    *
    * @param sent the sender's listing; read after the archive ends
    */
-  void write(Volume volume, Pieces archive, Supplier<Optional<VolumeListing>> sent) throws IOException {
+  void write(Volume volume, Chunks archive, Supplier<Optional<VolumeListing>> sent) throws IOException {
     Optional<VolumeFiles> own = files(volume, engine.json("/info"));
     if (own.isPresent()) {
       try (VolumeFiles files = own.get()) {
@@ -283,9 +284,9 @@ final class EngineVolumes {
     } else {
       // Docker sets the volume root's owner and mode only when extracting from its parent. There, Podman would write into the
       // container.
-      String place = isPodman() ? "/" + DATA + "&rename=" + encoded("{\"" + DATA + "\":\".\"}") : "/";
+      String destination = isPodman() ? "/" + DATA + "&rename=" + encoded("{\"" + DATA + "\":\".\"}") : "/";
       try (Helper helper = new Helper()) {
-        put(helper.mount(volume) + "?copyUIDGID=false&path=" + place, archive);
+        put(helper.mount(volume) + "?copyUIDGID=false&path=" + destination, archive);
       }
     }
     SystemCalls.syncFileSystem(volume.directory());
@@ -300,7 +301,7 @@ final class EngineVolumes {
   }
 
   /** Bypasses the client library, which loses the early response of an Engine whose disk is full. */
-  private void put(String target, Pieces archive) throws IOException {
+  private void put(String target, Chunks archive) throws IOException {
     try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(URI.create(engine.address()).getPath()))) {
       OutputStream request = Channels.newOutputStream(socket);
       boolean listens = send(request, HttpHead.request("PUT", target).with("Host", "engine").with("Connection", "close")

@@ -36,9 +36,9 @@ public final class IncomingVolumes {
   private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
   /** Each report causes a write on the managers. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-  private static final long REST_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+  private static final long INITIAL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long MAX_COOLDOWN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final Task task;
   private final List<Mount> mounts;
@@ -48,7 +48,7 @@ public final class IncomingVolumes {
   private volatile boolean hasSource;
   private volatile boolean cancelled;
   private Optional<TemporaryFailure> lastFailure = Optional.empty();
-  private long pauseNanos = FIRST_PAUSE_NANOS;
+  private long backoffNanos = INITIAL_BACKOFF_NANOS;
   private long notBeforeNanos;
   private long reportNanos;
   private long bytes;
@@ -93,7 +93,7 @@ public final class IncomingVolumes {
           moves.exclusively(name, () -> copy(position));
         }
       } catch (IOException | RuntimeException failure) {
-        requireWanted();
+        checkNotCancelled();
         throw failed(name, failure, began);
       }
     }
@@ -102,8 +102,8 @@ public final class IncomingVolumes {
   /** Pauses for longer after a long attempt, so that a copy that always fails late does not keep disks and network busy. */
   private TemporaryFailure failed(String name, Exception failure, long began) {
     long now = System.nanoTime();
-    notBeforeNanos = now + pauseNanos + (bytes == 0 ? 0 : Math.min(now - began, REST_NANOS_MAX));
-    pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+    notBeforeNanos = now + backoffNanos + (bytes == 0 ? 0 : Math.min(now - began, MAX_COOLDOWN_NANOS));
+    backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
     String reason = String.valueOf(failure.getMessage());
     // Omits the cause: the agent silently retries after a timeout or cancellation.
     lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device")
@@ -118,20 +118,20 @@ public final class IncomingVolumes {
     Mount mount = mounts.get(position);
     Optional<Volume> here = moves.volumes().find(mount.getSource());
     Optional<VolumeRecord> known = here.flatMap(moves::recordOf);
-    if (known.filter(this::isWholeCopy).isPresent()) {
+    if (known.filter(this::isCompleteCopy).isPresent()) {
       return;
     }
     if (here.isPresent() && !here.get().isLocal()) {
       throw new IOException("on this node " + EngineVolumes.NOT_LOCAL);
     }
-    if (here.isPresent() && known.filter(this::isOfSlot).isEmpty()) {
+    if (here.isPresent() && known.filter(this::belongsToSlot).isEmpty()) {
       throw new IOException("this node has other data under that name: save it, then run \"docker volume rm "
           + mount.getSource() + "\" there");
     }
-    try (InputStream parts = moves.others().read(
+    try (InputStream parts = moves.remoteVolumes().read(
         ReadVolumeRequest.newBuilder().setTaskId(task.getId()).setMount(position).build())) {
       reading = Optional.of(parts);
-      requireWanted();
+      checkNotCancelled();
       // Local data is removed only after the source node starts sending.
       VolumeStream.Reader stream = new VolumeStream.Reader(parts);
       if (stream.begin().getAbsent() && known.filter(IncomingVolumes::hasData).isPresent()) {
@@ -152,11 +152,11 @@ public final class IncomingVolumes {
     }
   }
 
-  private boolean isWholeCopy(VolumeRecord record) {
+  private boolean isCompleteCopy(VolumeRecord record) {
     return record.getTaskId().equals(task.getId()) && (record.getState() == State.RECEIVED || record.getState() == State.EMPTY);
   }
 
-  private boolean isOfSlot(VolumeRecord record) {
+  private boolean belongsToSlot(VolumeRecord record) {
     return record.getState() == State.PARTIAL || VolumeHome.isDataId(record.getVolume().getDataId())
         || (record.getVolume().getServiceId().equals(task.getServiceId()) && record.getVolume().getSlot() == task.getSlot());
   }
@@ -173,7 +173,7 @@ public final class IncomingVolumes {
     Map<String, String> labels = new TreeMap<>(mount.getVolumeOptions().getLabelsMap());
     labels.putAll(begin.getLabelsMap());
     labels.put(VolumeRecords.LABEL, task.getId());
-    moves.note(partial);
+    moves.saveRecord(partial);
     try {
       Volume volume = moves.volumes().create(mount.getSource(), labels);
       if (!VolumeRecords.describes(partial, volume)) {
@@ -183,7 +183,7 @@ public final class IncomingVolumes {
       if (!begin.getAbsent()) {
         moves.volumes().write(volume, () -> counted(stream.next(), volume, begin), stream::listing);
       }
-      moves.note(partial.toBuilder().setState(begin.getAbsent() ? State.EMPTY : State.RECEIVED).build());
+      moves.saveRecord(partial.toBuilder().setState(begin.getAbsent() ? State.EMPTY : State.RECEIVED).build());
       log.info("volume {} came from node {}: {} bytes", volume.name(), begin.getNodeName(), bytes);
     } catch (IOException | RuntimeException failure) {
       // The partial copy is useless and may have filled the disk.
@@ -196,17 +196,17 @@ public final class IncomingVolumes {
     }
   }
 
-  private byte[] counted(byte[] piece, Volume volume, VolumeBegin begin) {
-    bytes += piece.length;
+  private byte[] counted(byte[] chunk, Volume volume, VolumeBegin begin) {
+    bytes += chunk.length;
     long now = System.nanoTime();
     if (now - reportNanos >= 0) {
       reportNanos = now + REPORT_NANOS;
       progress.accept("volume " + volume.name() + " from " + begin.getNodeName() + ": " + bytes / MEGABYTE + " MB");
     }
-    return piece;
+    return chunk;
   }
 
-  private void requireWanted() {
+  private void checkNotCancelled() {
     if (cancelled) {
       throw new CancellationException("the copy was cancelled");
     }
@@ -219,7 +219,7 @@ public final class IncomingVolumes {
 
   /** Called for every task, so that its volumes are no longer treated as copies. */
   public void beforeStart() {
-    forEachVolume(moves::use);
+    forEachVolume(moves::markInUse);
   }
 
   private interface Step {

@@ -22,9 +22,9 @@ import java.util.regex.Pattern;
 public final class LocalVolumeCalls {
 
   /** Shared by all volumes of one response. The manager's timeout is ten seconds. */
-  private static final Duration MEASURING = Duration.ofSeconds(5);
+  private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(5);
   /** The names of anonymous volumes. */
-  private static final Pattern NAMELESS = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
 
   private final Engine engine;
   private final VolumeMoves moves;
@@ -34,10 +34,10 @@ public final class LocalVolumeCalls {
     this.moves = moves;
   }
 
-  public NodeVolumes answer(LocalVolumesCall call) throws IOException {
+  public NodeVolumes handle(LocalVolumesCall call) throws IOException {
     Set<String> names = Set.copyOf(call.getNamesList());
     List<JsonNode> volumes = engine.json("/volumes").path("Volumes").valueStream().filter(volume -> names.isEmpty()
-        ? !NAMELESS.matcher(volume.path("Name").asText()).matches() : names.contains(volume.path("Name").asText())).toList();
+        ? !ANONYMOUS.matcher(volume.path("Name").asText()).matches() : names.contains(volume.path("Name").asText())).toList();
     NodeVolumes.Builder answer = NodeVolumes.newBuilder();
     if (call.getRemove()) {
       for (String name : volumes.stream().map(volume -> volume.path("Name").asText()).filter(names::contains).toList()) {
@@ -48,7 +48,7 @@ public final class LocalVolumeCalls {
     }
     List<JsonNode> others = engine.json("/containers/json").valueStream()
         .filter(container -> !container.path("Labels").has("com.docker.swarm.task.id")).toList();
-    long end = System.nanoTime() + MEASURING.toNanos();
+    long end = System.nanoTime() + MEASURE_TIMEOUT.toNanos();
     for (int at = 0; at < volumes.size(); at++) {
       JsonNode volume = volumes.get(at);
       VolumeCopy.Builder copy = withWriters(volume.path("Name").asText(), others).setDriver(volume.path("Driver").asText());
@@ -60,14 +60,14 @@ public final class LocalVolumeCalls {
       }
       answer.addVolumes(copy);
     }
-    names.stream().filter(VolumeNames::isFolder).sorted().map(folder -> withWriters(folder, others))
+    names.stream().filter(VolumeNames::isDirectory).sorted().map(directory -> withWriters(directory, others))
         .filter(copy -> copy.getContainersCount() > 0).forEach(answer::addVolumes);
     return answer.build();
   }
 
   private static VolumeCopy.Builder withWriters(String name, List<JsonNode> containers) {
     VolumeCopy.Builder copy = VolumeCopy.newBuilder().setName(name);
-    String field = VolumeNames.isFolder(name) ? "Source" : "Name";
+    String field = VolumeNames.isDirectory(name) ? "Source" : "Name";
     for (JsonNode container : containers) {
       if (container.path("Mounts").valueStream()
           .anyMatch(mount -> mount.path(field).asText().equals(VolumeNames.source(name)) && mount.path("RW").asBoolean(true))) {

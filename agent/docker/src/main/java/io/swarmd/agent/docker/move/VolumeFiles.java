@@ -27,7 +27,7 @@ final class VolumeFiles implements AutoCloseable {
       "--xattrs-exclude=security.selinux");
   private static final String ENTRY = "%y %m %U %G %p\\001%l";
   private static final long MAPPED_IDS = 1L << 30;
-  private static final int LONGEST_COMPLAINT = 300;
+  private static final int MAX_ERROR_LENGTH = 300;
 
   /** The ids on the machine of the user and group that are root in containers. */
   record Remap(long user, long group) {}
@@ -51,9 +51,9 @@ final class VolumeFiles implements AutoCloseable {
   private static Process namespace(Remap remap) throws IOException {
     Process holder = new ProcessBuilder("unshare", "--user", "sh", "-c", "echo; exec cat").redirectErrorStream(true).start();
     try {
-      String said = holder.inputReader().readLine();
-      if (said == null || !said.isEmpty()) {
-        throw new IOException("the Engine remaps users, and no user namespace can be created: " + said);
+      String outputText = holder.inputReader().readLine();
+      if (outputText == null || !outputText.isEmpty()) {
+        throw new IOException("the Engine remaps users, and no user namespace can be created: " + outputText);
       }
       Files.writeString(Path.of("/proc/" + holder.pid(), "uid_map"), "0 " + remap.user() + " " + MAPPED_IDS);
       Files.writeString(Path.of("/proc/" + holder.pid(), "gid_map"), "0 " + remap.group() + " " + MAPPED_IDS);
@@ -66,7 +66,7 @@ final class VolumeFiles implements AutoCloseable {
 
   /** Writes all files as an archive whose names begin with {@code _data}, as in those of Engines. */
   void read(VolumeStream.Writer stream) throws IOException {
-    try (Run tar = new Run(TAR, "--create", "--file=-", "--format=posix", "--sparse", "--warning=no-file-ignored",
+    try (Subprocess tar = new Subprocess(TAR, "--create", "--file=-", "--format=posix", "--sparse", "--warning=no-file-ignored",
         "--transform=flags=rh;s,^\\.," + EngineVolumes.DATA + ",", ".")) {
       boolean isWhole = stream.archive(tar.process.getInputStream());
       tar.requireSuccess("not all files can be read");
@@ -77,15 +77,16 @@ final class VolumeFiles implements AutoCloseable {
   }
 
   /** Unpacks an archive into the empty volume. */
-  void write(EngineVolumes.Pieces archive) throws IOException {
-    try (Run tar = new Run(TAR, "--extract", "--file=-", "--same-owner", "--same-permissions", "--delay-directory-restore",
+  void write(EngineVolumes.Chunks archive) throws IOException {
+    try (Subprocess tar = new Subprocess(TAR, "--extract", "--file=-", "--same-owner", "--same-permissions",
+        "--delay-directory-restore",
         "--warning=no-timestamp", "--warning=no-unknown-keyword", "--transform=flags=rh;s,^" + EngineVolumes.DATA + ",.,")) {
       OutputStream input = tar.process.getOutputStream();
       // tar may end at the archive's own end, which comes before the checksum.
       boolean listens = true;
-      for (byte[] piece = archive.next(); piece.length > 0; piece = archive.next()) {
-        listens = listens && send(input, piece);
-        if (!listens || tar.complaint.isDone() && !tar.complaint.join().isEmpty()) {
+      for (byte[] chunk = archive.next(); chunk.length > 0; chunk = archive.next()) {
+        listens = listens && send(input, chunk);
+        if (!listens || tar.firstError.isDone() && !tar.firstError.join().isEmpty()) {
           tar.requireSuccess("not all files can be written");
         }
       }
@@ -93,9 +94,9 @@ final class VolumeFiles implements AutoCloseable {
     }
   }
 
-  private static boolean send(OutputStream input, byte[] piece) {
+  private static boolean send(OutputStream input, byte[] chunk) {
     try {
-      input.write(piece);
+      input.write(chunk);
       input.flush();
       return true;
     } catch (IOException ended) {
@@ -105,10 +106,11 @@ final class VolumeFiles implements AutoCloseable {
 
   /** Lists the files on disk, independently of the program that copies them. */
   VolumeListing list() throws IOException {
-    try (Run find = new Run(List.of("find", "."), "-type", "s", "-o", "-type", "f", "-printf", "%s " + ENTRY + "\\0", "-o",
+    try (Subprocess find = new Subprocess(List.of("find", "."), "-type", "s", "-o", "-type", "f", "-printf",
+        "%s " + ENTRY + "\\0", "-o",
         "-printf", ENTRY + "\\0")) {
       InputStream entries = find.process.getInputStream();
-      MessageDigest entry = Sha256.begin();
+      MessageDigest entry = Sha256.newDigest();
       byte[] sum = new byte[entry.getDigestLength()];
       long count = 0;
       for (int next = entries.read(); next >= 0; next = entries.read()) {
@@ -133,13 +135,13 @@ final class VolumeFiles implements AutoCloseable {
   }
 
   /** A program that runs in the volume's directory. */
-  private final class Run implements AutoCloseable {
+  private final class Subprocess implements AutoCloseable {
 
     private final Process process;
     /** The first line of stderr; empty if there is none. */
-    private final CompletableFuture<String> complaint = new CompletableFuture<>();
+    private final CompletableFuture<String> firstError = new CompletableFuture<>();
 
-    Run(List<String> program, String... arguments) throws IOException {
+    Subprocess(List<String> program, String... arguments) throws IOException {
       List<String> command = new ArrayList<>();
       namespace.ifPresent(holder -> command.addAll(List.of("nsenter", "--user", "--target", Long.toString(holder.pid()))));
       command.addAll(program);
@@ -148,31 +150,32 @@ final class VolumeFiles implements AutoCloseable {
       builder.environment().put("LC_ALL", "C");
       builder.environment().remove("TAR_OPTIONS");
       process = builder.start();
-      Thread.ofPlatform().daemon().name("volume-errors").start(this::listen);
+      Thread.ofPlatform().daemon().name("volume-errors").start(this::readErrors);
     }
 
-    private void listen() {
+    private void readErrors() {
       try (var errors = process.errorReader()) {
         for (String line = errors.readLine(); line != null; line = errors.readLine()) {
-          complaint.complete(line);
+          firstError.complete(line);
         }
       } catch (IOException closed) {
         // The process was killed.
       }
-      complaint.complete("");
+      firstError.complete("");
     }
 
     /** A warning counts as a failure too: tar only warns of an attribute that it could not set. */
-    void requireSuccess(String otherwise) throws IOException {
+    void requireSuccess(String failureMessage) throws IOException {
       try {
         process.getOutputStream().close();
       } catch (IOException ended) {
         // Its exit code says why.
       }
-      String said = complaint.join();
-      if (!said.isEmpty() || process.onExit().join().exitValue() != 0) {
-        throw new IOException(otherwise + ": " + (said.length() <= LONGEST_COMPLAINT ? said
-            : said.substring(0, LONGEST_COMPLAINT / 2) + "..." + said.substring(said.length() - LONGEST_COMPLAINT / 2)));
+      String outputText = firstError.join();
+      if (!outputText.isEmpty() || process.onExit().join().exitValue() != 0) {
+        throw new IOException(failureMessage + ": " + (outputText.length() <= MAX_ERROR_LENGTH ? outputText
+            : outputText.substring(0, MAX_ERROR_LENGTH / 2) + "..."
+            + outputText.substring(outputText.length() - MAX_ERROR_LENGTH / 2)));
       }
     }
 

@@ -34,15 +34,15 @@ import org.slf4j.LoggerFactory;
 public final class VolumeMoves implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeMoves.class);
-  private static final Duration KEPT = Duration.ofDays(1);
+  private static final Duration DEFAULT_RETENTION = Duration.ofDays(1);
   /** More would only compete for the disk and tie up the relaying managers. */
-  private static final int SENT_AT_ONCE = 2;
-  private static final int TURN_SECONDS = 60;
+  private static final int MAX_CONCURRENT_SENDS = 2;
+  private static final int PERMIT_TIMEOUT_SECONDS = 60;
 
   private final Engine engine;
   private final EngineVolumes volumes;
-  private final Duration kept;
-  private final Semaphore turns = new Semaphore(SENT_AT_ONCE, true);
+  private final Duration retention;
+  private final Semaphore sendPermits = new Semaphore(MAX_CONCURRENT_SENDS, true);
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("old-volumes").factory());
   /** Volumes that are being written or deleted. */
@@ -51,17 +51,17 @@ public final class VolumeMoves implements AutoCloseable {
   private final Map<Object, String> sending = new HashMap<>();
   private final Map<String, Future<?>> deletions = new HashMap<>();
   private volatile Optional<VolumeRecords> records = Optional.empty();
-  private volatile Optional<RemoteVolumes> others = Optional.empty();
+  private volatile Optional<RemoteVolumes> remoteVolumes = Optional.empty();
 
   public VolumeMoves(Engine engine) {
-    this(engine, KEPT);
+    this(engine, DEFAULT_RETENTION);
   }
 
-  /** @param kept retention of an old copy, from its creation or the start of this process */
-  public VolumeMoves(Engine engine, Duration kept) {
+  /** @param retention retention of an old copy, from its creation or the start of this process */
+  public VolumeMoves(Engine engine, Duration retention) {
     this.engine = engine;
     this.volumes = new EngineVolumes(engine);
-    this.kept = kept;
+    this.retention = retention;
   }
 
   /** Reads the records. No volume moves without them, nor with an Engine of another machine. */
@@ -72,8 +72,8 @@ public final class VolumeMoves implements AutoCloseable {
     }
   }
 
-  public void setOthers(RemoteVolumes given) {
-    others = Optional.of(given);
+  public void setRemoteVolumes(RemoteVolumes given) {
+    remoteVolumes = Optional.of(given);
   }
 
   public Optional<OfferedVolumes> offered() {
@@ -81,7 +81,7 @@ public final class VolumeMoves implements AutoCloseable {
   }
 
   /** Removes helper containers left by an earlier process. */
-  public void removeRemains() {
+  public void removeLeftovers() {
     if (records.isPresent()) {
       volumes.removeHelpers();
     }
@@ -95,8 +95,8 @@ public final class VolumeMoves implements AutoCloseable {
     return records.orElseThrow(() -> new IllegalStateException("the Engine of this node is on another machine"));
   }
 
-  RemoteVolumes others() {
-    return others.orElseThrow(() -> new IllegalStateException("this node knows no manager"));
+  RemoteVolumes remoteVolumes() {
+    return remoteVolumes.orElseThrow(() -> new IllegalStateException("this node knows no manager"));
   }
 
   /** Work on one volume. */
@@ -132,7 +132,7 @@ public final class VolumeMoves implements AutoCloseable {
   }
 
   /** Writes a record and starts its volume's retention period. */
-  void note(VolumeRecord record) throws IOException {
+  void saveRecord(VolumeRecord record) throws IOException {
     records().put(record);
     deleteLater(record);
   }
@@ -168,7 +168,7 @@ public final class VolumeMoves implements AutoCloseable {
   }
 
   /** Called before a task starts: the volume is no longer a copy, and outgoing transfers become stale. */
-  synchronized void use(String name) throws IOException {
+  synchronized void markInUse(String name) throws IOException {
     if (records.isPresent()) {
       requireUnclaimed(name);
       if (partial(name).isPresent()) {
@@ -181,7 +181,7 @@ public final class VolumeMoves implements AutoCloseable {
 
   private void send(VolumeCall call, OutputStream parts) throws IOException {
     try {
-      if (!turns.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS)) {
+      if (!sendPermits.tryAcquire(PERMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("it sends other volumes first");
       }
     } catch (InterruptedException interrupted) {
@@ -196,7 +196,7 @@ public final class VolumeMoves implements AutoCloseable {
       }
       send(call, parts, copy);
     } finally {
-      turns.release();
+      sendPermits.release();
       synchronized (this) {
         sending.remove(copy);
       }
@@ -229,7 +229,7 @@ public final class VolumeMoves implements AutoCloseable {
       }
       // Before the end mark: once the other node has that, the slot may come back and need the record.
       try {
-        note(VolumeRecord.newBuilder().setVolume(wanted).setState(State.GIVEN).setTaskId(call.getTaskId())
+        saveRecord(VolumeRecord.newBuilder().setVolume(wanted).setState(State.GIVEN).setTaskId(call.getTaskId())
             .setCreatedAt(createdAt).setUnproven(listing.isEmpty()).build());
       } catch (IOException unwritten) {
         log.warn("volume {} stays until a user removes it, as its record was not written: {}", volume.name(),
@@ -246,7 +246,7 @@ public final class VolumeMoves implements AutoCloseable {
 
   void requireUnused(Volume volume) throws IOException {
     for (EngineVolumes.User user : volumes.users(volume.name())) {
-      if (user.runs()) {
+      if (user.isRunning()) {
         throw new IOException("container " + user.name() + " runs with the volume: stop it");
       }
     }
@@ -255,7 +255,7 @@ public final class VolumeMoves implements AutoCloseable {
   private synchronized void deleteLater(VolumeRecord record) {
     if (!timer.isShutdown() && isCurrent(record)) {
       Optional.ofNullable(deletions.put(record.getVolume().getName(),
-          timer.schedule(() -> deleteIfOld(record), kept.toMillis(), TimeUnit.MILLISECONDS)))
+          timer.schedule(() -> deleteIfOld(record), retention.toMillis(), TimeUnit.MILLISECONDS)))
           .ifPresent(earlier -> earlier.cancel(false));
     }
   }
@@ -267,7 +267,7 @@ public final class VolumeMoves implements AutoCloseable {
   private void deleteIfOld(VolumeRecord record) {
     String name = record.getVolume().getName();
     try {
-      if (volumes.find(name).isEmpty() || (!record.getUnproven() && others().isStoredElsewhere(record.getVolume()))) {
+      if (volumes.find(name).isEmpty() || (!record.getUnproven() && remoteVolumes().isStoredElsewhere(record.getVolume()))) {
         exclusively(name, () -> {
           // A task may have started, or another copy arrived, during the request to the managers.
           if (isCurrent(record)) {

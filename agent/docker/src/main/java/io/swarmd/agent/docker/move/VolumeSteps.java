@@ -50,23 +50,23 @@ public final class VolumeSteps {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeSteps.class);
   /** The leader waits longer than this. */
-  private static final int ANSWER_SECONDS = 10;
+  private static final int RESPONSE_TIMEOUT_SECONDS = 10;
   /** Longer than the manager waits for the node with the directory. */
-  private static final int FOLDER_SECONDS = 90;
+  private static final int DIRECTORY_SECONDS = 90;
   /** restic has saved what it could read. */
   private static final int INCOMPLETE = 3;
   private static final Pattern SNAPSHOT = Pattern.compile("snapshot (\\p{XDigit}+) saved");
   /** Stored next to the spare volume's files until the swap. */
   private static final String FETCHED = "fetched";
-  private static final int KEPT_CHARACTERS = 300;
+  private static final int MAX_ERROR_LENGTH = 300;
 
-  private record Begun(VolumeRun run, Future<String> error) {}
+  private record StartedStep(VolumeRun run, Future<String> error) {}
 
   private final Engine engine;
   private final VolumeMoves moves;
   private final ManagerRpc managers;
   /** The last step of each volume. */
-  private final Map<String, Begun> steps = new ConcurrentHashMap<>();
+  private final Map<String, StartedStep> steps = new ConcurrentHashMap<>();
 
   public VolumeSteps(Engine engine, VolumeMoves moves, ManagerRpc managers) {
     this.engine = engine;
@@ -74,11 +74,12 @@ public final class VolumeSteps {
     this.managers = managers;
   }
 
-  public VolumeStepAnswer answer(VolumeStepCall call) throws IOException {
-    Begun step = steps.compute(call.getVolume(), (_, last) -> last != null && last.run().equals(call.getRun()) ? last
+  public VolumeStepAnswer handle(VolumeStepCall call) throws IOException {
+    StartedStep step = steps.compute(call.getVolume(), (_, last) -> last != null && last.run().equals(call.getRun()) ? last
         : begin(call));
     try {
-      return VolumeStepAnswer.newBuilder().setError(step.error().get(ANSWER_SECONDS, TimeUnit.SECONDS)).setDone(true).build();
+      return VolumeStepAnswer.newBuilder().setError(step.error().get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)).setDone(true)
+          .build();
     } catch (TimeoutException goesOn) {
       return VolumeStepAnswer.getDefaultInstance();
     } catch (ExecutionException failure) {
@@ -89,10 +90,10 @@ public final class VolumeSteps {
     }
   }
 
-  private Begun begin(VolumeStepCall call) {
+  private StartedStep begin(VolumeStepCall call) {
     FutureTask<String> work = new FutureTask<>(() -> {
       try {
-        take(call);
+        runStep(call);
         return "";
       } catch (IOException | RuntimeException failure) {
         String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
@@ -102,11 +103,11 @@ public final class VolumeSteps {
       }
     });
     Thread.ofPlatform().daemon().name("volume-backup").start(work);
-    return new Begun(call.getRun(), work);
+    return new StartedStep(call.getRun(), work);
   }
 
-  private void take(VolumeStepCall call) throws IOException {
-    Restic restic = new Restic(call.getTarget(), (target, step) -> useFolder(
+  private void runStep(VolumeStepCall call) throws IOException {
+    Restic restic = new Restic(call.getTarget(), (target, step) -> useDirectory(
         UseFolderRequest.newBuilder().setVolume(call.getVolume()).setTarget(target.getName()).setCall(step).build()));
     String name = call.getVolume();
     VolumeRun run = call.getRun();
@@ -126,10 +127,10 @@ public final class VolumeSteps {
     }
   }
 
-  private FolderAnswer useFolder(UseFolderRequest request) throws IOException {
+  private FolderAnswer useDirectory(UseFolderRequest request) throws IOException {
     try {
       return managers.call(manager ->
-          TargetFoldersGrpc.newBlockingStub(manager).withDeadlineAfter(FOLDER_SECONDS, TimeUnit.SECONDS).useFolder(request));
+          TargetFoldersGrpc.newBlockingStub(manager).withDeadlineAfter(DIRECTORY_SECONDS, TimeUnit.SECONDS).useFolder(request));
     } catch (StatusRuntimeException failure) {
       throw new IOException(ManagerRpc.reason(failure.getStatus()), failure);
     }
@@ -188,7 +189,7 @@ public final class VolumeSteps {
   }
 
   private void dump(VolumeStepCall call, Restic restic) throws IOException {
-    String container = moves.volumes().users(call.getVolume()).stream().filter(user -> user.runs() && user.isTask()
+    String container = moves.volumes().users(call.getVolume()).stream().filter(user -> user.isRunning() && user.isTask()
             && user.labels().path("com.docker.swarm.task.id").asText().equals(call.getTaskId()))
         .findFirst().orElseThrow(() -> new IOException("no task runs in which the dump command can run")).id();
     List<String> words = ExecJob.words(call.getRun().getPlan().getHow());
@@ -241,7 +242,7 @@ public final class VolumeSteps {
     @Override
     public void errorOutput(byte[] bytes, int length) {
       errors.append(new String(bytes, 0, length, StandardCharsets.UTF_8))
-          .delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
+          .delete(0, Math.max(0, errors.length() - MAX_ERROR_LENGTH));
     }
   }
 

@@ -18,9 +18,9 @@ import java.util.Optional;
 /** The wire format of a volume copy: a header, a tar archive in chunks, and an end marker with the checksum. */
 final class VolumeStream {
 
-  static final int PIECE_BYTES = 128 << 10;
+  static final int CHUNK_BYTES = 128 << 10;
 
-  private static final int PART_BYTES_MAX = 1 << 20;
+  private static final int MAX_PART_BYTES = 1 << 20;
   /** A tar archive ends with two blocks of zeros. */
   private static final int TAR_END_BYTES = 1024;
   private static final int TAR_BLOCK_BYTES = 512;
@@ -31,7 +31,7 @@ final class VolumeStream {
   static final class Writer {
 
     private final OutputStream parts;
-    private final MessageDigest digest = Sha256.begin();
+    private final MessageDigest digest = Sha256.newDigest();
 
     Writer(OutputStream parts, VolumeBegin begin) throws IOException {
       this.parts = parts;
@@ -40,7 +40,7 @@ final class VolumeStream {
 
     /** Returns false if the archive stops early, which an Engine does not always report. */
     boolean archive(InputStream tar) throws IOException {
-      byte[] piece = new byte[PIECE_BYTES];
+      byte[] piece = new byte[CHUNK_BYTES];
       long size = 0;
       long lastZeros = 0;
       for (int length; (length = tar.readNBytes(piece, 0, piece.length)) > 0; size += length) {
@@ -72,7 +72,7 @@ final class VolumeStream {
   static final class Reader {
 
     private final InputStream parts;
-    private final MessageDigest digest = Sha256.begin();
+    private final MessageDigest digest = Sha256.newDigest();
     private final VolumeBegin begin;
     private Optional<VolumeListing> listing = Optional.empty();
 
@@ -111,7 +111,7 @@ final class VolumeStream {
 
     private VolumePart read() throws IOException {
       int length = ByteBuffer.wrap(read(Integer.BYTES)).getInt();
-      if (length < 0 || length > PART_BYTES_MAX) {
+      if (length < 0 || length > MAX_PART_BYTES) {
         throw damaged();
       }
       try {

@@ -20,10 +20,10 @@ final class AddressRequests {
 
   private static final Logger log = LoggerFactory.getLogger(AddressRequests.class);
   /** Short, because the Engine keeps the container locked during the request. */
-  static final Duration LIMIT = Duration.ofMinutes(1);
+  static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration LOG_DELAY = Duration.ofSeconds(10);
-  private static final Duration PAUSE = Duration.ofMillis(500);
-  private static final Status ENGINE_STARTS = Status.UNAVAILABLE.withDescription(
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final Status ENGINE_STARTING = Status.UNAVAILABLE.withDescription(
       "the Engine is still starting; swarmd starts containers with a restart policy afterwards");
 
   private volatile Attachments attachments;
@@ -49,37 +49,37 @@ final class AddressRequests {
    * @throws IllegalStateException with the reason, in Docker's format, if the managers reject the request
    */
   static <T> T await(ClusterNetwork network, String awaited, CompletableFuture<Void> exhausted,
-      Supplier<CompletableFuture<T>> question) {
-    CompletableFuture<T> result = new CompletableFuture<T>().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS);
+      Supplier<CompletableFuture<T>> request) {
+    CompletableFuture<T> result = new CompletableFuture<T>().orTimeout(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     after(LOG_DELAY).execute(() -> {
       if (!result.isDone()) {
         log.info("a container for network {} waits for {}", network.name(), awaited);
       }
     });
-    var _ = exhausted.thenRun(() -> result.completeExceptionally(ENGINE_STARTS.asRuntimeException()));
+    var _ = exhausted.thenRun(() -> result.completeExceptionally(ENGINE_STARTING.asRuntimeException()));
     if (!result.isDone()) {
-      ask(question, result);
+      sendWithRetry(request, result);
     }
     try {
       return result.join();
     } catch (CompletionException failure) {
-      Status refusal = Status.fromThrowable(failure);
-      String reason = refusal.getDescription() == null
-          ? "it waited for " + awaited + " for " + LIMIT.toSeconds() + " s"
-          : "rpc error: code = " + name(refusal.getCode()) + " desc = "
-              + refusal.getDescription().replace(network.id(), network.name());
+      Status rejection = Status.fromThrowable(failure);
+      String reason = rejection.getDescription() == null
+          ? "it waited for " + awaited + " for " + REQUEST_TIMEOUT.toSeconds() + " s"
+          : "rpc error: code = " + name(rejection.getCode()) + " desc = "
+              + rejection.getDescription().replace(network.id(), network.name());
       throw new IllegalStateException("Could not attach to network " + network.name() + ": " + reason, failure);
     }
   }
 
-  private static <T> void ask(Supplier<CompletableFuture<T>> question, CompletableFuture<T> result) {
-    CompletableFuture.completedFuture(question).thenCompose(Supplier::get).whenComplete((answer, failure) -> {
+  private static <T> void sendWithRetry(Supplier<CompletableFuture<T>> request, CompletableFuture<T> result) {
+    CompletableFuture.completedFuture(request).thenCompose(Supplier::get).whenComplete((answer, failure) -> {
       if (failure == null) {
         result.complete(answer);
       } else if (!isTemporary(failure)) {
         result.completeExceptionally(failure);
       } else if (!result.isDone()) {
-        after(PAUSE).execute(() -> ask(question, result));
+        after(RETRY_DELAY).execute(() -> sendWithRetry(request, result));
       }
     });
   }

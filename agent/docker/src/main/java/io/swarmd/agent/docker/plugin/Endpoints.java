@@ -215,12 +215,12 @@ final class Endpoints {
       synchronized (tasks) {
         tasks.computeIfAbsent(sandboxKey, key -> new LinkedHashMap<>()).put(task.getId(), task);
       }
-      List<Path> places = EngineNamespaces.places(sandboxKey);
-      if (EngineNamespaces.find(places).isPresent()) {
-        return serialExecutor.run(sandboxKey, () -> setUp(sandboxKey, places));
+      List<Path> paths = EngineNamespaces.candidatePaths(sandboxKey);
+      if (EngineNamespaces.find(paths).isPresent()) {
+        return serialExecutor.run(sandboxKey, () -> setUp(sandboxKey, paths));
       }
-      threads.execute(() -> EngineNamespaces.await(places, () -> combined(sandboxKey).isPresent())
-          .ifPresent(there -> setUpAgain(sandboxKey, places)));
+      threads.execute(() -> EngineNamespaces.await(paths, () -> combined(sandboxKey).isPresent())
+          .ifPresent(there -> setUpAgain(sandboxKey, paths)));
       return CompletableFuture.completedFuture(null);
     }
 
@@ -243,12 +243,12 @@ final class Endpoints {
       if (served.isEmpty()) {
         tasks.remove(sandboxKey);
       } else {
-        setUpAgain(sandboxKey, EngineNamespaces.places(sandboxKey));
+        setUpAgain(sandboxKey, EngineNamespaces.candidatePaths(sandboxKey));
       }
     }
 
-    private void setUpAgain(String sandboxKey, List<Path> places) {
-      runInOrder(sandboxKey, () -> setUp(sandboxKey, places));
+    private void setUpAgain(String sandboxKey, List<Path> paths) {
+      runInOrder(sandboxKey, () -> setUp(sandboxKey, paths));
     }
 
     /** Runs work whose result nobody waits for. */
@@ -259,8 +259,8 @@ final class Endpoints {
       });
     }
 
-    private Void setUp(String sandboxKey, List<Path> places) {
-      Optional<Path> namespace = EngineNamespaces.find(places);
+    private Void setUp(String sandboxKey, List<Path> paths) {
+      Optional<Path> namespace = EngineNamespaces.find(paths);
       Optional<Task> whole = combined(sandboxKey);
       if (namespace.isPresent() && whole.isPresent()) {
         networks.open(whole.get(), new ContainerNetwork(namespace.get(), "", List.of()));

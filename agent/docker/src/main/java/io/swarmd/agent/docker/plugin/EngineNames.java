@@ -39,7 +39,7 @@ public final class EngineNames {
 
   /** The {@code /proc} directory of the Engine at an address, if it can be seen from here. */
   private static Optional<Path> engine(String address) {
-    return EngineNamespaces.engines().filter(process -> isAt(address, arguments(process)))
+    return EngineNamespaces.engines().filter(process -> listensAt(address, arguments(process)))
         .min(Comparator.comparing(process -> !isInOwnNetwork(process)));
   }
 
@@ -60,7 +60,7 @@ public final class EngineNames {
    * Whether an Engine's flags name this socket. An Engine without such a flag uses the default socket, which systemd may pass to
    * it.
    */
-  private static boolean isAt(String address, List<String> arguments) {
+  private static boolean listensAt(String address, List<String> arguments) {
     return arguments.stream().anyMatch(argument -> argument.endsWith(address))
         || address.endsWith(DEFAULT_SOCKET) && arguments.stream().noneMatch(argument -> argument.contains("unix://"));
   }
@@ -120,7 +120,7 @@ public final class EngineNames {
    * Adds these name servers to a task that sets none. Tasks that are only in the Engine's own networks are left to the Engine.
    * Tasks without a connection to the outside could not reach the servers.
    */
-  public static Task given(Task task, DNSConfig names) {
+  public static Task withDefaultDns(Task task, DNSConfig names) {
     if (task.getNetworksList().stream().map(NetworkAttachment::getNetwork)
         .noneMatch(network -> NetworkTraits.overlay(network) && !NetworkTraits.ingress(network))) {
       return task;

@@ -22,7 +22,7 @@ public final class EngineNamespaces {
 
   private static final Path PROCESSES = Path.of("/proc");
   private static final byte[] ENGINE = "dockerd\n".getBytes(StandardCharsets.US_ASCII);
-  private static final Duration POLL_PAUSE = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private EngineNamespaces() {}
 
@@ -33,12 +33,12 @@ public final class EngineNamespaces {
       // Podman reports no path for a namespace that it did not create.
       return PROCESSES.resolve(container.getState().getPidLong() + "/ns/net");
     }
-    return find(places(sandboxKey)).orElseThrow(() -> new IllegalStateException(
+    return find(candidatePaths(sandboxKey)).orElseThrow(() -> new IllegalStateException(
         "the network namespace of container " + container.getId() + " cannot be seen from here: " + sandboxKey));
   }
 
   /** The paths at which this process may see the namespace. */
-  static List<Path> places(String sandboxKey) {
+  static List<Path> candidatePaths(String sandboxKey) {
     Path file = Path.of(sandboxKey);
     if (isNamespace(file)) {
       return List.of(file);
@@ -51,7 +51,7 @@ public final class EngineNamespaces {
    * so only their names are read.
    */
   static Stream<Path> engines() {
-    String[] processes = PROCESSES.toFile().list((folder, name) -> Character.isDigit(name.charAt(0)));
+    String[] processes = PROCESSES.toFile().list((directory, name) -> Character.isDigit(name.charAt(0)));
     return Stream.ofNullable(processes).flatMap(Stream::of).map(PROCESSES::resolve).filter(EngineNamespaces::isEngine);
   }
 
@@ -82,16 +82,16 @@ public final class EngineNamespaces {
   }
 
   /** The first of the paths that currently refers to a namespace. */
-  static Optional<Path> find(List<Path> places) {
-    return places.stream().filter(EngineNamespaces::isNamespace).findFirst();
+  static Optional<Path> find(List<Path> candidatePaths) {
+    return candidatePaths.stream().filter(EngineNamespaces::isNamespace).findFirst();
   }
 
   /** Polls until one of the paths refers to a namespace or the result is no longer wanted. */
-  static Optional<Path> await(List<Path> places, BooleanSupplier wanted) {
+  static Optional<Path> await(List<Path> candidatePaths, BooleanSupplier wanted) {
     Optional<Path> found = Optional.empty();
     while (found.isEmpty() && wanted.getAsBoolean()) {
-      LockSupport.parkNanos(POLL_PAUSE.toNanos());
-      found = find(places);
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      found = find(candidatePaths);
     }
     return found;
   }

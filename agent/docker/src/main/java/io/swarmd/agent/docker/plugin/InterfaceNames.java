@@ -50,7 +50,7 @@ final class InterfaceNames {
 
   void joined(String endpointId, String sandboxKey) {
     pending.computeIfPresent(endpointId,
-        (_, request) -> new Request(request.endpoint(), request.name(), EngineNamespaces.places(sandboxKey)));
+        (_, request) -> new Request(request.endpoint(), request.name(), EngineNamespaces.candidatePaths(sandboxKey)));
   }
 
   /** A failure is only logged, because the Engine ignores errors at this point. */

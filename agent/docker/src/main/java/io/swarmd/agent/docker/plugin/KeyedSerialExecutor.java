@@ -20,10 +20,10 @@ final class KeyedSerialExecutor {
     this.threads = threads;
   }
 
-  <T> CompletableFuture<T> run(String thing, Supplier<T> work) {
+  <T> CompletableFuture<T> run(String key, Supplier<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    CompletableFuture<?> before = last.put(thing, result);
-    result.whenComplete((done, failure) -> last.remove(thing, result));
+    CompletableFuture<?> before = last.put(key, result);
+    result.whenComplete((done, failure) -> last.remove(key, result));
     if (before == null) {
       threads.execute(() -> complete(result, work));
     } else {

@@ -45,12 +45,12 @@ final class NamespaceOpener {
     if (stages.putIfAbsent(task.getId(), Stage.AWAITED) != null) {
       return CompletableFuture.completedFuture(null);
     }
-    List<Path> places = EngineNamespaces.places(sandboxKey);
-    Optional<Path> namespace = EngineNamespaces.find(places);
+    List<Path> candidatePaths = EngineNamespaces.candidatePaths(sandboxKey);
+    Optional<Path> namespace = EngineNamespaces.find(candidatePaths);
     if (namespace.isPresent()) {
       return begin(task, namespace.get());
     }
-    threads.execute(() -> awaitNamespace(task, places));
+    threads.execute(() -> awaitNamespace(task, candidatePaths));
     return CompletableFuture.completedFuture(null);
   }
 
@@ -64,8 +64,8 @@ final class NamespaceOpener {
   }
 
   /** Waits until the namespace exists or the start has ended otherwise. */
-  private void awaitNamespace(Task task, List<Path> places) {
-    EngineNamespaces.await(places, () -> stages.get(task.getId()) == Stage.AWAITED).ifPresent(namespace ->
+  private void awaitNamespace(Task task, List<Path> candidatePaths) {
+    EngineNamespaces.await(candidatePaths, () -> stages.get(task.getId()) == Stage.AWAITED).ifPresent(namespace ->
         begin(task, namespace).exceptionally(failure -> {
           log.warn("task {} cannot use virtual IPs until it has started: {}", TaskName.of(task), failure.getMessage());
           return null;

@@ -35,18 +35,18 @@ final class NetworkDriver {
   private final Endpoints endpoints;
   private final ManualContainers manualContainers;
   private final Executor threads;
-  private final Duration limit;
+  private final Duration timeout;
 
-  /** @param limit timeout for slow operations */
-  NetworkDriver(Endpoints endpoints, ManualContainers manualContainers, Executor threads, Duration limit) {
+  /** @param timeout timeout for slow operations */
+  NetworkDriver(Endpoints endpoints, ManualContainers manualContainers, Executor threads, Duration timeout) {
     this.endpoints = endpoints;
     this.manualContainers = manualContainers;
     this.threads = threads;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
   /** The response to a call, possibly an error; empty for an unknown method. */
-  Optional<JsonNode> answer(String method, JsonNode call) {
+  Optional<JsonNode> handle(String method, JsonNode call) {
     try {
       return switch (method) {
         case "NetworkDriver.CreateNetwork" -> Optional.of(createNetwork(call));
@@ -55,18 +55,18 @@ final class NetworkDriver {
         case "NetworkDriver.DeleteEndpoint" -> Optional.of(deleteEndpoint(call));
         case "NetworkDriver.EndpointOperInfo" -> {
           // From version 28 on, this call comes after the interface was moved and before the first process runs.
-          inTime(endpoints.renameInterface(call.path("EndpointID").asText()));
-          yield StandbyDriver.answer(method);
+          awaitResult(endpoints.renameInterface(call.path("EndpointID").asText()));
+          yield StandbyDriver.response(method);
         }
         case "NetworkDriver.DeleteNetwork" -> {
           manualContainers.removeNetwork(call.path("NetworkID").asText());
           yield Optional.of(NODES.objectNode());
         }
-        default -> StandbyDriver.answer(method);
+        default -> StandbyDriver.response(method);
       };
-    } catch (RuntimeException refusal) {
-      log.info("{} rejected: {}", method, refusal.getMessage());
-      return Optional.of(NODES.objectNode().put("Err", String.valueOf(refusal.getMessage())));
+    } catch (RuntimeException rejection) {
+      log.info("{} rejected: {}", method, rejection.getMessage());
+      return Optional.of(NODES.objectNode().put("Err", String.valueOf(rejection.getMessage())));
     }
   }
 
@@ -86,17 +86,17 @@ final class NetworkDriver {
     Optional<String> interfaceName = InterfaceNames.parse(options);
     ContainerEndpoint endpoint = options.has(EngineCopy.TASK)
         ? endpoints.create(id, options.path(EngineCopy.TASK).asText(), options.path(EngineCopy.NETWORK).asText())
-        : inTime(CompletableFuture.supplyAsync(() -> manualContainers.attach(id, call.path("NetworkID").asText(), options),
+        : awaitResult(CompletableFuture.supplyAsync(() -> manualContainers.attach(id, call.path("NetworkID").asText(), options),
             threads),
-            limit.plus(AddressRequests.LIMIT.multipliedBy(2)));
+            timeout.plus(AddressRequests.REQUEST_TIMEOUT.multipliedBy(2)));
     interfaceName.ifPresent(name -> endpoints.requestInterfaceName(endpoint, name));
     ObjectNode answer = NODES.objectNode();
-    answer.set("Interface", InterfaceAnswer.of(endpoint.addresses()));
+    answer.set("Interface", InterfaceResponse.of(endpoint.addresses()));
     return answer;
   }
 
   private ObjectNode join(JsonNode call) {
-    String link = inTime(endpoints.join(call.path("EndpointID").asText(), call.path("SandboxKey").asText()));
+    String link = awaitResult(endpoints.join(call.path("EndpointID").asText(), call.path("SandboxKey").asText()));
     ObjectNode answer = NODES.objectNode();
     answer.putObject("InterfaceName").put("SrcName", link).put("DstPrefix", "eth");
     endpoints.otherSubnets(call.path("EndpointID").asText()).forEach(subnet -> answer.withArray("StaticRoutes").addObject()
@@ -108,22 +108,22 @@ final class NetworkDriver {
   private ObjectNode deleteEndpoint(JsonNode call) {
     String id = call.path("EndpointID").asText();
     try {
-      inTime(endpoints.remove(id));
+      awaitResult(endpoints.remove(id));
     } catch (RuntimeException failure) {
       log.warn("endpoint {} may be left: {}", id, failure.getMessage());
     }
     return NODES.objectNode();
   }
 
-  private <T> T inTime(CompletableFuture<T> work) {
-    return inTime(work, limit);
+  private <T> T awaitResult(CompletableFuture<T> work) {
+    return awaitResult(work, timeout);
   }
 
-  private static <T> T inTime(CompletableFuture<T> work, Duration limit) {
+  private static <T> T awaitResult(CompletableFuture<T> work, Duration timeout) {
     try {
-      return work.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return work.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
-      throw new IllegalStateException("this node's network is not ready after " + limit.toSeconds() + " s", late);
+      throw new IllegalStateException("this node's network is not ready after " + timeout.toSeconds() + " s", late);
     } catch (ExecutionException failure) {
       throw failure.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failure.getCause());
     } catch (InterruptedException interrupted) {
@@ -133,9 +133,9 @@ final class NetworkDriver {
   }
 
   /** Describes a container's interface to the Engine, which also shows it in {@code docker inspect}. */
-  static final class InterfaceAnswer {
+  static final class InterfaceResponse {
 
-    private InterfaceAnswer() {}
+    private InterfaceResponse() {}
 
     /** @param addresses with the prefix length of their subnet, at most one of each family */
     static ObjectNode of(List<String> addresses) {
@@ -144,14 +144,14 @@ final class NetworkDriver {
         if (address.contains(":")) {
           answer.put("AddressIPv6", address);
         } else {
-          answer.put("Address", address).put("MacAddress", hardware(address));
+          answer.put("Address", address).put("MacAddress", macAddress(address));
         }
       }
       return answer;
     }
 
     /** The hardware address that the interface has already. All nodes derive it from the IP address in the same way. */
-    private static String hardware(String address) {
+    private static String macAddress(String address) {
       long bits = IpAddress.parse(address.substring(0, address.indexOf('/')))
           .orElseThrow(() -> new IllegalArgumentException("\"" + address + "\" is not an address")).ipv4Bits();
       return "02:42:" + HexFormat.ofDelimiter(":").formatHex(new byte[] {

@@ -39,9 +39,9 @@ public final class NetworkPlugin implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NetworkPlugin.class);
 
   /** The default directory in which Engines look for plugins. */
-  public static final Path FOLDER = Path.of("/run/docker/plugins");
+  public static final Path DIRECTORY = Path.of("/run/docker/plugins");
 
-  private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(3);
   /** The Engine's key prefix for an endpoint without a container. */
   private static final String NO_CONTAINER = "ep-";
@@ -58,26 +58,26 @@ public final class NetworkPlugin implements AutoCloseable {
       new StartupBudget(CompletableFuture.delayedExecutor(STARTUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS, threads));
   private final Engine engine;
 
-  private NetworkPlugin(Path folder, TaskNetworks networks, Engine engine) throws IOException {
+  private NetworkPlugin(Path directory, TaskNetworks networks, Engine engine) throws IOException {
     this.networks = networks;
     this.engine = engine;
     this.namespaceOpener = new NamespaceOpener(networks, threads);
     this.endpoints = new Endpoints(networks, namespaceOpener, containers, threads);
     this.manualContainers = new ManualContainers(endpoints, budget);
     this.failedContainers = new FailedContainers(engine);
-    NetworkDriver driver = new NetworkDriver(endpoints, manualContainers, threads, CALL_LIMIT);
-    this.socket = PluginSocket.open(PluginSocket.in(folder), driver::answer);
+    NetworkDriver driver = new NetworkDriver(endpoints, manualContainers, threads, CALL_TIMEOUT);
+    this.socket = PluginSocket.open(PluginSocket.in(directory), driver::handle);
   }
 
   /**
    * Opens the plugin's socket. Must be called before the first call to the Engine.
    *
-   * @param folder the directory in which the Engine looks for plugins; each Engine needs its own
+   * @param directory the directory in which the Engine looks for plugins; each Engine needs its own
    * @throws IllegalStateException if the socket cannot be opened, with the reason
    */
-  public static NetworkPlugin open(Path folder, TaskNetworks networks, Engine engine) {
+  public static NetworkPlugin open(Path directory, TaskNetworks networks, Engine engine) {
     try {
-      return new NetworkPlugin(folder, networks, engine);
+      return new NetworkPlugin(directory, networks, engine);
     } catch (IOException failure) {
       throw new IllegalStateException("cannot start the network plugin for the Engine: " + failure.getMessage(), failure);
     }
@@ -134,7 +134,7 @@ public final class NetworkPlugin implements AutoCloseable {
   }
 
   /** Called whenever the Engine begins to serve its API. Reads its networks, and starts the containers that it could not. */
-  public void engineIsBack() {
+  public void onEngineAvailable() {
     Set<String> earlier = endpoints.manualIds();
     budget.setEngineServes(true);
     threads.execute(() -> {
@@ -165,7 +165,7 @@ public final class NetworkPlugin implements AutoCloseable {
   }
 
   /** Called when the Engine has stopped serving its API. */
-  public void engineIsGone() {
+  public void onEngineUnavailable() {
     budget.setEngineServes(false);
   }
 
@@ -177,7 +177,7 @@ public final class NetworkPlugin implements AutoCloseable {
   /** Sets up the networks of a running container, once for each start. Containers started by hand count too. Blocks. */
   public void running(Engine engine, Task task, InspectContainerResponse container) {
     namespaceOpener.complete(task, () -> {
-      containers.note(container.getId(), container.getNetworkSettings().getSandboxKey(), task.getId());
+      containers.register(container.getId(), container.getNetworkSettings().getSandboxKey(), task.getId());
       return GatewayBridge.of(engine, container);
     });
   }
@@ -186,7 +186,7 @@ public final class NetworkPlugin implements AutoCloseable {
    * Called when a container has joined or left a network. If it belongs to a task, the next call of {@link #running} sets up its
    * networks again.
    */
-  public Optional<String> moved(String containerId) {
+  public Optional<String> onNetworksChanged(String containerId) {
     Optional<String> task = containers.task(containerId);
     task.ifPresent(namespaceOpener::reopen);
     return task;
@@ -204,7 +204,7 @@ public final class NetworkPlugin implements AutoCloseable {
    */
   private static final class FailedContainers {
 
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final int MAX_PARALLEL_STARTS = 8;
     /** The managers may be unreachable for a while. Retries stop after a few minutes. */
     private static final int ATTEMPTS = 60;
@@ -218,7 +218,7 @@ public final class NetworkPlugin implements AutoCloseable {
     /** Starts the containers; blocks until all are running or out of attempts. */
     synchronized void start() {
       for (int attempt = 1; attempt <= ATTEMPTS && !startAll(attempt == ATTEMPTS); attempt++) {
-        LockSupport.parkNanos(PAUSE.toNanos());
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
       }
     }
 
@@ -233,9 +233,9 @@ public final class NetworkPlugin implements AutoCloseable {
         engine.ask(client -> client.startContainerCmd(container).exec());
         log.info("started container {}, which the Engine could not start itself", container);
         return true;
-      } catch (RuntimeException refusal) {
+      } catch (RuntimeException rejection) {
         if (last) {
-          log.warn("cannot restart container {} as its restart policy requires: {}", container, refusal.getMessage());
+          log.warn("cannot restart container {} as its restart policy requires: {}", container, rejection.getMessage());
         }
         return false;
       }
@@ -278,14 +278,14 @@ public final class NetworkPlugin implements AutoCloseable {
           Optional<Network> bridge = find(engine, own.getNetworkID()).filter(network -> "bridge".equals(network.getDriver()));
           if (bridge.isPresent()) {
             return new ContainerNetwork(
-                namespace, link(bridge.get()), given(own.getIpAddress(), own.getGlobalIPv6Address()));
+                namespace, link(bridge.get()), nonEmpty(own.getIpAddress(), own.getGlobalIPv6Address()));
           }
         }
       }
       return find(engine, DEFAULT_GATEWAY_BRIDGE)
           .flatMap(bridge -> Optional.ofNullable(bridge.getContainers().get(container.getId()))
           .map(place -> new ContainerNetwork(
-              namespace, link(bridge), given(place.getIpv4Address(), place.getIpv6Address()))))
+              namespace, link(bridge), nonEmpty(place.getIpv4Address(), place.getIpv6Address()))))
           .orElseGet(() -> new ContainerNetwork(namespace, "", List.of()));
     }
 
@@ -307,7 +307,7 @@ public final class NetworkPlugin implements AutoCloseable {
     }
 
     /** The addresses that are set, without prefix length. */
-    private static List<String> given(String... addresses) {
+    private static List<String> nonEmpty(String... addresses) {
       return Stream.of(addresses).filter(address -> address != null && !address.isEmpty())
           .map(address -> address.split("/", 2)[0]).toList();
     }

@@ -33,7 +33,7 @@ final class PluginSocket implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   /** An Engine keeps one connection for each running call, and a few more. */
   private static final int MAX_CONNECTIONS = 1000;
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final Path path;
   private final Optional<Path> standby;
@@ -85,7 +85,7 @@ final class PluginSocket implements AutoCloseable {
         SocketChannel connection = listener.accept();
         connections.add(connection);
         if (connections.size() > MAX_CONNECTIONS || !listener.isOpen()) {
-          end(connection);
+          closeConnection(connection);
         } else {
           Thread.ofVirtual().name("plugin-call").start(() -> serve(connection));
         }
@@ -93,7 +93,7 @@ final class PluginSocket implements AutoCloseable {
         return;
       } catch (IOException failure) {
         log.warn("cannot accept a connection from the Engine: {}", failure.getMessage());
-        LockSupport.parkNanos(PAUSE.toNanos());
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
       }
     }
   }
@@ -107,7 +107,7 @@ final class PluginSocket implements AutoCloseable {
         }
         String method = request.get().target().substring(1);
         Optional<JsonNode> answer = calls.apply(method, read(request.get().body().array()));
-        answer(channel, answer.isPresent() ? "200 OK" : "404 Not Found", JSON.writeValueAsBytes(
+        respond(channel, answer.isPresent() ? "200 OK" : "404 Not Found", JSON.writeValueAsBytes(
             answer.orElseGet(() -> JsonNodeFactory.instance.objectNode().put("Err", "no method " + method))));
       }
     } catch (IOException failure) {
@@ -115,7 +115,7 @@ final class PluginSocket implements AutoCloseable {
         log.warn("closing a connection from the Engine: {}", failure.getMessage());
       }
     } finally {
-      end(channel);
+      closeConnection(channel);
     }
   }
 
@@ -123,7 +123,7 @@ final class PluginSocket implements AutoCloseable {
     return body.length == 0 ? JsonNodeFactory.instance.objectNode() : JSON.readTree(body);
   }
 
-  private void end(SocketChannel connection) {
+  private void closeConnection(SocketChannel connection) {
     connections.remove(connection);
     try {
       connection.close();
@@ -147,11 +147,11 @@ final class PluginSocket implements AutoCloseable {
     } catch (IOException failure) {
       log.debug("the socket {} is left behind", path, failure);
     }
-    connections.forEach(this::end);
+    connections.forEach(this::closeConnection);
   }
 
   /** @param status code and text, such as {@code 200 OK} */
-  private static void answer(SocketChannel channel, String status, byte[] json) throws IOException {
+  private static void respond(SocketChannel channel, String status, byte[] json) throws IOException {
     Channels.newOutputStream(channel).write(HttpHead.response(status).with("Content-Type", MEDIA_TYPE).encode(json));
   }
 }

@@ -26,7 +26,7 @@ public final class StandbyDriver implements AutoCloseable {
   /** Serves the plugin's socket in a directory; empty if that is impossible, for example because a daemon serves it. */
   public static Optional<StandbyDriver> open(Path directory) {
     try {
-      return Optional.of(new StandbyDriver(PluginSocket.open(PluginSocket.in(directory), (method, _) -> answer(method))));
+      return Optional.of(new StandbyDriver(PluginSocket.open(PluginSocket.in(directory), (method, _) -> response(method))));
     } catch (IOException unavailable) {
       log.debug("no standby network driver: {}", unavailable.getMessage());
       return Optional.empty();
@@ -34,17 +34,17 @@ public final class StandbyDriver implements AutoCloseable {
   }
 
   /** Empty for an unknown method. */
-  static Optional<JsonNode> answer(String method) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
+  static Optional<JsonNode> response(String method) {
+    ObjectNode response = JsonNodeFactory.instance.objectNode();
     return Optional.ofNullable(switch (method) {
-      case "Plugin.Activate" -> answer.<JsonNode>set("Implements", answer.arrayNode().add("NetworkDriver"));
-      case "NetworkDriver.GetCapabilities" -> answer.put("Scope", "local").put("ConnectivityScope", "local");
+      case "Plugin.Activate" -> response.<JsonNode>set("Implements", response.arrayNode().add("NetworkDriver"));
+      case "NetworkDriver.GetCapabilities" -> response.put("Scope", "local").put("ConnectivityScope", "local");
       case "NetworkDriver.CreateNetwork", "NetworkDriver.CreateEndpoint", "NetworkDriver.Join" ->
-          answer.put("Err", "swarmd is not ready; it starts containers with a restart policy once it is");
-      case "NetworkDriver.EndpointOperInfo" -> answer.<JsonNode>set("Value", answer.objectNode());
+          response.put("Err", "swarmd is not ready; it starts containers with a restart policy once it is");
+      case "NetworkDriver.EndpointOperInfo" -> response.<JsonNode>set("Value", response.objectNode());
       case "NetworkDriver.Leave", "NetworkDriver.DeleteEndpoint", "NetworkDriver.DeleteNetwork", "NetworkDriver.DiscoverNew",
           "NetworkDriver.DiscoverDelete", "NetworkDriver.ProgramExternalConnectivity",
-          "NetworkDriver.RevokeExternalConnectivity" -> answer;
+          "NetworkDriver.RevokeExternalConnectivity" -> response;
       default -> null;
     });
   }

@@ -7,12 +7,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The containers of running tasks, as reported by the Engine. */
 final class TaskContainers {
 
-  private record Known(String taskId, String sandboxKey) {}
+  private record RunningContainer(String taskId, String sandboxKey) {}
 
-  private final Map<String, Known> byId = new ConcurrentHashMap<>();
+  private final Map<String, RunningContainer> byId = new ConcurrentHashMap<>();
 
-  void note(String containerId, String sandboxKey, String taskId) {
-    byId.put(containerId, new Known(taskId, sandboxKey));
+  void register(String containerId, String sandboxKey, String taskId) {
+    byId.put(containerId, new RunningContainer(taskId, sandboxKey));
   }
 
   void forget(String taskId) {
@@ -20,7 +20,7 @@ final class TaskContainers {
   }
 
   Optional<String> task(String containerId) {
-    return Optional.ofNullable(byId.get(containerId)).map(Known::taskId);
+    return Optional.ofNullable(byId.get(containerId)).map(RunningContainer::taskId);
   }
 
   /** Whether a network namespace belongs to a task. */

@@ -29,7 +29,7 @@ final class DeviceRequests {
 
   private final NodeDevices node;
   private final Set<HostDevice> devices = new LinkedHashSet<>();
-  private final List<GpuRequest> toDrivers = new ArrayList<>();
+  private final List<GpuRequest> driverRequests = new ArrayList<>();
 
   private DeviceRequests(NodeDevices node) {
     this.node = node;
@@ -46,18 +46,18 @@ final class DeviceRequests {
   }
 
   private void addAsWritten(GpuRequest request) {
-    if (request.ids().isEmpty() || !request.isOfKnownDriver()) {
-      toDrivers.add(request);
+    if (request.ids().isEmpty() || !request.hasKnownDriver()) {
+      driverRequests.add(request);
       return;
     }
     List<String> ids = request.ids().contains(ALL) && node.gpus().stream().anyMatch(request::fits)
         ? node.gpus().stream().filter(request::fits).map(Gpu::id).toList() : request.ids();
-    ask(request, request.driver(), addDirectly(ids, request));
+    addDriverRequest(request, request.driver(), addDirectly(ids, request));
   }
 
   private void addAssigned(List<String> ids, List<GpuRequest> counted) {
     GpuRequest asked = counted.stream().filter(request -> !request.driver().equals(Gpu.AMD)).findFirst().orElse(PLAIN);
-    ask(asked, Gpu.NVIDIA, addDirectly(ids, PLAIN));
+    addDriverRequest(asked, Gpu.NVIDIA, addDirectly(ids, PLAIN));
   }
 
   /** Adds the GPUs that CDI knows and those of AMD, and returns the others. */
@@ -71,9 +71,9 @@ final class DeviceRequests {
     return left;
   }
 
-  private void ask(GpuRequest like, String driver, List<String> ids) {
+  private void addDriverRequest(GpuRequest template, String driver, List<String> ids) {
     if (!ids.isEmpty()) {
-      toDrivers.add(new GpuRequest(0, ids, driver, like.capabilities(), like.options()));
+      driverRequests.add(new GpuRequest(0, ids, driver, template.capabilities(), template.options()));
     }
   }
 
@@ -85,7 +85,7 @@ final class DeviceRequests {
     if (!named.isEmpty()) {
       list(host, "DeviceRequests").addObject().put("Driver", "cdi").set("DeviceIDs", JSON.valueToTree(named));
     }
-    for (GpuRequest gpus : toDrivers) {
+    for (GpuRequest gpus : driverRequests) {
       ObjectNode request = list(host, "DeviceRequests").addObject().put("Driver", gpus.driver()).put("Count", gpus.count());
       request.set("DeviceIDs", JSON.valueToTree(gpus.ids()));
       request.putArray("Capabilities").add(JSON.<JsonNode>valueToTree(

@@ -87,7 +87,7 @@ final class LabelSettings {
       if (mounts.next() instanceof ObjectNode mount && mount.path("Target").asText().equals(spec.getTarget())) {
         if (bind.isPresent()) {
           mounts.remove();
-        } else if (isToBeMade(spec, service)) {
+        } else if (shouldCreateSource(spec, service)) {
           mount.withObject("/BindOptions").put("CreateMountpoint", true);
         }
       }
@@ -95,7 +95,7 @@ final class LabelSettings {
     bind.ifPresent(text -> list(host, "Binds").add(text));
   }
 
-  private static boolean isToBeMade(Mount spec, Annotations service) {
+  private static boolean shouldCreateSource(Mount spec, Annotations service) {
     return spec.getType() == Mount.Type.BIND
         && ContainerSetting.CREATE_HOST_PATH.in(service).flatMap(choice -> choice.of(spec.getTarget())).filter("true"::equals)
             .isPresent();
@@ -115,7 +115,7 @@ final class LabelSettings {
       throw new IllegalArgumentException("label " + ContainerSetting.SELINUX + " is impossible for the mount at "
           + spec.getTarget() + ": its path has a colon, or it has the option bind-recursive");
     }
-    return selinux.isEmpty() && !(fits && isToBeMade(spec, service)) ? Optional.empty()
+    return selinux.isEmpty() && !(fits && shouldCreateSource(spec, service)) ? Optional.empty()
         : Optional.of(Stream.of(Optional.of(spec.getReadonly() ? "ro" : "rw"), selinux,
                 Optional.of(options.getPropagation().name().toLowerCase(Locale.ROOT)).filter(word -> !word.equals("rprivate")))
             .flatMap(Optional::stream).collect(Collectors.joining(",", spec.getSource() + ":" + spec.getTarget() + ":", "")));

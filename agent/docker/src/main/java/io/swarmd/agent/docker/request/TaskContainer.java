@@ -191,7 +191,7 @@ public record TaskContainer(
     mounts.addAll(fileMounts.stream().filter(file -> !isLabelled(file)).toList());
     host.withBinds(fileMounts.stream().filter(TaskContainer::isLabelled).map(file -> new Bind(
         file.getSource(), new Volume(file.getTarget()), AccessMode.ro, SELContext.single)).toList());
-    mounts.addAll(volumeMounts.folders());
+    mounts.addAll(volumeMounts.directories());
     if (!volumeMounts.devices().isEmpty()) {
       host.withDevices(volumeMounts.devices());
     }

@@ -167,7 +167,7 @@ record TaskMounts(
         parts.add("mode=" + Integer.toOctalString(options.getMode()));
       }
       if (options.getSizeBytes() > 0) {
-        parts.add("size=" + Amounts.typed(options.getSizeBytes()));
+        parts.add("size=" + Amounts.compactBytes(options.getSizeBytes()));
       }
       parts.addAll(execution(options.getOptions()));
       return String.join(",", parts);

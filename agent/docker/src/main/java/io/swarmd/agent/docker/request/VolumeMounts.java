@@ -13,9 +13,9 @@ import java.util.function.Function;
 /**
  * The cluster volumes of a task. This node has mounted them, so the Engine sees them as host directories and devices.
  *
- * @param folders mounts of type bind
+ * @param directories mounts of type bind
  */
-public record VolumeMounts(List<Mount> folders, List<Device> devices) {
+public record VolumeMounts(List<Mount> directories, List<Device> devices) {
 
   public static final VolumeMounts NONE = new VolumeMounts(List.of(), List.of());
 
@@ -25,7 +25,7 @@ public record VolumeMounts(List<Mount> folders, List<Device> devices) {
 
   /** @param mounted returns a mounted volume by its id */
   public static VolumeMounts of(Task task, Function<String, MountedVolume> mounted) {
-    List<Mount> folders = new ArrayList<>();
+    List<Mount> directories = new ArrayList<>();
     List<Device> devices = new ArrayList<>();
     for (ClusterMount wanted : ClusterMount.of(task)) {
       MountedVolume volume = mounted.apply(wanted.volumeId());
@@ -34,10 +34,10 @@ public record VolumeMounts(List<Mount> folders, List<Device> devices) {
       if (volume.isDevice()) {
         devices.add(new Device(isReadOnly ? READ : ALL, target, volume.path().toString()));
       } else {
-        folders.add(new Mount().withType(MountType.BIND).withSource(volume.path().toString()).withTarget(target)
+        directories.add(new Mount().withType(MountType.BIND).withSource(volume.path().toString()).withTarget(target)
             .withReadOnly(isReadOnly));
       }
     }
-    return new VolumeMounts(folders, devices);
+    return new VolumeMounts(directories, devices);
   }
 }

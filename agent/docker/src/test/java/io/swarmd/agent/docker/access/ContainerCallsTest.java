@@ -28,7 +28,7 @@ class ContainerCallsTest {
     "POST /v1.41/containers/x/exec, /v1.41/containers/c0/exec",
     "POST /v1.41/exec/e0/start, /v1.41/exec/e0/start",
   })
-  void theTasksContainerIsMeantWhateverTheCallNames(String asked, String sent) {
+  void alwaysTargetsTaskContainer(String asked, String sent) {
     assertThat(target(asked)).isEqualTo(sent);
   }
 
@@ -39,7 +39,7 @@ class ContainerCallsTest {
     "GET /containers/json", "GET /images/json", "POST /exec/e1/start", "GET /containers/x/../y/json",
     "GET /containers/x/json HTTP/1.1\r\nHost: y", "GET /containers/x/json?a b"
   })
-  void whatConcernsItsLifeOrAnythingElseIsRefused(String line) {
+  void rejectsLifecycleAndUnrelatedCalls(String line) {
     assertThatThrownBy(() -> target(line)).isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("the swarm starts and stops");
   }
@@ -47,8 +47,8 @@ class ContainerCallsTest {
   @Test
   void headersHaveOneLine() {
     EngineHeader.Builder header = EngineHeader.newBuilder().setName("X-A").setValue("b\tc");
-    assertThat(ContainerCalls.isPlain(header.build())).isTrue();
-    assertThat(ContainerCalls.isPlain(header.setValue("b\r\nX: y").build())).isFalse();
-    assertThat(ContainerCalls.isPlain(header.setValue("b").setName("X A").build())).isFalse();
+    assertThat(ContainerCalls.isValidHeader(header.build())).isTrue();
+    assertThat(ContainerCalls.isValidHeader(header.setValue("b\r\nX: y").build())).isFalse();
+    assertThat(ContainerCalls.isValidHeader(header.setValue("b").setName("X A").build())).isFalse();
   }
 }

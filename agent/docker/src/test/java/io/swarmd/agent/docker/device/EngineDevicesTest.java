@@ -52,7 +52,7 @@ class EngineDevicesTest {
   }
 
   @Test
-  void theListChangesOnlyWhenADeviceComesOrGoes() throws IOException {
+  void listChangesOnlyOnDeviceAddOrRemove() throws IOException {
     plug("kvm", "bus/usb/001/001");
     NodeDevices before = found("1.41", "{}", "");
     assertThat(before.cdiIsOff()).isTrue();
@@ -73,7 +73,7 @@ class EngineDevicesTest {
   }
 
   @Test
-  void foldersAreReadAndBrokenFilesSkipped() throws IOException {
+  void directoriesAreReadAndBrokenFilesSkipped() throws IOException {
     Files.writeString(cdi.resolve("a.yaml"), "kind: a.com/gpu\r\ndevices:\r\n- name: 0\r\n", StandardCharsets.UTF_16);
     Files.writeString(cdi.resolve("b.json"), "{\"kind\":\"b.com/toy\",\"devices\":[{\"name\":\"one\"}]}");
     Files.writeString(cdi.resolve("c.yaml"), "kind: [");
@@ -87,7 +87,7 @@ class EngineDevicesTest {
   }
 
   @Test
-  void inAContainerWhatIsNotFoundIsUnknown() throws IOException {
+  void missingDevicesAreUnknownInsideContainer() throws IOException {
     devices = new EngineDevices(dev, List.of(cdi), false);
     assertThat(found("1.41", "{}", "5.4.0")).isEqualTo(NodeDevices.UNKNOWN);
   }
@@ -117,7 +117,7 @@ class EngineDevicesTest {
   }
 
   @Test
-  void theGraphicsOfAnotherVendorAreNoAmdGpu() throws IOException {
+  void otherVendorIsNotDetectedAsAmdGpu() throws IOException {
     plug("kfd", "dri/renderD128", "dri/renderD129");
     write("sys/class/drm/renderD128/device/vendor", "0x8086\n");
     write("sys/class/drm/renderD129/device/vendor", "0x1002\n");

@@ -21,7 +21,7 @@ class CauseFirstTest {
   }
 
   @Test
-  void whatIsShownWholeOrHasNoPartsStays() {
+  void shortOrUnstructuredMessageIsUnchanged() {
     for (String text : new String[] {"image web:1 cannot be pulled: unauthorized", "x".repeat(90)}) {
       assertThat(CauseFirst.of(text)).isEqualTo(text);
     }

@@ -1,7 +1,7 @@
 package io.swarmd.agent.docker.engine;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
@@ -22,8 +22,8 @@ class EngineInfoTest {
 
   /** A zero timeout simulates a machine that is too slow to fail in time. */
   @Test
-  void onlyASocketWithAListenerCountsAsAnEngineThatIsStarting(@TempDir Path folder) throws IOException {
-    Path socket = folder.resolve("engine.sock");
+  void onlyASocketWithAListenerCountsAsAnEngineThatIsStarting(@TempDir Path directory) throws IOException {
+    Path socket = directory.resolve("engine.sock");
     try (Engine engine = new Engine("unix://" + socket)) {
       assertThatIllegalStateException().isThrownBy(() -> EngineInfo.requirePresence(engine, Duration.ZERO));
 
@@ -39,7 +39,7 @@ class EngineInfoTest {
 
   @Test
   @Timeout(TEST_SECONDS)
-  void nobodyAsksOnceItIsClosed() {
+  void stopsPollingAfterClose() {
     AtomicInteger asking = new AtomicInteger();
     try (Engine nobody = new Engine("unix:///nonexistent/engine.sock")) {
       EngineInfo inquiry = new EngineInfo(nobody, work -> Thread.startVirtualThread(() -> {
@@ -47,9 +47,9 @@ class EngineInfoTest {
         work.run();
         asking.decrementAndGet();
       }));
-      await().atMost(PATIENCE).until(() -> asking.get() > 0);
+      await().atMost(WAIT_TIMEOUT).until(() -> asking.get() > 0);
       inquiry.close();
-      await().atMost(PATIENCE).until(() -> asking.get() == 0);
+      await().atMost(WAIT_TIMEOUT).until(() -> asking.get() == 0);
     }
   }
 }

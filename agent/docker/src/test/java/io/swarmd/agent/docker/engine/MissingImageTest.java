@@ -23,7 +23,7 @@ class MissingImageTest {
       "unauthorized: authentication required | unauthorized: authentication required",
       "initializing source docker://web:1: pinging container registry r.example: Get \"https://r.example/v2/\": dial tcp: "
           + "lookup r.example: no such host | r.example: no such host"})
-  void theReasonIsSaidInFewWords(String refusal, String reason) {
+  void shortensReason(String refusal, String reason) {
     assertThat(MissingImage.reason(refusal)).isEqualTo(reason);
   }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("longer")
 class OtherEngineTest {
 
-  private static final Map<String, String> ANSWERS = Map.of(
+  private static final Map<String, String> RESPONSES = Map.of(
       "/info", "{\"Name\":\"h\",\"ServerVersion\":\"4.3.1\",\"OSType\":\"linux\",\"Plugins\":{\"Network\":[\"bridge\"]}}");
 
   private final AtomicInteger descriptions = new AtomicInteger();
@@ -36,7 +36,7 @@ class OtherEngineTest {
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.createContext("/", exchange -> {
       String path = exchange.getRequestURI().getPath();
-      String known = path.equals("/_ping") && !podman.isEmpty() ? "OK" : ANSWERS.get(path);
+      String known = path.equals("/_ping") && !podman.isEmpty() ? "OK" : RESPONSES.get(path);
       exchange.getResponseHeaders().add("Libpod-Api-Version", podman);
       descriptions.addAndGet(path.equals("/info") ? 1 : 0);
       byte[] answer = (known == null ? "{\"message\":\"Path " + path + " is not supported\"}" : known)
@@ -49,15 +49,15 @@ class OtherEngineTest {
   }
 
   @AfterEach
-  void end() {
+  void tearDown() {
     server.stop(0);
   }
 
   @Test
-  void whatIsNotAnsweredIsAFeatureItLacks() {
+  void unsupportedCallMeansMissingFeature() {
     try (Engine engine = new Engine("tcp://127.0.0.1:" + server.getAddress().getPort());
         EngineInfo inquiry = new EngineInfo(engine, Thread::startVirtualThread)) {
-      NodeDescription description = inquiry.ask().join();
+      NodeDescription description = inquiry.query().join();
       assertThat(description.getEngine().getEngineVersion()).isEqualTo("4.3.1");
       assertThat(description.getEngine().getPluginsList()).extracting(plugin -> plugin.getType() + " " + plugin.getName())
           .containsExactly("Network bridge", "Network overlay");
@@ -72,11 +72,11 @@ class OtherEngineTest {
         EngineInfo inquiry = new EngineInfo(engine, Thread::startVirtualThread)) {
       assertThat(EngineInfo.isPodman(engine)).isTrue();
       for (int call = 0; call < 3; call++) {
-        assertThat(inquiry.ask().join().getHostname()).isEqualTo("h");
+        assertThat(inquiry.query().join().getHostname()).isEqualTo("h");
       }
       assertThat(descriptions).hasValue(1);
       podman = "5.0.0";
-      inquiry.ask().join();
+      inquiry.query().join();
       assertThat(descriptions).hasValue(2);
     }
   }

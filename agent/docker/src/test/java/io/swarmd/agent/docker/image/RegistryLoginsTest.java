@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs("sh")
 class RegistryLoginsTest {
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeEach
   void helpers() throws IOException {
-    Files.writeString(folder.resolve("config.json"),
+    Files.writeString(directory.resolve("config.json"),
         "{\"credHelpers\": {\"registry.example:5000\": \"cloud\"}, \"credsStore\": \"desktop\"}");
     helper("cloud", "read host; echo \"{\\\"ServerURL\\\": \\\"$host\\\", "
         + "\\\"Username\\\": \\\"<token>\\\", \\\"Secret\\\": \\\"t1\\\"}\"");
@@ -34,13 +34,13 @@ class RegistryLoginsTest {
   }
 
   private void helper(String name, String script) throws IOException {
-    Path program = Files.writeString(folder.resolve("docker-credential-" + name), "#!/bin/sh\n" + script + "\n");
+    Path program = Files.writeString(directory.resolve("docker-credential-" + name), "#!/bin/sh\n" + script + "\n");
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
   }
 
   private AuthConfig login(String image) {
     String registry = RegistryLogins.registry(ImageReference.parse(image).repository());
-    return RegistryLogins.of(registry, Map.of("DOCKER_CONFIG", folder.toString(), "PATH", folder + ":/usr/bin:/bin"))
+    return RegistryLogins.of(registry, Map.of("DOCKER_CONFIG", directory.toString(), "PATH", directory + ":/usr/bin:/bin"))
         .orElse(new AuthConfig());
   }
 

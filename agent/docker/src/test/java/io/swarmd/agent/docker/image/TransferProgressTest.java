@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TransferProgressTest {
 
   @Test
-  void usersHearOfALongTransferEveryTenSeconds() {
+  void reportsProgressEveryTenSeconds() {
     long[] seconds = {0};
     List<String> heard = new ArrayList<>();
     TransferProgress progress =

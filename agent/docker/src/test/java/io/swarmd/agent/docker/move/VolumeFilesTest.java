@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs({Tools.ROOT, "unshare", "nsenter"})
 class VolumeFilesTest {
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path volume(String name, int owner) throws IOException {
-    return own(Files.createDirectory(folder.resolve(name)), owner);
+    return own(Files.createDirectory(directory.resolve(name)), owner);
   }
 
   private static Path own(Path file, int owner) throws IOException {

@@ -18,15 +18,15 @@ class AddressRequestsTest {
   private final ClusterNetwork network = new ClusterNetwork("id1", "back");
   private final CompletableFuture<Void> never = new CompletableFuture<>();
 
-  private String answer(Status... refusals) {
+  private String awaitResponse(Status... refusals) {
     Iterator<Status> next = List.of(refusals).iterator();
     return AddressRequests.await(network, "a manager to respond", never, () -> next.hasNext()
         ? CompletableFuture.failedFuture(next.next().asRuntimeException()) : CompletableFuture.completedFuture("task"));
   }
 
   @Test
-  void theyAreAskedAgainWhileNoneCanBeReached() {
-    assertThat(answer(Status.UNAVAILABLE.withDescription("this node has no session with a manager, try again")))
+  void retriesWhileManagersAreUnreachable() {
+    assertThat(awaitResponse(Status.UNAVAILABLE.withDescription("this node has no session with a manager, try again")))
         .isEqualTo("task");
     Iterator<Boolean> known = List.of(false, true).iterator();
     assertThat(AddressRequests.await(network, "a manager to respond", never, () -> {
@@ -38,8 +38,8 @@ class AddressRequestsTest {
   }
 
   @Test
-  void aRefusalIsToldAsDockerDoes() {
-    assertThatThrownBy(() -> answer(Status.PERMISSION_DENIED.withDescription("network id1 not manually attachable")))
+  void reportsRejectionInDockerFormat() {
+    assertThatThrownBy(() -> awaitResponse(Status.PERMISSION_DENIED.withDescription("network id1 not manually attachable")))
         .hasMessage("Could not attach to network back: rpc error: code = PermissionDenied desc = network back not manually "
             + "attachable");
   }

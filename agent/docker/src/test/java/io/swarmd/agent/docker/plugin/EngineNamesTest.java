@@ -12,7 +12,7 @@ class EngineNamesTest {
   private static final DNSConfig COMPANY = DNSConfig.newBuilder().addNameservers("10.0.0.2").addOptions("ndots:1").build();
 
   @Test
-  void whatTheEngineWasStartedWithCounts() {
+  void readsEngineStartupConfig() {
     assertThat(EngineNames.of(List.of("dockerd", "-H", "fd://"), "{\"dns\": [\"10.0.0.2\"], \"dns-opts\": [\"ndots:1\"]}"))
         .isEqualTo(COMPANY);
     assertThat(EngineNames.of(List.of("dockerd", "--dns=10.0.0.2", "--dns-opt", "ndots:1"), "")).isEqualTo(COMPANY);
@@ -20,7 +20,7 @@ class EngineNamesTest {
   }
 
   private static DNSConfig given(Task.Builder task) {
-    return EngineNames.given(task.build(), COMPANY).getSpec().getContainer().getDnsConfig();
+    return EngineNames.withDefaultDns(task.build(), COMPANY).getSpec().getContainer().getDnsConfig();
   }
 
   private static Task.Builder in(String network) {
@@ -32,7 +32,7 @@ class EngineNamesTest {
   }
 
   @Test
-  void tasksOfTheClustersNetworksGetItUnlessTheyWishOtherwise() {
+  void clusterTasksInheritDnsUnlessOverridden() {
     assertThat(given(in("back"))).isEqualTo(COMPANY);
     assertThat(given(in("internal")).getNameserversList()).as("there is no way to it").isEmpty();
     assertThat(given(in("ingress"))).as("the Engine does it by itself").isEqualTo(DNSConfig.getDefaultInstance());

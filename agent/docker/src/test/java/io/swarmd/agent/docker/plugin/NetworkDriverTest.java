@@ -1,7 +1,7 @@
 package io.swarmd.agent.docker.plugin;
 
-import static io.swarmd.testtools.Waits.PATIENCE;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,7 +49,7 @@ class NetworkDriverTest {
 
   @BeforeEach
   void start() {
-    start(PATIENCE);
+    start(WAIT_TIMEOUT);
   }
 
   private void start(Duration limit) {
@@ -61,7 +61,7 @@ class NetworkDriverTest {
 
   private JsonNode call(String method, String arguments) {
     try {
-      return driver.answer("NetworkDriver." + method, JSON.readTree(arguments.replace('\'', '"'))).orElseThrow();
+      return driver.handle("NetworkDriver." + method, JSON.readTree(arguments.replace('\'', '"'))).orElseThrow();
     } catch (JsonProcessingException malformed) {
       throw new IllegalArgumentException(malformed);
     }
@@ -77,7 +77,7 @@ class NetworkDriverTest {
   }
 
   @Test
-  void aContainerIsGivenItsAddressesItsInterfaceAndWhatIsInItsNamespace() {
+  void setsUpAddressesInterfaceAndNamespace() {
     assertThat(create("e1", "task1", "n1").toString()).isEqualTo("{\"Interface\":{\"Address\":\"10.0.9.21/24\","
         + "\"MacAddress\":\"02:42:0a:00:09:15\",\"AddressIPv6\":\"fd00:9::21/64\"}}");
     assertThat(networks.connected).isEmpty();
@@ -160,7 +160,7 @@ class NetworkDriverTest {
   }
 
   @Test
-  void aTaskThatMovedIsServedAnew() {
+  void setsUpTaskAgainAfterNetworkChange() {
     ContainerNetwork before = new ContainerNetwork(Path.of(NAMESPACE), "docker_gwbridge", List.of("172.18.0.2"));
     ContainerNetwork after = new ContainerNetwork(Path.of(NAMESPACE), "docker0", List.of("172.17.0.2"));
     openings.complete(task, () -> before);
@@ -172,7 +172,7 @@ class NetworkDriverTest {
   }
 
   /** Creates an endpoint for a manually started container. */
-  private JsonNode enterByHand(String name) {
+  private JsonNode attachManually(String name) {
     Task.Builder held = Task.newBuilder().setId(name).addNetworks(NetworkAttachment.newBuilder()
         .setNetwork(Network.newBuilder().setId("n-" + name)).addAddresses("10.0.9.1/24"));
     held.getSpecBuilder().getAttachmentBuilder().setContainerId("e-" + name);
@@ -183,7 +183,7 @@ class NetworkDriverTest {
 
   @Test
   void anEndpointThatTheEngineNeverDeletesIsRemovedWithItsTask() {
-    enterByHand("a");
+    attachManually("a");
     endpoints.add(task.toBuilder().setId("task2").build());
     for (String id : List.of("1", "2")) {
       create("e" + id, "task" + id, "n1");
@@ -195,17 +195,17 @@ class NetworkDriverTest {
   }
 
   @Test
-  void theContainerOfATaskEntersNoNetworkByHand() {
-    containers.note("c1", NAMESPACE, "task1");
-    assertThat(enterByHand("a").path("Err").asText()).startsWith("this container runs a task of the swarm");
+  void rejectsManualAttachOfTaskContainer() {
+    containers.register("c1", NAMESPACE, "task1");
+    assertThat(attachManually("a").path("Err").asText()).startsWith("this container runs a task of the swarm");
     assertThat(networks.connected).isEmpty();
     endpoints.forget("task1");
-    assertThat(enterByHand("b").has("Err")).isFalse();
+    assertThat(attachManually("b").has("Err")).isFalse();
   }
 
   @Test
-  void aContainerStartedByHandIsServedInAllItsNetworksAtOnce() {
-    List.of("a", "b").forEach(this::enterByHand);
+  void setsUpAllNetworksOfManualContainer() {
+    List.of("a", "b").forEach(this::attachManually);
     assertThat(networks.last.getId()).isEqualTo("a");
     assertThat(networks.last.getNetworksList()).extracting(place -> place.getNetwork().getId())
         .containsExactly("n-a", "n-b");
@@ -225,7 +225,7 @@ class NetworkDriverTest {
   }
 
   @Test
-  void whatCannotBeIsToldInWords() {
+  void explainsInvalidRequests() {
     assertThat(create("e1", "task2", "n1").path("Err").asText()).isEqualTo("task task2 is not on this node");
     assertThat(create("e1", "task1", "n2").path("Err").asText())
         .isEqualTo("task task1 has no address in this network");
@@ -233,11 +233,11 @@ class NetworkDriverTest {
     assertThat(call("CreateNetwork", "{'Options':{}}").path("Err").asText()).contains("with the driver overlay");
     assertThat(call("CreateNetwork", "{'Options':{'com.docker.network.generic':{'swarmd.network':'n1'}}}").toString())
         .isEqualTo("{}");
-    assertThat(driver.answer("VolumeDriver.Create", JSON.nullNode())).isEmpty();
+    assertThat(driver.handle("VolumeDriver.Create", JSON.nullNode())).isEmpty();
   }
 
   @Test
-  void aRefusalOfTheNodesNetworkReachesTheEngine() {
+  void propagatesNetworkErrorToEngine() {
     networks = new FakeNetworks() {
       @Override
       public void open(Task of, ContainerNetwork network) {
@@ -252,7 +252,7 @@ class NetworkDriverTest {
   }
 
   @Test
-  void anInterfaceThatComesTooLateIsRemovedAfterAll() {
+  void removesInterfaceCreatedAfterTimeout() {
     CompletableFuture<Void> stuck = new CompletableFuture<>();
     networks = new FakeNetworks() {
       @Override

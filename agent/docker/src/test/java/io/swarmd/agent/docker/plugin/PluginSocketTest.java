@@ -27,14 +27,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(TEST_SECONDS)
 class PluginSocketTest {
 
-  private Folder folder;
+  private Folder directory;
   private Path path;
   private PluginSocket socket;
 
   @BeforeEach
   void open() throws IOException {
-    folder = Folder.create();
-    path = folder.path().resolve("plugins/p.sock");
+    directory = Folder.create();
+    path = directory.path().resolve("plugins/p.sock");
     socket = PluginSocket.open(path,
         (method, call) -> method.equals("Echo") ? Optional.of(call) : Optional.empty());
   }
@@ -42,19 +42,19 @@ class PluginSocketTest {
   @AfterEach
   void close() throws IOException {
     socket.close();
-    folder.close();
+    directory.close();
   }
 
   private SocketChannel connect() throws IOException {
     return SocketChannel.open(UnixDomainSocketAddress.of(path));
   }
 
-  private static void say(SocketChannel connection, String text) throws IOException {
+  private static void send(SocketChannel connection, String text) throws IOException {
     connection.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Reads until the other side closes the connection. */
-  private static String rest(SocketChannel connection) throws IOException {
+  private static String readRemaining(SocketChannel connection) throws IOException {
     return new String(Channels.newInputStream(connection).readAllBytes(), StandardCharsets.UTF_8);
   }
 
@@ -66,9 +66,9 @@ class PluginSocketTest {
   @Test
   void callsFollowOneAnotherOnAConnection() throws IOException {
     try (SocketChannel connection = connect()) {
-      say(connection, call("Echo", "{\"a\":1}") + call("Echo", "") + call("Unknown", "{}"));
+      send(connection, call("Echo", "{\"a\":1}") + call("Echo", "") + call("Unknown", "{}"));
       connection.shutdownOutput();
-      assertThat(rest(connection)).containsSubsequence("HTTP/1.1 200 OK\r\n", "Content-Length: 7\r\n\r\n{\"a\":1}",
+      assertThat(readRemaining(connection)).containsSubsequence("HTTP/1.1 200 OK\r\n", "Content-Length: 7\r\n\r\n{\"a\":1}",
           "HTTP/1.1 200 OK\r\n", "\r\n\r\n{}", "HTTP/1.1 404 Not Found\r\n", "no method Unknown");
     }
   }
@@ -81,13 +81,13 @@ class PluginSocketTest {
       "POST /Echo HTTP/1.1\r\nContent-Length: 99999999999999999999\r\n\r\n",
       "POST /Echo HTTP/1.1\r\nContent-Length: 1048577\r\n\r\n",
       "POST /Echo HTTP/1.1\r\nContent-Length: 5\r\n\r\n{{{{{"})
-  void whatIsNoCallEndsItsConnectionAlone(String text) throws IOException {
+  void invalidRequestClosesOnlyItsConnection(String text) throws IOException {
     try (SocketChannel connection = connect(); SocketChannel other = connect()) {
-      say(connection, text);
-      assertThat(rest(connection)).isEmpty();
-      say(other, call("Echo", "{}"));
+      send(connection, text);
+      assertThat(readRemaining(connection)).isEmpty();
+      send(other, call("Echo", "{}"));
       other.shutdownOutput();
-      assertThat(rest(other)).startsWith("HTTP/1.1 200 OK");
+      assertThat(readRemaining(other)).startsWith("HTTP/1.1 200 OK");
     }
   }
 
@@ -112,20 +112,20 @@ class PluginSocketTest {
   @ParameterizedTest
   @ValueSource(strings = {"Activate", "GetCapabilities", "CreateNetwork", "CreateEndpoint", "Join", "EndpointOperInfo", "Leave",
       "DeleteEndpoint", "DeleteNetwork", "DiscoverNew", "RevokeExternalConnectivity"})
-  void thePackagedStandbyAnswersLikeTheDaemons(String name) throws IOException {
+  void packagedStandbyMatchesDaemonResponses(String name) throws IOException {
     String method = (name.equals("Activate") ? "Plugin." : "NetworkDriver.") + name;
-    Path request = Files.writeString(folder.path().resolve("request"), call(method, "{}"));
+    Path request = Files.writeString(directory.path().resolve("request"), call(method, "{}"));
     Path script = Checkout.file("swarmd/packaging/files/usr/share/swarmd/standby-plugin");
     Process standby = new ProcessBuilder("bash", script.toString()).redirectInput(request.toFile()).start();
     HttpMessages.Message response = HttpMessages.responses(standby.getInputStream()).next().orElseThrow();
 
     assertThat(response.status()).isEqualTo(200);
     assertThat(StandardCharsets.UTF_8.decode(response.body()).toString())
-        .isEqualTo(StandbyDriver.answer(method).orElseThrow().toString());
+        .isEqualTo(StandbyDriver.response(method).orElseThrow().toString());
   }
 
   @Test
-  void aSocketThatIsServedIsNotTakenAway() throws IOException {
+  void doesNotReplaceActiveSocket() throws IOException {
     assertThatThrownBy(() -> PluginSocket.open(path, (method, call) -> Optional.empty()))
         .isInstanceOf(IOException.class).hasMessage("another program serves " + path);
     socket.close();

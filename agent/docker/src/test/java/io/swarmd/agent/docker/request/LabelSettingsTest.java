@@ -91,7 +91,7 @@ class LabelSettingsTest {
       "nvidia.com/gpu=0 | `` | blue | ``",
       "/dev/kfd /dev/dri/renderD128 /dev/dri/renderD129 | 1 | 1 | /dev/kfd /dev/dri/renderD129",
       "/dev/kvm | `` | mine | ``"})
-  void theGpusOfATaskAreAskedForAsTheNodeHasThem(String has, String label, String assigned, String asked) {
+  void gpuRequestsMatchNodeDevices(String has, String label, String assigned, String asked) {
     List<String> names = List.of(has.split(" "));
     NodeDevices node = new NodeDevices(Optional.of(names), Optional.of(names), false,
         has.startsWith("/") ? NodeDevices.gpusOfDrivers(names) : NodeDevices.gpusAmong(names));
@@ -124,7 +124,7 @@ class LabelSettingsTest {
   }
 
   @Test
-  void enginesLabelAndMakeFoldersOnlyInTheirOlderForm() {
+  void relabelingAndDirectoryCreationUseBindSyntax() {
     Task.Builder task = labelled("selinux", "/data:Z,/shared:z");
     task.getSpecBuilder().getContainerBuilder().addMounts(bind("/data").setReadonly(true)).addMounts(bind("/other"))
         .addMounts(bind("/shared").setBindOptions(Mount.BindOptions.newBuilder().setPropagation(Propagation.RSLAVE)))
@@ -138,7 +138,7 @@ class LabelSettingsTest {
   }
 
   @Test
-  void aMountThatTheOlderFormCannotSayIsNeverChangedSilently() {
+  void mountUnsupportedByBindSyntaxIsNotSilentlyChanged() {
     Mount.Builder recursive = bind("/data");
     recursive.getBindOptionsBuilder().setNonrecursive(true);
     Task.Builder task = labelled("create-host-path", "true");

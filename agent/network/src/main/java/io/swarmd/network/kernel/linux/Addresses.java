@@ -3,7 +3,7 @@ package io.swarmd.network.kernel.linux;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.LinkAddress;
-import io.swarmd.network.kernel.linux.Links.Found;
+import io.swarmd.network.kernel.linux.Links.LinkInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +28,9 @@ final class Addresses {
   private Addresses() {}
 
   /** Returns all addresses with global scope. The kernel adds the others on its own. */
-  static List<LinkAddress> all(NetlinkSocket socket, Map<Integer, Found> links) {
-    return socket.dump(question(), (data, found) -> {
-      Found link = links.get(data.body().getInt(4));
+  static List<LinkAddress> all(NetlinkSocket socket, Map<Integer, LinkInfo> links) {
+    return socket.dump(dumpRequest(), (data, found) -> {
+      LinkInfo link = links.get(data.body().getInt(4));
       if (link != null && data.body().get(3) == SCOPE_ANYWHERE) {
         found.accept(read(data.body(), link.name()));
       }
@@ -39,12 +39,12 @@ final class Addresses {
 
   /** Returns a test for addresses of this machine, of any scope. */
   static Predicate<IpAddress> own(NetlinkSocket socket) {
-    Set<IpAddress> own = Set.copyOf(socket.dump(question(), (data, found) ->
+    Set<IpAddress> own = Set.copyOf(socket.dump(dumpRequest(), (data, found) ->
         found.accept(read(data.body(), "").address())));
     return address -> own.contains(address) || LOOPBACK.contains(address);
   }
 
-  private static Message question() {
+  private static Message dumpRequest() {
     return new Message(GET, Message.DUMP).bytes(Family.ANY, 0, 0, 0).integers(0);
   }
 

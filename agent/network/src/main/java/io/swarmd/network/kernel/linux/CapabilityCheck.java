@@ -2,7 +2,7 @@ package io.swarmd.network.kernel.linux;
 
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.KernelCapabilities;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.PolicyRule;
 import io.swarmd.network.kernel.Vxlan;
 import java.util.ArrayList;
@@ -12,8 +12,8 @@ import java.util.Map;
 /** Tests all kernel features that overlay networks need, in a temporary namespace. */
 final class CapabilityCheck {
 
-  private static final IpAddress NOBODY = IpAddress.parse("192.0.2.1").orElseThrow();
-  private static final Vxlan VXLAN = new Vxlan("vx0", 1, 4789, NOBODY, 1450);
+  private static final IpAddress TEST_ADDRESS = IpAddress.parse("192.0.2.1").orElseThrow();
+  private static final Vxlan VXLAN = new Vxlan("vx0", 1, 4789, TEST_ADDRESS, 1450);
   private static final String RULES = """
       table ip trial {
         chain out {
@@ -36,12 +36,12 @@ final class CapabilityCheck {
       return new KernelCapabilities(List.of("networks between nodes require Linux"));
     }
     CapabilityCheck trial = new CapabilityCheck();
-    try (LinuxNamespace namespace = NamedNamespaces.createNameless(Map.of())) {
-      NamedNamespaces.shareFolder();
+    try (LinuxNamespace namespace = NamedNamespaces.createAnonymous(Map.of())) {
+      NamedNamespaces.shareDirectory();
       trial.run(new LinuxKernel().own(), namespace);
       return new KernelCapabilities(List.copyOf(trial.missing));
-    } catch (KernelRefusal refusal) {
-      return new KernelCapabilities(List.of(message("network namespaces", refusal)));
+    } catch (KernelException rejection) {
+      return new KernelCapabilities(List.of(message("network namespaces", rejection)));
     }
   }
 
@@ -52,22 +52,22 @@ final class CapabilityCheck {
     attempt("pairs of interfaces (veth)", () -> namespace.addVeth("veth0", namespace, "veth1", VXLAN.mtu()));
     attempt("policy routing", () -> namespace.change(List.of(), List.of(new PolicyRule(false, 1, "br0", 1, 1, 1))));
     attempt("nftables with address translation", () -> namespace.filter(RULES));
-    attempt("a list of tracked connections", namespace::partners);
+    attempt("a list of tracked connections", namespace::trackedDestinations);
   }
 
-  private void attempt(String part, Runnable attempt) {
+  private void attempt(String feature, Runnable attempt) {
     try {
       attempt.run();
-    } catch (KernelRefusal refusal) {
-      missing.add(message(part, refusal));
+    } catch (KernelException rejection) {
+      missing.add(message(feature, rejection));
     }
   }
 
-  private static String message(String part, KernelRefusal refusal) {
-    return switch (refusal.errno()) {
-      case Errno.EPERM, Errno.EACCES -> "this process may not create " + part + ": run swarmd as root";
-      case Errno.EOPNOTSUPP, Errno.EPROTONOSUPPORT -> "the kernel has no " + part;
-      default -> refusal.getMessage();
+  private static String message(String feature, KernelException rejection) {
+    return switch (rejection.errno()) {
+      case Errno.EPERM, Errno.EACCES -> "this process may not create " + feature + ": run swarmd as root";
+      case Errno.EOPNOTSUPP, Errno.EPROTONOSUPPORT -> "the kernel has no " + feature;
+      default -> rejection.getMessage();
     };
   }
 }

@@ -1,26 +1,26 @@
 package io.swarmd.network.kernel.linux;
 
 import io.swarmd.network.kernel.Forwarding;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.KernelObject;
-import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.Neighbour;
 import io.swarmd.network.kernel.PolicyRule;
 import io.swarmd.network.kernel.Route;
-import io.swarmd.network.kernel.linux.Exchange.Answer;
+import io.swarmd.network.kernel.linux.Exchange.Response;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A batch of changes in a namespace. A rejected change does not stop the others. The first error is thrown at the end. */
 final class Change {
 
-  private record Step(String tried, KernelObject object, Request request) {}
+  private record Step(String action, KernelObject object, Request request) {}
 
   private final NetlinkSocket socket;
   private final Lookup lookup;
   private final List<Step> steps = new ArrayList<>();
-  private final List<KernelRefusal> refusals = new ArrayList<>();
+  private final List<KernelException> failures = new ArrayList<>();
 
   Change(NetlinkSocket socket) {
     this.socket = socket;
@@ -38,9 +38,9 @@ final class Change {
         case Route route -> Routes.remove(route, lookup);
         case PolicyRule rule -> PolicyRules.remove(rule);
       });
-    } catch (KernelRefusal refusal) {
-      if (refusal.errno() != Errno.ENODEV) {
-        refusals.add(refusal);
+    } catch (KernelException rejection) {
+      if (rejection.errno() != Errno.ENODEV) {
+        failures.add(rejection);
       }
     }
   }
@@ -55,35 +55,36 @@ final class Change {
         case Route route -> Routes.put(route, lookup);
         case PolicyRule rule -> PolicyRules.put(rule, lookup);
       });
-    } catch (KernelRefusal refusal) {
-      refusals.add(new KernelRefusal("cannot put " + Words.of(object) + ": " + refusal.getMessage(), refusal.errno()));
+    } catch (KernelException rejection) {
+      failures.add(new KernelException("cannot put " + Descriptions.of(object) + ": " + rejection.getMessage(),
+          rejection.errno()));
     }
   }
 
   /** Sends all changes to the kernel. */
-  void make() {
-    List<Answer> answers = socket.send(steps.stream().map(step -> step.request().message()).toList());
-    for (int i = 0; i < answers.size(); i++) {
+  void commit() {
+    List<Response> responses = socket.send(steps.stream().map(step -> step.request().message()).toList());
+    for (int i = 0; i < responses.size(); i++) {
       Step step = steps.get(i);
-      int errno = answers.get(i).errno();
+      int errno = responses.get(i).errno();
       if (errno != 0 && !step.request().harmless().contains(errno)) {
-        refusals.add(Errno.refusal(step.tried() + Words.of(step.object()), errno, answers.get(i).reason()));
+        failures.add(Errno.exception(step.action() + Descriptions.of(step.object()), errno, responses.get(i).reason()));
       }
     }
-    if (!refusals.isEmpty()) {
-      refusals.stream().skip(1).forEach(refusals.getFirst()::addSuppressed);
-      throw refusals.getFirst();
+    if (!failures.isEmpty()) {
+      failures.stream().skip(1).forEach(failures.getFirst()::addSuppressed);
+      throw failures.getFirst();
     }
   }
 
-  private void add(String tried, KernelObject object, List<Request> requests) {
-    requests.forEach(request -> steps.add(new Step(tried, object, request)));
+  private void add(String action, KernelObject object, List<Request> requests) {
+    requests.forEach(request -> steps.add(new Step(action, object, request)));
   }
 
   /** Describes objects in messages to users. */
-  private static final class Words {
+  private static final class Descriptions {
 
-    private Words() {}
+    private Descriptions() {}
 
     static String of(KernelObject object) {
       return switch (object) {

@@ -3,7 +3,7 @@ package io.swarmd.network.kernel.linux;
 import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
-import io.swarmd.network.kernel.linux.Exchange.Answer;
+import io.swarmd.network.kernel.linux.Exchange.Response;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -59,8 +59,8 @@ final class Connections {
     Set<IpAddress> wanted = new HashSet<>(addresses);
     List<Tracked> found = new ArrayList<>();
     for (int family : wanted.stream().map(Family::of).distinct().toList()) {
-      each(socket, family, (answering, connection) -> {
-        if (wanted.contains(answering)) {
+      each(socket, family, (validTargets, connection) -> {
+        if (wanted.contains(validTargets)) {
           found.add(read(connection, family));
         }
       });
@@ -73,14 +73,14 @@ final class Connections {
    * it returns only those without a target, because established ones must end properly.
    */
   static List<Tracked> misdirected(
-      NetlinkSocket socket, Predicate<IpAddress> isOwn, Map<PortNumber, Set<IpAddress>> answering) {
+      NetlinkSocket socket, Predicate<IpAddress> isOwn, Map<PortNumber, Set<IpAddress>> validTargets) {
     List<Tracked> found = new ArrayList<>();
     for (int family : List.of(Family.IPV4, Family.IPV6)) {
       each(socket, family, (reached, connection) -> {
         Attributes asked = connection.nested(CTA_TUPLE_ORIG);
         Attributes ports = asked.nested(CTA_TUPLE_PROTO);
         int protocol = ports.integer(CTA_PROTO_NUM);
-        Set<IpAddress> right = protocol != UDP && protocol != SCTP ? null : answering.get(
+        Set<IpAddress> right = protocol != UDP && protocol != SCTP ? null : validTargets.get(
             new PortNumber(protocol == UDP ? Protocol.UDP : Protocol.SCTP, ports.port(CTA_PROTO_DST_PORT)));
         if (right != null && !right.contains(reached)) {
           IpAddress called = asked.nested(CTA_TUPLE_IP).address(source(family) + 1).orElseThrow();
@@ -94,10 +94,10 @@ final class Connections {
   }
 
   /** Returns all addresses that packets are sent to after translation. */
-  static Set<IpAddress> partners(NetlinkSocket socket) {
+  static Set<IpAddress> trackedDestinations(NetlinkSocket socket) {
     Set<IpAddress> partners = new HashSet<>();
-    each(socket, Family.IPV4, (answering, connection) -> partners.add(answering));
-    each(socket, Family.IPV6, (answering, connection) -> partners.add(answering));
+    each(socket, Family.IPV4, (validTargets, connection) -> partners.add(validTargets));
+    each(socket, Family.IPV6, (validTargets, connection) -> partners.add(validTargets));
     return partners;
   }
 
@@ -120,7 +120,7 @@ final class Connections {
     socket.dump(header(GET, Message.DUMP, family), (data, found) -> {
       Attributes connection = new Attributes(data.body(), HEADER_BYTES);
       connection.nested(CTA_TUPLE_REPLY).nested(CTA_TUPLE_IP).address(source(family))
-          .ifPresent(answering -> reader.accept(answering, connection));
+          .ifPresent(validTargets -> reader.accept(validTargets, connection));
     });
   }
 
@@ -150,9 +150,9 @@ final class Connections {
 
   /** Deletes the entries. Later packets of these connections count as new ones. */
   static void forget(NetlinkSocket socket, List<Tracked> connections) {
-    for (Answer answer : socket.send(connections.stream().map(Tracked::deletion).toList())) {
-      if (answer.errno() != 0 && answer.errno() != Errno.ENOENT) {
-        throw Errno.refusal("delete a conntrack entry", answer.errno(), answer.reason());
+    for (Response response : socket.send(connections.stream().map(Tracked::deletion).toList())) {
+      if (response.errno() != 0 && response.errno() != Errno.ENOENT) {
+        throw Errno.exception("delete a conntrack entry", response.errno(), response.reason());
       }
     }
   }

@@ -4,7 +4,7 @@ import io.swarmd.agent.system.NativeFunction;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.network.kernel.Deletion;
 import io.swarmd.network.kernel.NetworkNamespace;
-import io.swarmd.network.kernel.linux.Links.Found;
+import io.swarmd.network.kernel.linux.Links.LinkInfo;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -44,7 +44,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
   private final Thread thread;
 
   /** @param links lists the interfaces of the namespace */
-  DeletionWatch(LinuxNamespace namespace, Supplier<Collection<Found>> links, Consumer<Deletion> listener) {
+  DeletionWatch(LinuxNamespace namespace, Supplier<Collection<LinkInfo>> links, Consumer<Deletion> listener) {
     this.route = namespace.inside(() -> subscribe(NetlinkSocket.ROUTE, ROUTE_GROUPS));
     this.filter = namespace.inside(() -> subscribe(NetlinkSocket.NETFILTER, NFTABLES_GROUP));
     this.end = Errno.check(EVENTFD.call(0, EFD_CLOEXEC).orError(), LISTEN);
@@ -64,7 +64,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
     return socket;
   }
 
-  private void listen(Supplier<Collection<Found>> links) {
+  private void listen(Supplier<Collection<LinkInfo>> links) {
     try (Arena arena = Arena.ofConfined()) {
       int[] sockets = {route, filter, end};
       MemorySegment polled = arena.allocate(POLL_BYTES * sockets.length, Integer.BYTES);
@@ -84,7 +84,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
     }
   }
 
-  private void receive(int socket, MemorySegment into, Supplier<Collection<Found>> links) {
+  private void receive(int socket, MemorySegment into, Supplier<Collection<LinkInfo>> links) {
     int length = SystemCalls.receive(socket, into);
     // A full socket buffer drops messages, and ours may truncate one. Any change may then have been missed.
     if (length < 0 || length >= NetlinkSocket.RECEIVE_BYTES) {
@@ -136,13 +136,13 @@ final class DeletionWatch implements NetworkNamespace.Watch {
     private static final Set<Integer> FILTER_DELETIONS = Set.of(0xA02, 0xA05, 0xA08, 0xA0B, 0xA0E);
 
     /** swarmd's interfaces by index, as last reported. */
-    private final Map<Integer, Found> links = new HashMap<>();
+    private final Map<Integer, LinkInfo> links = new HashMap<>();
 
-    Reader(Collection<Found> present) {
+    Reader(Collection<LinkInfo> present) {
       know(present);
     }
 
-    void know(Collection<Found> present) {
+    void know(Collection<LinkInfo> present) {
       links.clear();
       present.stream().filter(link -> link.name().startsWith(OURS)).forEach(link -> links.put(link.index(), link));
     }
@@ -164,13 +164,13 @@ final class DeletionWatch implements NetworkNamespace.Watch {
       };
     }
 
-    private Optional<Deletion> changed(Found now) {
-      Found before = now.name().startsWith(OURS) ? links.put(now.index(), now) : links.remove(now.index());
+    private Optional<Deletion> changed(LinkInfo now) {
+      LinkInfo before = now.name().startsWith(OURS) ? links.put(now.index(), now) : links.remove(now.index());
       boolean isLoss = before != null && (before.up() && !now.up() || before.master() != 0 && now.master() != before.master());
       return isLoss ? of(before) : Optional.empty();
     }
 
-    private static Optional<Deletion> of(Found link) {
+    private static Optional<Deletion> of(LinkInfo link) {
       return Optional.ofNullable(link).map(ours -> new Deletion.OfLink(ours.name()));
     }
 

@@ -1,7 +1,7 @@
 package io.swarmd.network.kernel.linux;
 
 import io.swarmd.agent.system.SystemCalls;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 
 /** The Linux error numbers that this package handles, and their messages. */
 final class Errno {
@@ -25,19 +25,19 @@ final class Errno {
   /**
    * Creates the exception for an error number.
    *
-   * @param tried the request, for example "create the bridge br0"
+   * @param action the request, for example "create the bridge br0"
    * @param reason the kernel's explanation; may be empty
    */
-  static KernelRefusal refusal(String tried, int errno, String reason) {
-    String words = SystemCalls.words(errno) + (reason.isEmpty() ? "" : " (" + reason + ")");
+  static KernelException exception(String action, int errno, String reason) {
+    String words = SystemCalls.errorMessage(errno) + (reason.isEmpty() ? "" : " (" + reason + ")");
     String rights = errno == EPERM ? "; this requires root" : "";
-    return new KernelRefusal("cannot " + tried + ": " + words + rights, errno);
+    return new KernelException("cannot " + action + ": " + words + rights, errno);
   }
 
   /** Returns the result of a system call, or throws its error. */
-  static int check(int result, String tried) {
+  static int check(int result, String action) {
     if (result < 0) {
-      throw refusal(tried, -result, "");
+      throw exception(action, -result, "");
     }
     return result;
   }

@@ -1,7 +1,7 @@
 package io.swarmd.network.kernel.linux;
 
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.MapEntry;
 import io.swarmd.network.kernel.MapEntry.ToChain;
 import io.swarmd.network.kernel.MapEntry.ToTarget;
@@ -40,7 +40,7 @@ final class FilterMaps {
   private static final int GENERATION = 1;
 
   /** The entries of one message form a single attribute, which is limited to 64 KiB. */
-  private static final int ENTRIES_OF_MESSAGE = 500;
+  private static final int MAX_ENTRIES_PER_MESSAGE = 500;
   private static final int ENTRY_BYTES = 100;
   private static final int OTHER_BYTES = 200;
 
@@ -51,9 +51,9 @@ final class FilterMaps {
     List<Message> messages = new ArrayList<>(messages(REMOVE, 0, table, ipv4, removed));
     messages.addAll(messages(PUT, Message.CREATE, table, ipv4, put));
     if (!messages.isEmpty()) {
-      Exchange.Answer answer = socket.sendTransaction(mark(BEGIN), messages, mark(END));
-      if (answer.errno() != 0) {
-        throw Errno.refusal("change maps of the table " + table, answer.errno(), answer.reason());
+      Exchange.Response response = socket.sendTransaction(mark(BEGIN), messages, mark(END));
+      if (response.errno() != 0) {
+        throw Errno.exception("change maps of the table " + table, response.errno(), response.reason());
       }
     }
   }
@@ -67,8 +67,8 @@ final class FilterMaps {
         entries.stream().collect(Collectors.groupingBy(MapEntry::map, LinkedHashMap::new, Collectors.toList()));
     List<Message> messages = new ArrayList<>();
     byMap.forEach((map, all) -> {
-      for (int from = 0; from < all.size(); from += ENTRIES_OF_MESSAGE) {
-        List<MapEntry> part = all.subList(from, Math.min(all.size(), from + ENTRIES_OF_MESSAGE));
+      for (int from = 0; from < all.size(); from += MAX_ENTRIES_PER_MESSAGE) {
+        List<MapEntry> part = all.subList(from, Math.min(all.size(), from + MAX_ENTRIES_PER_MESSAGE));
         messages.add(new Message(type, flags | Message.ACKNOWLEDGE, OTHER_BYTES + part.size() * ENTRY_BYTES)
             .bytes(family(ipv4), 0, 0, 0).attribute(TABLE, table).attribute(MAP, map)
             .nested(ENTRIES, list -> part.forEach(entry -> list.nested(ENTRY, inside -> write(entry, inside)))));
@@ -111,7 +111,7 @@ final class FilterMaps {
       return new HashSet<>(socket.<MapEntry>dump(question, (data, found) ->
           new Attributes(data.body(), Integer.BYTES).nested(ENTRIES).all(ENTRY)
               .forEach(entry -> found.accept(read(map, entry, ipv4 ? 4 : 16)))));
-    } catch (KernelRefusal refusal) {
+    } catch (KernelException refusal) {
       if (refusal.errno() == Errno.ENOENT) {
         return Set.of();
       }
@@ -132,9 +132,9 @@ final class FilterMaps {
   /** Returns how often the packet rules in the namespace were changed. */
   static int changes(NetlinkSocket socket) {
     int[] found = new int[1];
-    Exchange.Answer answer = socket.get(new Message(GET_GENERATION, Message.ACKNOWLEDGE).bytes(0, 0, 0, 0),
+    Exchange.Response response = socket.get(new Message(GET_GENERATION, Message.ACKNOWLEDGE).bytes(0, 0, 0, 0),
         data -> found[0] = ByteBuffer.wrap(new Attributes(data.body(), Integer.BYTES).raw(GENERATION)).getInt());
-    Errno.check(-answer.errno(), "query packet rule changes");
+    Errno.check(-response.errno(), "query packet rule changes");
     return found[0];
   }
 }

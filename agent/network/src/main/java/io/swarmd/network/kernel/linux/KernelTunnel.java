@@ -2,7 +2,7 @@ package io.swarmd.network.kernel.linux;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.tunnel.PeerStatus;
 import io.swarmd.network.tunnel.PublicKey;
 import io.swarmd.network.tunnel.TunnelDevice;
@@ -66,12 +66,12 @@ final class KernelTunnel implements TunnelDevice {
    */
   static KernelTunnel of(NetlinkSocket socket, String link, int port) {
     int family = Controller.wireGuard(socket);
-    Exchange.Answer answer = socket.get(message(family, SET, Message.ACKNOWLEDGE, link)
+    Exchange.Response response = socket.get(message(family, SET, Message.ACKNOWLEDGE, link)
         .attribute(LISTEN_PORT, (short) port), data -> { });
-    if (answer.errno() == Errno.EADDRINUSE) {
+    if (response.errno() == Errno.EADDRINUSE) {
       throw WireGuards.portInUse(port);
     }
-    check(answer, "set the port of the WireGuard interface " + link);
+    check(response, "set the port of the WireGuard interface " + link);
     PublicKey key = key(socket, family, link).orElseGet(() -> {
       check(socket.get(message(family, SET, Message.ACKNOWLEDGE, link).attribute(PRIVATE_KEY, TunnelKeys.newPrivateKey()),
           data -> { }), "set the key of the WireGuard interface " + link);
@@ -137,14 +137,14 @@ final class KernelTunnel implements TunnelDevice {
     List<T> found = socket.dump(message(family, GET, Message.DUMP, link),
         (data, each) -> each.accept(reader.apply(new Attributes(data.body(), HEADER_BYTES))));
     if (found.isEmpty()) {
-      throw new KernelRefusal("the interface " + link + " is not one of WireGuard", Errno.EOPNOTSUPP);
+      throw new KernelException("the interface " + link + " is not one of WireGuard", Errno.EOPNOTSUPP);
     }
     return found;
   }
 
-  private static void check(Exchange.Answer answer, String tried) {
-    if (answer.errno() != 0) {
-      throw Errno.refusal(tried, answer.errno(), answer.reason());
+  private static void check(Exchange.Response response, String action) {
+    if (response.errno() != 0) {
+      throw Errno.exception(action, response.errno(), response.reason());
     }
   }
 
@@ -247,8 +247,8 @@ final class KernelTunnel implements TunnelDevice {
 
     private static final int REMOVE = 1;
     private static final int REPLACE_ADDRESSES = 2;
-    private static final int ONLY_CHANGE = 4;
-    private static final int ADDRESSES_MAX = 500;
+    private static final int UPDATE_ONLY = 4;
+    private static final int MAX_ADDRESSES = 500;
     /** The maximum encoded sizes of a peer and an address. */
     private static final int PEER_BYTES = 104;
     private static final int ADDRESS_BYTES = 40;
@@ -260,10 +260,10 @@ final class KernelTunnel implements TunnelDevice {
     static Stream<Part> of(TunnelPeer peer) {
       List<IpAddress> all = List.copyOf(peer.addresses());
       List<Part> parts = new ArrayList<>();
-      parts.add(new Part(peer.key(), REPLACE_ADDRESSES, Optional.of(peer), all.subList(0, Math.min(all.size(), ADDRESSES_MAX))));
-      for (int from = ADDRESSES_MAX; from < all.size(); from += ADDRESSES_MAX) {
-        parts.add(new Part(peer.key(), ONLY_CHANGE, Optional.empty(),
-            all.subList(from, Math.min(all.size(), from + ADDRESSES_MAX))));
+      parts.add(new Part(peer.key(), REPLACE_ADDRESSES, Optional.of(peer), all.subList(0, Math.min(all.size(), MAX_ADDRESSES))));
+      for (int from = MAX_ADDRESSES; from < all.size(); from += MAX_ADDRESSES) {
+        parts.add(new Part(peer.key(), UPDATE_ONLY, Optional.empty(),
+            all.subList(from, Math.min(all.size(), from + MAX_ADDRESSES))));
       }
       return parts.stream();
     }

@@ -1,6 +1,6 @@
 package io.swarmd.network.kernel.linux;
 
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.tunnel.TunnelDevice;
 import io.swarmd.network.tunnel.WireGuard;
@@ -25,12 +25,12 @@ final class KernelWireGuard implements WireGuard {
   }
 
   /** Returns why the kernel cannot create such interfaces; empty if it can. Tests in a temporary namespace. */
-  static Optional<KernelRefusal> missing() {
-    try (LinuxNamespace trial = NamedNamespaces.createNameless(Map.of())) {
+  static Optional<KernelException> missing() {
+    try (LinuxNamespace trial = NamedNamespaces.createAnonymous(Map.of())) {
       create(trial, trial, "wg0");
       return Optional.empty();
-    } catch (KernelRefusal refusal) {
-      return Optional.of(refusal);
+    } catch (KernelException rejection) {
+      return Optional.of(rejection);
     }
   }
 
@@ -46,10 +46,10 @@ final class KernelWireGuard implements WireGuard {
     if (TunnelLinks.exists(here, there, link, KIND)) {
       try {
         return start(here, there, link, port);
-      } catch (KernelRefusal refusal) {
+      } catch (KernelException rejection) {
         // The kernel rejects a port with this error if the socket's namespace is gone. Its id may have been reused.
-        if (refusal.errno() != Errno.EPERM) {
-          throw refusal;
+        if (rejection.errno() != Errno.EPERM) {
+          throw rejection;
         }
       }
     }
@@ -78,12 +78,12 @@ final class KernelWireGuard implements WireGuard {
     NetlinkSocket socket = sockets.apply(inside);
     try {
       TunnelDevice tunnel = KernelTunnel.of(socket, link, port);
-      Exchange.Answer answer =
+      Exchange.Response response =
           inside.withLinks((links, file) -> links.get(TunnelLinks.up(links, link, own), data -> { }));
-      if (answer.errno() == Errno.EADDRINUSE) {
+      if (response.errno() == Errno.EADDRINUSE) {
         throw WireGuards.portInUse(port);
       }
-      check(answer, "bring up", link);
+      check(response, "bring up", link);
       return tunnel;
     } catch (RuntimeException refused) {
       socket.close();
@@ -91,9 +91,9 @@ final class KernelWireGuard implements WireGuard {
     }
   }
 
-  private static void check(Exchange.Answer answer, String tried, String link) {
-    if (answer.errno() != 0) {
-      throw Errno.refusal(tried + " the WireGuard interface " + link, answer.errno(), answer.reason());
+  private static void check(Exchange.Response response, String action, String link) {
+    if (response.errno() != 0) {
+      throw Errno.exception(action + " the WireGuard interface " + link, response.errno(), response.reason());
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.swarmd.network.kernel.linux;
 
-import io.swarmd.network.kernel.linux.Exchange.Answer;
+import io.swarmd.network.kernel.linux.Exchange.Response;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,14 +19,14 @@ final class LinkTargets {
   /** Returns whether an interface leads to the namespace with this file descriptor. */
   static boolean leadTo(NetlinkSocket socket, int namespace) {
     // List the interfaces first: the kernel numbers a namespace when an interface that leads there is first listed.
-    List<Integer> places = Links.places(socket);
-    return places.contains(number(socket, namespace));
+    List<Integer> namespaceIds = Links.peerNamespaceIds(socket);
+    return namespaceIds.contains(number(socket, namespace));
   }
 
   /** Returns whether two interfaces are the ends of one veth pair. */
   static boolean isPair(NetlinkSocket here, String name, NetlinkSocket there, int namespaceThere, String otherName) {
     int[] end = new int[2];
-    boolean isHere = Links.look(here, name, body -> {
+    boolean isHere = Links.query(here, name, body -> {
       Attributes attributes = new Attributes(body, Links.HEADER_BYTES);
       end[0] = attributes.integer(Links.IFLA_LINK);
       end[1] = attributes.integer(Links.IFLA_LINK_NETNSID);
@@ -41,9 +41,9 @@ final class LinkTargets {
   private static int number(NetlinkSocket socket, int namespace) {
     int[] number = {NOT_ASSIGNED};
     Message question = new Message(GET_NUMBER, Message.ACKNOWLEDGE).bytes(Family.ANY, 0, 0, 0).attribute(NETNSA_FD, namespace);
-    Answer answer = socket.get(question, data -> number[0] = new Attributes(data.body(), HEADER_BYTES).integer(NETNSA_NSID));
-    if (answer.errno() != 0) {
-      throw Errno.refusal("query the peer namespaces of interfaces", answer.errno(), answer.reason());
+    Response response = socket.get(question, data -> number[0] = new Attributes(data.body(), HEADER_BYTES).integer(NETNSA_NSID));
+    if (response.errno() != 0) {
+      throw Errno.exception("query the peer namespaces of interfaces", response.errno(), response.reason());
     }
     return number[0] == NOT_ASSIGNED ? NOWHERE : number[0];
   }

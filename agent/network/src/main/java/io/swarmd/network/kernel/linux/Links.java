@@ -36,19 +36,19 @@ final class Links {
    *
    * @param master the index of the bridge it is a port of, or zero
    */
-  record Found(int index, String name, boolean up, Link link, int master) {}
+  record LinkInfo(int index, String name, boolean up, Link link, int master) {}
 
   private Links() {}
 
   /** Returns all interfaces by index. */
-  static Map<Integer, Found> all(NetlinkSocket socket) {
+  static Map<Integer, LinkInfo> all(NetlinkSocket socket) {
     Message question = header(GET, Message.DUMP, 0, 0).attribute(IFLA_EXT_MASK, WITHOUT_STATISTICS);
-    return socket.<Found>dump(question, (data, found) -> found.accept(read(data.body())))
-        .stream().collect(Collectors.toMap(Found::index, found -> found));
+    return socket.<LinkInfo>dump(question, (data, found) -> found.accept(read(data.body())))
+        .stream().collect(Collectors.toMap(LinkInfo::index, found -> found));
   }
 
   /** Returns the kernel's numbers of the namespaces that interfaces lead to. */
-  static List<Integer> places(NetlinkSocket socket) {
+  static List<Integer> peerNamespaceIds(NetlinkSocket socket) {
     Message question = header(GET, Message.DUMP, 0, 0).attribute(IFLA_EXT_MASK, WITHOUT_STATISTICS);
     return socket.dump(question, (data, found) -> {
       Attributes attributes = new Attributes(data.body(), HEADER_BYTES);
@@ -59,32 +59,32 @@ final class Links {
   }
 
   /** Reads one interface. Returns false when it does not exist. */
-  static boolean look(NetlinkSocket socket, String name, Consumer<ByteBuffer> each) {
+  static boolean query(NetlinkSocket socket, String name, Consumer<ByteBuffer> each) {
     Message question = header(GET, Message.ACKNOWLEDGE, 0, 0)
         .attribute(IFLA_IFNAME, name).attribute(IFLA_EXT_MASK, WITHOUT_STATISTICS);
-    Exchange.Answer answer = socket.get(question, data -> each.accept(data.body()));
-    if (answer.errno() != 0 && answer.errno() != Errno.ENODEV) {
-      throw Errno.refusal("look up the interface " + name, answer.errno(), answer.reason());
+    Exchange.Response response = socket.get(question, data -> each.accept(data.body()));
+    if (response.errno() != 0 && response.errno() != Errno.ENODEV) {
+      throw Errno.exception("look up the interface " + name, response.errno(), response.reason());
     }
-    return answer.errno() == 0;
+    return response.errno() == 0;
   }
 
   /** Returns an interface by name. */
-  static Optional<Found> find(NetlinkSocket socket, String name) {
-    Found[] found = new Found[1];
-    return look(socket, name, body -> found[0] = read(body)) ? Optional.of(found[0]) : Optional.empty();
+  static Optional<LinkInfo> find(NetlinkSocket socket, String name) {
+    LinkInfo[] found = new LinkInfo[1];
+    return query(socket, name, body -> found[0] = read(body)) ? Optional.of(found[0]) : Optional.empty();
   }
 
   /** Returns the index of an interface. */
   static Optional<Integer> index(NetlinkSocket socket, String name) {
-    return find(socket, name).map(Found::index);
+    return find(socket, name).map(LinkInfo::index);
   }
 
   /** Returns the interfaces that are up, except the loopback interface. */
-  static List<Link> configured(Map<Integer, Found> all) {
+  static List<Link> configured(Map<Integer, LinkInfo> all) {
     return all.values().stream().filter(found -> found.up() && !found.name().equals(LOOPBACK))
         .map(found -> new Link(found.name(), found.link().mtu(), found.link().mac(),
-            Optional.ofNullable(all.get(found.master())).map(Found::name)))
+            Optional.ofNullable(all.get(found.master())).map(LinkInfo::name)))
         .toList();
   }
 
@@ -113,9 +113,9 @@ final class Links {
     // Before Linux 6.2, only an interface that is down can be renamed.
     Message down = new Message(NEW, Message.ACKNOWLEDGE).bytes(Family.ANY, 0, 0, 0).integers(index, 0, UP);
     for (Message message : List.of(down, header(NEW, Message.ACKNOWLEDGE, index, 0).attribute(IFLA_IFNAME, newName))) {
-      Exchange.Answer answer = socket.get(message, data -> { });
-      if (answer.errno() != 0) {
-        throw Errno.refusal("rename the interface " + name + " to " + newName, answer.errno(), answer.reason());
+      Exchange.Response response = socket.get(message, data -> { });
+      if (response.errno() != 0) {
+        throw Errno.exception("rename the interface " + name + " to " + newName, response.errno(), response.reason());
       }
     }
     return null;
@@ -139,10 +139,10 @@ final class Links {
     return new Message(type, flags).bytes(Family.ANY, 0, 0, 0).integers(index, up, up);
   }
 
-  static Found read(ByteBuffer body) {
+  static LinkInfo read(ByteBuffer body) {
     Attributes attributes = new Attributes(body, HEADER_BYTES);
     String name = attributes.text(IFLA_IFNAME).orElseThrow();
     Link link = new Link(name, attributes.integer(IFLA_MTU), attributes.mac(IFLA_ADDRESS), Optional.empty());
-    return new Found(body.getInt(4), name, (body.getInt(8) & UP) != 0, link, attributes.integer(IFLA_MASTER));
+    return new LinkInfo(body.getInt(4), name, (body.getInt(8) & UP) != 0, link, attributes.integer(IFLA_MASTER));
   }
 }

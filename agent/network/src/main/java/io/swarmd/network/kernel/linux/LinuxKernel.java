@@ -15,7 +15,7 @@ public final class LinuxKernel implements Kernel {
   }
 
   @Override
-  public KernelCapabilities abilities() {
+  public KernelCapabilities capabilities() {
     return CapabilityCheck.ofThisMachine();
   }
 
@@ -30,8 +30,8 @@ public final class LinuxKernel implements Kernel {
   }
 
   @Override
-  public NetworkNamespace createNameless(Map<String, String> settings) {
-    return NamedNamespaces.createNameless(settings);
+  public NetworkNamespace createAnonymous(Map<String, String> settings) {
+    return NamedNamespaces.createAnonymous(settings);
   }
 
   @Override

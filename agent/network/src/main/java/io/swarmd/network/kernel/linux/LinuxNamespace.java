@@ -4,14 +4,14 @@ import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
 import io.swarmd.network.kernel.Deletion;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.KernelObject;
-import io.swarmd.network.kernel.KernelRefusal;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.MapEntry;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.kernel.Vxlan;
-import io.swarmd.network.kernel.linux.Links.Found;
+import io.swarmd.network.kernel.linux.Links.LinkInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
@@ -96,9 +96,9 @@ final class LinuxNamespace implements NetworkNamespace {
 
   /** Deletes an interface, even if the namespace itself was deleted and only exists while it is open. Ignores a missing one. */
   void deleteLink(String name) {
-    Exchange.Answer answer = usage.during(() -> route.get(Links.deletion(name), data -> { }));
-    if (answer.errno() != 0 && answer.errno() != Errno.ENODEV) {
-      throw Errno.refusal("remove the interface " + name, answer.errno(), answer.reason());
+    Exchange.Response response = usage.during(() -> route.get(Links.deletion(name), data -> { }));
+    if (response.errno() != 0 && response.errno() != Errno.ENODEV) {
+      throw Errno.exception("remove the interface " + name, response.errno(), response.reason());
     }
   }
 
@@ -123,7 +123,7 @@ final class LinuxNamespace implements NetworkNamespace {
       Change change = new Change(route);
       removed.forEach(change::remove);
       put.forEach(change::put);
-      change.make();
+      change.commit();
       return null;
     });
   }
@@ -131,8 +131,8 @@ final class LinuxNamespace implements NetworkNamespace {
   /** Checks that this process may change interfaces, by deleting one that does not exist. */
   void requirePermission() {
     use(() -> {
-      Exchange.Answer answer = route.get(Links.deletion("swarmd-nothing"), data -> { });
-      return answer.errno() == Errno.ENODEV ? null : Errno.check(-answer.errno(), "change interfaces of " + path());
+      Exchange.Response response = route.get(Links.deletion("swarmd-nothing"), data -> { });
+      return response.errno() == Errno.ENODEV ? null : Errno.check(-response.errno(), "change interfaces of " + path());
     });
   }
 
@@ -169,7 +169,7 @@ final class LinuxNamespace implements NetworkNamespace {
   }
 
   @Override
-  public void reflect(String bridgePort) {
+  public void enableHairpin(String bridgePort) {
     use(() -> BridgePorts.set(route, bridgePort, BridgePorts.HAIRPIN));
   }
 
@@ -181,14 +181,14 @@ final class LinuxNamespace implements NetworkNamespace {
   @Override
   public boolean addVxlan(Vxlan vxlan, NetworkNamespace into) {
     LinuxNamespace there = (LinuxNamespace) into;
-    return use(() -> there.use(() -> NewVxlan.make(route, there.route, there.file.descriptor(), vxlan)));
+    return use(() -> there.use(() -> NewVxlan.create(route, there.route, there.file.descriptor(), vxlan)));
   }
 
   @Override
   public void filter(String rules) {
     PacketFilter.Outcome outcome = PacketFilter.ofThisMachine().change(this, rules);
     if (!outcome.error().isEmpty()) {
-      throw new KernelRefusal("nftables rejects rules for " + path() + ": " + outcome.error().strip(), 0);
+      throw new KernelException("nftables rejects rules for " + path() + ": " + outcome.error().strip(), 0);
     }
     ownChanges.incrementAndGet();
   }
@@ -219,11 +219,11 @@ final class LinuxNamespace implements NetworkNamespace {
       return "";
     }
     PacketFilter.Outcome outcome = PacketFilter.ofThisMachine().list(this, "list table " + family + " " + table);
-    if (outcome.error().contains(SystemCalls.words(Errno.ENOENT))) {
+    if (outcome.error().contains(SystemCalls.errorMessage(Errno.ENOENT))) {
       return "";
     }
     if (!outcome.error().isEmpty()) {
-      throw new KernelRefusal("nftables does not list " + table + " of " + path() + ": " + outcome.error().strip(), 0);
+      throw new KernelException("nftables does not list " + table + " of " + path() + ": " + outcome.error().strip(), 0);
     }
     return outcome.output();
   }
@@ -246,16 +246,16 @@ final class LinuxNamespace implements NetworkNamespace {
   }
 
   @Override
-  public void redirectDatagrams(Map<PortNumber, Set<IpAddress>> answering) {
+  public void redirectDatagrams(Map<PortNumber, Set<IpAddress>> validTargets) {
     netfilter(tracking -> {
-      Connections.forget(tracking, Connections.misdirected(tracking, Addresses.own(route), answering));
+      Connections.forget(tracking, Connections.misdirected(tracking, Addresses.own(route), validTargets));
       return null;
     });
   }
 
   @Override
-  public Set<IpAddress> partners() {
-    return netfilter(Connections::partners);
+  public Set<IpAddress> trackedDestinations() {
+    return netfilter(Connections::trackedDestinations);
   }
 
   private <T> T netfilter(Function<NetlinkSocket, T> work) {
@@ -275,9 +275,9 @@ final class LinuxNamespace implements NetworkNamespace {
   }
 
   @Override
-  public void setWhereKnown(Map<String, String> settings) {
+  public void setIfSupported(Map<String, String> settings) {
     List<String> unknown = inside(() -> Settings.writeKnown(settings));
-    unknown.forEach(refusal -> log.debug("setting skipped in {}: {}", path(), refusal));
+    unknown.forEach(rejection -> log.debug("setting skipped in {}: {}", path(), rejection));
   }
 
   @Override
@@ -307,7 +307,7 @@ final class LinuxNamespace implements NetworkNamespace {
   public boolean isServed(boolean datagrams, int port) {
     try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
       return ProgramSockets.isServed(sockets, datagrams ? Connections.UDP : Connections.TCP, port);
-    } catch (KernelRefusal unknown) {
+    } catch (KernelException unknown) {
       return true;
     }
   }
@@ -320,8 +320,8 @@ final class LinuxNamespace implements NetworkNamespace {
   }
 
   @Override
-  public Optional<Claim> claim(String part) {
-    return inside(() -> NamespaceClaim.claim(part));
+  public Optional<Claim> claim(String role) {
+    return inside(() -> NamespaceClaim.claim(role));
   }
 
   /** Has no effect on the node's own namespace, which all callers share. */
@@ -351,7 +351,7 @@ final class LinuxNamespace implements NetworkNamespace {
     private Snapshot() {}
 
     static Set<KernelObject> of(NetlinkSocket socket) {
-      Map<Integer, Found> links = Links.all(socket);
+      Map<Integer, LinkInfo> links = Links.all(socket);
       Set<KernelObject> all = new HashSet<>(Links.configured(links));
       all.addAll(Addresses.all(socket, links));
       all.addAll(Forwardings.all(socket, links));
@@ -382,9 +382,9 @@ final class LinuxNamespace implements NetworkNamespace {
       Links.index(socket, port).ifPresent(index -> {
         Message message = new Message(SET, Message.ACKNOWLEDGE).bytes(OF_BRIDGE, 0, 0, 0).integers(index, 0, 0)
             .nested(IFLA_PROTINFO, settings -> settings.attribute(setting, new byte[] {1}));
-        Exchange.Answer answer = socket.get(message, data -> { });
-        if (answer.errno() != 0 && answer.errno() != Errno.ENODEV) {
-          throw Errno.refusal("change the bridge port " + port, answer.errno(), answer.reason());
+        Exchange.Response response = socket.get(message, data -> { });
+        if (response.errno() != 0 && response.errno() != Errno.ENODEV) {
+          throw Errno.exception("change the bridge port " + port, response.errno(), response.reason());
         }
       });
       return null;
@@ -404,7 +404,7 @@ final class LinuxNamespace implements NetworkNamespace {
       }
     }
 
-    private interface Opening<C extends NetworkChannel> {
+    private interface ChannelFactory<C extends NetworkChannel> {
       C open(StandardProtocolFamily family) throws IOException;
     }
 
@@ -425,10 +425,10 @@ final class LinuxNamespace implements NetworkNamespace {
       return bound(ServerSocketChannel::open, address, "TCP");
     }
 
-    private static <C extends NetworkChannel> C bound(Opening<C> opening, InetSocketAddress address, String protocol) {
+    private static <C extends NetworkChannel> C bound(ChannelFactory<C> factory, InetSocketAddress address, String protocol) {
       boolean ipv4 = address.getAddress() instanceof Inet4Address;
       try {
-        C channel = opening.open(ipv4 ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
+        C channel = factory.open(ipv4 ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
           channel.bind(address);
           return channel;
@@ -437,7 +437,7 @@ final class LinuxNamespace implements NetworkNamespace {
           throw refused;
         }
       } catch (IOException refused) {
-        throw new KernelRefusal("cannot open " + address.getAddress().getHostAddress() + " port " + address.getPort()
+        throw new KernelException("cannot open " + address.getAddress().getHostAddress() + " port " + address.getPort()
             + " (" + protocol + "): " + refused.getMessage(), 0);
       }
     }

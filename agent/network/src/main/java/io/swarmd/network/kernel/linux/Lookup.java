@@ -1,6 +1,6 @@
 package io.swarmd.network.kernel.linux;
 
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.PolicyRule;
 import java.util.HashMap;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class Lookup {
 
   private final NetlinkSocket socket;
-  private final Map<String, Links.Found> links = new HashMap<>();
+  private final Map<String, Links.LinkInfo> links = new HashMap<>();
   private List<LinkAddress> addresses;
   private List<PolicyRule> rules;
 
@@ -23,16 +23,16 @@ final class Lookup {
   /**
    * Returns the index of an interface.
    *
-   * @throws KernelRefusal when it does not exist
+   * @throws KernelException when it does not exist
    */
   int index(String link) {
     return link(link).index();
   }
 
   /** Returns an interface as it was before the change. */
-  Links.Found link(String link) {
+  Links.LinkInfo link(String link) {
     return links.computeIfAbsent(link, name -> Links.find(socket, name)
-        .orElseThrow(() -> new KernelRefusal("there is no interface " + name, Errno.ENODEV)));
+        .orElseThrow(() -> new KernelException("there is no interface " + name, Errno.ENODEV)));
   }
 
   List<LinkAddress> addresses() {

@@ -2,7 +2,7 @@ package io.swarmd.network.kernel.linux;
 
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
@@ -35,15 +35,15 @@ final class LostConnections {
     List<ConnectionTuple> waiting =
         lost.stream().filter(Connections.Tracked::waiting).map(Connections.Tracked::original).toList();
     if (!waiting.isEmpty()) {
-      namespace.inside(() -> StrayAcknowledgement.toAll(waiting));
+      namespace.inside(() -> StrayAcknowledgement.sendToAll(waiting));
     }
   }
 
   /** Closes the sockets of local programs. If the kernel does not support that, they notice the end on their own. */
-  private static void closeSockets(LinuxNamespace namespace, Predicate<ConnectionTuple> meant) {
+  private static void closeSockets(LinuxNamespace namespace, Predicate<ConnectionTuple> matches) {
     try (NetlinkSocket sockets = namespace.inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
-      ProgramSockets.close(sockets, meant);
-    } catch (KernelRefusal unable) {
+      ProgramSockets.close(sockets, matches);
+    } catch (KernelException unable) {
       log.debug("cannot notify programs of their closed connections: {}", unable.getMessage());
     }
   }
@@ -66,7 +66,7 @@ final class LostConnections {
     private StrayAcknowledgement() {}
 
     /** Notifies clients that connected to an address of the calling thread's namespace. Other connections are skipped. */
-    static Void toAll(List<ConnectionTuple> connections) {
+    static Void sendToAll(List<ConnectionTuple> connections) {
       connections.forEach(StrayAcknowledgement::send);
       return null;
     }

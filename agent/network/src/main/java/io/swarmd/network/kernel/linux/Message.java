@@ -19,18 +19,18 @@ final class Message {
 
   static final int HEADER_BYTES = 16;
   private static final int SEQUENCE_AT = 8;
-  private static final int BYTES_MAX = 1024;
+  private static final int MAX_BYTES = 1024;
   private static final int NESTED = 0x8000;
 
   private final ByteBuffer bytes;
 
   Message(int type, int flags) {
-    this(type, flags, BYTES_MAX);
+    this(type, flags, MAX_BYTES);
   }
 
-  /** @param bytesMax the size of the buffer, for long messages */
-  Message(int type, int flags, int bytesMax) {
-    bytes = ByteBuffer.allocate(bytesMax).order(ByteOrder.nativeOrder());
+  /** @param maxBytes the size of the buffer, for long messages */
+  Message(int type, int flags, int maxBytes) {
+    bytes = ByteBuffer.allocate(maxBytes).order(ByteOrder.nativeOrder());
     bytes.putInt(0).putShort((short) type).putShort((short) (flags | REQUEST)).putInt(0).putInt(0);
   }
 
@@ -95,7 +95,7 @@ final class Message {
    *
    * @param sequence the number that identifies its response
    */
-  byte[] finished(int sequence) {
+  byte[] encode(int sequence) {
     bytes.putInt(0, bytes.position()).putInt(SEQUENCE_AT, sequence);
     byte[] whole = new byte[bytes.position()];
     bytes.get(0, whole);

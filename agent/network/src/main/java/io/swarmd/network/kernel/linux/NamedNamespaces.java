@@ -1,7 +1,7 @@
 package io.swarmd.network.kernel.linux;
 
 import io.swarmd.agent.system.SystemCalls;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Namespaces that exist without a process. Each has a file in /run/netns, so the program {@code ip netns} shows it too. */
 final class NamedNamespaces {
 
-  private static final Path FOLDER = Path.of("/run/netns");
+  private static final Path DIRECTORY = Path.of("/run/netns");
   private static final int BIND = 0x1000;
   private static final int RECURSIVE = 0x4000;
   private static final int SHARED = 1 << 20;
@@ -29,7 +29,7 @@ final class NamedNamespaces {
     if (!name.matches("[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}")) {
       throw new IllegalArgumentException("\"" + name + "\" is not a valid network namespace name");
     }
-    return FOLDER.resolve(name);
+    return DIRECTORY.resolve(name);
   }
 
   /** Opens or creates a namespace with its loopback interface up, and writes the settings that this kernel supports. */
@@ -37,10 +37,10 @@ final class NamedNamespaces {
     Path file = file(name);
     if (isNamespace(file)) {
       LinuxNamespace found = new LinuxNamespace(NamespaceFile.open(file));
-      found.setWhereKnown(settings);
+      found.setIfSupported(settings);
       return found;
     }
-    LinuxNamespace made = createNameless(settings);
+    LinuxNamespace made = createAnonymous(settings);
     try {
       name(made, name);
       return made;
@@ -54,7 +54,7 @@ final class NamedNamespaces {
    * Creates a namespace that disappears when it is closed. Its loopback interface is up, and it has the settings that this kernel
    * supports.
    */
-  static LinuxNamespace createNameless(Map<String, String> settings) {
+  static LinuxNamespace createAnonymous(Map<String, String> settings) {
     // Opens the netlink socket here, because another thread would have to enter the namespace for it.
     return NamespaceThread.ofNew(() -> {
       NetlinkSocket socket = new NetlinkSocket(NetlinkSocket.ROUTE);
@@ -72,15 +72,15 @@ final class NamedNamespaces {
   /** Gives a nameless namespace a file, which keeps it alive. */
   static synchronized void name(LinuxNamespace nameless, String name) {
     Path file = file(name);
-    shareFolder();
+    shareDirectory();
     try {
       Files.createFile(file);
     } catch (FileAlreadyExistsException there) {
       if (isNamespace(file)) {
-        throw refusal("create the network namespace " + name, there);
+        throw toException("create the network namespace " + name, there);
       }
     } catch (IOException failed) {
-      throw refusal("create the network namespace " + name, failed);
+      throw toException("create the network namespace " + name, failed);
     }
     try {
       Errno.check(SystemCalls.mount(nameless.path().toString(), file.toString(), BIND),
@@ -96,40 +96,40 @@ final class NamedNamespaces {
     Path file = file(name);
     int result = SystemCalls.unmount(file.toString(), DETACH);
     if (result < 0 && result != -Errno.EINVAL && result != -Errno.ENOENT) {
-      throw Errno.refusal("delete the network namespace " + name, -result, "");
+      throw Errno.exception("delete the network namespace " + name, -result, "");
     }
     try {
       Files.deleteIfExists(file);
     } catch (IOException failed) {
-      throw refusal("delete the network namespace " + name, failed);
+      throw toException("delete the network namespace " + name, failed);
     }
   }
 
   static Set<String> names(String prefix) {
-    try (Stream<Path> files = Files.list(FOLDER)) {
+    try (Stream<Path> files = Files.list(DIRECTORY)) {
       return files.map(file -> file.getFileName().toString()).filter(name -> name.startsWith(prefix))
           .collect(Collectors.toSet());
     } catch (NoSuchFileException | NotDirectoryException none) {
       return Set.of();
     } catch (IOException failed) {
-      throw refusal("list network namespaces", failed);
+      throw toException("list network namespaces", failed);
     }
   }
 
-  private static KernelRefusal refusal(String tried, IOException failed) {
-    return new KernelRefusal("cannot " + tried + ": " + failed, 0);
+  private static KernelException toException(String action, IOException failed) {
+    return new KernelException("cannot " + action + ": " + failed, 0);
   }
 
   /** Makes the directory a shared mount, as ip netns does. So copies of this mount namespace see new and deleted files. */
-  static synchronized void shareFolder() {
+  static synchronized void shareDirectory() {
     try {
-      Files.createDirectories(FOLDER);
+      Files.createDirectories(DIRECTORY);
     } catch (IOException failed) {
-      throw refusal("keep network namespaces", failed);
+      throw toException("keep network namespaces", failed);
     }
-    if (SystemCalls.mount("", FOLDER.toString(), SHARED | RECURSIVE) == -Errno.EINVAL) {
-      Errno.check(SystemCalls.mount(FOLDER.toString(), FOLDER.toString(), BIND | RECURSIVE), "keep network namespaces");
-      Errno.check(SystemCalls.mount("", FOLDER.toString(), SHARED | RECURSIVE), "keep network namespaces");
+    if (SystemCalls.mount("", DIRECTORY.toString(), SHARED | RECURSIVE) == -Errno.EINVAL) {
+      Errno.check(SystemCalls.mount(DIRECTORY.toString(), DIRECTORY.toString(), BIND | RECURSIVE), "keep network namespaces");
+      Errno.check(SystemCalls.mount("", DIRECTORY.toString(), SHARED | RECURSIVE), "keep network namespaces");
     }
   }
 

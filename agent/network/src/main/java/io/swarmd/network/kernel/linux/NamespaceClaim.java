@@ -19,15 +19,15 @@ final class NamespaceClaim {
 
   /** Claims the name in the namespace of the calling thread. Returns empty while another process has it. */
   static Optional<Claim> claim(String name) {
-    String tried = "claim the name " + name;
-    int socket = Errno.check(SystemCalls.rawSocket(AF_UNIX, 0), tried);
+    String action = "claim the name " + name;
+    int socket = Errno.check(SystemCalls.rawSocket(AF_UNIX, 0), action);
     int result = SystemCalls.bind(socket, address(name));
     if (result == 0) {
       return Optional.of(new ReferenceCount(name, () -> SystemCalls.close(socket))::close);
     }
     SystemCalls.close(socket);
     if (result != -Errno.EADDRINUSE) {
-      throw Errno.refusal(tried, -result, "");
+      throw Errno.exception(action, -result, "");
     }
     return Optional.empty();
   }

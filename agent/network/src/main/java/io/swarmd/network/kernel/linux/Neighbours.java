@@ -1,7 +1,7 @@
 package io.swarmd.network.kernel.linux;
 
 import io.swarmd.network.kernel.Neighbour;
-import io.swarmd.network.kernel.linux.Links.Found;
+import io.swarmd.network.kernel.linux.Links.LinkInfo;
 import java.util.List;
 import java.util.Map;
 
@@ -18,9 +18,9 @@ final class Neighbours {
 
   private Neighbours() {}
 
-  static List<Neighbour> all(NetlinkSocket socket, Map<Integer, Found> links, boolean ipv6) {
+  static List<Neighbour> all(NetlinkSocket socket, Map<Integer, LinkInfo> links, boolean ipv6) {
     return socket.dump(header(GET, Message.DUMP, Family.of(ipv6), 0, 0, 0), (data, found) -> {
-      Found link = links.get(data.body().getInt(4));
+      LinkInfo link = links.get(data.body().getInt(4));
       Attributes attributes = new Attributes(data.body(), HEADER_BYTES);
       if (link != null && data.body().get(0) == Family.of(ipv6) && (data.body().getShort(8) & PERMANENT) != 0) {
         attributes.mac(NDA_LLADDR).ifPresent(mac ->

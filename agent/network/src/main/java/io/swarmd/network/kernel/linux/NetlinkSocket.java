@@ -1,8 +1,8 @@
 package io.swarmd.network.kernel.linux;
 
 import io.swarmd.agent.system.SystemCalls;
-import io.swarmd.network.kernel.linux.Exchange.Answer;
 import io.swarmd.network.kernel.linux.Exchange.Data;
+import io.swarmd.network.kernel.linux.Exchange.Response;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -30,7 +30,7 @@ final class NetlinkSocket implements AutoCloseable {
   static final int GENERIC = 16;
 
   /** Carries bytes to the kernel and back. Each call returns a length or a negative error number. */
-  interface Line extends AutoCloseable {
+  interface Transport extends AutoCloseable {
     int send(MemorySegment bytes);
 
     int receive(MemorySegment into);
@@ -48,16 +48,16 @@ final class NetlinkSocket implements AutoCloseable {
   private static final int NETLINK_EXT_ACK = 11;
 
   /** The responses to this many messages fit into any socket's buffer. */
-  private static final int BATCH_MAX = 32;
+  private static final int MAX_BATCH = 32;
   static final int RECEIVE_BYTES = 1 << 16;
   /** The send buffer for transactions. The default size is enough for some thousand entries. */
   private static final int SEND_BYTES = 4 << 20;
-  private static final int DUMPS_MAX = 10;
-  private static final int LOST_ANSWER_SECONDS = 10;
+  private static final int MAX_DUMP_ATTEMPTS = 10;
+  private static final int RECEIVE_TIMEOUT_SECONDS = 10;
   private static final String TALK = "talk to the kernel about its network";
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Line line;
+  private final Transport transport;
   private int sequence;
 
   /** Opens a socket in the network namespace of the calling thread. */
@@ -65,18 +65,18 @@ final class NetlinkSocket implements AutoCloseable {
     this(open(protocol));
   }
 
-  /** @param line a socket, or a fake kernel in tests */
-  NetlinkSocket(Line line) {
-    this.line = line;
+  /** @param transport a socket, or a fake kernel in tests */
+  NetlinkSocket(Transport transport) {
+    this.transport = transport;
   }
 
-  private static Line open(int protocol) {
+  private static Transport open(int protocol) {
     int socket = Errno.check(SystemCalls.rawSocket(AF_NETLINK, protocol), TALK);
     SystemCalls.setSocketOption(socket, SOL_NETLINK, NETLINK_CAP_ACK, 1);
     SystemCalls.setSocketOption(socket, SOL_NETLINK, NETLINK_EXT_ACK, 1);
     SystemCalls.setSocketOption(socket, SOL_SOCKET, SO_SNDBUFFORCE, SEND_BYTES);
-    SystemCalls.setSocketOption(socket, SOL_SOCKET, SO_RCVTIMEO, LOST_ANSWER_SECONDS, 0, 0, 0);
-    return new Line() {
+    SystemCalls.setSocketOption(socket, SOL_SOCKET, SO_RCVTIMEO, RECEIVE_TIMEOUT_SECONDS, 0, 0, 0);
+    return new Transport() {
       @Override
       public int send(MemorySegment bytes) {
         return SystemCalls.send(socket, bytes);
@@ -95,42 +95,42 @@ final class NetlinkSocket implements AutoCloseable {
   }
 
   /** Sends messages in order. A failed one does not stop the others. */
-  List<Answer> send(List<Message> messages) {
-    List<Answer> answers = new ArrayList<>(messages.size());
-    for (int from = 0; from < messages.size(); from += BATCH_MAX) {
-      answers.addAll(exchange(messages.subList(from, Math.min(messages.size(), from + BATCH_MAX)), data -> { }));
+  List<Response> send(List<Message> messages) {
+    List<Response> responses = new ArrayList<>(messages.size());
+    for (int from = 0; from < messages.size(); from += MAX_BATCH) {
+      responses.addAll(exchange(messages.subList(from, Math.min(messages.size(), from + MAX_BATCH)), data -> { }));
     }
-    return answers;
+    return responses;
   }
 
   /** Sends one message and passes the response data to the callback. */
-  Answer get(Message question, Consumer<Data> each) {
-    return exchange(List.of(question), each).getFirst();
+  Response get(Message request, Consumer<Data> each) {
+    return exchange(List.of(request), each).getFirst();
   }
 
   /**
    * Requests a list. It is empty if this kernel lacks the feature, such as IPv6. If the list changed while it was read, the
    * request is repeated a few times.
    */
-  <T> List<T> dump(Message question, BiConsumer<Data, Consumer<T>> reader) {
+  <T> List<T> dump(Message request, BiConsumer<Data, Consumer<T>> reader) {
     for (int attempt = 1; ; attempt++) {
       List<T> found = new ArrayList<>();
-      Answer answer = get(question, data -> reader.accept(data, found::add));
-      if (answer.errno() == 0 || answer.errno() == Errno.EINTR && attempt == DUMPS_MAX) {
+      Response response = get(request, data -> reader.accept(data, found::add));
+      if (response.errno() == 0 || response.errno() == Errno.EINTR && attempt == MAX_DUMP_ATTEMPTS) {
         return found;
       }
-      if (answer.errno() == Errno.EAFNOSUPPORT || answer.errno() == Errno.EOPNOTSUPP) {
+      if (response.errno() == Errno.EAFNOSUPPORT || response.errno() == Errno.EOPNOTSUPP) {
         return List.of();
       }
-      if (answer.errno() != Errno.EINTR) {
-        throw Errno.refusal("read the kernel's network state", answer.errno(), answer.reason());
+      if (response.errno() != Errno.EINTR) {
+        throw Errno.exception("read the kernel's network state", response.errno(), response.reason());
       }
     }
   }
 
   @Override
   public void close() {
-    line.close();
+    transport.close();
   }
 
   /**
@@ -138,30 +138,30 @@ final class NetlinkSocket implements AutoCloseable {
    *
    * @return the first error, or success
    */
-  Answer sendTransaction(Message begin, List<Message> changes, Message end) {
+  Response sendTransaction(Message begin, List<Message> changes, Message end) {
     List<Message> all = new ArrayList<>(changes);
     all.addFirst(begin);
     all.addLast(end);
-    return converse(all, first -> {
+    return roundTrip(all, first -> {
       Exchange exchange = new Exchange(first, changes.size() + 1, data -> { });
       exchange.markTransaction();
       return exchange;
     }).firstError();
   }
 
-  private List<Answer> exchange(List<Message> messages, Consumer<Data> each) {
-    return converse(messages, first -> new Exchange(first, messages.size(), each)).answers();
+  private List<Response> exchange(List<Message> messages, Consumer<Data> each) {
+    return roundTrip(messages, first -> new Exchange(first, messages.size(), each)).responses();
   }
 
   /** @param expected creates the exchange for the sequence number of the first message */
-  private Exchange converse(List<Message> messages, IntFunction<Exchange> expected) {
+  private Exchange roundTrip(List<Message> messages, IntFunction<Exchange> expected) {
     lock.lock();
     try (Arena arena = Arena.ofConfined()) {
       Exchange exchange = expected.apply(sequence + 1);
-      Errno.check(line.send(concatenated(messages, arena)), TALK);
+      Errno.check(transport.send(concatenated(messages, arena)), TALK);
       MemorySegment received = arena.allocate(RECEIVE_BYTES);
-      while (!exchange.isOver()) {
-        int length = Errno.check(line.receive(received), TALK);
+      while (!exchange.isComplete()) {
+        int length = Errno.check(transport.receive(received), TALK);
         exchange.receive(received.asSlice(0, length).asByteBuffer().order(ByteOrder.nativeOrder()));
       }
       return exchange;
@@ -171,7 +171,7 @@ final class NetlinkSocket implements AutoCloseable {
   }
 
   private MemorySegment concatenated(List<Message> messages, Arena arena) {
-    List<byte[]> finished = messages.stream().map(message -> message.finished(++sequence)).toList();
+    List<byte[]> finished = messages.stream().map(message -> message.encode(++sequence)).toList();
     MemorySegment all = arena.allocate(finished.stream().mapToLong(message -> message.length).sum());
     long at = 0;
     for (byte[] message : finished) {

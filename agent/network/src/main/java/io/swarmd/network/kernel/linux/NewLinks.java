@@ -24,9 +24,9 @@ final class NewLinks {
    * of a port and change it with the ports, and neighbours with the old address would lose contact for half a minute.
    */
   static Void bridge(NetlinkSocket socket, String name) {
-    Exchange.Answer answer = socket.get(message("bridge", name, data -> { }).attribute(
+    Exchange.Response response = socket.get(message("bridge", name, data -> { }).attribute(
         Links.IFLA_ADDRESS, new MacAddress(BRIDGES | ThreadLocalRandom.current().nextInt() & LOW_HALF).bytes()), data -> { });
-    return answer.errno() == Errno.EEXIST ? null : check(answer, "the bridge " + name);
+    return response.errno() == Errno.EEXIST ? null : check(response, "the bridge " + name);
   }
 
   /**
@@ -42,31 +42,31 @@ final class NewLinks {
         .attribute(Links.IFLA_MTU, mtu)
         .attribute(IFLA_NET_NS_FD, namespaceThere)))
         .attribute(Links.IFLA_MTU, mtu);
-    Exchange.Answer answer = here.get(message, data -> { });
-    if (answer.errno() == Errno.EEXIST) {
+    Exchange.Response response = here.get(message, data -> { });
+    if (response.errno() == Errno.EEXIST) {
       if (LinkTargets.isPair(here, name, there, namespaceThere, otherName)) {
         return null;
       }
       removeVeth(here, name);
       removeVeth(there, otherName);
-      answer = here.get(message, data -> { });
+      response = here.get(message, data -> { });
     }
-    return check(answer, "the pair of interfaces " + name + " and " + otherName);
+    return check(response, "the pair of interfaces " + name + " and " + otherName);
   }
 
   /** Deletes a veth interface and its peer. An interface of another kind is kept, because another program created it. */
   private static void removeVeth(NetlinkSocket socket, String name) {
     boolean[] isVeth = new boolean[1];
-    Links.look(socket, name, body -> isVeth[0] = new Attributes(body, Links.HEADER_BYTES).nested(Links.IFLA_LINKINFO)
+    Links.query(socket, name, body -> isVeth[0] = new Attributes(body, Links.HEADER_BYTES).nested(Links.IFLA_LINKINFO)
         .text(Links.IFLA_INFO_KIND).equals(Optional.of("veth")));
     if (isVeth[0]) {
       socket.get(Links.deletion(name), data -> { });
     }
   }
 
-  private static Void check(Exchange.Answer answer, String description) {
-    if (answer.errno() != 0) {
-      throw Errno.refusal("create " + description, answer.errno(), answer.reason());
+  private static Void check(Exchange.Response response, String description) {
+    if (response.errno() != 0) {
+      throw Errno.exception("create " + description, response.errno(), response.reason());
     }
     return null;
   }

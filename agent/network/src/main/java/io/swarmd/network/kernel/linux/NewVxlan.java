@@ -22,9 +22,9 @@ final class NewVxlan {
    * @param there the namespace of the interface
    * @param namespaceThere its file descriptor
    */
-  static boolean make(NetlinkSocket here, NetlinkSocket there, int namespaceThere, Vxlan vxlan) {
+  static boolean create(NetlinkSocket here, NetlinkSocket there, int namespaceThere, Vxlan vxlan) {
     Optional<Integer> present = Links.index(there, vxlan.name());
-    if (present.isPresent() && isLike(vxlan, there)) {
+    if (present.isPresent() && matches(vxlan, there)) {
       check(there.get(Links.header(Links.NEW, Message.ACKNOWLEDGE, present.get(), 0)
           .attribute(Links.IFLA_MTU, vxlan.mtu()), data -> { }), "set the MTU of", vxlan);
       return false;
@@ -36,10 +36,11 @@ final class NewVxlan {
     return true;
   }
 
-  private static void check(Exchange.Answer answer, String tried, Vxlan vxlan) {
-    if (answer.errno() != 0) {
-      throw Errno.refusal(tried + " the VXLAN interface " + vxlan.name(), answer.errno(), "number " + vxlan.id() + " on port "
-          + vxlan.port() + (answer.reason().isEmpty() ? "" : ", " + answer.reason()));
+  private static void check(Exchange.Response response, String action, Vxlan vxlan) {
+    if (response.errno() != 0) {
+      throw Errno.exception(action + " the VXLAN interface " + vxlan.name(), response.errno(),
+          "number " + vxlan.id() + " on port "
+          + vxlan.port() + (response.reason().isEmpty() ? "" : ", " + response.reason()));
     }
   }
 
@@ -55,9 +56,9 @@ final class NewVxlan {
         .attribute(NewLinks.IFLA_NET_NS_FD, namespace);
   }
 
-  private static boolean isLike(Vxlan vxlan, NetlinkSocket there) {
+  private static boolean matches(Vxlan vxlan, NetlinkSocket there) {
     boolean[] alike = new boolean[1];
-    Links.look(there, vxlan.name(), body -> {
+    Links.query(there, vxlan.name(), body -> {
       Attributes info = new Attributes(body, Links.HEADER_BYTES).nested(Links.IFLA_LINKINFO);
       Attributes data = info.nested(Links.IFLA_INFO_DATA);
       alike[0] = info.text(Links.IFLA_INFO_KIND).equals(Optional.of("vxlan"))

@@ -2,7 +2,7 @@ package io.swarmd.network.kernel.linux;
 
 import io.swarmd.agent.system.NativeFunction;
 import io.swarmd.agent.system.SystemCalls;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.foreign.Arena;
@@ -40,15 +40,15 @@ interface PacketFilter {
    */
   final class OfThisMachine {
 
-    static final Optional<PacketFilter> FOUND = NftLibrary.isThere() ? Optional.of(new NftLibrary())
-        : NftProgram.isThere() ? Optional.of(new NftProgram()) : Optional.empty();
+    static final Optional<PacketFilter> FOUND = NftLibrary.isAvailable() ? Optional.of(new NftLibrary())
+        : NftProgram.isAvailable() ? Optional.of(new NftProgram()) : Optional.empty();
 
     private OfThisMachine() {}
   }
 
   static PacketFilter ofThisMachine() {
     return OfThisMachine.FOUND.orElseThrow(() ->
-        new KernelRefusal("nftables cannot be reached: install the package nftables or libnftables1", 0));
+        new KernelException("nftables cannot be reached: install the package nftables or libnftables1", 0));
   }
 
   /**
@@ -58,8 +58,8 @@ interface PacketFilter {
   final class NftLibrary implements PacketFilter {
 
     private static final int JSON = 1 << 4;
-    private static final int TRIES = 3;
-    private static final ReentrantLock ONE_AT_A_TIME = new ReentrantLock();
+    private static final int MAX_ATTEMPTS = 3;
+    private static final ReentrantLock LOCK = new ReentrantLock();
 
     private static final class Functions {
       static final Optional<SymbolLookup> LIBRARY = load();
@@ -85,7 +85,7 @@ interface PacketFilter {
       }
     }
 
-    static boolean isThere() {
+    static boolean isAvailable() {
       return Functions.LIBRARY.isPresent();
     }
 
@@ -100,11 +100,11 @@ interface PacketFilter {
     }
 
     private static Outcome run(LinuxNamespace namespace, String text, int format) {
-      ONE_AT_A_TIME.lock();
+      LOCK.lock();
       try {
         return namespace.inside(() -> run(text, format));
       } finally {
-        ONE_AT_A_TIME.unlock();
+        LOCK.unlock();
       }
     }
 
@@ -125,19 +125,19 @@ interface PacketFilter {
 
     /** The library opens its socket with the context. */
     private static long newContext() {
-      for (int tries = 0; tries < TRIES; tries++) {
+      for (int tries = 0; tries < MAX_ATTEMPTS; tries++) {
         AtomicLong context = new AtomicLong();
         if (LowDescriptors.sufficeFor(() -> context.set(Functions.NEW.call(0).value()))) {
           return context.get();
         }
         free(context.get());
       }
-      throw new KernelRefusal("nftables cannot be used: this process has too many open files and connections", 0);
+      throw new KernelException("nftables cannot be used: this process has too many open files and connections", 0);
     }
 
     private static void free(long context) {
       Functions.FREE.call(context);
-      LowDescriptors.keep();
+      LowDescriptors.reserve();
     }
 
     /**
@@ -147,8 +147,8 @@ interface PacketFilter {
     static final class LowDescriptors {
 
       /** Other threads may take some of the numbers before the library does. */
-      private static final int KEPT = 32;
-      private static final int TOO_HIGH = 1024 - KEPT;
+      private static final int RESERVED = 32;
+      private static final int TOO_HIGH = 1024 - RESERVED;
       private static final List<Integer> FREE = new ArrayList<>();
 
       private LowDescriptors() {}
@@ -159,20 +159,20 @@ interface PacketFilter {
        * thread is here at a time.
        */
       static boolean sufficeFor(Runnable opening) {
-        keep();
+        reserve();
         int released = FREE.size();
         FREE.forEach(SystemCalls::close);
         FREE.clear();
         try {
           opening.run();
         } finally {
-          keep();
+          reserve();
         }
         return FREE.size() > released / 2;
       }
 
-      static void keep() {
-        while (FREE.size() < KEPT) {
+      static void reserve() {
+        while (FREE.size() < RESERVED) {
           int descriptor = SystemCalls.open("/dev/null");
           if (descriptor < 0) {
             return;
@@ -194,7 +194,7 @@ interface PacketFilter {
   /** Runs commands through the program {@code nft}, if the library is missing. */
   final class NftProgram implements PacketFilter {
 
-    static boolean isThere() {
+    static boolean isAvailable() {
       return Programs.find("nft").isPresent() && Programs.find("nsenter").isPresent();
     }
 
@@ -221,7 +221,7 @@ interface PacketFilter {
       try {
         return outcome(builder, input);
       } catch (IOException failed) {
-        throw new KernelRefusal("cannot run the program nft: " + failed.getMessage(), 0);
+        throw new KernelException("cannot run the program nft: " + failed.getMessage(), 0);
       }
     }
 

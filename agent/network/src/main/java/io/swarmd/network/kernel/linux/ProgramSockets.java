@@ -55,9 +55,9 @@ final class ProgramSockets {
    * Closes the matching TCP connections. Their programs get an error at once, instead of waiting for a missing peer until their
    * own timeout. Kernels without support for this ignore the request.
    */
-  static void close(NetlinkSocket socket, Predicate<ConnectionTuple> meant) {
+  static void close(NetlinkSocket socket, Predicate<ConnectionTuple> matches) {
     socket.send(Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, Connections.TCP, RECEIVING).stream())
-        .filter(open -> meant.test(open.ends()))
+        .filter(open -> matches.test(open.ends()))
         .map(open -> request(DESTROY, Message.ACKNOWLEDGE, open.family(), Connections.TCP, RECEIVING, open.key())).toList());
   }
 

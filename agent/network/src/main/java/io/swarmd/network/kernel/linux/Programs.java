@@ -8,15 +8,15 @@ import java.util.Optional;
 /** Finds a program, even if swarmd's search path lacks root's directories. */
 final class Programs {
 
-  private static final List<String> FOLDERS =
+  private static final List<String> DIRECTORIES =
       List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin", "/usr/local/sbin", "/usr/local/bin");
 
   /** The search path for programs that are started with an empty environment. */
-  static final String PATH = String.join(":", FOLDERS);
+  static final String PATH = String.join(":", DIRECTORIES);
 
   private Programs() {}
 
   static Optional<Path> find(String program) {
-    return FOLDERS.stream().map(folder -> Path.of(folder, program)).filter(Files::isExecutable).findFirst();
+    return DIRECTORIES.stream().map(directory -> Path.of(directory, program)).filter(Files::isExecutable).findFirst();
   }
 }

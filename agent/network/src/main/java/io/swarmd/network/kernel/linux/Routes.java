@@ -4,7 +4,7 @@ import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.Route;
-import io.swarmd.network.kernel.linux.Links.Found;
+import io.swarmd.network.kernel.linux.Links.LinkInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -30,19 +30,19 @@ final class Routes {
   private static final int IPV6_METRIC = 256;
   private static final int SCOPE_ANYWHERE = 0;
   private static final int SCOPE_LINK = 253;
-  private static final int SCOPE_NOT_SAID = 255;
+  private static final int SCOPE_UNSPECIFIED = 255;
   /** The origins of routes that nobody configured: redirects, the kernel's routes for addresses, and router advertisements. */
-  private static final Set<Integer> MADE_BY_ITSELF = Set.of(1, 2, 9);
+  private static final Set<Integer> AUTOMATIC_PROTOCOLS = Set.of(1, 2, 9);
 
   private Routes() {}
 
   /** Returns the configured routes that use a single interface. */
-  static List<Route> all(NetlinkSocket socket, Map<Integer, Found> links, boolean ipv6) {
+  static List<Route> all(NetlinkSocket socket, Map<Integer, LinkInfo> links, boolean ipv6) {
     Message question = new Message(GET, Message.DUMP).bytes(Family.of(ipv6), 0, 0, 0, 0, 0, 0, 0).integers(0);
     return socket.dump(question, (data, found) -> {
-      Found link = links.get(new Attributes(data.body(), HEADER_BYTES).integer(RTA_OIF));
+      LinkInfo link = links.get(new Attributes(data.body(), HEADER_BYTES).integer(RTA_OIF));
       boolean put = data.body().get(0) == Family.of(ipv6) && data.body().get(7) == UNICAST
-          && !MADE_BY_ITSELF.contains(data.body().get(5) & 0xFF);
+          && !AUTOMATIC_PROTOCOLS.contains(data.body().get(5) & 0xFF);
       if (link != null && put) {
         found.accept(read(data.body(), link.name(), ipv6));
       }
@@ -68,7 +68,7 @@ final class Routes {
 
   static List<Request> remove(Route route, Lookup lookup) {
     return List.of(Request.of(
-        message(DELETE, Message.ACKNOWLEDGE, route, SCOPE_NOT_SAID, lookup), Errno.ESRCH, Errno.ENODEV));
+        message(DELETE, Message.ACKNOWLEDGE, route, SCOPE_UNSPECIFIED, lookup), Errno.ESRCH, Errno.ENODEV));
   }
 
   private static Message message(int type, int flags, Route route, int scope, Lookup lookup) {

@@ -1,6 +1,6 @@
 package io.swarmd.network.kernel.linux;
 
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -13,13 +13,13 @@ import java.util.Map;
 /** Settings in /proc/sys/net. Each thread sees those of its own network namespace. */
 final class Settings {
 
-  private static final Path FOLDER = Path.of("/proc/sys/net");
+  private static final Path DIRECTORY = Path.of("/proc/sys/net");
 
   private Settings() {}
 
   private static Path file(String setting) {
-    Path file = FOLDER.resolve(setting).normalize();
-    if (!file.startsWith(FOLDER)) {
+    Path file = DIRECTORY.resolve(setting).normalize();
+    if (!file.startsWith(DIRECTORY)) {
       throw new IllegalArgumentException("\"" + setting + "\" is not a network setting");
     }
     return file;
@@ -40,7 +40,7 @@ final class Settings {
     settings.forEach((setting, value) -> {
       try {
         write(setting, value);
-      } catch (KernelRefusal refusal) {
+      } catch (KernelException refusal) {
         refused.add(refusal.getMessage());
       }
     });
@@ -52,7 +52,7 @@ final class Settings {
       output.write(value.getBytes(StandardCharsets.UTF_8));
       return null;
     } catch (IOException refused) {
-      throw new KernelRefusal("cannot set " + setting + " to " + value + ": " + refused.getMessage(), 0);
+      throw new KernelException("cannot set " + setting + " to " + value + ": " + refused.getMessage(), 0);
     }
   }
 }

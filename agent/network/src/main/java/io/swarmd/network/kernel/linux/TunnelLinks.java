@@ -16,7 +16,7 @@ final class TunnelLinks {
   /** Returns whether an interface of this kind exists whose socket is in the node's namespace. */
   static boolean exists(LinuxNamespace own, LinuxNamespace inside, String link, String kind) {
     boolean[] isOurs = new boolean[1];
-    inside.withLinks((links, file) -> Links.look(links, link, body -> {
+    inside.withLinks((links, file) -> Links.query(links, link, body -> {
       Attributes attributes = new Attributes(body, Links.HEADER_BYTES);
       isOurs[0] = attributes.nested(Links.IFLA_LINKINFO).text(Links.IFLA_INFO_KIND).equals(Optional.of(kind))
           && attributes.text(IFLA_IFALIAS).equals(Optional.of(note(own)));

@@ -3,7 +3,7 @@ package io.swarmd.network.kernel.linux;
 import com.google.protobuf.ByteString;
 import io.swarmd.agent.system.Sockets;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.tunnel.PeerStatus;
 import io.swarmd.network.tunnel.PublicKey;
 import io.swarmd.network.tunnel.TunnelDevice;
@@ -32,9 +32,9 @@ import java.util.stream.Collectors;
 /** Controls a wireguard-go interface through that program's socket. */
 final class WireGuardGoTunnel implements TunnelDevice {
 
-  private static final Path FOLDER = Path.of("/var/run/wireguard");
+  private static final Path DIRECTORY = Path.of("/var/run/wireguard");
   private static final String KEEP_ALIVE_SECONDS = "25";
-  private static final long ANSWER_MILLIS = 10_000;
+  private static final long RESPONSE_TIMEOUT_MILLIS = 10_000;
   private static final int READ_BYTES = 1 << 16;
   private static final String END = "\n\n";
 
@@ -49,7 +49,7 @@ final class WireGuardGoTunnel implements TunnelDevice {
   }
 
   private static Path socket(String name) {
-    return FOLDER.resolve(name + ".sock");
+    return DIRECTORY.resolve(name + ".sock");
   }
 
   /** Returns whether a program accepts connections for this interface. */
@@ -62,7 +62,7 @@ final class WireGuardGoTunnel implements TunnelDevice {
     try {
       Files.deleteIfExists(socket(name));
     } catch (IOException failed) {
-      throw new KernelRefusal("cannot remove the socket of wireguard-go: " + failed, 0);
+      throw new KernelException("cannot remove the socket of wireguard-go: " + failed, 0);
     }
   }
 
@@ -80,9 +80,9 @@ final class WireGuardGoTunnel implements TunnelDevice {
       check(errno, "set the port");
     }
     byte[] key = found.first("private_key").map(HexFormat.of()::parseHex).orElseGet(() -> {
-      byte[] made = TunnelKeys.newPrivateKey();
-      check(set(name, "private_key=" + HexFormat.of().formatHex(made) + "\n"), "set the key");
-      return made;
+      byte[] generated = TunnelKeys.newPrivateKey();
+      check(set(name, "private_key=" + HexFormat.of().formatHex(generated) + "\n"), "set the key");
+      return generated;
     });
     return new WireGuardGoTunnel(name, TunnelKeys.publicKey(key), port);
   }
@@ -166,7 +166,7 @@ final class WireGuardGoTunnel implements TunnelDevice {
   /** Returns first the section of the interface, then one for each peer. */
   private static List<Section> get(String name) {
     List<Section> sections = new ArrayList<>(List.of(new Section()));
-    ask(name, "get=1\n\n").forEach(line -> {
+    query(name, "get=1\n\n").forEach(line -> {
       int equals = line.indexOf('=');
       String key = line.substring(0, equals);
       if (key.equals("public_key")) {
@@ -180,20 +180,20 @@ final class WireGuardGoTunnel implements TunnelDevice {
 
   /** Returns zero or an error number. */
   private static int set(String name, String lines) {
-    return errno(Optional.of(ask(name, "set=1\n" + lines + "\n").getLast().replace("errno=", "")));
+    return errno(Optional.of(query(name, "set=1\n" + lines + "\n").getLast().replace("errno=", "")));
   }
 
   private static int errno(Optional<String> text) {
     return Math.abs(Integer.parseInt(text.orElseThrow()));
   }
 
-  private static void check(int errno, String tried) {
+  private static void check(int errno, String action) {
     if (errno != 0) {
-      throw Errno.refusal(tried + " of wireguard-go", errno, "");
+      throw Errno.exception(action + " of wireguard-go", errno, "");
     }
   }
 
-  private static List<String> ask(String name, String request) {
+  private static List<String> query(String name, String request) {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket(name)));
         Selector selector = Selector.open()) {
       channel.configureBlocking(false);
@@ -203,25 +203,26 @@ final class WireGuardGoTunnel implements TunnelDevice {
         channel.write(sent);
       }
       ready.interestOps(SelectionKey.OP_READ);
-      StringBuilder answer = new StringBuilder();
+      StringBuilder response = new StringBuilder();
       byte[] part = new byte[READ_BYTES];
-      while (!answer.substring(Math.max(0, answer.length() - END.length())).equals(END)) {
+      while (!response.substring(Math.max(0, response.length() - END.length())).equals(END)) {
         await(selector);
         int length = channel.read(ByteBuffer.wrap(part));
         if (length < 0) {
           throw new IOException("it exited before responding");
         }
-        answer.append(new String(part, 0, length, StandardCharsets.US_ASCII));
+        response.append(new String(part, 0, length, StandardCharsets.US_ASCII));
       }
-      return answer.toString().strip().lines().toList();
+      return response.toString().strip().lines().toList();
     } catch (IOException failed) {
-      throw new KernelRefusal("wireguard-go does not respond, so encrypted networks have no traffic: " + failed.getMessage(), 0);
+      throw new KernelException("wireguard-go does not respond, so encrypted networks have no traffic: " + failed.getMessage(),
+          0);
     }
   }
 
   private static void await(Selector selector) throws IOException {
-    if (selector.select(ANSWER_MILLIS) == 0) {
-      throw new IOException("no response in " + ANSWER_MILLIS / 1000 + " s");
+    if (selector.select(RESPONSE_TIMEOUT_MILLIS) == 0) {
+      throw new IOException("no response in " + RESPONSE_TIMEOUT_MILLIS / 1000 + " s");
     }
     selector.selectedKeys().clear();
   }

@@ -10,17 +10,17 @@ import org.xbill.DNS.Rcode;
  * the same servers.
  *
  * @param engine the Engine's resolver for the task; a process has none, so nothing responds there
- * @param world resolves names outside the cluster
+ * @param external resolves names outside the cluster
  */
-public record EngineUpstream(Upstream engine, Upstream world) implements Upstream {
+public record EngineUpstream(Upstream engine, Upstream external) implements Upstream {
 
   @Override
-  public Optional<byte[]> ask(Question question) {
-    if (question.asked().getName().labels() <= 2) { // including the root label
-      return engine.ask(question).or(() -> world.ask(question));
+  public Optional<byte[]> query(Question question) {
+    if (question.queried().getName().labels() <= 2) { // including the root label
+      return engine.query(question).or(() -> external.query(question));
     }
-    Optional<byte[]> answer = world.ask(question);
+    Optional<byte[]> answer = external.query(question);
     return answer.filter(bytes -> NegativeAnswers.code(bytes) != Rcode.NXDOMAIN)
-        .or(() -> engine.ask(question)).or(() -> answer);
+        .or(() -> engine.query(question)).or(() -> answer);
   }
 }

@@ -39,7 +39,7 @@ public final class Forwarder implements Upstream {
   private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
 
   /** The maximum number of servers to try per query. */
-  private static final int SERVERS = 3;
+  private static final int MAX_SERVERS = 3;
 
   /** The maximum number of concurrent queries. Others wait for a permit until the timeout. */
   private static final int MAX_PENDING = 256;
@@ -55,7 +55,7 @@ public final class Forwarder implements Upstream {
   private final Semaphore permits = new Semaphore(MAX_PENDING);
   private final Map<ByteBuffer, CompletableFuture<Optional<byte[]>>> pending = new ConcurrentHashMap<>();
   private final Map<InetSocketAddress, Long> timedOutAt = new ConcurrentHashMap<>();
-  private final NegativeAnswers nothing;
+  private final NegativeAnswers negativeCache;
 
   /**
    * Creates a forwarder to servers of which at least one should answer.
@@ -67,7 +67,7 @@ public final class Forwarder implements Upstream {
   }
 
   /** Creates a forwarder to an optional server. While it does not answer, queries skip it. */
-  public static Forwarder toDispensable(Environment environment, Origin origin, InetSocketAddress server) {
+  public static Forwarder toOptional(Environment environment, Origin origin, InetSocketAddress server) {
     return new Forwarder(environment, origin, () -> List.of(server), true);
   }
 
@@ -77,13 +77,13 @@ public final class Forwarder implements Upstream {
     this.origin = origin;
     this.servers = servers;
     this.optional = optional;
-    this.nothing = new NegativeAnswers(environment);
+    this.negativeCache = new NegativeAnswers(environment);
   }
 
   /** Returns the first answer of any server. */
   @Override
-  public Optional<byte[]> ask(Question question) {
-    Optional<byte[]> known = nothing.find(question.key());
+  public Optional<byte[]> query(Question question) {
+    Optional<byte[]> known = negativeCache.find(question.key());
     if (known.isPresent()) {
       return known;
     }
@@ -94,8 +94,8 @@ public final class Forwarder implements Upstream {
     }
     Optional<byte[]> answer = Optional.empty();
     try {
-      answer = askWithPermit(question);
-      answer.ifPresent(bytes -> nothing.keep(question.key(), bytes));
+      answer = queryWithPermit(question);
+      answer.ifPresent(bytes -> negativeCache.cache(question.key(), bytes));
     } finally {
       pending.remove(question.key());
       ours.complete(answer);
@@ -103,7 +103,7 @@ public final class Forwarder implements Upstream {
     return answer;
   }
 
-  private Optional<byte[]> askWithPermit(Question question) {
+  private Optional<byte[]> queryWithPermit(Question question) {
     try {
       if (!permits.tryAcquire(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
         return Optional.empty();
@@ -120,11 +120,11 @@ public final class Forwarder implements Upstream {
   }
 
   private Optional<byte[]> firstAnswer(Question question) {
-    for (InetSocketAddress address : servers.get().stream().limit(SERVERS)
+    for (InetSocketAddress address : servers.get().stream().limit(MAX_SERVERS)
         .filter(server -> !optional || !isSuspended(server))
         .sorted(Comparator.comparing(this::isSuspended)).toList()) {
       try {
-        byte[] answer = new Server(address, origin).ask(question);
+        byte[] answer = new Server(address, origin).query(question);
         timedOutAt.remove(address);
         if (isAnswer(answer)) {
           return Optional.of(answer);
@@ -154,9 +154,9 @@ public final class Forwarder implements Upstream {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /** UDP packets may get lost, so the query is repeated at this interval. */
-    private static final Duration REPETITION = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-    private static final SecureRandom NUMBERS = new SecureRandom();
+    private static final SecureRandom RANDOM = new SecureRandom();
     private static final int FLAGS = 2;
     private static final int TRUNCATED = 0x02;
 
@@ -165,12 +165,12 @@ public final class Forwarder implements Upstream {
      *
      * @throws IOException also when no answer comes within four seconds
      */
-    byte[] ask(Question question) throws IOException {
+    byte[] query(Question question) throws IOException {
       byte[] ours = question.bytes().clone();
-      int id = NUMBERS.nextInt(1 << 16); // a random id, so that others cannot fake an answer
+      int id = RANDOM.nextInt(1 << 16); // a random id, so that others cannot fake an answer
       ours[0] = (byte) (id >> 8);
       ours[1] = (byte) id;
-      byte[] answer = byUdp(ours, Math.max(Answer.LONGEST_PACKET, question.packetLimit()));
+      byte[] answer = byUdp(ours, Math.max(Answer.MAX_PACKET_BYTES, question.packetLimit()));
       if ((answer[FLAGS] & TRUNCATED) == 0) {
         return answer;
       }
@@ -181,13 +181,13 @@ public final class Forwarder implements Upstream {
       }
     }
 
-    private byte[] byUdp(byte[] question, int longest) throws IOException {
+    private byte[] byUdp(byte[] question, int maxBytes) throws IOException {
       try (DatagramChannel channel = origin.datagram(address.getAddress())) {
         channel.connect(address);
         DatagramSocket socket = channel.socket();
-        socket.setSoTimeout((int) REPETITION.toMillis());
-        DatagramPacket packet = new DatagramPacket(new byte[longest], longest);
-        for (long sent = 0; sent < TIMEOUT.dividedBy(REPETITION); sent++) {
+        socket.setSoTimeout((int) RETRY_INTERVAL.toMillis());
+        DatagramPacket packet = new DatagramPacket(new byte[maxBytes], maxBytes);
+        for (long sent = 0; sent < TIMEOUT.dividedBy(RETRY_INTERVAL); sent++) {
           channel.write(ByteBuffer.wrap(question));
           if (receive(socket, packet) && answers(packet.getData(), packet.getLength(), question)) {
             return Arrays.copyOf(packet.getData(), packet.getLength());

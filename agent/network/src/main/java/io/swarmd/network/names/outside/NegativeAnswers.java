@@ -18,20 +18,20 @@ import org.xbill.DNS.Section;
  */
 final class NegativeAnswers {
 
-  private static final long KEPT_SECONDS = 5;
-  private static final int MOST = 256;
+  private static final long MAX_TTL_SECONDS = 5;
+  private static final int MAX_ENTRIES = 256;
 
   private static final int CODE = 3;
   private static final int CODE_BITS = 0x0F;
 
   /** @param until the expiry, on the monotonic clock */
-  private record Kept(byte[] answer, long until) {}
+  private record Cached(byte[] answer, long until) {}
 
   private final Environment environment;
-  private final Map<ByteBuffer, Kept> answers = new LinkedHashMap<>() {
+  private final Map<ByteBuffer, Cached> answers = new LinkedHashMap<>() {
     @Override
-    protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Kept> eldest) {
-      return size() > MOST;
+    protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Cached> eldest) {
+      return size() > MAX_ENTRIES;
     }
   };
 
@@ -41,19 +41,19 @@ final class NegativeAnswers {
 
   synchronized Optional<byte[]> find(ByteBuffer question) {
     return Optional.ofNullable(answers.get(question))
-        .filter(kept -> environment.monotonicNanos() - kept.until() < 0).map(Kept::answer);
+        .filter(kept -> environment.monotonicNanos() - kept.until() < 0).map(Cached::answer);
   }
 
-  synchronized void keep(ByteBuffer question, byte[] answer) {
+  synchronized void cache(ByteBuffer question, byte[] answer) {
     answers.remove(question);
-    long seconds = Math.min(KEPT_SECONDS, allowed(answer));
+    long seconds = Math.min(MAX_TTL_SECONDS, ttlSeconds(answer));
     if (seconds > 0) {
-      answers.put(question, new Kept(answer, environment.monotonicNanos() + TimeUnit.SECONDS.toNanos(seconds)));
+      answers.put(question, new Cached(answer, environment.monotonicNanos() + TimeUnit.SECONDS.toNanos(seconds)));
     }
   }
 
   /** Returns how many seconds a negative answer may be cached, according to the SOA record that comes with it (RFC 2308). */
-  private static long allowed(byte[] answer) {
+  private static long ttlSeconds(byte[] answer) {
     if (code(answer) != Rcode.NXDOMAIN && code(answer) != Rcode.NOERROR) {
       return 0;
     }

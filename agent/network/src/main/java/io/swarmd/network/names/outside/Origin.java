@@ -1,6 +1,6 @@
 package io.swarmd.network.names.outside;
 
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -60,7 +60,7 @@ public interface Origin {
   private static <C> C opened(Supplier<C> opening) throws IOException {
     try {
       return opening.get();
-    } catch (KernelRefusal | IllegalStateException gone) { // the task has just ended
+    } catch (KernelException | IllegalStateException gone) { // the task has just ended
       throw new IOException(gone);
     }
   }

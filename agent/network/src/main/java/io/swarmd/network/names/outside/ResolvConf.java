@@ -13,22 +13,22 @@ import java.util.Optional;
 /** Reads a resolv.conf file. The content is cached for one second. */
 public final class ResolvConf {
 
-  private static final Duration FRESH = Duration.ofSeconds(1);
+  private static final Duration CACHE_TTL = Duration.ofSeconds(1);
   private static final int PORT = 53;
 
   /** The default server of a file that names none. */
   private static final List<InetSocketAddress> THIS_MACHINE = List.of(new InetSocketAddress("127.0.0.1", PORT));
 
-  private record Reading(long nanos, List<List<String>> lines) {}
+  private record Snapshot(long nanos, List<List<String>> lines) {}
 
   private final Path file;
   private final Environment environment;
-  private volatile Reading last;
+  private volatile Snapshot last;
 
   public ResolvConf(Path file, Environment environment) {
     this.file = file;
     this.environment = environment;
-    this.last = new Reading(environment.monotonicNanos() - FRESH.toNanos(), List.of());
+    this.last = new Snapshot(environment.monotonicNanos() - CACHE_TTL.toNanos(), List.of());
   }
 
   /** Returns the file's name servers. */
@@ -46,10 +46,10 @@ public final class ResolvConf {
   }
 
   private List<List<String>> lines() {
-    Reading known = last;
+    Snapshot known = last;
     long now = environment.monotonicNanos();
-    if (now - known.nanos() >= FRESH.toNanos()) {
-      known = new Reading(now, read(known.lines()));
+    if (now - known.nanos() >= CACHE_TTL.toNanos()) {
+      known = new Snapshot(now, read(known.lines()));
       last = known;
     }
     return known.lines();

@@ -7,5 +7,5 @@ import java.util.Optional;
 public interface Upstream {
 
   /** Returns the answer, or empty when there is none. Blocks for a few seconds at most. */
-  Optional<byte[]> ask(Question question);
+  Optional<byte[]> query(Question question);
 }

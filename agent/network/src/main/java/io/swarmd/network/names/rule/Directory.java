@@ -3,8 +3,8 @@ package io.swarmd.network.names.rule;
 import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.names.rule.QueryContext.Asker;
-import io.swarmd.network.names.rule.QueryContext.SeenNetwork;
+import io.swarmd.network.names.rule.QueryContext.Requester;
+import io.swarmd.network.names.rule.QueryContext.VisibleNetwork;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.NetworkMembers;
 import java.util.List;
@@ -48,14 +48,14 @@ public final class Directory {
    *
    * @param networkId the network of its query
    */
-  public QueryContext stranger(String taskId, String networkId) {
+  public QueryContext contextOfUnknownTask(String taskId, String networkId) {
     return QueryContext.in(state.networks().entrySet().stream()
         .filter(network -> network.getKey().equals(networkId) || network.getValue().endpoints().containsKey(taskId))
         .flatMap(network -> network.getValue().network().stream()).map(CarriedNetwork::getNetwork).toList());
   }
 
   /** Returns whether the managers have sent the network. */
-  boolean knows(SeenNetwork network) {
+  boolean knows(VisibleNetwork network) {
     return state.members(network.id()).network().isPresent();
   }
 
@@ -63,15 +63,16 @@ public final class Directory {
    * Returns the target of a name in the first of these networks where it has addresses. Returns empty when no network knows the
    * name, and a target without addresses when the name has no running tasks.
    */
-  Optional<NameTarget> find(String name, List<SeenNetwork> networks, Optional<Asker> asker) {
-    List<NameTarget> all = networks.stream().flatMap(network -> asker.flatMap(task -> itself(task, name, network.id()))
+  Optional<NameTarget> find(String name, List<VisibleNetwork> networks, Optional<Requester> requester) {
+    List<NameTarget> all = networks.stream().flatMap(network -> requester.flatMap(task -> ownAddresses(task, name, network.id()))
         .or(() -> find(new NameKey(network.id(), name))).stream()).toList();
     return all.stream().filter(found -> !found.addresses().isEmpty()).findFirst().or(() -> all.stream().findFirst());
   }
 
-  private Optional<NameTarget> itself(Asker task, String name, String networkId) {
+  private Optional<NameTarget> ownAddresses(Requester task, String name, String networkId) {
     List<IpAddress> own = task.addresses().getOrDefault(networkId, List.of());
-    return !own.isEmpty() && in(networkId).meansItself(name, task) ? Optional.of(new NameTarget(own, false)) : Optional.empty();
+    return !own.isEmpty() && in(networkId).resolvesToSelf(name, task) ? Optional.of(new NameTarget(own, false))
+        : Optional.empty();
   }
 
   private Optional<NameTarget> find(NameKey key) {
@@ -80,7 +81,7 @@ public final class Directory {
   }
 
   /** Returns the name of the member that has an address, with the network's name appended. */
-  Optional<String> nameOf(IpAddress address, List<SeenNetwork> networks) {
+  Optional<String> nameOf(IpAddress address, List<VisibleNetwork> networks) {
     return networks.stream()
         .flatMap(network -> in(network.id()).nameOf(address).map(name -> name + "." + network.name()).stream()).findFirst();
   }

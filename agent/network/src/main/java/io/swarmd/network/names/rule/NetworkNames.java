@@ -4,7 +4,7 @@ import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkService;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
-import io.swarmd.network.names.rule.QueryContext.Asker;
+import io.swarmd.network.names.rule.QueryContext.Requester;
 import io.swarmd.network.state.NetworkMembers;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,18 +37,18 @@ final class NetworkNames {
 
   NetworkNames(NetworkMembers members) {
     this.members = members;
-    members.services().values().forEach(this::take);
-    members.endpoints().values().forEach(this::take);
+    members.services().values().forEach(this::index);
+    members.endpoints().values().forEach(this::index);
   }
 
-  private void take(NetworkService service) {
+  private void index(NetworkService service) {
     Stream.concat(Stream.of(service.getName()), service.getAliasesList().stream())
         .map(NetworkNames::lowerCase).distinct()
         .forEach(name -> services.computeIfAbsent(name, none -> new ArrayList<>()).add(service));
     service.getVirtualAddressesList().forEach(address -> servicesByAddress.put(normalized(address), service));
   }
 
-  private void take(NetworkEndpoint endpoint) {
+  private void index(NetworkEndpoint endpoint) {
     endpoint.getNamesList().stream().map(NetworkNames::lowerCase).distinct()
         .forEach(name -> endpoints.computeIfAbsent(name, none -> new ArrayList<>()).add(endpoint));
     if (endpoint.getServing() && !endpoint.getServiceId().isEmpty()) {
@@ -93,11 +93,11 @@ final class NetworkNames {
    * a health check can use the name before the task is healthy. A task of a stack keeps that answer, as under Compose, where
    * servers listen at the address of their name.
    */
-  boolean meansItself(String name, Asker asker) {
+  boolean resolvesToSelf(String name, Requester requester) {
     List<NetworkService> named = services.getOrDefault(name, List.of());
-    return named.stream().anyMatch(service -> service.getServiceId().equals(asker.serviceId()))
+    return named.stream().anyMatch(service -> service.getServiceId().equals(requester.serviceId()))
         && named.stream().allMatch(service -> tasks.getOrDefault(service.getServiceId(), List.of()).stream()
-            .allMatch(serving -> asker.ofStack() && serving.getTaskId().equals(asker.taskId())));
+            .allMatch(serving -> requester.ofStack() && serving.getTaskId().equals(requester.taskId())));
   }
 
   /**

@@ -18,25 +18,25 @@ import java.util.stream.Collectors;
  * The context of a task's DNS queries.
  *
  * @param networks the networks whose names the task can resolve, in search order
- * @param enclosed whether all its networks are internal, so that its queries are not forwarded. Name servers in its own spec
+ * @param internalOnly whether all its networks are internal, so that its queries are not forwarded. Name servers in its own spec
  *     are still queried from its namespace
  * @param keepsSingleNames whether its resolver adds search domains to names without a dot, which are then not forwarded as
  *     they are
  * @param servers its own name servers for unknown names; empty for those of the node
- * @param asker the task, if this node knows its spec
+ * @param requester the task, if this node knows its spec
  */
-public record QueryContext(List<SeenNetwork> networks, boolean enclosed, boolean keepsSingleNames, List<String> servers,
-    Optional<Asker> asker) {
+public record QueryContext(List<VisibleNetwork> networks, boolean internalOnly, boolean keepsSingleNames, List<String> servers,
+    Optional<Requester> requester) {
 
   /**
    * A task that may look up its own service.
    *
    * @param addresses by network id
    */
-  public record Asker(String taskId, String serviceId, boolean ofStack, Map<String, List<IpAddress>> addresses) {
+  public record Requester(String taskId, String serviceId, boolean ofStack, Map<String, List<IpAddress>> addresses) {
 
-    private static Asker of(Task task) {
-      return new Asker(task.getId(), task.getServiceId(), !Stack.of(task.getServiceAnnotations()).isEmpty(),
+    private static Requester of(Task task) {
+      return new Requester(task.getId(), task.getServiceId(), !Stack.of(task.getServiceAnnotations()).isEmpty(),
           task.getNetworksList().stream().collect(Collectors.toMap(attachment -> attachment.getNetwork().getId(),
               attachment -> attachment.getAddressesList().stream().flatMap(text -> Subnet.parseAddress(text).stream()).toList(),
               (first, _) -> first)));
@@ -44,10 +44,10 @@ public record QueryContext(List<SeenNetwork> networks, boolean enclosed, boolean
   }
 
   /** A network, with the name that may follow the names of its members. */
-  public record SeenNetwork(String id, String name) {
+  public record VisibleNetwork(String id, String name) {
 
-    private static SeenNetwork of(Network network) {
-      return new SeenNetwork(network.getId(), network.getSpec().getAnnotations().getName());
+    private static VisibleNetwork of(Network network) {
+      return new VisibleNetwork(network.getId(), network.getSpec().getAnnotations().getName());
     }
   }
 
@@ -62,14 +62,15 @@ public record QueryContext(List<SeenNetwork> networks, boolean enclosed, boolean
   public static QueryContext of(Task task) {
     DNSConfig dns = task.getSpec().getContainer().getDnsConfig();
     QueryContext context = in(task.getNetworksList().stream().map(NetworkAttachment::getNetwork).toList());
-    return new QueryContext(context.networks(), context.enclosed() && dns.getNameserversCount() == 0,
-        dns.getOptionsList().stream().anyMatch(QueryContext::asksForDots), dns.getNameserversList(), Optional.of(Asker.of(task)));
+    return new QueryContext(context.networks(), context.internalOnly() && dns.getNameserversCount() == 0,
+        dns.getOptionsList().stream().anyMatch(QueryContext::setsNdots), dns.getNameserversList(),
+        Optional.of(Requester.of(task)));
   }
 
   /** Returns the context of a client of which only the networks are known. */
   static QueryContext in(List<Network> networks) {
     return new QueryContext(
-        networks.stream().filter(QueryContext::hasNames).sorted(ORDER).map(SeenNetwork::of).toList(),
+        networks.stream().filter(QueryContext::hasNames).sorted(ORDER).map(VisibleNetwork::of).toList(),
         !networks.isEmpty() && networks.stream().allMatch(network -> network.getSpec().getInternal()), false, List.of(),
         Optional.empty());
   }
@@ -82,7 +83,7 @@ public record QueryContext(List<SeenNetwork> networks, boolean enclosed, boolean
     return NetworkTraits.overlay(network) && !NetworkTraits.ingress(network);
   }
 
-  private static boolean asksForDots(String option) {
+  private static boolean setsNdots(String option) {
     return option.startsWith(DOTS) && !option.substring(DOTS.length()).matches("0*");
   }
 }

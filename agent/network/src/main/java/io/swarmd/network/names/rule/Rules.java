@@ -1,12 +1,12 @@
 package io.swarmd.network.names.rule;
 
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.names.rule.QueryContext.SeenNetwork;
+import io.swarmd.network.names.rule.QueryContext.VisibleNetwork;
+import io.swarmd.network.names.rule.Verdict.Deferred;
+import io.swarmd.network.names.rule.Verdict.Forward;
 import io.swarmd.network.names.rule.Verdict.Known;
-import io.swarmd.network.names.rule.Verdict.Nobody;
-import io.swarmd.network.names.rule.Verdict.Outside;
-import io.swarmd.network.names.rule.Verdict.Soon;
-import io.swarmd.network.names.rule.Verdict.Unable;
+import io.swarmd.network.names.rule.Verdict.NoTasks;
+import io.swarmd.network.names.rule.Verdict.Unresolvable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -42,14 +42,14 @@ public final class Rules {
 
   /** Returns how to answer a query. */
   public Verdict answer(Record question) {
-    Name asked = question.getName();
-    String name = asked.toString(true).toLowerCase(Locale.ROOT);
+    Name queried = question.getName();
+    String name = queried.toString(true).toLowerCase(Locale.ROOT);
     return switch (question.getType()) {
-      case Type.PTR -> Records.reversed(asked).flatMap(address -> directory.nameOf(address, context.networks()))
-          .flatMap(known -> Records.pointer(asked, known)).<Verdict>map(record -> new Known(List.of(record), List.of()))
+      case Type.PTR -> Records.reversed(queried).flatMap(address -> directory.nameOf(address, context.networks()))
+          .flatMap(known -> Records.pointer(queried, known)).<Verdict>map(record -> new Known(List.of(record), List.of()))
           .orElseGet(() -> unknown(name, false));
       case Type.SRV -> PortQuestion.parse(name)
-          .flatMap(port -> find(port.name()).map(found -> port(asked, port, found)))
+          .flatMap(port -> find(port.name()).map(found -> port(queried, port, found)))
           .orElseGet(() -> unknown(name, false));
       case Type.A, Type.AAAA -> find(name).map(found -> addresses(question, found)).orElseGet(() -> unknown(name, true));
       default -> find(name).map(found -> otherType(question.getType(), name)).orElseGet(() -> unknown(name, false));
@@ -61,11 +61,11 @@ public final class Rules {
    * with the longest member name first.
    */
   private Optional<NameTarget> find(String name) {
-    Optional<NameTarget> found = directory.find(name, context.networks(), context.asker());
+    Optional<NameTarget> found = directory.find(name, context.networks(), context.requester());
     for (int dot = name.lastIndexOf('.'); dot > 0 && found.isEmpty(); dot = name.lastIndexOf('.', dot - 1)) {
       String network = name.substring(dot + 1);
-      List<SeenNetwork> meant = context.networks().stream().filter(seen -> seen.name().equalsIgnoreCase(network)).toList();
-      found = directory.find(name.substring(0, dot), meant, context.asker());
+      List<VisibleNetwork> meant = context.networks().stream().filter(seen -> seen.name().equalsIgnoreCase(network)).toList();
+      found = directory.find(name.substring(0, dot), meant, context.requester());
     }
     return found;
   }
@@ -74,7 +74,7 @@ public final class Rules {
     List<IpAddress> wanted = found.addresses().stream()
         .filter(address -> address.isIpv4() == (question.getType() == Type.A)).toList();
     if (found.addresses().isEmpty()) {
-      return new Nobody();
+      return new NoTasks();
     }
     return whenReady(found.virtual() && !wanted.isEmpty(),
         new Known(wanted.stream().map(address -> Records.address(question.getName(), address)).toList(), List.of()));
@@ -82,19 +82,19 @@ public final class Rules {
 
   /** Delays answers with virtual IPs until their rules are written. A connection that starts earlier hangs for seconds. */
   private Verdict whenReady(boolean virtual, Verdict verdict) {
-    return virtual && !ready ? new Soon(new Unable()) : verdict;
+    return virtual && !ready ? new Deferred(new Unresolvable()) : verdict;
   }
 
   /** Answers an SRV query. Each target gets its own name if it has one. */
-  private Verdict port(Name asked, PortQuestion port, NameTarget found) {
+  private Verdict port(Name queried, PortQuestion port, NameTarget found) {
     if (found.addresses().isEmpty()) {
-      return new Nobody();
+      return new NoTasks();
     }
     List<Record> hosts = found.addresses().stream().flatMap(address -> Records
         .name(directory.nameOf(address, context.networks()).orElse(port.name()))
         .map(host -> Records.address(host, address)).stream()).toList();
     return whenReady(found.virtual(), new Known(
-        hosts.stream().map(Record::getName).distinct().map(host -> Records.service(asked, port.number(), host)).toList(),
+        hosts.stream().map(Record::getName).distinct().map(host -> Records.service(queried, port.number(), host)).toList(),
         hosts));
   }
 
@@ -103,42 +103,43 @@ public final class Rules {
    * further records outside the cluster.
    */
   private Verdict otherType(int type, String name) {
-    return type == Type.MX || !name.contains(".") || context.enclosed()
-        ? new Known(List.of(), List.of()) : new Outside();
+    return type == Type.MX || !name.contains(".") || context.internalOnly()
+        ? new Known(List.of(), List.of()) : new Forward();
   }
 
   private Verdict unknown(String name, boolean forAddresses) {
     boolean single = !name.contains(".");
     if (!context.networks().stream().allMatch(directory::knows)) {
-      return new Soon(single || context.enclosed() || name.startsWith(NetworkNames.TASKS) ? new Unable() : new Outside());
+      return new Deferred(single || context.internalOnly() || name.startsWith(NetworkNames.TASKS) ? new Unresolvable()
+          : new Forward());
     }
     if (single && forAddresses && context.keepsSingleNames()) {
       return new Known(List.of(), List.of()); // the task's resolver then tries its search domains
     }
-    return context.enclosed() ? new Unable() : new Outside();
+    return context.internalOnly() ? new Unresolvable() : new Forward();
   }
 
   /** Creates DNS records. */
   private static final class Records {
 
     /** The time to live in seconds. It is short, because tasks come and go. */
-    private static final long KEPT = 5;
+    private static final long TTL_SECONDS = 5;
 
     private Records() {}
 
     static Record address(Name name, IpAddress address) {
       return address.isIpv4()
-          ? new ARecord(name, DClass.IN, KEPT, ByteBuffer.allocate(4).putInt((int) address.ipv4Bits()).array())
-          : new AAAARecord(name, DClass.IN, KEPT,
+          ? new ARecord(name, DClass.IN, TTL_SECONDS, ByteBuffer.allocate(4).putInt((int) address.ipv4Bits()).array())
+          : new AAAARecord(name, DClass.IN, TTL_SECONDS,
               ByteBuffer.allocate(16).putLong(address.high()).putLong(address.low()).array());
     }
 
-    static Record service(Name asked, int port, Name host) {
-      return new SRVRecord(asked, DClass.IN, KEPT, 0, 0, port, host);
+    static Record service(Name queried, int port, Name host) {
+      return new SRVRecord(queried, DClass.IN, TTL_SECONDS, 0, 0, port, host);
     }
 
-    static Optional<Record> pointer(Name asked, String name) {
-      return name(name).map(target -> new PTRRecord(asked, DClass.IN, KEPT, target));
+    static Optional<Record> pointer(Name queried, String name) {
+      return name(name).map(target -> new PTRRecord(queried, DClass.IN, TTL_SECONDS, target));
     }
 
     /** Returns empty when the text is not a valid DNS name. */
@@ -151,10 +152,10 @@ public final class Rules {
     }
 
     /** Returns the address in a reverse lookup. */
-    static Optional<IpAddress> reversed(Name asked) {
+    static Optional<IpAddress> reversed(Name queried) {
       try {
-        InetAddress address = ReverseMap.fromName(asked); // also accepts partial and invalid addresses
-        return ReverseMap.fromAddress(address).equals(asked)
+        InetAddress address = ReverseMap.fromName(queried); // also accepts partial and invalid addresses
+        return ReverseMap.fromAddress(address).equals(queried)
             ? IpAddress.parse(address.getHostAddress()) : Optional.empty();
       } catch (UnknownHostException noAddress) {
         return Optional.empty();
@@ -171,11 +172,11 @@ public final class Rules {
   private record PortQuestion(int number, String name) {
 
     private static final Pattern FORM = Pattern.compile("_([0-9]{1,5})\\._(?:tcp|udp)\\.(.+)");
-    private static final int LAST = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     static Optional<PortQuestion> parse(String name) {
       Matcher matcher = FORM.matcher(name);
-      return matcher.matches() && Integer.parseInt(matcher.group(1)) <= LAST
+      return matcher.matches() && Integer.parseInt(matcher.group(1)) <= MAX_PORT
           ? Optional.of(new PortQuestion(Integer.parseInt(matcher.group(1)), matcher.group(2)))
           : Optional.empty();
     }

@@ -10,14 +10,14 @@ public sealed interface Verdict {
   record Known(List<Record> answers, List<Record> additional) implements Verdict {}
 
   /** The name belongs to the cluster, but has no running tasks. */
-  record Nobody() implements Verdict {}
+  record NoTasks() implements Verdict {}
 
   /** The name is unknown. Forward the query. */
-  record Outside() implements Verdict {}
+  record Forward() implements Verdict {}
 
   /** The name is unknown, and the query must not be forwarded. */
-  record Unable() implements Verdict {}
+  record Unresolvable() implements Verdict {}
 
   /** Wait, because information for the answer is about to arrive. If it does not arrive in time, use the other verdict. */
-  record Soon(Verdict otherwise) implements Verdict {}
+  record Deferred(Verdict fallback) implements Verdict {}
 }

@@ -19,20 +19,20 @@ import org.xbill.DNS.Section;
 public final class Answer {
 
   /** The size limit of any message in bytes, which applies over TCP. */
-  public static final int LONGEST = 65_535;
+  public static final int MAX_BYTES = 65_535;
 
   /** The size limit of received UDP packets in bytes. */
-  public static final int LONGEST_PACKET = 4_096;
+  public static final int MAX_PACKET_BYTES = 4_096;
 
   private static final int[] KEPT_FLAGS = {Flags.QR, Flags.AA, Flags.RD, Flags.RA, Flags.AD, Flags.CD};
   private static final int FLAGS = 2;
   private static final int TRUNCATED = 0x02;
-  private static final int SHORTEST_RECORD = 12;
+  private static final int MIN_RECORD_BYTES = 12;
 
   private Answer() {}
 
   /** Builds an authoritative answer with these records. */
-  public static byte[] known(Question question, List<Record> answers, List<Record> additional, int limit) {
+  public static byte[] authoritative(Question question, List<Record> answers, List<Record> additional, int limit) {
     Message message = reply(question, Rcode.NOERROR);
     message.getHeader().setFlag(Flags.AA);
     additional.forEach(record -> message.addRecord(record, Section.ADDITIONAL));
@@ -40,18 +40,18 @@ public final class Answer {
   }
 
   /** Builds an authoritative "no such name" answer (NXDOMAIN). */
-  public static byte[] nobody(Question question) {
+  public static byte[] nxdomain(Question question) {
     Message message = reply(question, Rcode.NXDOMAIN);
     message.getHeader().setFlag(Flags.AA);
-    return message.toWire(LONGEST);
+    return message.toWire(MAX_BYTES);
   }
 
   public static byte[] failure(Question question) {
-    return reply(question, Rcode.SERVFAIL).toWire(LONGEST);
+    return reply(question, Rcode.SERVFAIL).toWire(MAX_BYTES);
   }
 
   /** Builds the answer to a client from another server's answer to the same query. */
-  public static byte[] passedOn(Question question, byte[] answer, int limit) {
+  public static byte[] forwarded(Question question, byte[] answer, int limit) {
     byte[] ours = answer.clone();
     System.arraycopy(question.bytes(), 0, ours, 0, FLAGS);
     if (ours.length <= limit) {
@@ -59,7 +59,7 @@ public final class Answer {
     }
     try {
       Message whole = new Message(ours);
-      return truncated(without(whole), whole.getSection(Section.ANSWER), limit);
+      return truncated(withoutRecords(whole), whole.getSection(Section.ANSWER), limit);
     } catch (IOException | RuntimeException malformed) {
       return failure(question);
     }
@@ -75,15 +75,15 @@ public final class Answer {
       header.setFlag(Flags.RD);
     }
     header.setRcode(code);
-    message.addRecord(question.asked(), Section.QUESTION);
+    message.addRecord(question.queried(), Section.QUESTION);
     if (question.message().getOPT() != null) {
-      message.addRecord(new OPTRecord(LONGEST_PACKET, 0, 0), Section.ADDITIONAL);
+      message.addRecord(new OPTRecord(MAX_PACKET_BYTES, 0, 0), Section.ADDITIONAL);
     }
     return message;
   }
 
   /** Returns the answer without records, except its question and its EDNS options. */
-  private static Message without(Message whole) {
+  private static Message withoutRecords(Message whole) {
     Message message = new Message(whole.getHeader().getID());
     IntStream.of(KEPT_FLAGS).filter(whole.getHeader()::getFlag).forEach(message.getHeader()::setFlag);
     message.getHeader().setRcode(whole.getHeader().getRcode());
@@ -101,7 +101,7 @@ public final class Answer {
   private static byte[] truncated(Message message, List<Record> answers, int limit) {
     byte[] packet = with(message, answers, 0, limit);
     int fits = 0;
-    int tooMany = Math.min(answers.size(), limit / SHORTEST_RECORD) + 1;
+    int tooMany = Math.min(answers.size(), limit / MIN_RECORD_BYTES) + 1;
     for (int tried = tooMany - 1; tried > fits; tried = (fits + tooMany) / 2) {
       byte[] longer = with(message, answers, tried, limit);
       if (isTruncated(longer)) {

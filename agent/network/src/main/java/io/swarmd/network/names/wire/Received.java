@@ -15,10 +15,10 @@ import org.xbill.DNS.Section;
 public sealed interface Received {
 
   /** A message that must stay unanswered, such as a response: answering one could cause an endless loop. */
-  record Noise() implements Received {}
+  record Ignored() implements Received {}
 
   /** A malformed or unsupported query. */
-  record Refused(byte[] answer) implements Received {}
+  record Rejected(byte[] answer) implements Received {}
 
   /**
    * A valid query.
@@ -29,10 +29,10 @@ public sealed interface Received {
   record Question(byte[] bytes, Message message) implements Received {
 
     private static final int ID = 2;
-    private static final int SHORTEST_LIMIT = 512;
-    private static final int LONGEST_PAYLOAD_OF_UDP = 65_507;
+    private static final int MIN_PACKET_LIMIT = 512;
+    private static final int MAX_UDP_PAYLOAD = 65_507;
 
-    public Record asked() {
+    public Record queried() {
       return message.getQuestion();
     }
 
@@ -45,7 +45,7 @@ public sealed interface Received {
     public int packetLimit() {
       OPTRecord options = message.getOPT();
       return options == null
-          ? SHORTEST_LIMIT : Math.clamp(options.getPayloadSize(), SHORTEST_LIMIT, LONGEST_PAYLOAD_OF_UDP);
+          ? MIN_PACKET_LIMIT : Math.clamp(options.getPayloadSize(), MIN_PACKET_LIMIT, MAX_UDP_PAYLOAD);
     }
   }
 
@@ -54,24 +54,24 @@ public sealed interface Received {
     try {
       header = new Header(bytes);
     } catch (IOException tooShort) {
-      return new Noise();
+      return new Ignored();
     }
     if (header.getFlag(Flags.QR)) {
-      return new Noise();
+      return new Ignored();
     }
     if (header.getOpcode() != Opcode.QUERY) {
-      return new Refused(refusal(header, Rcode.NOTIMP));
+      return new Rejected(errorResponse(header, Rcode.NOTIMP));
     }
     try {
       Message message = new Message(bytes);
       return message.getSection(Section.QUESTION).size() == 1
-          ? new Question(bytes, message) : new Refused(refusal(header, Rcode.FORMERR));
+          ? new Question(bytes, message) : new Rejected(errorResponse(header, Rcode.FORMERR));
     } catch (IOException | RuntimeException malformed) { // the library throws various exceptions
-      return new Refused(refusal(header, Rcode.FORMERR));
+      return new Rejected(errorResponse(header, Rcode.FORMERR));
     }
   }
 
-  private static byte[] refusal(Header header, int code) {
+  private static byte[] errorResponse(Header header, int code) {
     Header answer = new Header(header.getID());
     answer.setFlag(Flags.QR);
     answer.setOpcode(header.getOpcode());

@@ -23,19 +23,19 @@ class AbilitiesTest {
 
   /** Prints the capabilities of a process. */
   public static void main(String[] none) {
-    System.out.println(new LinuxKernel().abilities());
+    System.out.println(new LinuxKernel().capabilities());
   }
 
   @Test
-  void rootMayDoAllThatTheKernelCan() {
+  void rootHasAllKernelCapabilities() {
     Namespaces.needNftables();
-    KernelCapabilities abilities = namespaces.kernel.abilities();
+    KernelCapabilities abilities = namespaces.kernel.capabilities();
     assertThat(abilities.missing()).allMatch(reason -> reason.startsWith("the kernel has no "));
-    assertThat(namespaces.kernel.abilities()).isEqualTo(abilities);
+    assertThat(namespaces.kernel.capabilities()).isEqualTo(abilities);
   }
 
   @Test
-  void withoutRightsAUserIsToldToRunItAsRoot() throws IOException {
+  void suggestsRootWhenUnprivileged() throws IOException {
     Tools.need(SETPRIV);
     Process process = new ProcessBuilder(SETPRIV, "--bounding-set", "-sys_admin,-net_admin", "--inh-caps", "-all",
         Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--enable-native-access=ALL-UNNAMED",

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.kernel.KernelRefusal;
-import io.swarmd.network.kernel.linux.PlayedWireGuard.Interface;
-import io.swarmd.network.kernel.linux.PlayedWireGuard.Step;
+import io.swarmd.network.kernel.KernelException;
+import io.swarmd.network.kernel.linux.FakeWireGuardKernel.Interface;
+import io.swarmd.network.kernel.linux.FakeWireGuardKernel.Step;
 import io.swarmd.network.tunnel.PeerStatus;
 import io.swarmd.network.tunnel.PublicKey;
 import io.swarmd.network.tunnel.TunnelDevice;
@@ -33,18 +33,19 @@ class KernelWireGuardTest {
 
   private static final int PORT = 51820;
 
-  private final PlayedWireGuard kernel = new PlayedWireGuard();
-  private final LinuxNamespace own = namespace(PlayedWireGuard.OWN);
-  private final LinuxNamespace inside = namespace(PlayedWireGuard.INSIDE);
+  private final FakeWireGuardKernel kernel = new FakeWireGuardKernel();
+  private final LinuxNamespace own = namespace(FakeWireGuardKernel.OWN);
+  private final LinuxNamespace inside = namespace(FakeWireGuardKernel.INSIDE);
   private final KernelWireGuard wireGuard =
-      new KernelWireGuard(namespace -> kernel.genericSocket(namespace == inside ? PlayedWireGuard.INSIDE : PlayedWireGuard.OWN));
+      new KernelWireGuard(namespace -> kernel.genericSocket(namespace == inside ? FakeWireGuardKernel.INSIDE
+          : FakeWireGuardKernel.OWN));
 
   private LinuxNamespace namespace(int number) {
     return new LinuxNamespace(new NamespaceFile(Path.of("/proc/self/ns/net"), number, true, number), kernel.routeSocket(number));
   }
 
-  private Interface made() {
-    return kernel.links.get(PlayedWireGuard.INSIDE).get("wg0");
+  private Interface created() {
+    return kernel.links.get(FakeWireGuardKernel.INSIDE).get("wg0");
   }
 
   private static PublicKey key(int number) {
@@ -62,12 +63,12 @@ class KernelWireGuardTest {
   @Test
   void aNewInterfaceIsInsideAndItsSocketOutside() {
     try (TunnelDevice tunnel = wireGuard.open(own, inside, "wg0", PORT)) {
-      assertThat(made().kind).isEqualTo("wireguard");
-      assertThat(made().socketIn).isEqualTo(PlayedWireGuard.OWN);
-      assertThat(made().up).isTrue();
-      assertThat(made().port).isEqualTo(PORT);
+      assertThat(created().kind).isEqualTo("wireguard");
+      assertThat(created().socketIn).isEqualTo(FakeWireGuardKernel.OWN);
+      assertThat(created().up).isTrue();
+      assertThat(created().port).isEqualTo(PORT);
       assertThat(tunnel.port()).isEqualTo(PORT);
-      assertThat(tunnel.publicKey()).isEqualTo(TunnelKeys.publicKey(made().privateKey));
+      assertThat(tunnel.publicKey()).isEqualTo(TunnelKeys.publicKey(created().privateKey));
       assertThat(tunnel.peers()).isEmpty();
     }
   }
@@ -80,40 +81,41 @@ class KernelWireGuardTest {
       tunnel.change(List.of(), List.of(peer));
       first = tunnel.publicKey();
     }
-    Interface before = made();
+    Interface before = created();
     try (TunnelDevice tunnel = wireGuard.open(own, inside, "wg0", PORT)) {
       assertThat(tunnel.publicKey()).isEqualTo(first);
       assertThat(tunnel.peers()).extracting(PeerStatus::settings).containsExactly(peer);
     }
     wireGuard.open(own, inside, "wg0", PORT + 1).close();
-    assertThat(made().port).isEqualTo(PORT + 1);
-    assertThat(made()).isSameAs(before);
+    assertThat(created().port).isEqualTo(PORT + 1);
+    assertThat(created()).isSameAs(before);
   }
 
   /** A node gets a new namespace when its container restarts. */
   @Test
   void oneWhoseSocketIsElsewhereIsReplaced() {
     wireGuard.open(own, inside, "wg0", PORT).close();
-    Interface first = made();
-    LinuxNamespace later = new LinuxNamespace(new NamespaceFile(Path.of("/proc/self/ns/net"), PlayedWireGuard.OWN, true, "later"),
-        kernel.routeSocket(PlayedWireGuard.OWN));
+    Interface first = created();
+    LinuxNamespace later = new LinuxNamespace(new NamespaceFile(Path.of("/proc/self/ns/net"), FakeWireGuardKernel.OWN, true,
+        "later"),
+        kernel.routeSocket(FakeWireGuardKernel.OWN));
     wireGuard.open(later, inside, "wg0", PORT).close();
-    Interface second = made();
+    Interface second = created();
     assertThat(second).isNotSameAs(first);
 
     second.socketGone = true;
     wireGuard.open(later, inside, "wg0", PORT).close();
-    assertThat(made()).isNotSameAs(second);
+    assertThat(created()).isNotSameAs(second);
   }
 
   @Test
   void anInterfaceOfWireguardGoIsReplaced() {
-    kernel.links.get(PlayedWireGuard.INSIDE).put("wg0", new Interface(7, "tun", PlayedWireGuard.OWN));
+    kernel.links.get(FakeWireGuardKernel.INSIDE).put("wg0", new Interface(7, "tun", FakeWireGuardKernel.OWN));
     wireGuard.open(own, inside, "wg0", PORT).close();
-    assertThat(made().kind).isEqualTo("wireguard");
+    assertThat(created().kind).isEqualTo("wireguard");
     wireGuard.remove(inside, "wg0");
     wireGuard.remove(inside, "wg0");
-    assertThat(made()).isNull();
+    assertThat(created()).isNull();
   }
 
   @Test
@@ -124,10 +126,10 @@ class KernelWireGuardTest {
     try (TunnelDevice tunnel = wireGuard.open(own, inside, "wg0", PORT)) {
       tunnel.change(List.of(key(9)), List.of(first, second));
       assertThat(tunnel.peers()).extracting(PeerStatus::settings).containsExactly(first, second);
-      assertThat(HexFormat.of().formatHex(made().peers.values().iterator().next().endpoint))
+      assertThat(HexFormat.of().formatHex(created().peers.values().iterator().next().endpoint))
           .as("family, port and address as in C").endsWith("ca6cc00002010000000000000000");
       assertThat(tunnel.peers().getFirst().lastHandshake()).isEmpty();
-      made().peers.values().forEach(peer -> peer.handshakeSeconds = 1_800_000_000);
+      created().peers.values().forEach(peer -> peer.handshakeSeconds = 1_800_000_000);
 
       tunnel.change(List.of(key(2)), List.of(new TunnelPeer(key(1), Optional.empty(), false, Set.of(address(3)))));
       assertThat(tunnel.peers()).containsExactly(new PeerStatus(
@@ -162,13 +164,13 @@ class KernelWireGuardTest {
       "BRING_UP    | 98 | UDP port 51820 of this node is in use, and encrypted networks need it: stop the program that has it",
       "CHANGE      | 98 | UDP port 51820 of this node is in use, and encrypted networks need it: stop the program that has it",
       "CHANGE      | 1  | cannot set the port of the WireGuard interface wg0: Operation not permitted; this requires root"})
-  void aRefusalIsExplainedAndLeavesNothing(Step step, int errno, String message) {
+  void explainsKernelErrorAndCleansUp(Step step, int errno, String message) {
     int sockets = kernel.openSockets;
     kernel.refusals.put(step, errno);
     assertThatThrownBy(() -> wireGuard.open(own, inside, "wg0", PORT))
-        .isInstanceOfSatisfying(KernelRefusal.class, refusal -> assertThat(refusal.errno()).isEqualTo(errno))
+        .isInstanceOfSatisfying(KernelException.class, refusal -> assertThat(refusal.errno()).isEqualTo(errno))
         .hasMessageStartingWith(message);
-    assertThat(made()).isNull();
+    assertThat(created()).isNull();
     assertThat(kernel.openSockets).isEqualTo(sockets);
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class MessageTest {
 
   private static ByteBuffer sent(Message message, int sequence) {
-    return ByteBuffer.wrap(message.finished(sequence)).order(ByteOrder.nativeOrder());
+    return ByteBuffer.wrap(message.encode(sequence)).order(ByteOrder.nativeOrder());
   }
 
   @Property(edgeCases = EdgeCasesMode.NONE)
@@ -45,31 +45,31 @@ class MessageTest {
   }
 
   @Property
-  void anyBytesCanBeLookedThrough(@ForAll byte[] bytes, @ForAll int type) {
+  void parsesArbitraryBytes(@ForAll byte[] bytes, @ForAll int type) {
     assertThatCode(() -> new Attributes(ByteBuffer.wrap(bytes), 0).nested(type & 7).has(type & 7))
         .doesNotThrowAnyException();
   }
 
   @Test
-  void answersFindTheirQuestions() {
+  void matchesResponsesToRequests() {
     List<Integer> data = new ArrayList<>();
     Exchange exchange = new Exchange(10, 2, each -> data.add(each.type()));
     exchange.receive(sent(new Message(2, 0).integers(-13), 9));
     exchange.receive(sent(new Message(16, 0).integers(5), 10));
-    assertThat(exchange.isOver()).isFalse();
+    assertThat(exchange.isComplete()).isFalse();
     exchange.receive(sent(new Message(2, 0).integers(-17), 11));
     exchange.receive(sent(new Message(3, 0).integers(0), 10));
-    assertThat(exchange.isOver()).isTrue();
-    assertThat(exchange.answers()).extracting(Exchange.Answer::errno).containsExactly(0, 17);
+    assertThat(exchange.isComplete()).isTrue();
+    assertThat(exchange.responses()).extracting(Exchange.Response::errno).containsExactly(0, 17);
     assertThat(data).containsExactly(16);
   }
 
   @Test
-  void aListThatChangedMeanwhileIsNotTakenForWhole() {
+  void detectsInterruptedDump() {
     int changed = 0x10;
     Exchange exchange = new Exchange(1, 1, each -> { });
     exchange.receive(sent(new Message(16, changed), 1));
     exchange.receive(sent(new Message(3, 0).integers(0), 1));
-    assertThat(exchange.answers()).extracting(Exchange.Answer::errno).containsExactly(Errno.EINTR);
+    assertThat(exchange.responses()).extracting(Exchange.Response::errno).containsExactly(Errno.EINTR);
   }
 }

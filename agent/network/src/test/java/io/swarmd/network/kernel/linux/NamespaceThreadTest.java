@@ -3,7 +3,7 @@ package io.swarmd.network.kernel.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -24,7 +24,7 @@ class NamespaceThreadTest {
   private final Namespaces namespaces = new Namespaces();
 
   @Test
-  void rulesAreListedWhereTheyWereGiven() {
+  void rulesAreScopedToNamespace() {
     Namespaces.needNftables();
     try (NetworkNamespace here = namespaces.create("here"); NetworkNamespace there = namespaces.create("there")) {
       here.addVeth("only-here", there, "only-there", 1500);
@@ -32,7 +32,7 @@ class NamespaceThreadTest {
       assertThat(here.listTable("ip", "swarmd")).contains("only-here").startsWith("{");
       assertThat(there.listTable("ip", "swarmd")).isEmpty();
       assertThatThrownBy(() -> there.filter("table ip swarmd { nonsense }"))
-          .isInstanceOf(KernelRefusal.class)
+          .isInstanceOf(KernelException.class)
           .hasMessageContaining("nonsense").hasMessageContaining(there.path().toString());
     }
   }
@@ -51,7 +51,7 @@ class NamespaceThreadTest {
       assertThat(first.receive(received)).isNull();
       assertThat(listening.getLocalAddress()).isNotNull();
       assertThatThrownBy(() -> here.listen(new InetSocketAddress("::", 5353)))
-          .isInstanceOf(KernelRefusal.class).hasMessageContaining("port 5353 (TCP)");
+          .isInstanceOf(KernelException.class).hasMessageContaining("port 5353 (TCP)");
     }
   }
 
@@ -69,7 +69,7 @@ class NamespaceThreadTest {
   }
 
   @Test
-  void aPartHasOneOwnerInEachNamespace() {
+  void claimHasOneOwnerPerNamespace() {
     try (NetworkNamespace here = namespaces.create("here"); NetworkNamespace there = namespaces.create("there")) {
       NetworkNamespace.Claim held = here.claim("part").orElseThrow();
       assertThat(here.claim("part")).isEmpty();
@@ -88,7 +88,7 @@ class NamespaceThreadTest {
       assertThat(setting(here)).isEqualTo("1");
       assertThat(setting(there)).isEqualTo("0");
       assertThatThrownBy(() -> here.set("ipv4/nothing", "1"))
-          .isInstanceOf(KernelRefusal.class).hasMessageContaining("ipv4/nothing");
+          .isInstanceOf(KernelException.class).hasMessageContaining("ipv4/nothing");
     }
   }
 

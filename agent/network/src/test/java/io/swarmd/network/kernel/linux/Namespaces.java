@@ -63,7 +63,7 @@ public final class Namespaces implements BeforeEachCallback, AfterEachCallback {
   /** Skips the running test where packet rules cannot be written. */
   public static void needNftables() {
     Tools.need(Tools.ROOT);
-    if (!NftLibrary.isThere()) {
+    if (!NftLibrary.isAvailable()) {
       Tools.need("nft");
     }
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NamespaceGone;
@@ -61,7 +61,7 @@ class NamespacesTest {
   }
 
   @Test
-  void aFileThatWasLeftHalfMadeBecomesANamespace() throws IOException {
+  void recoversFromInterruptedCreation() throws IOException {
     namespaces.create("one").close();
     Files.createFile(Path.of("/run/netns", namespaces.name("half")));
     try (NetworkNamespace half = namespaces.create("half")) {
@@ -70,15 +70,15 @@ class NamespacesTest {
   }
 
   @Test
-  void oneWithoutANameIsGoneWhenClosedUnlessItGetsOne() {
+  void anonymousNamespaceIsRemovedOnCloseUnlessNamed() {
     try (NetworkNamespace here = namespaces.create("here")) {
-      NetworkNamespace lost = namespaces.kernel.createNameless(Map.of());
+      NetworkNamespace lost = namespaces.kernel.createAnonymous(Map.of());
       here.addVeth("lost", lost, "eth0", 1500);
-      NetworkNamespace kept = namespaces.kernel.createNameless(Map.of("ipv4/ip_unprivileged_port_start", "0"));
+      NetworkNamespace kept = namespaces.kernel.createAnonymous(Map.of("ipv4/ip_unprivileged_port_start", "0"));
       here.addVeth("early", kept, "eth0", 1500);
       kept.addBridge("br0");
       namespaces.kernel.name(kept, namespaces.name("kept"));
-      assertThatThrownBy(() -> namespaces.kernel.name(lost, namespaces.name("kept"))).isInstanceOf(KernelRefusal.class);
+      assertThatThrownBy(() -> namespaces.kernel.name(lost, namespaces.name("kept"))).isInstanceOf(KernelException.class);
       here.rename("early", "late");
       assertThatThrownBy(() -> here.rename("early", "late")).hasMessage("there is no interface early");
 
@@ -100,15 +100,15 @@ class NamespacesTest {
   }
 
   @Test
-  void whatIsNoNamespaceIsNotOpened() {
+  void rejectsNonNamespaceFile() {
     assertThatThrownBy(() -> namespaces.kernel.open(Path.of("/run/netns", namespaces.name("none"))))
-        .isInstanceOf(KernelRefusal.class).hasMessageContaining("No such file")
+        .isInstanceOf(KernelException.class).hasMessageContaining("No such file")
         .hasMessageContaining(namespaces.name("none"));
-    assertThatThrownBy(() -> namespaces.kernel.open(Path.of("/proc/self/status"))).isInstanceOf(KernelRefusal.class);
+    assertThatThrownBy(() -> namespaces.kernel.open(Path.of("/proc/self/status"))).isInstanceOf(KernelException.class);
   }
 
   @Test
-  void oneThatWasDeletedUnderUsSaysSo() {
+  void reportsDeletedNamespace() {
     Namespaces.needNftables();
     try (NetworkNamespace gone = namespaces.create("gone"); NetworkNamespace other = namespaces.create("other")) {
       namespaces.kernel.delete(namespaces.name("gone"));
@@ -123,18 +123,18 @@ class NamespacesTest {
   }
 
   @Test
-  void aRefusalNamesWhatWasTriedAndHoldsUpNothingElse() {
+  void errorNamesOperationAndDoesNotBlockOthers() {
     try (NetworkNamespace here = namespaces.create("here"); NetworkNamespace there = namespaces.create("there")) {
       here.addBridge("br0");
       there.addBridge("taken");
       LinkAddress good = new LinkAddress("br0", IpAddress.parse("10.0.1.1").orElseThrow(), 24);
       LinkAddress bad = new LinkAddress("br1", good.address(), 24);
       assertThatThrownBy(() -> here.change(List.of(bad), List.of(bad, good)))
-          .isInstanceOf(KernelRefusal.class)
+          .isInstanceOf(KernelException.class)
           .hasMessage("cannot put the address 10.0.1.1/24 of br1: there is no interface br1");
       assertThat(here.read()).containsExactly(good);
       assertThatThrownBy(() -> here.addVeth("veth0", there, "taken", 1500))
-          .isInstanceOf(KernelRefusal.class).hasMessageContaining("veth0 and taken: File exists");
+          .isInstanceOf(KernelException.class).hasMessageContaining("veth0 and taken: File exists");
     }
   }
 
@@ -159,7 +159,7 @@ class NamespacesTest {
   void aNamespaceThatHasEndedIsNotTakenForAnother() {
     try (NetworkNamespace here = namespaces.create("here"); NetworkNamespace other = namespaces.create("other")) {
       for (int round = 0; round < 50; round++) {
-        NetworkNamespace ending = namespaces.kernel.createNameless(Map.of());
+        NetworkNamespace ending = namespaces.kernel.createAnonymous(Map.of());
         here.addVeth("veth" + round, ending, "port", 1500);
         ending.close();
         assertThat(here.leadsTo(other)).isFalse();
@@ -189,7 +189,7 @@ class NamespacesTest {
         each.get();
       }
     }
-    Waits.await().untilAsserted(() -> assertThat(placesOfThreads()).containsExactly(own));
+    Waits.await().untilAsserted(() -> assertThat(threadNamespaces()).containsExactly(own));
   }
 
   @Test
@@ -217,7 +217,7 @@ class NamespacesTest {
     namespaces.kernel.delete(namespaces.name("two"));
   }
 
-  private static Set<String> placesOfThreads() throws IOException {
+  private static Set<String> threadNamespaces() throws IOException {
     Set<String> places = new HashSet<>();
     try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
       for (Path thread : threads.toList()) {
@@ -229,8 +229,8 @@ class NamespacesTest {
     return places;
   }
 
-  private static long count(String folder) throws IOException {
-    try (Stream<Path> entries = Files.list(Path.of(folder))) {
+  private static long count(String directory) throws IOException {
+    try (Stream<Path> entries = Files.list(Path.of(directory))) {
       return entries.count();
     }
   }

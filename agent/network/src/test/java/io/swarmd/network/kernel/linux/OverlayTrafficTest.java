@@ -118,7 +118,7 @@ class OverlayTrafficTest {
    */
   @Test
   @Tag("data-plane-3")
-  void whatIsPutWinsOverWhatWasLearnedOrPutBefore() throws IOException {
+  void newEntryOverridesLearnedAndOlderEntries() throws IOException {
     Node[] nodes = nodes();
     Node here = nodes[0];
     Node there = nodes[1];

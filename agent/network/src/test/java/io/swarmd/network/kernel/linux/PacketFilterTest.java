@@ -26,20 +26,20 @@ class PacketFilterTest {
 
   static Stream<PacketFilter> ways() {
     Tools.need("nft");
-    Assumptions.assumeTrue(NftLibrary.isThere(), "there is no libnftables");
+    Assumptions.assumeTrue(NftLibrary.isAvailable(), "there is no libnftables");
     return Stream.of(new NftLibrary(), new NftProgram());
   }
 
   @ParameterizedTest
   @MethodSource("ways")
-  void rulesAreTakenWholeOrNotAtAll(PacketFilter filter) {
+  void appliesRulesAtomically(PacketFilter filter) {
     try (NetworkNamespace opened = namespaces.create("here")) {
       LinuxNamespace here = (LinuxNamespace) opened;
       assertThat(filter.change(here, "table ip one { chain c { ip daddr 10.0.0.1 accept; }; }"))
           .isEqualTo(new PacketFilter.Outcome("", ""));
       assertThat(filter.list(here, "list table ip one").output()).startsWith("{").contains("10.0.0.1");
       PacketFilter.Outcome refused = filter.change(here, "add table ip two\nadd rule ip one nowhere accept");
-      assertThat(refused.error()).contains(SystemCalls.words(Errno.ENOENT));
+      assertThat(refused.error()).contains(SystemCalls.errorMessage(Errno.ENOENT));
       assertThat(filter.list(here, "list table ip two").error()).isNotEmpty();
     }
   }
@@ -65,7 +65,7 @@ class PacketFilterTest {
 
   /** Connections that arrive at that moment can take all low numbers before the library opens its socket. */
   @Test
-  void aSocketThatCameTooLateForALowNumberIsNotUsed() {
+  void doesNotUseSocketWithHighDescriptor() {
     List<Integer> open = new ArrayList<>();
     try {
       assertThat(NftLibrary.LowDescriptors.sufficeFor(() -> open.add(SystemCalls.open("/dev/null")))).isTrue();

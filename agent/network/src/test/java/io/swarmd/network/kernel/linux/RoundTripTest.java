@@ -34,7 +34,7 @@ class RoundTripTest {
   private NetworkNamespace network;
 
   @BeforeEach
-  void makeInterfaces() {
+  void createInterfaces() {
     node = namespaces.create("node");
     network = namespaces.create("network");
     network.addBridge("br0");
@@ -59,7 +59,7 @@ class RoundTripTest {
   }
 
   @Test
-  void interfacesAreToldOnceTheyAreUp() {
+  void listsInterfacesOnceUp() {
     assertThat(network.read()).isEmpty();
     List<Link> links = List.of(bridge(), port("vx0"), port("veth0"));
     network.change(List.of(), links);

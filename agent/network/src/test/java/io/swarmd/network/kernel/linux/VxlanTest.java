@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.Forwarding;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
@@ -27,7 +27,7 @@ class VxlanTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"192.0.2.1", "2001:db8::1"})
-  void onlyOtherSettingsMakeItAnew(String address) {
+  void recreatesOnlyWhenSettingsChange(String address) {
     IpAddress local = IpAddress.parse(address).orElseThrow();
     Forwarding entry = new Forwarding("vx0", MacAddress.parse("02:42:0a:00:01:07"), local);
     Vxlan first = new Vxlan("vx0", 4097, 4789, local, 1450);
@@ -52,12 +52,12 @@ class VxlanTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"192.0.2.1", "2001:db8::1"})
-  void aNumberThatIsTakenIsNamed(String address) {
+  void reportsVxlanIdInUse(String address) {
     IpAddress local = IpAddress.parse(address).orElseThrow();
     try (NetworkNamespace node = namespaces.create("node"); NetworkNamespace network = namespaces.create("network")) {
       node.addVxlan(new Vxlan("vx0", 4097, 4789, local, 1450), network);
       assertThatThrownBy(() -> node.addVxlan(new Vxlan("vx1", 4097, 4789, local, 1450), network))
-          .isInstanceOf(KernelRefusal.class)
+          .isInstanceOf(KernelException.class)
           .hasMessageStartingWith("cannot create the VXLAN interface vx1: File exists (number 4097 on port 4789");
     }
   }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.Forwarding;
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.MacAddress;
@@ -139,14 +139,14 @@ class WireGuardGoTest {
 
   /** Returns what users see of the first node's tunnel. */
   private String shownByWg() throws IOException {
-    Process wg = new ProcessBuilder("wg", "show", WireGuardGo.firstName((LinuxNamespace) one.tunnels(), LINK))
+    Process wg = new ProcessBuilder("wg", "show", WireGuardGo.initialName((LinuxNamespace) one.tunnels(), LINK))
         .redirectErrorStream(true).start();
     return new String(wg.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   @Test
   @Tag("encrypted-networks-13")
-  void trafficGoesOnWhenSwarmdForgotAll() throws IOException {
+  void trafficContinuesAfterDaemonLosesState() throws IOException {
     PublicKey key;
     PeerStatus before;
     try (TunnelDevice first = open(one); TunnelDevice second = open(two)) {
@@ -176,12 +176,12 @@ class WireGuardGoTest {
 
   @Test
   @Tag("encrypted-networks-25")
-  void anEndedProgramIsStartedAgainWithANewKey() {
+  void restartsExitedProgramWithNewKey() {
     PublicKey before;
     try (TunnelDevice device = open(one)) {
       before = device.publicKey();
       one.tunnels().change(List.of(up(LINK)), List.of());
-      Waits.await().untilAsserted(() -> assertThatThrownBy(device::peers).isInstanceOf(KernelRefusal.class)
+      Waits.await().untilAsserted(() -> assertThatThrownBy(device::peers).isInstanceOf(KernelException.class)
           .hasMessageStartingWith("wireguard-go does not respond, so encrypted networks have no traffic: "));
     }
     try (TunnelDevice device = open(one)) {
@@ -218,8 +218,8 @@ class WireGuardGoTest {
   }
 
   @Test
-  void whatAnInterruptedOpenLeftIsReplaced() {
-    String firstName = WireGuardGo.firstName((LinuxNamespace) one.tunnels(), LINK);
+  void replacesLeftoversOfInterruptedOpen() {
+    String firstName = WireGuardGo.initialName((LinuxNamespace) one.tunnels(), LINK);
     wireGuard.start((LinuxNamespace) one.own(), firstName);
     WireGuardGoTunnel.of(firstName, PORT).close(); // the program has the interface and the port now
     open(one).close();
@@ -254,11 +254,11 @@ class WireGuardGoTest {
   }
 
   @Test
-  void itEndsWithTheNamespaceOfItsInterface() {
+  void exitsWhenNamespaceIsDeleted() {
     String firstName;
     try (NetworkNamespace shortLived = namespaces.create("short")) {
       wireGuard.open(one.own(), shortLived, LINK, PORT).close();
-      firstName = WireGuardGo.firstName((LinuxNamespace) shortLived, LINK);
+      firstName = WireGuardGo.initialName((LinuxNamespace) shortLived, LINK);
       assertThat(WireGuardGoTunnel.isServed(firstName)).isTrue();
       namespaces.kernel.delete(namespaces.name("short"));
     }
@@ -267,11 +267,11 @@ class WireGuardGoTest {
 
   @Test
   @Tag("encrypted-networks-18")
-  void aPortInUseIsNamed() throws IOException {
+  void reportsPortInUse() throws IOException {
     String message = "UDP port 51820 of this node is in use, and encrypted networks need it: stop the program that has it";
     try (DatagramChannel other = one.own().datagram(new InetSocketAddress("0.0.0.0", PORT))) {
       assertThat(other.isOpen()).isTrue();
-      assertThatThrownBy(() -> open(one)).isInstanceOf(KernelRefusal.class).hasMessageStartingWith(message);
+      assertThatThrownBy(() -> open(one)).isInstanceOf(KernelException.class).hasMessageStartingWith(message);
       assertThat(one.tunnels().links()).isEmpty();
     }
     open(one).close();
@@ -288,7 +288,7 @@ class WireGuardGoTest {
 
   @Test
   @Tag("encrypted-networks-30")
-  void aThousandPeersAreTakenAtOnce() {
+  void acceptsThousandPeersAtOnce() {
     List<TunnelPeer> peers = IntStream.range(0, 1000).mapToObj(number -> new TunnelPeer(key(number + 1), Optional.empty(), true,
         Set.of(IpAddress.ofIpv4(0x64400100L + number), new IpAddress(1, number)))).toList();
     try (TunnelDevice device = open(one)) {

@@ -3,7 +3,7 @@ package io.swarmd.network.kernel.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarmd.network.kernel.KernelRefusal;
+import io.swarmd.network.kernel.KernelException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -14,23 +14,23 @@ class WireGuardsTest {
 
   private static final Optional<WireGuardGo> PROGRAM = Optional.of(new WireGuardGo(Path.of("/usr/bin/wireguard-go")));
 
-  private static Optional<KernelRefusal> refusal(int errno) {
-    return Optional.of(new KernelRefusal("no", errno));
+  private static Optional<KernelException> kernelError(int errno) {
+    return Optional.of(new KernelException("no", errno));
   }
 
   @Test
-  void theKernelsIsPreferred() {
+  void prefersKernelWireGuard() {
     assertThat(WireGuards.choose(Optional.empty(), PROGRAM).name()).isEqualTo("the kernel");
-    assertThat(WireGuards.choose(refusal(Errno.EOPNOTSUPP), PROGRAM).name()).isEqualTo("wireguard-go");
+    assertThat(WireGuards.choose(kernelError(Errno.EOPNOTSUPP), PROGRAM).name()).isEqualTo("wireguard-go");
   }
 
   @Test
   @Tag("encrypted-networks-4")
-  void withoutAnyTheReasonSaysWhatToDo() {
-    assertThatThrownBy(() -> WireGuards.choose(refusal(Errno.EOPNOTSUPP), Optional.empty())).hasMessage(
+  void suggestsFixWhenUnavailable() {
+    assertThatThrownBy(() -> WireGuards.choose(kernelError(Errno.EOPNOTSUPP), Optional.empty())).hasMessage(
         "the kernel has no WireGuard (it came with Linux 5.6, and is off in FIPS mode), and wireguard-go is not installed: "
             + "apt-get install wireguard-go");
-    assertThatThrownBy(() -> WireGuards.choose(refusal(Errno.EPERM), PROGRAM))
+    assertThatThrownBy(() -> WireGuards.choose(kernelError(Errno.EPERM), PROGRAM))
         .hasMessage("this process may not create WireGuard interfaces: run swarmd as root");
   }
 }

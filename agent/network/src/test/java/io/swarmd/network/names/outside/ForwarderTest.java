@@ -62,35 +62,35 @@ class ForwarderTest {
   }
 
   @Test
-  void theFirstServerThatHasAnAnswerIsHeard() throws IOException {
+  void usesFirstServerWithAnswer() throws IOException {
     try (OtherServer failing = OtherServer.start(replying(Rcode.SERVFAIL, 0));
         OtherServer refusing = OtherServer.start(replying(Rcode.REFUSED, 0));
         OtherServer knowing = OtherServer.start(replying(Rcode.NOERROR, 2));
         OtherServer fourth = OtherServer.start(replying(Rcode.NOERROR, 3))) {
-      assertThat(addresses(to(failing, refusing, knowing).ask(question("example.com")))).isEqualTo(2);
-      assertThat(to(failing, refusing, failing, fourth).ask(question("example.com"))).isEmpty();
+      assertThat(addresses(to(failing, refusing, knowing).query(question("example.com")))).isEqualTo(2);
+      assertThat(to(failing, refusing, failing, fourth).query(question("example.com"))).isEmpty();
     }
   }
 
   @Test
-  void aServerThatWasSilentIsAskedLastForAWhile() throws IOException {
+  void deprioritizesServerAfterTimeout() throws IOException {
     try (OtherServer silent = OtherServer.start(question -> NOTHING);
         OtherServer knowing = OtherServer.start(replying(Rcode.NOERROR, 1))) {
       Forwarder forwarder = to(silent, knowing);
 
-      assertThat(addresses(forwarder.ask(question("one.example")))).isEqualTo(1);
+      assertThat(addresses(forwarder.query(question("one.example")))).isEqualTo(1);
       await().until(() -> silent.questions().size() > 1); // a packet may be lost
       int asked = silent.distinctQuestions();
-      assertThat(addresses(forwarder.ask(question("two.example")))).isEqualTo(1);
+      assertThat(addresses(forwarder.query(question("two.example")))).isEqualTo(1);
       assertThat(silent.distinctQuestions()).isEqualTo(asked);
       environment.runFor(Duration.ofSeconds(31));
-      assertThat(addresses(forwarder.ask(question("three.example")))).isEqualTo(1);
+      assertThat(addresses(forwarder.query(question("three.example")))).isEqualTo(1);
       assertThat(silent.distinctQuestions()).isGreaterThan(asked);
     }
   }
 
   @Test
-  void whatIsTooLongForUdpComesByTcp() throws IOException {
+  void retriesTruncatedResponseOverTcp() throws IOException {
     Function<Message, byte[]> cut = question -> {
       byte[] answer = reply(question, Rcode.NOERROR, 1);
       answer[2] |= 0x02;
@@ -98,13 +98,13 @@ class ForwarderTest {
     };
     try (OtherServer server = OtherServer.start(cut, replying(Rcode.NOERROR, 100));
         OtherServer withoutTcp = OtherServer.start(cut, question -> NOTHING)) {
-      assertThat(addresses(to(server).ask(question("example.com")))).isEqualTo(100);
-      assertThat(addresses(to(withoutTcp).ask(question("example.com")))).isEqualTo(1);
+      assertThat(addresses(to(server).query(question("example.com")))).isEqualTo(100);
+      assertThat(addresses(to(withoutTcp).query(question("example.com")))).isEqualTo(1);
     }
   }
 
   @Test
-  void answersToOtherQuestionsAreNotBelieved() throws IOException {
+  void ignoresMismatchedResponses() throws IOException {
     CountDownLatch first = new CountDownLatch(1);
     try (OtherServer server = OtherServer.start(question -> {
       byte[] answer = reply(question, Rcode.NOERROR, first.getCount() == 0 ? 1 : 5);
@@ -112,12 +112,12 @@ class ForwarderTest {
       first.countDown();
       return answer;
     })) {
-      assertThat(addresses(to(server).ask(question("example.com")))).isEqualTo(1);
+      assertThat(addresses(to(server).query(question("example.com")))).isEqualTo(1);
     }
   }
 
   @Test
-  void equalQuestionsUnderWayAreAskedOnce() throws Exception {
+  void coalescesIdenticalQueries() throws Exception {
     CountDownLatch enough = new CountDownLatch(1);
     try (OtherServer server = OtherServer.start(question -> {
       try {
@@ -128,9 +128,9 @@ class ForwarderTest {
       return reply(question, Rcode.NOERROR, 1);
     })) {
       Forwarder forwarder = to(server);
-      CompletableFuture<Optional<byte[]>> one = CompletableFuture.supplyAsync(() -> forwarder.ask(question("example.com")));
+      CompletableFuture<Optional<byte[]>> one = CompletableFuture.supplyAsync(() -> forwarder.query(question("example.com")));
       await().until(() -> !server.questions().isEmpty());
-      Thread second = Thread.ofVirtual().unstarted(() -> forwarder.ask(question("example.com")));
+      Thread second = Thread.ofVirtual().unstarted(() -> forwarder.query(question("example.com")));
       second.start();
       await().until(() -> second.getState() == Thread.State.WAITING);
       enough.countDown();
@@ -142,17 +142,17 @@ class ForwarderTest {
 
   @ParameterizedTest(name = "{0}, allowed for {1} s")
   @CsvSource({"3, 300, 5", "3, 2, 2", "0, 300, 5", "0, 2, 2"})
-  void thatThereIsNothingIsRememberedForSeconds(int code, int allowed, int remembered) throws IOException {
-    try (OtherServer server = OtherServer.start(question -> Replies.nothing(question, code, allowed))) {
+  void cachesNegativeAnswersBriefly(int code, int allowed, int remembered) throws IOException {
+    try (OtherServer server = OtherServer.start(question -> Replies.negative(question, code, allowed))) {
       Forwarder forwarder = to(server);
       for (int i = 0; i < 3; i++) {
-        assertThat(new Message(forwarder.ask(question("web.example.com")).orElseThrow()).getRcode()).isEqualTo(code);
+        assertThat(new Message(forwarder.query(question("web.example.com")).orElseThrow()).getRcode()).isEqualTo(code);
       }
       environment.runFor(Duration.ofMillis(remembered * 1000L - 1));
-      forwarder.ask(question("web.example.com"));
+      forwarder.query(question("web.example.com"));
       assertThat(server.distinctQuestions()).isEqualTo(1);
       environment.runFor(Duration.ofMillis(1));
-      forwarder.ask(question("web.example.com"));
+      forwarder.query(question("web.example.com"));
       assertThat(server.distinctQuestions()).isEqualTo(2);
     }
   }
@@ -160,53 +160,53 @@ class ForwarderTest {
   /** Another program may be waiting for the name to be registered, so the answer must not be cached. */
   @ParameterizedTest
   @ValueSource(ints = {Rcode.NXDOMAIN, Rcode.NOERROR})
-  void nothingIsRememberedThatTheZoneDoesNotAllow(int code) throws IOException {
+  void respectsNegativeTtlOfZone(int code) throws IOException {
     try (OtherServer server = OtherServer.start(replying(code, 0));
-        OtherServer strict = OtherServer.start(question -> Replies.nothing(question, code, 0))) {
+        OtherServer strict = OtherServer.start(question -> Replies.negative(question, code, 0))) {
       for (OtherServer each : List.of(server, strict)) {
         Forwarder forwarder = to(each);
-        forwarder.ask(question("web.example.com"));
-        forwarder.ask(question("web.example.com"));
+        forwarder.query(question("web.example.com"));
+        forwarder.query(question("web.example.com"));
         assertThat(each.distinctQuestions()).isEqualTo(2);
       }
     }
   }
 
   @Test
-  void whereNobodyListensThereIsNoAnswer() {
+  void closedPortYieldsNoAnswer() {
     OtherServer gone = OtherServer.start(question -> NOTHING);
     Forwarder forwarder = to(gone);
     gone.close();
-    assertThat(forwarder.ask(question("example.com"))).isEmpty();
+    assertThat(forwarder.query(question("example.com"))).isEmpty();
   }
 
   @Test
-  void nobodyWaitsForASilentServerThatNeedNotBeThere() {
+  void skipsUnresponsiveOptionalServer() {
     try (OtherServer silent = OtherServer.start(question -> NOTHING)) {
-      Forwarder forwarder = Forwarder.toDispensable(environment, Origin.NODE, silent.address());
-      assertThat(forwarder.ask(question("one"))).isEmpty();
+      Forwarder forwarder = Forwarder.toOptional(environment, Origin.NODE, silent.address());
+      assertThat(forwarder.query(question("one"))).isEmpty();
       int asked = silent.distinctQuestions();
-      assertThat(forwarder.ask(question("two"))).isEmpty();
+      assertThat(forwarder.query(question("two"))).isEmpty();
       assertThat(silent.distinctQuestions()).isEqualTo(asked);
     }
   }
 
   @Test
-  void anEngineIsAskedForItsOwnContainers() throws IOException {
+  void queriesEngineForItsContainers() throws IOException {
     try (OtherServer engine = OtherServer.start(question ->
             reply(question, Rcode.NOERROR, question.getQuestion().getName().toString().startsWith("box") ? 2 : 0));
         OtherServer world = OtherServer.start(question ->
             reply(question, question.getQuestion().getName().labels() > 3 ? Rcode.NOERROR : Rcode.NXDOMAIN, 1))) {
       EngineUpstream both = new EngineUpstream(to(engine), to(world));
 
-      assertThat(addresses(both.ask(question("box")))).isEqualTo(2);
+      assertThat(addresses(both.query(question("box")))).isEqualTo(2);
       assertThat(world.questions()).isEmpty();
-      assertThat(addresses(both.ask(question("box.local")))).isEqualTo(2);
+      assertThat(addresses(both.query(question("box.local")))).isEqualTo(2);
       int asked = engine.distinctQuestions();
-      assertThat(addresses(both.ask(question("www.example.com")))).isEqualTo(1);
+      assertThat(addresses(both.query(question("www.example.com")))).isEqualTo(1);
       assertThat(engine.distinctQuestions()).isEqualTo(asked);
       engine.close();
-      assertThat(new Message(both.ask(question("gone")).orElseThrow()).getRcode()).isEqualTo(Rcode.NXDOMAIN);
+      assertThat(new Message(both.query(question("gone")).orElseThrow()).getRcode()).isEqualTo(Rcode.NXDOMAIN);
     }
   }
 }

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ResolvConfTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void followsTheFile() throws IOException {
+  void reloadsChangedFile() throws IOException {
     SimulatedEnvironment environment = new SimulatedEnvironment(1);
-    Path file = folder.resolve("resolv.conf");
+    Path file = directory.resolve("resolv.conf");
     ResolvConf conf = new ResolvConf(file, environment);
     assertThat(conf.servers()).containsExactly(new InetSocketAddress("127.0.0.1", 53));
 

@@ -28,7 +28,7 @@ class AnswerTest {
     if (payload > 0) {
       message.addRecord(new OPTRecord(payload, 0, 0), Section.ADDITIONAL);
     }
-    return (Question) Received.read(message.toWire(Answer.LONGEST));
+    return (Question) Received.read(message.toWire(Answer.MAX_BYTES));
   }
 
   private static List<Record> addresses(int count) {
@@ -37,13 +37,13 @@ class AnswerTest {
   }
 
   @Test
-  void answersWhatWasAsked() throws IOException {
+  void responseMatchesQuery() throws IOException {
     Question question = question(0);
-    Message answer = new Message(Answer.known(question, addresses(3), List.of(), question.packetLimit()));
+    Message answer = new Message(Answer.authoritative(question, addresses(3), List.of(), question.packetLimit()));
 
     assertThat(answer.getHeader().getID()).isEqualTo(question.message().getHeader().getID());
     assertThat(answer.getHeader().printFlags()).isEqualTo("qr aa rd ra ");
-    assertThat(answer.getQuestion()).hasToString(question.asked().toString());
+    assertThat(answer.getQuestion()).hasToString(question.queried().toString());
     assertThat(answer.getSection(Section.ANSWER)).hasSize(3);
     assertThat(answer.getOPT()).isNull();
   }
@@ -53,7 +53,7 @@ class AnswerTest {
     for (int payload : new int[] {0, 100, 1232, 4096}) {
       Question question = question(payload);
       int limit = Math.max(512, payload);
-      byte[] packet = Answer.known(question, addresses(1000), List.of(), question.packetLimit());
+      byte[] packet = Answer.authoritative(question, addresses(1000), List.of(), question.packetLimit());
       Message answer = new Message(packet);
 
       assertThat(packet.length).isBetween(limit - 27, limit); // a record takes 16 bytes, options 11
@@ -64,26 +64,26 @@ class AnswerTest {
   }
 
   @Test
-  void overTcpAllIsTold() throws IOException {
-    Message answer = new Message(Answer.known(question(0), addresses(1000), List.of(), Answer.LONGEST));
+  void tcpResponseIsComplete() throws IOException {
+    Message answer = new Message(Answer.authoritative(question(0), addresses(1000), List.of(), Answer.MAX_BYTES));
 
     assertThat(answer.getHeader().getFlag(Flags.TC)).isFalse();
     assertThat(answer.getSection(Section.ANSWER)).hasSize(1000);
   }
 
   @Test
-  void theAnswerOfAnotherServerIsPassedOnAsItIsOrCut() throws IOException {
+  void forwardsUpstreamResponseUnchangedOrTruncated() throws IOException {
     Question theirs = question(0);
-    byte[] answer = Answer.known(theirs, addresses(100), List.of(), Answer.LONGEST);
+    byte[] answer = Answer.authoritative(theirs, addresses(100), List.of(), Answer.MAX_BYTES);
     Question ours = question(0);
 
-    byte[] whole = Answer.passedOn(ours, answer, Answer.LONGEST);
+    byte[] whole = Answer.forwarded(ours, answer, Answer.MAX_BYTES);
     assertThat(whole).hasSameSizeAs(answer);
     assertThat(new Message(whole).getHeader().getID()).isEqualTo(ours.message().getHeader().getID());
 
-    byte[] part = Answer.passedOn(ours, answer, 512);
+    byte[] part = Answer.forwarded(ours, answer, 512);
     assertThat(part.length).isBetween(485, 512);
     assertThat(new Message(part).getHeader().getFlag(Flags.TC)).isTrue();
-    assertThat(new Message(Answer.passedOn(ours, new byte[600], 512)).getRcode()).isEqualTo(Rcode.SERVFAIL);
+    assertThat(new Message(Answer.forwarded(ours, new byte[600], 512)).getRcode()).isEqualTo(Rcode.SERVFAIL);
   }
 }

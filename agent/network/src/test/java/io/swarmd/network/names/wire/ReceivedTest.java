@@ -2,9 +2,9 @@ package io.swarmd.network.names.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.network.names.wire.Received.Noise;
+import io.swarmd.network.names.wire.Received.Ignored;
 import io.swarmd.network.names.wire.Received.Question;
-import io.swarmd.network.names.wire.Received.Refused;
+import io.swarmd.network.names.wire.Received.Rejected;
 import java.io.IOException;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
@@ -36,27 +36,27 @@ class ReceivedTest {
     return message;
   }
 
-  private static int refusal(byte[] bytes) throws IOException {
-    return new Header(((Refused) Received.read(bytes)).answer()).getRcode();
+  private static int errorCode(byte[] bytes) throws IOException {
+    return new Header(((Rejected) Received.read(bytes)).answer()).getRcode();
   }
 
   @Test
-  void whatHasNoQuestionOfOursIsRefused() throws IOException {
+  void rejectsUnsupportedQueries() throws IOException {
     Message two = question();
     two.addRecord(two.getQuestion(), Section.QUESTION);
-    assertThat(refusal(two.toWire(512))).isEqualTo(Rcode.FORMERR);
-    assertThat(refusal(new Message(7).toWire(512))).isEqualTo(Rcode.FORMERR);
+    assertThat(errorCode(two.toWire(512))).isEqualTo(Rcode.FORMERR);
+    assertThat(errorCode(new Message(7).toWire(512))).isEqualTo(Rcode.FORMERR);
     Message notify = question();
     notify.getHeader().setOpcode(Opcode.NOTIFY);
-    assertThat(refusal(notify.toWire(512))).isEqualTo(Rcode.NOTIMP);
+    assertThat(errorCode(notify.toWire(512))).isEqualTo(Rcode.NOTIMP);
   }
 
   @Test
-  void anAnswerIsNotAnswered() {
+  void ignoresResponses() {
     Message answer = question();
     answer.getHeader().setFlag(Flags.QR);
-    assertThat(Received.read(answer.toWire(512))).isEqualTo(new Noise());
-    assertThat(Received.read(new byte[11])).isEqualTo(new Noise());
+    assertThat(Received.read(answer.toWire(512))).isEqualTo(new Ignored());
+    assertThat(Received.read(new byte[11])).isEqualTo(new Ignored());
   }
 
   /** Generates random bytes, and valid queries with some changed bytes, which get further in the parser. */
@@ -75,16 +75,16 @@ class ReceivedTest {
   }
 
   @Property(tries = 5000)
-  void nothingIsThrownWhateverComes(@ForAll("packets") byte[] packet) throws IOException {
+  void neverThrowsOnArbitraryInput(@ForAll("packets") byte[] packet) throws IOException {
     switch (Received.read(packet)) {
-      case Noise noise -> { }
-      case Refused refused -> assertThat(new Header(refused.answer()).getID()).isEqualTo(new Header(packet).getID());
+      case Ignored noise -> { }
+      case Rejected refused -> assertThat(new Header(refused.answer()).getID()).isEqualTo(new Header(packet).getID());
       case Question question -> {
-        byte[] answer = Answer.known(question, List.of(question.asked()), List.of(), question.packetLimit());
+        byte[] answer = Answer.authoritative(question, List.of(question.queried()), List.of(), question.packetLimit());
         assertThat(answer.length).isBetween(Header.LENGTH, question.packetLimit());
         assertThat(new Header(answer).getFlag(Flags.QR)).isTrue();
         assertThat(new Header(Answer.failure(question)).getRcode()).isEqualTo(Rcode.SERVFAIL);
-        assertThat(Answer.passedOn(question, packet, 512)).hasSizeGreaterThanOrEqualTo(Header.LENGTH);
+        assertThat(Answer.forwarded(question, packet, 512)).hasSizeGreaterThanOrEqualTo(Header.LENGTH);
       }
     }
   }

@@ -27,7 +27,7 @@ record RequestedRoot(ByteString certificate, ByteString key, long forceRotate, L
 
   /** Keeps malformed text, so that it is rejected and not treated as missing. */
   private static ByteString plain(ByteString text) {
-    return unlessEmpty(CertificateText.among(text.toByteArray()), text);
+    return unlessEmpty(CertificateText.extract(text.toByteArray()), text);
   }
 
   /** Keeps the PEM headers of an encrypted key, as they say that it is encrypted. */

@@ -99,7 +99,7 @@ public final class RootUpdate {
       }
       case RootDecision.Rotate rotate -> crossSigned(rotate).thenApply(copy -> root
           .setRootRotation(RootRotation.newBuilder().setCaCert(rotate.certificate()).setCaKey(rotate.key())
-              .setCrossSignedCaCert(ByteString.copyFrom(tested(rotate, CertificateText.among(copy)))))
+              .setCrossSignedCaCert(ByteString.copyFrom(tested(rotate, CertificateText.extract(copy)))))
           .setLastForcedRotation(requested.forceRotate()).build());
     };
   }

@@ -1,0 +1,226 @@
+package io.swarmd.network.door;
+
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.DoorCounters;
+import io.swarmd.api.v1.DoorRoute;
+import io.swarmd.api.v1.RouteCounters;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.network.NodeNetworks;
+import io.swarmd.network.state.ClusterNetworks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Syncs one proxy with its task and the managers' messages, on its own thread. Until a manager sends the routes, the earlier
+ * daemon's configuration stays. Thread-safe.
+ */
+final class ProxyFeeder {
+
+  private static final Logger log = LoggerFactory.getLogger(ProxyFeeder.class);
+  /** The poll interval while HAProxy starts or a task drains. It grows, as a WebSocket may prolong a drain. */
+  private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(1);
+  /** After this time the kernel and HAProxy are read again. */
+  private static final Duration RESYNC_INTERVAL = Duration.ofMinutes(1);
+  /** One network that a new proxy cannot join must not keep it from serving the others. */
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final int STATUS_CLASSES = 5;
+
+  private final NodeNetworks networks;
+  private final Path directory;
+  private final HaproxySocket socket;
+  private final Semaphore changeSignal = new Semaphore(0);
+  private final CompletableFuture<Void> configured = new CompletableFuture<>();
+  private volatile Task task;
+  private volatile ClusterNetworks state = ClusterNetworks.NOTHING;
+  private volatile Map<String, Served> served = Map.of();
+  private volatile boolean closed;
+  private boolean started;
+
+  // Confined to the thread.
+  private Optional<Haproxy> haproxy = Optional.empty();
+  private Optional<Task> connected = Optional.empty();
+  private Map<String, String> networkProblems = Map.of();
+  private String lastFailure = "";
+
+  /** @param problem empty if there is none */
+  private record Served(String backend, int port, String problem) {}
+
+  ProxyFeeder(Task task, NodeNetworks networks, Path directory) {
+    this.task = task;
+    this.networks = networks;
+    this.directory = directory;
+    this.socket = new HaproxySocket(directory.resolve("api.sock"));
+  }
+
+  /** Starts it, unless that was done. The result completes when the proxy has all routes. */
+  synchronized CompletableFuture<Void> start() {
+    if (!started) {
+      started = true;
+      Thread.ofVirtual().name("door").start(this::run);
+    }
+    return configured.copy();
+  }
+
+  void update(Task latest) {
+    task = latest;
+    changeSignal.release();
+  }
+
+  void close() {
+    closed = true;
+    changeSignal.release();
+  }
+
+  private void run() {
+    Runnable unfollow = networks.subscribe(latest -> {
+      state = latest;
+      changeSignal.release();
+    });
+    long begun = System.nanoTime();
+    long compared = begun;
+    Duration pause = MIN_POLL_INTERVAL;
+    try {
+      while (!closed) {
+        if (System.nanoTime() - compared >= RESYNC_INTERVAL.toNanos()) {
+          compared = System.nanoTime();
+          haproxy = Optional.empty();
+          connected = Optional.empty();
+        }
+        boolean isLate = System.nanoTime() - begun > JOIN_TIMEOUT.toNanos();
+        boolean hasNews = changeSignal.tryAcquire((sync(isLate) ? RESYNC_INTERVAL : pause).toMillis(), TimeUnit.MILLISECONDS);
+        changeSignal.drainPermits();
+        pause = hasNews ? MIN_POLL_INTERVAL : pause.compareTo(MAX_POLL_INTERVAL) < 0 ? pause.plus(pause.dividedBy(10)) : pause;
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } finally {
+      unfollow.run();
+    }
+  }
+
+  /** Returns whether nothing is left to do. */
+  private boolean sync(boolean isLate) {
+    ClusterNetworks known = state;
+    Task own = task;
+    if (known.proxy().config().isEmpty()) {
+      return true;
+    }
+    try {
+      if (connected.filter(last -> last.getNetworksList().equals(own.getNetworksList())).isEmpty()) {
+        networkProblems = networks.connectProxy(own);
+        connected = Optional.of(own);
+      }
+      Set<String> joined =
+          networkProblems.keySet().stream().filter(id -> networkProblems.get(id).isEmpty()).collect(Collectors.toSet());
+      Haproxy proxy = haproxy.isPresent() ? haproxy.get() : new Haproxy(socket, directory);
+      haproxy = Optional.empty();
+      boolean settled = proxy.write(ProxyPlan.of(known, joined));
+      haproxy = Optional.of(proxy);
+      served = served(proxy, known);
+      lastFailure = "";
+      if (isLate || hasAll(known, joined)) {
+        configured.complete(null);
+      }
+      // Joining may fail briefly, for example while an old network still has the VXLAN id.
+      connected = connected.filter(_ -> joined.size() == networkProblems.size());
+      return settled && configured.isDone() && connected.isPresent();
+    } catch (IOException | RuntimeException failure) {
+      if (isLate && !closed && !failure.toString().equals(lastFailure)) {
+        lastFailure = failure.toString();
+        log.warn("cannot update the proxy: {}", failure.getMessage());
+      }
+      return false;
+    }
+  }
+
+  /** Other nodes get the proxy's address in a network with the same message as this one. */
+  private boolean hasAll(ClusterNetworks known, Set<String> joined) {
+    return known.proxy().routes().values().stream().flatMap(route -> route.getNetworkIdsList().stream())
+        .allMatch(id -> joined.contains(id) && known.members(id).endpoints().containsKey(task.getId()));
+  }
+
+  private Map<String, Served> served(Haproxy proxy, ClusterNetworks known) {
+    Map<String, String> rejected = proxy.rejectedCertificates();
+    Map<String, Served> all = new HashMap<>();
+    proxy.backends().forEach((name, backend) -> {
+      DoorRoute route = known.proxy().routes().get(name);
+      all.put(name, new Served(backend, route.getPort(), route.getNetworkIdsList().stream().limit(1)
+          .map(id -> networkProblems.getOrDefault(id, ""))
+          .filter(problem -> !problem.isEmpty()).findFirst().map("a proxy cannot join the service's network: "::concat)
+          .or(() -> Optional.ofNullable(rejected.get(name.split("/", 2)[0])).map("a proxy rejects the certificate; "::concat))
+          .orElse("")));
+    });
+    return all;
+  }
+
+  /** Queries HAProxy; blocks. Empty if it does not respond. */
+  Optional<DoorCounters> counters() {
+    DoorCounters.Builder counters = DoorCounters.newBuilder();
+    try {
+      for (Map.Entry<String, Served> route : served.entrySet()) {
+        List<Map<String, String>> rows = socket.table("show stat " + route.getValue().backend() + " 6 -1", ",");
+        List<Map<String, String>> tasks =
+            rows.stream().filter(row -> !Set.of("BACKEND", Haproxy.WAITING_SERVER).contains(row.get("svname"))).toList();
+        boolean answered = tasks.stream().flatMap(row -> responseCounts(row).stream()).anyMatch(count -> count > 0);
+        String problem = answered || !route.getValue().problem().isEmpty() ? route.getValue().problem()
+            : closedPort(tasks, route.getValue().port());
+        RouteCounters state =
+            RouteCounters.newBuilder().setName(route.getKey()).setProblem(problem).setAnswered(answered).build();
+        rows.forEach(row -> add(state, row, counters));
+      }
+      return closed || !configured.isDone() ? Optional.empty() : Optional.of(counters.build());
+    } catch (IOException silent) {
+      return Optional.empty();
+    }
+  }
+
+  /** A wrong port shows only when a request comes. Empty if no task has refused a connection. */
+  private static String closedPort(List<Map<String, String>> tasks, int port) {
+    return tasks.stream().anyMatch(row -> number(row, "econ") + number(row, "wredis") + number(row, "wretr") > 0)
+        ? ReasonCode.ROUTE_PORT_CLOSED.toString() + port
+            + ": write the right one as HOST:PORT, and let the program listen on 0.0.0.0" : "";
+  }
+
+  private static List<Long> responseCounts(Map<String, String> row) {
+    return IntStream.rangeClosed(1, STATUS_CLASSES).mapToObj(digit -> number(row, "hrsp_" + digit + "xx")).toList();
+  }
+
+  private static void add(RouteCounters route, Map<String, String> row, DoorCounters.Builder counters) {
+    List<Long> answers = responseCounts(row);
+    String server = row.get("svname");
+    if (server.equals("BACKEND")) {
+      counters.addRoutes(route.toBuilder().addAllAnswers(answers).setResponseMillis((int) number(row, "rtime")));
+    } else if (!server.equals(Haproxy.WAITING_SERVER)) {
+      // Aborted responses and failed connections have no status but count as failures.
+      long broken = number(row, "eresp") + number(row, "econ") + number(row, "wredis");
+      if (row.get("status").startsWith("DOWN") && answers.stream().allMatch(count -> count == 0)) {
+        // It gets no more requests that could fail, so each second counts as one.
+        broken += number(row, "downtime");
+      }
+      String taskId = ProxyPlan.Server.taskOf(server);
+      CountedRequests others = counters.getTasksOrDefault(taskId, CountedRequests.getDefaultInstance());
+      counters.putTasks(taskId, CountedRequests.newBuilder().setBad(others.getBad() + answers.getLast() + broken)
+          .setAll(others.getAll() + answers.stream().mapToLong(Long::longValue).sum() + broken).build());
+    }
+  }
+
+  private static long number(Map<String, String> row, String column) {
+    String text = row.getOrDefault(column, "");
+    return text.isEmpty() ? 0 : Long.parseLong(text);
+  }
+}

@@ -1,0 +1,30 @@
+package io.swarmd.backups.volume;
+
+import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.VolumeStepAnswer;
+import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.dispatcher.connection.NodeRpc;
+import io.swarmd.dispatcher.move.NodeVolumeCalls;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Runs backup steps on nodes, over this manager's connections. Thread-safe. */
+public record RpcBackupNodes(NodeRpc rpc) implements BackupNodes {
+
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+
+  @Override
+  public CompletableFuture<VolumeStepAnswer> step(VolumeStepCall call) {
+    return rpc.call(OpenConnection.newBuilder().setNodeId(call.getRun().getNodeId()).setVolumeStep(call).build(),
+        RESPONSE_TIMEOUT)
+        .thenApply(answer -> NodeRpc.parse(VolumeStepAnswer.parser(), answer));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> remove(String nodeId, String volume) {
+    return new NodeVolumeCalls(rpc).query(List.of(nodeId), LocalVolumesCall.newBuilder().addNames(volume).setRemove(true).build())
+        .thenApply(answers -> answers.get(nodeId).getError().isEmpty());
+  }
+}

@@ -1,0 +1,106 @@
+package io.swarmd.backups.volume;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Node;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.FolderAnswer;
+import io.swarmd.api.v1.FolderCall;
+import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.TargetFoldersGrpc;
+import io.swarmd.api.v1.UseFolderRequest;
+import io.swarmd.backups.target.Targets;
+import io.swarmd.dispatcher.connection.NodeRpc;
+import io.swarmd.identity.Caller;
+import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Calls the node that has a target's directory, for this manager and for nodes that back up or restore. On every manager. */
+public final class TargetDirectoriesService extends TargetFoldersGrpc.TargetFoldersImplBase {
+
+  /** Enough for one part over a slow link. */
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
+
+  private final Store store;
+  private final NodeRpc nodes;
+
+  public TargetDirectoriesService(Store store, NodeRpc nodes) {
+    this.store = store;
+    this.nodes = nodes;
+  }
+
+  @Override
+  public void useFolder(UseFolderRequest request, StreamObserver<FolderAnswer> observer) {
+    if (request.getVolume().isEmpty() || request.getTarget().isEmpty()) {
+      observer.onError(Status.INVALID_ARGUMENT.withDescription("volume and target are required").asRuntimeException());
+      return;
+    }
+    String caller = Caller.current().nodeId();
+    // A follower may not know of the run yet.
+    targetFor(request, caller, store.view()).map(CompletableFuture::completedFuture)
+        .orElseGet(() -> store.readBarrier().thenApply(_ -> targetFor(request, caller, store.view()).orElseThrow(() ->
+            Status.PERMISSION_DENIED.withDescription("no backup or restore with this target runs on the node")
+                .asRuntimeException())))
+        .thenCompose(target -> callNode(target, request.getCall()))
+        .whenComplete((answer, failure) -> {
+          if (failure == null) {
+            observer.onNext(answer);
+            observer.onCompleted();
+          } else {
+            Status status = Status.fromThrowable(failure);
+            observer.onError((status.getCode() != Status.Code.UNKNOWN ? status
+                : Status.UNAVAILABLE.withDescription("no leader confirms this manager's state")).asRuntimeException());
+          }
+        });
+  }
+
+  /** Empty unless the caller may use the target now. */
+  static Optional<BackupTarget> targetFor(UseFolderRequest request, String caller, StoreView view) {
+    return BackedUpVolumes.state(request.getVolume(), view)
+        .filter(state -> state.hasRun() && state.getRun().getNodeId().equals(caller)
+            && state.getRun().getPlan().getTarget().equals(request.getTarget()))
+        .flatMap(_ -> Targets.named(request.getTarget(), view)).filter(target -> !target.getNodeId().isEmpty());
+  }
+
+  /** For a restic of this manager. Blocks. */
+  public FolderAnswer call(BackupTarget target, FolderCall call) throws IOException {
+    try {
+      return callNode(target, call).join();
+    } catch (CompletionException failure) {
+      throw new IOException(Status.fromThrowable(failure).getDescription(), failure);
+    }
+  }
+
+  /** The directory comes from the target, never from the caller. */
+  private CompletableFuture<FolderAnswer> callNode(BackupTarget target, FolderCall call) {
+    TargetSecrets.Directory directory = TargetSecrets.directory(target).orElseThrow();
+    Optional<Node> node = store.view().get(Table.NODE, target.getNodeId());
+    String name = "node " + NodeName.of(node, directory.node());
+    if (node.filter(known -> !NodeFitness.down(known)).isEmpty()) {
+      return CompletableFuture.completedFuture(FolderAnswer.newBuilder()
+          .setError(name + (node.isEmpty() ? " was removed: remove the target, and add it again" : " is down")).build());
+    }
+    return nodes.call(OpenConnection.newBuilder().setNodeId(target.getNodeId())
+            .setFolder(call.toBuilder().setFolder(directory.path())).build(), CALL_TIMEOUT)
+        .thenApply(answer -> NodeRpc.parse(FolderAnswer.parser(), answer))
+        .thenApply(answer -> answer.getError().isEmpty() ? answer
+            : answer.toBuilder().setError(name + ": " + answer.getError()).build())
+        .exceptionally(failure -> {
+          Status status = Status.fromThrowable(failure);
+          // Not UNAVAILABLE, because the caller would then avoid this manager.
+          throw Status.FAILED_PRECONDITION
+              .withDescription(name + ": " + Objects.requireNonNullElse(status.getDescription(), status.getCode()))
+              .asRuntimeException();
+        });
+  }
+}
