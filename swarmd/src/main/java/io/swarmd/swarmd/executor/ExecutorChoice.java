@@ -18,7 +18,7 @@ import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.network.NetworkedExecutor;
 import io.swarmd.network.NoNetworks;
 import io.swarmd.network.NodeNetworks;
-import io.swarmd.network.door.ProxyExecutor;
+import io.swarmd.network.proxy.ProxyExecutor;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
 import java.io.IOException;

@@ -1,9 +1,9 @@
-package io.swarmd.network.door;
+package io.swarmd.network.proxy;
 
 import io.swarmd.api.v1.DoorCertificate;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.route.RouteProxy;
-import io.swarmd.network.door.ProxyPlan.Server;
+import io.swarmd.network.proxy.ProxyPlan.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.swarmd.network.door;
+package io.swarmd.network.proxy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.swarmd.network.door;
+package io.swarmd.network.proxy;
 
 import io.swarmd.api.v1.DoorConfig;
 import io.swarmd.api.v1.DoorRoute;

@@ -1,4 +1,4 @@
-package io.swarmd.network.door;
+package io.swarmd.network.proxy;
 
 import io.swarmd.agent.exec.ForwardingController;
 import io.swarmd.agent.exec.TaskController;

@@ -1,4 +1,4 @@
-package io.swarmd.network.door;
+package io.swarmd.network.proxy;
 
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.network.overlay.Families;
