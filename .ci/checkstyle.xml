@@ -16,8 +16,17 @@
     <property name="format" value="\s+$"/>
     <property name="message" value="There are spaces at the end of the line."/>
   </module>
+  <module name="RegexpSingleline">
+    <property name="format" value="(?i)^\s*(/?\*|//).*(?&lt;![-./&quot;])\b(doors?|folders?|sheets?|mend(s|ed)?|under way|needs? a look|processor time)\b(?!-)"/>
+    <property name="message" value="Use the standard term: proxy, directory, the path of the page, fix, in progress, alert, CPU time."/>
+  </module>
 
   <module name="TreeWalker">
+    <module name="IllegalIdentifierName">
+      <!-- DoorSettings is a name on the wire. -->
+      <property name="format" value="^(?!(.*_)?(MOST|LONGEST|LARGEST|PATIENCE|DOORS?)(_|$)|door|mend|.*Door(?!Settings))"/>
+      <message key="name.invalidPattern" value="Rename {0} with a standard term, such as MAX_, _TIMEOUT, proxy or fix."/>
+    </module>
     <module name="AvoidStarImport"/>
     <module name="UnusedImports"/>
     <module name="RedundantImport"/>
