@@ -6,7 +6,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>swarmd</name>
-  <description>SwarmKit, the orchestrator of Docker's swarm mode, made anew in Java.</description>
+  <description>A Java implementation of SwarmKit, the orchestrator of Docker's swarm mode.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

@@ -152,8 +152,8 @@ class NetworkCheckTest {
         w2    w1  0.3 ms  ok
 
         ===> Likely causes
-        only small packets pass from m1 to w2, from w1 to w2: let packets of 1500 bytes pass between the machines, or recreate the \
-        network with "--opt com.docker.network.driver.mtu=1400", as an existing one keeps its size
+        only small packets pass from m1 to w2, from w1 to w2: let packets of 1500 bytes pass between the machines, or recreate \
+        the network with "--opt com.docker.network.driver.mtu=1400", as an existing one keeps its size
         """);
     assertThat(line.err).isEmpty();
   }

@@ -143,14 +143,14 @@ final class Overlays {
    */
   int repair() {
     BestEffort.of("find this node's address", paths.underlay()::refresh);
-    int mended = byId.values().stream().mapToInt(overlay ->
+    int repaired = byId.values().stream().mapToInt(overlay ->
         BestEffort.count("repair network " + overlay.settings().name(), () -> {
           overlay.reconfigure(overlay.settings(), paths.uplinks(overlay.settings()));
           return overlay.repair();
         })).sum();
     removeUnused();
     sweep();
-    return mended;
+    return repaired;
   }
 
   void removeUnused() {

@@ -47,7 +47,8 @@ final class ProxyLegs {
           oifname "OUTSIDE" tcp flags & (syn | ack) == syn drop
         }
       }
-      """.replace("PREFIX", PREFIX).replace("PORTS", RouteProxy.HTTP + ", " + RouteProxy.HTTPS).replace("MARK", Integer.toString(MARK))
+      """.replace("PREFIX", PREFIX).replace("PORTS", RouteProxy.HTTP + ", " + RouteProxy.HTTPS)
+      .replace("MARK", Integer.toString(MARK))
       .replace("OUTSIDE", GatewayBridge.INSIDE);
 
   private ProxyLegs() {}

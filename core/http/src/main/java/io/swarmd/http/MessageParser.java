@@ -31,7 +31,7 @@ public final class MessageParser {
   private String error = "";
 
   MessageParser(boolean isRequest, HttpCompliance rules, Predicate<ByteBuffer> onContent) {
-    this.subject = isRequest ? "the request" : "the answer";
+    this.subject = isRequest ? "the request" : "the response";
     this.onContent = onContent;
     this.parser = isRequest ? new HttpParser((HttpParser.RequestHandler) new Handler(), MAX_HEAD_BYTES, rules)
         : new HttpParser((HttpParser.ResponseHandler) new Handler(), MAX_HEAD_BYTES, rules);
@@ -59,7 +59,7 @@ public final class MessageParser {
       parser.parseNext(ByteBuffer.allocate(0));
     }
     if (!isComplete) {
-      throw new EOFException(subject + " broke off");
+      throw new EOFException(subject + " was truncated");
     }
   }
 

@@ -46,9 +46,9 @@ class StockEngineFiltersTest {
   @Test
   void packedDirectoriesRequireNodeSupport() {
     Task.Builder task = Task.newBuilder();
-    assertThat(filter(NodeRules.FOLDERS, task.build())).isEmpty();
+    assertThat(filter(NodeRules.DIRECTORIES, task.build())).isEmpty();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.unpack", "/conf");
-    Filter filter = filter(NodeRules.FOLDERS, task.build()).orElseThrow();
+    Filter filter = filter(NodeRules.DIRECTORIES, task.build()).orElseThrow();
 
     assertThat(filter.passes(host(true))).isTrue();
     assertThat(filter.passes(host(false))).isFalse();

@@ -33,8 +33,8 @@ final class StackSpecs {
   static final String CONFIG = "config";
   static final String BRIDGE = "bridge";
 
-  /** Services are in dependency order. */
   final List<Problem> warnings = new ArrayList<>();
+  /** Services are in dependency order. */
   final Map<String, ServiceSpec> services = new LinkedHashMap<>();
   /** Excludes external objects, as do the other maps. */
   final Map<String, NetworkSpec> networks = new LinkedHashMap<>();

@@ -83,7 +83,7 @@ class RouteCertificatesTest {
     assertThat(cluster.acme().orders()).isEmpty();
     assertThat(status().getProblem()).startsWith("no public certificate yet: " + HOST + " has no address");
 
-    cluster.acme().setReach(HOST, Reachability.DOOR);
+    cluster.acme().setReach(HOST, Reachability.PROXY);
     advance(Duration.ofMinutes(2));
     assertThat(status().getProblem()).isEmpty();
   }

@@ -184,6 +184,7 @@ class IdTokenTest {
     fake.setDialect(FakeProvider.Dialect.ENTRA);
     assertThat(provider.check(with("_claim_names", Map.of("groups", "src1")), "", fake.accessToken()).getMissingGroups())
         .contains("left the groups out", "app roles");
-    assertThat(provider.check(fake.token(fake.claims()), "", "wrong").getMissingGroups()).contains("/userinfo ");
+    assertThat(provider.check(fake.token(fake.claims()), "", "wrong").getMissingGroups())
+        .contains("/userinfo returned status");
   }
 }

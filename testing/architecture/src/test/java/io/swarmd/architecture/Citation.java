@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A comment's citation of docs/reference, such as {@code (x sheet, 2.3 rule 6, 4.1 and section 10)}.
+ * A comment's citation of docs/reference, such as {@code (PAGE, 2.3 rule 6, 4.1 and section 10)}.
  *
  * @param text as written
  * @param topic the prefix of its directory's name

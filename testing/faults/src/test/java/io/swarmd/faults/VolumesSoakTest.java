@@ -73,12 +73,12 @@ class VolumesSoakTest {
       another.course().run(run.managers(), random);
     }
     Polling.letLast(lasts);
-    fault.mend().accept(node);
+    fault.repair().accept(node);
     if (random.nextBoolean()) {
       return what;
     }
-    long mended = System.nanoTime();
+    long repaired = System.nanoTime();
     run.awaitProgress();
-    return String.format(Locale.ROOT, "%s: all go on after %.1f s", what, (System.nanoTime() - mended) / 1e9);
+    return String.format(Locale.ROOT, "%s: all go on after %.1f s", what, (System.nanoTime() - repaired) / 1e9);
   }
 }

@@ -124,14 +124,14 @@ final class SharedRules {
   /** Compares the kernel's rules with those last written, and repairs them. Returns the number of repaired namespaces. */
   int repair() {
     Map<Boolean, List<MapEntry>> wanted = wanted();
-    int[] mended = new int[1];
+    int[] repaired = new int[1];
     each(task -> {
       boolean written = task.isCertain();
       if (!task.isAsWritten(wanted)) {
-        mended[0] += written ? 1 : 0;
+        repaired[0] += written ? 1 : 0;
         task.replaceEntries(wanted, maxBackends());
       }
     });
-    return mended[0];
+    return repaired[0];
   }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The files of a Docker plug-in that runs the {@link FolderDriver}, for {@code docker plugin create NAME FOLDER}. It uses the
+ * The files of a Docker plug-in that runs the {@link FolderDriver}, for {@code docker plugin create NAME DIR}. It uses the
  * programs of this machine, and has the store at the same path.
  */
 public final class FolderPlugin {
@@ -20,9 +20,9 @@ public final class FolderPlugin {
 
   private FolderPlugin() {}
 
-  /** @param folder is created */
-  public static void write(Path folder, FolderStore store, FolderDriver.Settings settings) throws IOException {
-    Path root = folder.resolve("rootfs");
+  /** @param pluginDirectory is created */
+  public static void write(Path pluginDirectory, FolderStore store, FolderDriver.Settings settings) throws IOException {
+    Path root = pluginDirectory.resolve("rootfs");
     for (String directory : List.of("data/published", "data/staged", "jars", "proc", "sys", "tmp", "usr", "run/docker/plugins",
         store.directory().toString().substring(1))) {
       Files.createDirectories(root.resolve(directory));
@@ -36,8 +36,8 @@ public final class FolderPlugin {
       copy(Path.of(part), root.resolve(copy.substring(1)));
       classPath.add(copy);
     }
-    Files.writeString(folder.resolve("config.json"), """
-        {"description": "A folder for each volume", "workdir": "/", "network": {"type": "host"},
+    Files.writeString(pluginDirectory.resolve("config.json"), """
+        {"description": "A pluginDirectory for each volume", "workdir": "/", "network": {"type": "host"},
          "entrypoint": ["%s", "-Xmx64m", "-cp", "%s", "%s"],
          "interface": {"types": ["docker.csicontroller/1.0", "docker.csinode/1.0"], "socket": "csi.sock"},
          "env": [%s],

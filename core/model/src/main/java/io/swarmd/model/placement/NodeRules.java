@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 public enum NodeRules {
 
   TEAM, PLUGINS, CONSTRAINTS, PLATFORM, NETWORKS, CONTAINER, ENGINE_API, DISK, HOST_ADDRESSES, BUILT_IMAGE, BLUE_GREEN,
-  VOLUME_COPIES, FOLDERS, SECRET_VARIABLES, DOOR, ONE_OFF, RELEASE, SETTINGS;
+  VOLUME_COPIES, DIRECTORIES, SECRET_VARIABLES, PROXY, ONE_OFF, RELEASE, SETTINGS;
 
   /** Most nodes meet constraints with these keys, so the others explain more and come first. */
   private static final List<String> COMMON_KEYS = List.of("node.role", "node.platform.");
@@ -89,13 +89,13 @@ public enum NodeRules {
       case VOLUME_COPIES -> when(Sticky.of(labels) == Sticky.MOVE,
           () -> NodeRule.of("swarmd for " + Sticky.LABEL + "=move", "no swarmd that copies volumes", Sticky::copies));
       // Others would mount the packed data as it is.
-      case FOLDERS -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted directories",
+      case DIRECTORIES -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted directories",
           "no swarmd with a Docker Engine", NodeRules::unpacksDirectories));
       // A stock Docker Engine would mount files.
       case SECRET_VARIABLES -> when(labels.containsLabels(SecretVariables.LABEL), () -> swarmd("label " + SecretVariables.LABEL));
       // A stock Engine would start the command although no client can attach.
       case ONE_OFF -> when(OneOff.is(labels), () -> swarmd("a one-off command"));
-      case DOOR -> when(RouteProxy.is(labels), () -> swarmd("a door"));
+      case PROXY -> when(RouteProxy.is(labels), () -> swarmd("a proxy"));
       // An older release would ignore the label.
       case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
           "swarmd too old", node -> !label.since().isUnknownTo(node.getDescription())));

@@ -300,7 +300,7 @@ public final class CertificateLoop extends Reconciler<String> {
           store(name, secret, next);
         }
         enqueueAt(name, progress.pollAt);
-      } else if (order(stored.toBuilder().setUnreached(reach != Reachability.DOOR).build())) {
+      } else if (order(stored.toBuilder().setUnreached(reach != Reachability.PROXY).build())) {
         progress.reach = Optional.empty();
       }
     }

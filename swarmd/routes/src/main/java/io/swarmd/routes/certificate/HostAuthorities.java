@@ -16,7 +16,7 @@ public interface HostAuthorities {
   record Account(DoorSettings settings, DoorKeys keys) {}
 
   /** The result of probing a host name. */
-  enum Reachability { NO_ADDRESS, NO_DOOR, DOOR }
+  enum Reachability { NO_ADDRESS, NO_PROXY, PROXY }
 
   /** @param delay DNS propagation time before the CA may check the records */
   record Order(String url, String key, Duration delay) {}

@@ -37,12 +37,12 @@ final class HostRequests {
     try (OutboundClient client = OutboundClient.direct(HttpClient.newBuilder(), Duration.ofSeconds(PROBE_TIMEOUT_SECONDS))) {
       URI url = URI.create("http://" + host + "/.well-known/acme-challenge/" + TOKEN);
       String answer = client.send(url, HttpRequest.newBuilder(), MAX_RESPONSE_BYTES).body();
-      return answer.equals(TOKEN + "." + thumbprint) ? Reachability.DOOR : Reachability.NO_DOOR;
+      return answer.equals(TOKEN + "." + thumbprint) ? Reachability.PROXY : Reachability.NO_PROXY;
     } catch (IOException unanswered) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      return Reachability.NO_DOOR;
+      return Reachability.NO_PROXY;
     }
   }
 

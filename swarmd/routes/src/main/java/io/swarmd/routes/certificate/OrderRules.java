@@ -64,8 +64,8 @@ final class OrderRules {
   static boolean shouldOrder(HostCertificate stored, Reachability reach, Instant now) {
     return switch (reach) {
       case NO_ADDRESS -> false;
-      case NO_DOOR -> stored.hasNextTry() && !isWaiting(stored, now);
-      case DOOR -> waitsOnlyForName(stored, now);
+      case NO_PROXY -> stored.hasNextTry() && !isWaiting(stored, now);
+      case PROXY -> waitsOnlyForName(stored, now);
     };
   }
 

@@ -78,7 +78,7 @@ public final class SimulatedAcme implements HostAuthorities {
 
   @Override
   public CompletableFuture<Reachability> checkReachability(Account account, String host) {
-    return CompletableFuture.completedFuture(names.getOrDefault(host, Reachability.DOOR));
+    return CompletableFuture.completedFuture(names.getOrDefault(host, Reachability.PROXY));
   }
 
   @Override

@@ -67,7 +67,7 @@ public final class LanNetwork implements Network {
   }
 
   @Override
-  public void mend(int manager) {
+  public void repair(int manager) {
     nft(manager, "delete table inet " + RULES);
   }
 

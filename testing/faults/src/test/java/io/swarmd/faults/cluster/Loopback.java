@@ -51,7 +51,7 @@ final class Loopback implements Network {
   }
 
   @Override
-  public void mend(int manager) {
+  public void repair(int manager) {
     throw uncut();
   }
 

@@ -105,7 +105,7 @@ final class Namespaces implements Network {
   }
 
   @Override
-  public void mend(int manager) {
+  public void repair(int manager) {
     nft(manager, "delete table inet " + RULES);
   }
 

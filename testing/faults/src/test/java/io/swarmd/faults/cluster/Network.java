@@ -28,7 +28,7 @@ public interface Network extends AutoCloseable {
   void dropBetween(int manager, int other);
 
   /** Removes all faults of the manager's network. */
-  void mend(int manager);
+  void repair(int manager);
 
   @Override
   void close();

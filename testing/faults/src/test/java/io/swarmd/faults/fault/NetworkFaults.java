@@ -52,7 +52,7 @@ public final class NetworkFaults {
     try {
       Polling.letLast(CUT);
     } finally {
-      managers.network().mend(victim.number());
+      managers.network().repair(victim.number());
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  *
  * @param name for reports
  */
-public record NodeFault(String name, Consumer<StorageNode> begin, Consumer<StorageNode> mend) {
+public record NodeFault(String name, Consumer<StorageNode> begin, Consumer<StorageNode> repair) {
 
   public static final List<NodeFault> ALL = List.of(
       new NodeFault("node cut off", StorageNode::unplug, StorageNode::plug),

@@ -19,13 +19,13 @@ final class NewFeatures {
 
   private static final String TASK = " --image host --args sleep,10000 --stop-grace-period 1s";
 
-  /** @param command of swarmctl, in which ROUND stands for a number, and FOLDER for a directory */
+  /** @param command of swarmctl, in which ROUND stands for a number, and WORKDIR for a directory */
   private record Feature(Release since, String command) {}
 
   /** Managers of every release accept these. Some make a current leader write fields that older ones lack. */
   private static final List<String> ALWAYS = List.of(
-      "config create settingROUND --file FOLDER/old",
-      "secret create wordROUND --file FOLDER/old",
+      "config create settingROUND --file WORKDIR/old",
+      "secret create wordROUND --file WORKDIR/old",
       "service create --name usedROUND --config settingROUND --secret wordROUND" + TASK,
       "service update usedROUND --env A=B",
       "service create --name failsROUND --image host --args false --restart-max-attempts 2 --restart-delay 100ms",
@@ -49,16 +49,16 @@ final class NewFeatures {
       "service update greenROUND --env A=B",
       "service create --name mightyROUND --label swarmd.privileged=true" + TASK,
       "service create --name adminROUND --publish 900ROUND:80 --label swarmd.host-ip=127.0.0.1" + TASK,
-      "config update settingROUND --file FOLDER/new",
-      "secret update wordROUND --file FOLDER/new",
-      "secret create loginROUND --label swarmd.registry=rROUND.example --file FOLDER/login",
+      "config update settingROUND --file WORKDIR/new",
+      "secret update wordROUND --file WORKDIR/new",
+      "secret create loginROUND --label swarmd.registry=rROUND.example --file WORKDIR/login",
       "network create --name safeROUND --driver overlay --opts encrypted=true",
       "volume create dataROUND --driver folders",
-      "access apply FOLDER/access.yml",
+      "access apply WORKDIR/access.yml",
       "access off --force").map(command -> new Feature(Release.THIRD, command)),
       Stream.of("volume home --force localROUND m1", "cluster backup-keys",
           "cluster update default --acme-email rROUND@example.com",
-          "webhook set --url-file FOLDER/url", "webhook rm",
+          "webhook set --url-file WORKDIR/url", "webhook rm",
           "service create --name routedROUND --replicas 0 --network safeROUND --label swarmd.route=rROUND.test" + TASK,
           "service create --name zonedROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
               + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,
@@ -126,7 +126,7 @@ final class NewFeatures {
   }
 
   private Output run(Swarm swarm, String command) {
-    return swarm.swarmctl().run(command.replace("ROUND", "" + round).replace("FOLDER", directory.toString()).split(" ", -1));
+    return swarm.swarmctl().run(command.replace("ROUND", "" + round).replace("WORKDIR", directory.toString()).split(" ", -1));
   }
 
   /** The name that an object had in the last round. */
