@@ -1,5 +1,6 @@
 package io.swarmd.routes.certificate;
 
+import com.google.protobuf.Message;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.DoorKeys;
@@ -17,6 +18,7 @@ import io.swarmd.routes.certificate.HostAuthorities.Window;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -148,14 +150,12 @@ public final class CertificateLoop extends Reconciler<String> {
     }
     if (host.equals(TABLE)) {
       if (keys.isEmpty() && !wanted.isEmpty()) {
-        write(TABLE, Unit.of(ProxySecrets.KEYS,
-            new Unit.Create<>(Table.SECRET, InternalSecrets.with(ProxySecrets.KEYS, authorities.newKeys(now), keys))));
+        store(TABLE, ProxySecrets.KEYS, authorities.newKeys(now), view);
       }
     } else if (!wanted.contains(host)) {
-      retire(host, view.get(Table.SECRET, ProxySecrets.idOf(host)), now);
+      retire(host, view, now);
     } else if (keys.isPresent()) {
-      new Host(host, view.get(Table.SECRET, ProxySecrets.idOf(host)), new Account(settings, ProxySecrets.keys(keys)), now)
-          .advance();
+      new Host(host, view, new Account(settings, ProxySecrets.keys(keys)), now).advance();
     }
   }
 
@@ -179,7 +179,9 @@ public final class CertificateLoop extends Reconciler<String> {
     ordered.stream().filter(host -> concernsAll || !before.contains(host)).forEach(this::enqueue);
   }
 
-  private void retire(String host, Optional<Secret> secret, Instant now) {
+  private void retire(String host, StoreView view, Instant now) {
+    String id = ProxySecrets.idOf(host);
+    Optional<Secret> secret = view.get(Table.SECRET, id);
     HostCertificate stored = ProxySecrets.certificate(secret);
     hosts.remove(host);
     release(host);
@@ -188,33 +190,32 @@ public final class CertificateLoop extends Reconciler<String> {
     }
     Instant end = WireTime.instant(stored.getUnusedSince()).plus(RETENTION);
     if (!stored.hasOrderedAt() || (stored.hasUnusedSince() && !now.isBefore(end))) {
-      write(host, Unit.of(host, new Unit.Delete<>(Table.SECRET, secret.get().getId(), Table.SECRET.version(secret.get()))));
+      write(host, new Unit(id, Records.deleting(view, Table.SECRET, id)));
     } else if (stored.hasUnusedSince()) {
       enqueueAt(host, end);
     } else {
-      store(host, secret, stored.toBuilder().setUnusedSince(WireTime.timestamp(now)).build());
+      store(host, id, stored.toBuilder().setUnusedSince(WireTime.timestamp(now)).build(), view);
     }
   }
 
-  private void store(String host, Optional<Secret> secret, HostCertificate content) {
-    Secret next = InternalSecrets.with(ProxySecrets.idOf(host), content, secret);
-    write(host, Unit.of(host, secret.isPresent() ? new Unit.Update<>(Table.SECRET, next)
-        : new Unit.Create<>(Table.SECRET, next)));
+  private void store(String key, String id, Message content, StoreView view) {
+    write(key, new Unit(id, Records.putting(view, Table.SECRET, InternalSecrets.with(id, content, view.get(Table.SECRET, id)))));
   }
 
   /** One reconciliation of a routed host. */
   private final class Host {
     private final String name;
-    private final Optional<Secret> secret;
+    private final StoreView view;
     private final HostCertificate stored;
     private final long version;
     private final Account account;
     private final Progress progress;
     private final Instant now;
 
-    Host(String name, Optional<Secret> secret, Account account, Instant now) {
+    Host(String name, StoreView view, Account account, Instant now) {
       this.name = name;
-      this.secret = secret;
+      this.view = view;
+      Optional<Secret> secret = view.get(Table.SECRET, ProxySecrets.idOf(name));
       this.stored = ProxySecrets.certificate(secret);
       this.version = secret.map(Table.SECRET::version).orElse(0L);
       this.account = account;
@@ -229,7 +230,7 @@ public final class CertificateLoop extends Reconciler<String> {
       progress.result = progress.result.filter(result -> progress.resultVersion == version && !result.equals(stored));
       HostCertificate next = progress.result.orElseGet(() -> upToDate(account.keys()));
       if (!next.equals(stored)) {
-        store(name, secret, next);
+        store(name, ProxySecrets.idOf(name), next, view);
         return;
       }
       if (stored.getIssued().getAcmeUrl().isEmpty()) {
@@ -297,7 +298,7 @@ public final class CertificateLoop extends Reconciler<String> {
         progress.reach = Optional.empty();
         HostCertificate next = OrderRules.unreached(stored, reach, now);
         if (!next.equals(stored)) {
-          store(name, secret, next);
+          store(name, ProxySecrets.idOf(name), next, view);
         }
         enqueueAt(name, progress.pollAt);
       } else if (order(stored.toBuilder().setUnreached(reach != Reachability.PROXY).build())) {
