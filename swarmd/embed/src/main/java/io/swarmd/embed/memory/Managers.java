@@ -6,8 +6,8 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
-import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
+import io.swarmd.store.simulated.FixedGroup;
 import io.swarmd.store.simulated.LogFaults;
 import io.swarmd.store.simulated.SimulatedGroup;
 import io.swarmd.store.simulated.SimulatedLog;
@@ -23,8 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 
 /**
  * The managers of a swarm in memory. While more than half of them run, one leads, as with Raft; this class chooses which one.
@@ -37,7 +35,7 @@ final class Managers implements AutoCloseable {
   private final Environment environment;
   private final Cluster cluster;
   private final SimulatedGroup log;
-  private final Roster roster;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
   /** By raft id, which is the index in the log's group plus one. */
   private final Map<Long, String> names = new TreeMap<>();
@@ -46,6 +44,8 @@ final class Managers implements AutoCloseable {
   private final Map<Long, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> firstElection = new CompletableFuture<>();
   private Optional<Long> elected = Optional.empty();
+  private volatile Optional<Long> leaderlessSince;
+  private volatile Optional<Long> ledUntil = Optional.empty();
 
   /** @param names of their nodes */
   Managers(Environment environment, Cluster cluster, List<String> names) {
@@ -53,7 +53,7 @@ final class Managers implements AutoCloseable {
     this.cluster = cluster;
     this.log = new SimulatedGroup(environment, names.size(), LogFaults.NONE);
     names.forEach(name -> this.names.put(this.names.size() + 1L, name));
-    this.roster = new Roster(environment, this::members);
+    this.leaderlessSince = Optional.of(environment.monotonicNanos());
   }
 
   private List<Member> members() {
@@ -73,7 +73,7 @@ final class Managers implements AutoCloseable {
     String address = InProcessServerBuilder.generateName();
     NodeIdentity identity = cluster.identity(name);
     MemoryManager manager = new MemoryManager(environment, identity, new MemoryManager.Connections(own,
-        new MemberView(raftId, roster, this::elect), member -> channels.get(member.raftId()),
+        new MemberView(raftId, this), member -> channels.get(member.raftId()),
         InProcessServerBuilder.forName(address).executor(calls)
             .intercept(new CallerHeader(identity.current().asLocalCaller()))), cluster::writeObjects, this::leads);
     channels.put(raftId, InProcessChannelBuilder.forName(address).executor(calls)
@@ -83,7 +83,7 @@ final class Managers implements AutoCloseable {
   }
 
   private void leads() {
-    roster.changed();
+    leaderChanged();
     firstElection.complete(null);
   }
 
@@ -128,7 +128,7 @@ final class Managers implements AutoCloseable {
     ManagedChannel channel = channels.get(raftId).shutdownNow();
     stopped.close();
     updateLeader();
-    roster.changed();
+    leaderChanged();
     try {
       channel.awaitTermination(SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException interrupted) {
@@ -142,110 +142,45 @@ final class Managers implements AutoCloseable {
     calls.shutdown();
   }
 
-  /**
-   * The managers as one of them sees them. They never change: only nodes on disk are promoted and demoted.
-   *
-   * @param elect makes the manager with this raft id the leader
-   */
-  private record MemberView(long ownRaftId, Roster roster, LongConsumer elect) implements ManagerGroup {
+  /** A member has gained or lost leadership. */
+  private void leaderChanged() {
+    if (members().stream().anyMatch(Member::leader)) {
+      leaderlessSince = Optional.empty();
+    } else if (leaderlessSince.isEmpty()) {
+      leaderlessSince = Optional.of(environment.monotonicNanos());
+      ledUntil = leaderlessSince;
+    }
+    listeners.forEach(Runnable::run);
+  }
+
+  /** The managers as one of them sees them. */
+  private record MemberView(long ownRaftId, Managers all) implements FixedGroup {
 
     @Override
     public List<Member> members() {
-      return roster.members();
-    }
-
-    @Override
-    public Optional<Member> leader() {
-      return roster.leader();
+      return all.members();
     }
 
     @Override
     public Optional<Long> leaderlessSinceNanos() {
-      return roster.leaderlessSince();
+      return all.leaderlessSince;
     }
 
     @Override
     public Optional<Long> ledBeforeUntilNanos() {
-      return roster.ledUntil();
+      return all.ledUntil;
     }
 
     @Override
     public void onChange(Runnable listener) {
-      roster.onChange(listener);
-    }
-
-    @Override
-    public CompletableFuture<Void> add(Member member) {
-      return unchangeable();
-    }
-
-    @Override
-    public CompletableFuture<Void> remove(long raftId) {
-      return unchangeable();
-    }
-
-    @Override
-    public CompletableFuture<Void> updateAddress(long raftId, String address) {
-      return unchangeable();
+      all.listeners.add(listener);
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(long raftId) {
-      elect.accept(raftId);
+      all.elect(raftId);
       return CompletableFuture.completedFuture(null);
     }
-
-    private static CompletableFuture<Void> unchangeable() {
-      return CompletableFuture.failedFuture(new UnsupportedOperationException(
-          "the managers of an in-memory swarm cannot change: use a swarm with a directory"));
-    }
   }
 
-  /** The managers and their leader, the same for all of them. Thread-safe. */
-  private static final class Roster {
-
-    private final Environment environment;
-    private final Supplier<List<Member>> members;
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private volatile Optional<Long> leaderlessSince;
-    private volatile Optional<Long> ledUntil = Optional.empty();
-
-    /** @param members the current members */
-    Roster(Environment environment, Supplier<List<Member>> members) {
-      this.environment = environment;
-      this.members = members;
-      this.leaderlessSince = Optional.of(environment.monotonicNanos());
-    }
-
-    List<Member> members() {
-      return members.get();
-    }
-
-    Optional<Member> leader() {
-      return members().stream().filter(Member::leader).findFirst();
-    }
-
-    Optional<Long> leaderlessSince() {
-      return leaderlessSince;
-    }
-
-    Optional<Long> ledUntil() {
-      return ledUntil;
-    }
-
-    void onChange(Runnable listener) {
-      listeners.add(listener);
-    }
-
-    /** A member has gained or lost leadership. */
-    void changed() {
-      if (leader().isPresent()) {
-        leaderlessSince = Optional.empty();
-      } else if (leaderlessSince.isEmpty()) {
-        leaderlessSince = Optional.of(environment.monotonicNanos());
-        ledUntil = leaderlessSince;
-      }
-      listeners.forEach(Runnable::run);
-    }
-  }
 }
