@@ -5,9 +5,10 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.model.reason.ReasonCode;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** A controller that decorates another one's steps and delegates all queries about the task. */
 public abstract class ForwardingController implements TaskController {
@@ -24,7 +25,7 @@ public abstract class ForwardingController implements TaskController {
   }
 
   @Override
-  public void onProgress(Consumer<String> listener) {
+  public void onProgress(BiConsumer<ReasonCode, String> listener) {
     controller.onProgress(listener);
   }
 

@@ -7,11 +7,12 @@ import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.rollout.ErrorCounters;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Controls one task (dispatch sheet, 4.1). Every call is idempotent: if its work is done already, it completes at once. The
@@ -27,7 +28,7 @@ public interface TaskController {
   default void update(Task task) {}
 
   /** Sets what to call from any thread with the progress of the preparation or the start, in a few words for users. */
-  default void onProgress(Consumer<String> listener) {}
+  default void onProgress(BiConsumer<ReasonCode, String> listener) {}
 
   /** Prepares everything that the start needs, such as images. */
   CompletableFuture<Void> prepare();

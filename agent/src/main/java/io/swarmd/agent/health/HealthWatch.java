@@ -1,7 +1,6 @@
 package io.swarmd.agent.health;
 
 import io.swarmd.agent.exec.Polling;
-import io.swarmd.model.reason.ReasonCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -69,7 +68,7 @@ public final class HealthWatch {
         }
         health = after(health, start);
         if (isWaitedFor(health) && health.failures() == check.retries()) {
-          waiting.orElseThrow().accept(ReasonCode.NOT_HEALTHY_YET + health.failedProbes());
+          waiting.orElseThrow().accept(health.failedProbes());
         }
       }
       unhealthy.complete(health.unhealthyReason());

@@ -18,6 +18,7 @@ import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.expansion.PayloadTemplates;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.service.ServiceOption;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -50,7 +51,7 @@ final class ProcessController implements TaskController {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<Process> supervisor = Optional.empty();
   private volatile Optional<ContainerStatus> status = Optional.empty();
-  private volatile Consumer<String> progress = _ -> { };
+  private volatile BiConsumer<ReasonCode, String> progress = (_, _) -> { };
   private volatile boolean ending;
   private volatile boolean ended;
   private volatile boolean closed;
@@ -91,7 +92,7 @@ final class ProcessController implements TaskController {
   }
 
   @Override
-  public void onProgress(Consumer<String> listener) {
+  public void onProgress(BiConsumer<ReasonCode, String> listener) {
     progress = listener;
   }
 
@@ -158,7 +159,7 @@ final class ProcessController implements TaskController {
     launch().writeProbe(check, directory.process().get());
     HealthWatch watch = new HealthWatch(check, directory.probe(), () -> ending || closed || isOver());
     if (waitsForFirstSuccess) {
-      watch.waitForFirstSuccess(progress);
+      watch.waitForFirstSuccess(text -> progress.accept(ReasonCode.NOT_HEALTHY_YET, text));
     }
     health = Optional.of(watch);
     context.blocking().execute(watch::run);

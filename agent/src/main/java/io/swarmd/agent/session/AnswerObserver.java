@@ -3,6 +3,7 @@ package io.swarmd.agent.session;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.proto.ReasonTrailer;
 import java.util.function.Consumer;
 
 /**
@@ -19,7 +20,9 @@ record AnswerObserver<A>(EventLoop loop, Consumer<A> answered, Consumer<Status> 
 
   @Override
   public void onError(Throwable failure) {
-    onLoop(() -> ended.accept(Status.fromThrowable(failure)));
+    Status status = Status.fromThrowable(failure);
+    // A status has no trailers, so the reason code is passed on in its cause.
+    onLoop(() -> ended.accept(ReasonTrailer.read(failure).isEmpty() ? status : status.withCause(failure)));
   }
 
   @Override

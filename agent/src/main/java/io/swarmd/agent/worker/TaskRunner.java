@@ -52,16 +52,16 @@ final class TaskRunner {
     this.task = task;
     this.controller = controller;
     this.context = context;
-    controller.onProgress(text -> context.loop().execute(() -> progress(text)));
+    controller.onProgress((reason, text) -> context.loop().execute(() -> progress(reason, text)));
   }
 
   /** Shows how far the preparation is, or why the start takes long. */
-  private void progress(String text) {
+  private void progress(ReasonCode reason, String text) {
     if (closed || call.isEmpty()) {
       return;
     }
-    if (task.getStatus().getState() == TaskState.STARTING && ReasonCode.NOT_HEALTHY_YET.isIn(text)) {
-      settle(task.getStatus().toBuilder().setErr(text).build(), Optional.empty());
+    if (task.getStatus().getState() == TaskState.STARTING && reason == ReasonCode.NOT_HEALTHY_YET) {
+      settle(task.getStatus().toBuilder().setErr(reason + text).build(), Optional.empty());
     } else if (task.getStatus().getState() == TaskState.STARTING) {
       // The controller may have found its container only now.
       settle(task.getStatus(), Optional.empty());

@@ -115,7 +115,7 @@ class HealthWatchTest {
     patient.getServiceAnnotationsBuilder().putLabels("swarmd.wait-for-health", "true");
     TaskController controller = prepared(patient.build());
     CompletableFuture<String> said = new CompletableFuture<>();
-    controller.onProgress(said::complete);
+    controller.onProgress((reason, text) -> said.complete(reason + text));
     CompletableFuture<Void> started = controller.start();
     assertThat(said.join()).startsWith("not healthy yet: 2 health checks in a row failed");
 

@@ -12,13 +12,14 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** Records all calls and answers them as the test specifies. Other calls succeed. */
 public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
@@ -35,7 +36,7 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
   /** The logs of each task; other tasks have none. */
   public final Map<String, ScriptedLogs> logs = new HashMap<>();
   /** Who hears of the progress of each task. */
-  public final Map<String, Consumer<String>> progress = new HashMap<>();
+  public final Map<String, BiConsumer<ReasonCode, String>> progress = new HashMap<>();
   public Optional<ContainerStatus> container = Optional.empty();
   public Optional<RuntimeException> refusal = Optional.empty();
   private final Map<String, CompletableFuture<Void>> answers = new HashMap<>();
@@ -117,7 +118,7 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
     }
 
     @Override
-    public void onProgress(Consumer<String> listener) {
+    public void onProgress(BiConsumer<ReasonCode, String> listener) {
       progress.put(id, listener);
     }
 

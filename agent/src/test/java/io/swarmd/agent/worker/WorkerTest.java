@@ -26,6 +26,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.reason.ReasonCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,7 +90,7 @@ class WorkerTest {
     executor.answer("start a");
     apply(complete("1", assigned("a")));
     executor.container = Optional.of(ContainerStatus.newBuilder().setContainerId("c1").build());
-    executor.progress.get("a").accept("starting");
+    executor.progress.get("a").accept(ReasonCode.OTHER, "starting");
     environment.runDue();
     expect("a", TaskState.STARTING, "starting", "");
     assertThat(last("a").getContainer().getContainerId()).isEqualTo("c1");
@@ -99,12 +100,12 @@ class WorkerTest {
   void aLongPreparationSaysHowFarItIs() {
     var prepared = executor.answer("prepare a");
     apply(complete("1", assigned("a")));
-    executor.progress.get("a").accept("app:1 from w2: 1 of 2 MB");
+    executor.progress.get("a").accept(ReasonCode.OTHER, "app:1 from w2: 1 of 2 MB");
     environment.runDue();
     expect("a", TaskState.PREPARING, "app:1 from w2: 1 of 2 MB", "");
     prepared.complete(null);
     environment.runDue();
-    executor.progress.get("a").accept("too late");
+    executor.progress.get("a").accept(ReasonCode.OTHER, "too late");
     environment.runDue();
     expect("a", TaskState.RUNNING, "started", "");
   }
@@ -343,5 +344,17 @@ class WorkerTest {
 
     @Override
     public void close() {}
+  }
+
+  @Test
+  void onlyTheReasonMarksAStartAsUnhealthy() {
+    executor.answer("start a");
+    apply(complete("1", assigned("a")));
+    executor.progress.get("a").accept(ReasonCode.OTHER, "not healthy yet: db");
+    environment.runDue();
+    expect("a", TaskState.STARTING, "starting", "");
+    executor.progress.get("a").accept(ReasonCode.NOT_HEALTHY_YET, "exit code 1");
+    environment.runDue();
+    expect("a", TaskState.STARTING, "starting", "not healthy yet: exit code 1");
   }
 }

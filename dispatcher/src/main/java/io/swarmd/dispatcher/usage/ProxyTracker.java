@@ -116,8 +116,8 @@ public final class ProxyTracker {
     for (Report proxy : reports) {
       RouteCounters counters = proxy.routes().get(route.getName());
       if (counters != null && status.getProblem().isEmpty()
-          && !(answered && ReasonCode.ROUTE_PORT_CLOSED.isIn(counters.getProblem()))) {
-        status.setProblem(counters.getProblem());
+          && !(answered && ReasonCode.ROUTE_PORT_CLOSED.matches(counters.getReason(), counters.getProblem()))) {
+        status.setProblem(counters.getProblem()).setReason(counters.getReason());
       }
       if (counters != null && !proxy.intervals().isEmpty()) {
         Interval last = proxy.intervals().getLast();

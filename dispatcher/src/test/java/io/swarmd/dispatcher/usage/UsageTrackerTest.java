@@ -231,4 +231,16 @@ class UsageTrackerTest {
 
     assertThat(tracker.proxies().addTo(route).getProblem()).isEmpty();
   }
+
+  @Test
+  void aClosedPortIsRecognizedByItsCode() {
+    RouteStatus route = RouteStatus.newBuilder().setName("shop.test").build();
+    RouteCounters.Builder counted = RouteCounters.newBuilder().setName("shop.test");
+    tracker.proxies().update("proxy1",
+        DoorCounters.newBuilder().addRoutes(counted.clone().setProblem("reworded").setReason("ROUTE_PORT_CLOSED")).build(), 1);
+    assertThat(tracker.proxies().addTo(route).getReason()).isEqualTo("ROUTE_PORT_CLOSED");
+
+    tracker.proxies().update("proxy2", DoorCounters.newBuilder().addRoutes(counted.setAnswered(true)).build(), 1);
+    assertThat(tracker.proxies().addTo(route).getProblem()).isEmpty();
+  }
 }

@@ -10,7 +10,6 @@ import io.swarmd.api.v1.RemoveBackupTargetRequest;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.feature.Need;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -98,9 +97,8 @@ public final class BackupCommands {
         .setAccessKeyId(PastedText.trimmed(keys.getOrDefault(ACCESS_KEY, "")))
         .setSecretAccessKey(PastedText.trimmed(keys.getOrDefault(SECRET_KEY, "")))
         .setRegion(PastedText.trimmed(keys.getOrDefault(REGION, ""))).build();
-    TargetSecrets.validate(target).ifPresent(problem -> {
-      throw new UsageException(
-          problem + (ReasonCode.KEY_MISSING.isIn(problem) ? ": set that variable, or use " + KEYS.name() : ""));
+    TargetSecrets.validate(target, ": set that variable, or use " + KEYS.name()).ifPresent(problem -> {
+      throw new UsageException(problem);
     });
     // Fails early if no manager responds, before there is a password to save.
     boolean hasOthers = !targets(in).isEmpty();

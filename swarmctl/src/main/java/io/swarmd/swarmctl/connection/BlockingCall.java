@@ -10,6 +10,7 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmctl.connection.Http2Preface.Connection;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -139,13 +140,14 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
   }
 
   private void deliver(Exchange.Response answer) {
-    Status status = answer.reset() < 0 ? Headers.status(answer.trailers())
+    Metadata trailers = new Metadata();
+    Status status = answer.reset() < 0 ? Headers.status(answer.trailers(), trailers)
         : Headers.resetStatus(answer.reset());
     byte[] body = answer.body();
     if (status.isOk() && body.length >= PREFIX_BYTES) {
       listener.onMessage(method.parseResponse(new ByteArrayInputStream(body, PREFIX_BYTES, body.length - PREFIX_BYTES)));
     }
-    listener.onClose(status, new Metadata());
+    listener.onClose(status, trailers);
   }
 
   /** Works only before the call is sent, as its thread then waits for the result. */
@@ -307,8 +309,8 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
       headers.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Returns the status of a call from its trailers. */
-    static Status status(byte[] trailers) {
+    /** Returns the status of a call from its trailers, and adds its reason code to {@code decoded}. */
+    static Status status(byte[] trailers, Metadata decoded) {
       if (trailers.length == OK_TRAILERS.length + 1 && Arrays.equals(trailers, 1, trailers.length, OK_TRAILERS, 0,
           OK_TRAILERS.length)) {
         return Status.OK;
@@ -320,6 +322,7 @@ final class BlockingCall<Q, A> extends ClientCall<Q, A> {
         if (code == null) {
           return Status.INTERNAL.withDescription("missing GRPC status in response");
         }
+        decoded.put(ReasonTrailer.KEY, all.get(ReasonTrailer.KEY.name(), "").toString());
         CharSequence message = all.get("grpc-message");
         return Status.fromCodeValue(Integer.parseInt(code.toString())).withDescription(message == null ? null
             : URLDecoder.decode(message.toString().replace("+", "%2B"), StandardCharsets.UTF_8));

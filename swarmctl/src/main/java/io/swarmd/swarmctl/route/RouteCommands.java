@@ -79,7 +79,7 @@ public final class RouteCommands {
       in.out().println();
     }
     for (RouteStatus route : failing) {
-      boolean isOfOrder = route.hasNextTry() && ReasonCode.CERTIFICATE.isIn(route.getProblem());
+      boolean isOfOrder = route.hasNextTry() && ReasonCode.CERTIFICATE.matches(route.getReason(), route.getProblem());
       in.out().println(VisibleText.value((route.getTarget().isEmpty() ? route.getServiceName() : route.getName()) + ": "
           + route.getProblem() + (isOfOrder ? "; next try at " + formatTime(route.getNextTry()) : "")));
     }

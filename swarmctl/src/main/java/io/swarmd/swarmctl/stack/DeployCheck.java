@@ -130,7 +130,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
 
   /** Whether a service failed only because an object it needs was rejected. */
   private static boolean isCausedBy(TestedObject service, TestedObject cause) {
-    return ReasonCode.DEPENDENCY_MISSING.isIn(service.getRefusal())
+    return ReasonCode.DEPENDENCY_MISSING.matches(service.getReason(), service.getRefusal())
         && service.getRefusal().contains(cause.getKind() + " " + cause.getName());
   }
 

@@ -30,6 +30,7 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.registry.DockerLogins;
@@ -142,7 +143,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
             .setServiceVersion(service.getMeta().getVersion()).setSpec(withLogin(StoredStack.kept(spec, service.getSpec())))
             .setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build());
       } catch (StatusRuntimeException rejected) {
-        if (tries == MAX_ATTEMPTS || !ReasonCode.OUT_OF_SEQUENCE.isIn(rejected.getMessage())) {
+        if (tries == MAX_ATTEMPTS || !ReasonCode.OUT_OF_SEQUENCE.matches(ReasonTrailer.read(rejected), rejected.getMessage())) {
           throw rejected;
         }
         service = in.control().getService(GetServiceRequest.newBuilder().setServiceId(seen.getId()).build()).getService();
@@ -156,7 +157,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
       try {
         return call.get();
       } catch (StatusRuntimeException rejected) {
-        if (tries == MAX_ATTEMPTS || !ReasonCode.PORT_IN_USE.isIn(rejected.getMessage())) {
+        if (tries == MAX_ATTEMPTS || !ReasonCode.PORT_IN_USE.matches(ReasonTrailer.read(rejected), rejected.getMessage())) {
           throw rejected;
         }
         in.sleep(RETRY_DELAY);

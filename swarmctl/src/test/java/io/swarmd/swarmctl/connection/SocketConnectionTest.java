@@ -33,6 +33,7 @@ import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.NodeSubject;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.proto.ReasonTrailer;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -88,7 +89,7 @@ class SocketConnectionTest {
 
     @Override
     public void removeTask(RemoveTaskRequest request, StreamObserver<RemoveTaskResponse> observer) {
-      observer.onError(Status.NOT_FOUND.asRuntimeException());
+      observer.onError(Status.NOT_FOUND.asRuntimeException(ReasonTrailer.of("OTHER")));
     }
   };
 
@@ -170,7 +171,8 @@ class SocketConnectionTest {
         }
       }
       for (ControlGrpc.ControlBlockingStub stub : ways.all()) {
-        assertThatThrownBy(() -> stub.removeTask(RemoveTaskRequest.getDefaultInstance())).hasMessage("NOT_FOUND");
+        assertThatThrownBy(() -> stub.removeTask(RemoveTaskRequest.getDefaultInstance())).hasMessage("NOT_FOUND")
+            .extracting(ReasonTrailer::read).isEqualTo("OTHER");
         assertThatThrownBy(() -> stub.listTasks(ListTasksRequest.getDefaultInstance()))
             .hasMessage("UNIMPLEMENTED: Method docker.swarmkit.v1.Control/ListTasks is unimplemented");
       }

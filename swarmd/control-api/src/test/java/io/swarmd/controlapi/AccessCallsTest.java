@@ -29,6 +29,7 @@ import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TestDeploymentRequest;
+import io.swarmd.api.v1.TestedObject;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.access.Policy;
 import io.swarmd.store.Table;
@@ -218,6 +219,8 @@ class AccessCallsTest {
         line -> assertThat(line).isEqualTo("CREATE shop_web"),
         line -> assertThat(line).isEqualTo("CREATE shop_lost not found, or not for this user: network pay_default"),
         line -> assertThat(line).startsWith("UPDATE shop_old team shop may not mount /"));
+    assertThat(call(stub -> stub.testDeployment(request.build())).getObjectsList()).extracting(TestedObject::getReason)
+        .containsExactly("", "OTHER", "", "", "DEPENDENCY_MISSING", "OTHER");
     assertThat(test(request.setUser(user("alice").toBuilder().setOwnsMachine(true)))).isEqualTo(own);
     assertThatThrownBy(() -> test(request.setUser(user("bob")))).hasMessageStartingWith("PERMISSION_DENIED");
 

@@ -99,7 +99,7 @@ public final class RouteHealth {
     List<RouteStatus> all = new ArrayList<>();
     table.entries().forEach(entry -> all.add(status(entry, proxyProblem)));
     table.unreadable().forEach((service, why) ->
-        all.add(of(service).setName("-").setProblem(ReasonCode.ROUTE_NOT_SERVED + why).build()));
+        all.add(withProblem(of(service).setName("-"), ReasonCode.ROUTE_NOT_SERVED, ReasonCode.ROUTE_NOT_SERVED + why)));
     all.sort(Comparator.comparing(RouteStatus::getName).thenComparing(RouteStatus::getServiceName));
     return all;
   }
@@ -127,12 +127,19 @@ public final class RouteHealth {
     RouteStatus.Builder status = of(entry.service()).setName(route.name())
         .setTarget(route.redirect().isEmpty() ? "port " + entry.port() : "redirect to " + route.redirect());
     if (!entry.problem().isEmpty()) {
-      return status.setProblem(ReasonCode.ROUTE_NOT_SERVED + entry.problem()).build();
+      return withProblem(status, ReasonCode.ROUTE_NOT_SERVED, ReasonCode.ROUTE_NOT_SERVED + entry.problem());
     }
     Optional<String> ofTasks = route.redirect().isEmpty() ? addTasks(entry, status) : Optional.empty();
     Optional<String> ofCertificate = route.plain() ? Optional.empty() : certificates.get(route.host()).isEmpty()
         ? addOrdered(route.host(), status) : addOwn(certificates.get(route.host()), status);
-    return status.setProblem(proxyProblem.or(() -> ofTasks).or(() -> ofCertificate).orElse("")).build();
+    ReasonCode taskReason = status.getTasks() == 0 ? ReasonCode.ROUTE_WITHOUT_TASK : ReasonCode.OTHER;
+    return proxyProblem.map(text -> withProblem(status, ReasonCode.OTHER, text))
+        .or(() -> ofTasks.map(text -> withProblem(status, taskReason, text)))
+        .or(() -> ofCertificate.map(text -> withProblem(status, ReasonCode.CERTIFICATE, text))).orElseGet(status::build);
+  }
+
+  private static RouteStatus withProblem(RouteStatus.Builder status, ReasonCode reason, String text) {
+    return status.setReason(reason.name()).setProblem(text).build();
   }
 
   private Optional<String> addTasks(RouteTable.Entry entry, RouteStatus.Builder status) {

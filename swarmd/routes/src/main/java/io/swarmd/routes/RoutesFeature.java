@@ -40,7 +40,7 @@ public record RoutesFeature(HostAuthorities authorities, UnaryOperator<RouteStat
     return new RouteHealth(all, now).routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
         .map(route -> route.getProblem().isEmpty() ? reports.apply(route) : route)
-        .filter(route -> !route.getProblem().isEmpty() && !ReasonCode.ROUTE_WITHOUT_TASK.isIn(route.getProblem()))
+        .filter(route -> !route.getProblem().isEmpty() && !ReasonCode.ROUTE_WITHOUT_TASK.name().equals(route.getReason()))
         .map(route -> ProblemRules.of("route", route.getServiceId() + " " + route.getName(),
             route.getTarget().isEmpty() ? route.getServiceName() : route.getName(), route.getProblem()).build());
   }

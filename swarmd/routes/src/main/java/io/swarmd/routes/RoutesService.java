@@ -84,7 +84,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     new RouteHealth(all, environment.now()).routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
         // An unserved route may have the same name as another owner's route.
-        .forEach(route -> response.addRoutes(ReasonCode.ROUTE_NOT_SERVED.isIn(route.getProblem()) ? route
+        .forEach(route -> response.addRoutes(ReasonCode.ROUTE_NOT_SERVED.name().equals(route.getReason()) ? route
             : reports.apply(route)));
     if (rights.admin()) {
       DoorSettings settings = RouteTable.settings(all);

@@ -82,6 +82,7 @@ class RouteCertificatesTest {
     advance(Duration.ofHours(5));
     assertThat(cluster.acme().orders()).isEmpty();
     assertThat(status().getProblem()).startsWith("no public certificate yet: " + HOST + " has no address");
+    assertThat(status().getReason()).isEqualTo("CERTIFICATE");
 
     cluster.acme().setReach(HOST, Reachability.PROXY);
     advance(Duration.ofMinutes(2));

@@ -13,6 +13,7 @@ import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.dockerapi.swarm.SwarmRefusal;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmd.failure.FailureMessage;
 import java.util.List;
 import java.util.Optional;
@@ -225,7 +226,8 @@ public final class LeaveCoordinator {
     }
 
     private static boolean isOutOfSequence(StatusRuntimeException refused) {
-      return refused.getStatus().getCode() == Status.Code.UNKNOWN && ReasonCode.OUT_OF_SEQUENCE.isIn(refused.getMessage());
+      return refused.getStatus().getCode() == Status.Code.UNKNOWN
+          && ReasonCode.OUT_OF_SEQUENCE.matches(ReasonTrailer.read(refused), refused.getMessage());
     }
   }
 

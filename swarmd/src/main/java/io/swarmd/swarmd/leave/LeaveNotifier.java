@@ -11,6 +11,7 @@ import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmd.failure.FailureMessage;
 import java.util.HashSet;
 import java.util.Optional;
@@ -84,7 +85,8 @@ public final class LeaveNotifier {
   private static Optional<String> failure(StatusRuntimeException failed, String address) {
     Status.Code code = failed.getStatus().getCode();
     String text = FailureMessage.of(failed);
-    if (code == Status.Code.NOT_FOUND || code == Status.Code.PERMISSION_DENIED && ReasonCode.NODE_REMOVED.isIn(text)) {
+    if (code == Status.Code.NOT_FOUND
+        || code == Status.Code.PERMISSION_DENIED && ReasonCode.NODE_REMOVED.matches(ReasonTrailer.read(failed), text)) {
       return Optional.empty();
     }
     return Optional.of(code == Status.Code.UNIMPLEMENTED

@@ -16,6 +16,7 @@ import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmd.failure.FailureMessage;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +109,9 @@ final class AgentEventHandler implements AgentListener {
   @Override
   public void sessionLost(Status failure) {
     String text = failure.getDescription();
-    if (!removed && text != null && text.endsWith("node " + identity.current().nodeId() + ReasonCode.NODE_REMOVED)) {
+    String reason = ReasonTrailer.read(failure.getCause());
+    boolean namesThisNode = text != null && text.endsWith("node " + identity.current().nodeId() + ReasonCode.NODE_REMOVED);
+    if (!removed && (reason.isEmpty() ? namesThisNode : ReasonCode.NODE_REMOVED.name().equals(reason))) {
       removed = true;
       log.error("this node was removed from its swarm: stop it, empty its state directory and join again");
     }

@@ -44,7 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +70,7 @@ final class DockerController implements TaskController {
   private volatile Optional<PortStatus> ports = Optional.empty();
   /** Whether this process started the container, and not an earlier one. */
   private volatile boolean startedHere;
-  private volatile Consumer<String> progress = _ -> { };
+  private volatile BiConsumer<ReasonCode, String> progress = (_, _) -> { };
   /** Whether the started container has a health check. */
   private volatile boolean checked;
   private volatile boolean ending;
@@ -124,10 +124,10 @@ final class DockerController implements TaskController {
   }
 
   @Override
-  public void onProgress(Consumer<String> listener) {
+  public void onProgress(BiConsumer<ReasonCode, String> listener) {
     progress = listener;
-    pull.onProgress(listener);
-    incoming.onProgress(listener);
+    pull.onProgress(text -> listener.accept(ReasonCode.OTHER, text));
+    incoming.onProgress(text -> listener.accept(ReasonCode.OTHER, text));
   }
 
   @Override
@@ -162,7 +162,7 @@ final class DockerController implements TaskController {
     if (status.isEmpty()) {
       // An earlier run of the daemon prepared the task.
       status = Optional.of(container.status());
-      progress.accept("starting");
+      progress.accept(ReasonCode.OTHER, "starting");
     }
     if (container.isNew()) {
       incoming.beforeStart();
@@ -257,7 +257,7 @@ final class DockerController implements TaskController {
           HealthWatch watch = new HealthWatch(
               check, new ContainerProbe(new ContainerAccess(context.engine(), running::inspected), check.command()), () -> over);
           if (waitsForFirstSuccess) {
-            watch.waitForFirstSuccess(progress);
+            watch.waitForFirstSuccess(text -> progress.accept(ReasonCode.NOT_HEALTHY_YET, text));
           }
           watch.healthy().thenRun(() -> context.events().wakeUp(taskId()));
           watch.unhealthy().thenRun(() -> context.events().wakeUp(taskId()));
@@ -286,7 +286,7 @@ final class DockerController implements TaskController {
       }
       if (waitsForHealth() && container.isUnhealthy() && !container.hasEnded()) {
         // The Engine goes on checking, and reports the first success.
-        progress.accept(ReasonCode.NOT_HEALTHY_YET + "its health check fails" + container.lastProbeSuffix());
+        progress.accept(ReasonCode.NOT_HEALTHY_YET, "its health check fails" + container.lastProbeSuffix());
         return false;
       }
       if (container.isChecked() || health.isPresent()) {

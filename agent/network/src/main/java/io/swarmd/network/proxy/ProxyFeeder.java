@@ -179,8 +179,9 @@ final class ProxyFeeder {
         boolean answered = tasks.stream().flatMap(row -> responseCounts(row).stream()).anyMatch(count -> count > 0);
         String problem = answered || !route.getValue().problem().isEmpty() ? route.getValue().problem()
             : closedPort(tasks, route.getValue().port());
-        RouteCounters state =
-            RouteCounters.newBuilder().setName(route.getKey()).setProblem(problem).setAnswered(answered).build();
+        ReasonCode reason = route.getValue().problem().isEmpty() ? ReasonCode.ROUTE_PORT_CLOSED : ReasonCode.OTHER;
+        RouteCounters state = RouteCounters.newBuilder().setName(route.getKey()).setProblem(problem)
+            .setReason(problem.isEmpty() ? "" : reason.name()).setAnswered(answered).build();
         rows.forEach(row -> add(state, row, counters));
       }
       return closed || !configured.isDone() ? Optional.empty() : Optional.of(counters.build());

@@ -15,6 +15,7 @@ import io.swarmd.identity.Caller;
 import io.swarmd.identity.certificate.CertificateSubject;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.proto.ReasonTrailer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +93,8 @@ public final class Authorization {
       var method = call.getMethodDescriptor();
       Optional<AccessRule> rule = rules.computeIfAbsent(method.getFullMethodName(), name -> AccessRule.of(method));
       if (rule.isEmpty()) {
-        return refuse(call, ReasonCode.NODE_UNAUTHORIZED + ": method " + method.getFullMethodName() + " is open to nobody");
+        return refuse(call, ReasonCode.NODE_UNAUTHORIZED,
+            ReasonCode.NODE_UNAUTHORIZED + ": method " + method.getFullMethodName() + " is open to nobody");
       }
       try {
         Caller caller = gate.admit(rule.get(), call.getAttributes().get(Peer.KEY), headers);
@@ -101,12 +103,12 @@ public final class Authorization {
         return Contexts.interceptCall(
             Context.current().withValues(Caller.KEY, caller, CallingUser.KEY, user), call, headers, next);
       } catch (CallerCheck.Refused refused) {
-        return refuse(call, refused.getMessage());
+        return refuse(call, refused.reason, refused.getMessage());
       }
     }
 
-    private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, String text) {
-      call.close(Status.PERMISSION_DENIED.withDescription(text), new Metadata());
+    private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, ReasonCode reason, String text) {
+      call.close(Status.PERMISSION_DENIED.withDescription(text), ReasonTrailer.of(reason.name()));
       return new ServerCall.Listener<>() {};
     }
   }
@@ -126,18 +128,25 @@ public final class Authorization {
 
     /** A refused call; the message is the complete description for the client. */
     static final class Refused extends Exception {
+      final ReasonCode reason;
+
       Refused(String message) {
+        this(ReasonCode.NODE_UNAUTHORIZED, message);
+      }
+
+      Refused(ReasonCode reason, String message) {
         super(message, null, false, false);
+        this.reason = reason;
       }
     }
 
     /** The caller, if it has one of the roles. */
     Caller authorize(List<String> roles, Peer peer, Optional<ForwardedIdentity> forwarded) throws Refused {
       if (forwarded.isPresent()) {
-        CertificateSubject forwarder = verified(peer, FORWARDERS, "unauthorized forwarder role: ");
+        CertificateSubject forwarder = verified(peer, FORWARDERS, "unauthorized forwarder role: ", forwarded);
         return authorizeForwarded(roles, forwarded.get(), forwarder.commonName());
       }
-      CertificateSubject subject = verified(peer, roles, "unauthorized peer role: ");
+      CertificateSubject subject = verified(peer, roles, "unauthorized peer role: ", forwarded);
       return new Caller(subject.commonName(), subject.units(), subject.organization(), peer.address(), Optional.empty());
     }
 
@@ -152,7 +161,7 @@ public final class Authorization {
 
     private String firstAddress(Peer peer, Optional<ForwardedIdentity> forwarded) {
       try {
-        verified(peer, FORWARDERS, "");
+        verified(peer, FORWARDERS, "", forwarded);
         return forwarded.map(ForwardedIdentity::remoteAddress).filter(address -> !address.isEmpty())
             .orElse(peer.address());
       } catch (Refused notAManager) {
@@ -160,7 +169,8 @@ public final class Authorization {
       }
     }
 
-    private CertificateSubject verified(Peer peer, List<String> roles, String who) throws Refused {
+    private CertificateSubject verified(Peer peer, List<String> roles, String who, Optional<ForwardedIdentity> forwarded)
+        throws Refused {
       if (!peer.tls()) {
         throw new Refused(DENIED + who + INNER + "request is not using TLS");
       }
@@ -173,7 +183,9 @@ public final class Authorization {
         throw refusedInside(who, "remote certificate not part of organization: " + organization);
       }
       if (removed.test(subject.commonName())) {
-        throw refusedInside(who, removedText(subject.commonName()));
+        boolean isCaller = forwarded.isEmpty() || forwarded.get().nodeId().equals(subject.commonName());
+        throw new Refused(isCaller ? ReasonCode.NODE_REMOVED : ReasonCode.NODE_UNAUTHORIZED,
+            DENIED + who + INNER + DENIED + removedText(subject.commonName()));
       }
       return subject;
     }
@@ -193,7 +205,7 @@ public final class Authorization {
         throw new Refused(DENIED + "organization mismatch, expecting: " + organization);
       }
       if (removed.test(first.nodeId())) {
-        throw new Refused(DENIED + removedText(first.nodeId()));
+        throw new Refused(ReasonCode.NODE_REMOVED, DENIED + removedText(first.nodeId()));
       }
       return new Caller(first.nodeId(), Set.copyOf(first.roles()), first.organization(), first.remoteAddress(),
           Optional.of(forwarder));

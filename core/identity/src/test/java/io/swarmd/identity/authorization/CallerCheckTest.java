@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.identity.Caller;
 import io.swarmd.identity.authorization.Authorization.CallerCheck;
 import io.swarmd.identity.certificate.CertificateSubject;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -162,5 +163,18 @@ class CallerCheckTest {
 
   private static void put(Metadata headers, String name, String value) {
     headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+  }
+
+  @Test
+  void onlyTheCallersOwnRemovalHasThatCode() {
+    Peer removed = peer("removed1", Caller.MANAGER, "ours");
+    assertThatThrownBy(() -> check.authorize(BOTH, removed, Optional.empty()))
+        .hasFieldOrPropertyWithValue("reason", ReasonCode.NODE_REMOVED);
+    assertThatThrownBy(() -> check.authorize(BOTH, MANAGER, forwarded("removed1", Caller.WORKER, "ours")))
+        .hasFieldOrPropertyWithValue("reason", ReasonCode.NODE_REMOVED);
+    assertThatThrownBy(() -> check.authorize(BOTH, removed, forwarded("removed1", Caller.MANAGER, "ours")))
+        .hasFieldOrPropertyWithValue("reason", ReasonCode.NODE_REMOVED);
+    assertThatThrownBy(() -> check.authorize(BOTH, removed, forwarded("w7", Caller.WORKER, "ours")))
+        .hasFieldOrPropertyWithValue("reason", ReasonCode.NODE_UNAUTHORIZED);
   }
 }

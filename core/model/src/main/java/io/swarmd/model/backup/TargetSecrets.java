@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.BackupTarget;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.secret.InternalSecrets;
 import java.util.Optional;
@@ -69,7 +68,7 @@ public final class TargetSecrets {
   }
 
   /** Why a target cannot be stored. The text repeats no value but the name, as any may be a key in the wrong place. */
-  public static Optional<String> validate(BackupTarget target) {
+  public static Optional<String> validate(BackupTarget target, String missingKeyHint) {
     if (!isName(target.getName())) {
       return Optional.of("name: write up to 64 lowercase letters, digits, '_', '.' and '-'");
     }
@@ -81,17 +80,19 @@ public final class TargetSecrets {
     }
     if (directory.isPresent()) {
       return Stream.of(directory.get().path().split("/")).anyMatch(".."::equals)
-          ? Optional.of("repository: write the directory without '..'") : validateField("RESTIC_PASSWORD", target.getPassword());
+          ? Optional.of("repository: write the directory without '..'")
+          : validateField("RESTIC_PASSWORD", target.getPassword(), missingKeyHint);
     }
     // Without keys restic would look for those of the machine that it runs on.
-    return validateField("AWS_ACCESS_KEY_ID", target.getAccessKeyId())
-        .or(() -> validateField("AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey()))
-        .or(() -> validateField("RESTIC_PASSWORD", target.getPassword()))
-        .or(() -> validateField("AWS_DEFAULT_REGION", target.getRegion()).filter(_ -> !target.getRegion().isEmpty()));
+    return validateField("AWS_ACCESS_KEY_ID", target.getAccessKeyId(), missingKeyHint)
+        .or(() -> validateField("AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey(), missingKeyHint))
+        .or(() -> validateField("RESTIC_PASSWORD", target.getPassword(), missingKeyHint))
+        .or(() -> validateField("AWS_DEFAULT_REGION", target.getRegion(), missingKeyHint)
+            .filter(_ -> !target.getRegion().isEmpty()));
   }
 
-  private static Optional<String> validateField(String field, String value) {
-    return value.isBlank() ? Optional.of(field + ReasonCode.KEY_MISSING)
+  private static Optional<String> validateField(String field, String value, String missingKeyHint) {
+    return value.isBlank() ? Optional.of(field + " is missing" + missingKeyHint)
         : value.length() > MAX_LENGTH || value.chars().anyMatch(Character::isISOControl)
             ? Optional.of(field + " must be one line of at most " + MAX_LENGTH + " characters") : Optional.empty();
   }

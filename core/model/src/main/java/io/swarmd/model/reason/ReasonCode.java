@@ -3,11 +3,13 @@ package io.swarmd.model.reason;
 import java.util.function.BiPredicate;
 
 /**
- * A reason that code branches on. It is sent and stored as a fixed phrase of the message, as SwarmKit and earlier releases send
- * and expect it. Writers take the phrase from here, and the rest of a message can be reworded.
+ * A reason that code branches on. Its name is sent beside the message (docs/reference/wire.md, 4). The message keeps a fixed
+ * phrase, because SwarmKit, earlier releases and stored statuses have only that.
  */
 public enum ReasonCode {
 
+  /** None of the others, whatever the message contains. */
+  OTHER("", (_, _) -> false),
   // Errors of calls.
   OUT_OF_SEQUENCE("update out of sequence", String::contains),
   TOO_LARGE("raft message is too large", String::contains),
@@ -36,7 +38,6 @@ public enum ReasonCode {
   ROUTE_WITHOUT_TASK("no task runs: ", String::startsWith),
   ROUTE_PORT_CLOSED("no task takes connections on port ", String::startsWith),
   CERTIFICATE("certificate", String::contains),
-  KEY_MISSING(" is missing", String::endsWith),
   DUMP_FAILED("the dump command ended with ", String::contains);
 
   private final String phrase;
@@ -45,6 +46,11 @@ public enum ReasonCode {
   ReasonCode(String phrase, BiPredicate<String, String> position) {
     this.phrase = phrase;
     this.position = position;
+  }
+
+  /** The code alone decides. It is empty if the peer sent none, and only then is the message read. */
+  public boolean matches(String code, String message) {
+    return code.isEmpty() ? isIn(message) : name().equals(code);
   }
 
   /** @param message may be null, like the description of a gRPC status */

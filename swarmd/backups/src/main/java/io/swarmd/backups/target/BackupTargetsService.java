@@ -111,7 +111,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   public void addBackupTarget(AddBackupTargetRequest request, StreamObserver<AddBackupTargetResponse> observer) {
     calls.writeAsync(observer, () -> {
       BackupTarget requested = request.getTarget();
-      TargetSecrets.validate(requested).ifPresent(problem -> {
+      TargetSecrets.validate(requested, "").ifPresent(problem -> {
         throw Refusal.invalidArgument(problem);
       });
       checkOwn(requested.getName());

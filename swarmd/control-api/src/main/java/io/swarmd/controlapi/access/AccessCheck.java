@@ -21,6 +21,7 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.service.Stack;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Store;
@@ -108,7 +109,7 @@ public final class AccessCheck implements ServerInterceptor {
         check.run();
       } catch (StatusRuntimeException refused) {
         ended = true;
-        close(refused.getStatus(), new Metadata());
+        close(refused.getStatus(), ReasonTrailer.of(ReasonTrailer.read(refused)));
       }
       return !ended;
     }

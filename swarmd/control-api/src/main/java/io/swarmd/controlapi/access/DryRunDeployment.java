@@ -1,6 +1,7 @@
 package io.swarmd.controlapi.access;
 
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ConfigSpec;
@@ -25,6 +26,7 @@ import io.swarmd.api.v1.TestedObject;
 import io.swarmd.api.v1.TestedObject.Action;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.DryRun;
+import io.swarmd.controlapi.call.Failure;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.dependency.Configs;
 import io.swarmd.controlapi.dependency.Secrets;
@@ -132,7 +134,8 @@ final class DryRunDeployment {
             .apply(run.view()));
       }
       if (!missing.isEmpty()) {
-        throw Refusal.failedPrecondition(ReasonCode.DEPENDENCY_MISSING + ", or not for this user: " + String.join(", ", missing));
+        throw Refusal.of(Status.FAILED_PRECONDITION, ReasonCode.DEPENDENCY_MISSING,
+            ReasonCode.DEPENDENCY_MISSING + ", or not for this user: " + String.join(", ", missing));
       }
     });
   }
@@ -168,10 +171,8 @@ final class DryRunDeployment {
     TestedObject.Builder tested = response.addObjectsBuilder().setKind(table.name()).setName(name).setAction(action);
     try {
       call.run();
-    } catch (StatusRuntimeException refused) {
-      tested.setRefusal(refused.getStatus().getDescription());
-    } catch (StoreException refused) {
-      tested.setRefusal(refused.getMessage());
+    } catch (StatusRuntimeException | StoreException refused) {
+      tested.setRefusal(Failure.status(refused).getDescription()).setReason(Failure.reason(refused));
     }
   }
 }

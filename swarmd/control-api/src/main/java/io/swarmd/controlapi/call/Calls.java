@@ -10,6 +10,7 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.access.Rights;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
@@ -199,7 +200,7 @@ public final class Calls {
 
   private static <R> void send(StreamObserver<R> observer, R result, Throwable failure) {
     if (failure != null) {
-      observer.onError(Failure.status(failure).asRuntimeException());
+      observer.onError(Failure.status(failure).asRuntimeException(ReasonTrailer.of(Failure.reason(failure))));
     } else {
       observer.onNext(result);
       observer.onCompleted();

@@ -3,10 +3,11 @@ package io.swarmd.controlapi.call;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.loop.FailureCause;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.store.StoreException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +19,7 @@ public final class Failure {
   private Failure() {}
 
   public static Status status(Throwable failure) {
-    return switch (failure) {
-      case CompletionException wrapped when wrapped.getCause() != null -> status(wrapped.getCause());
-      case ExecutionException wrapped when wrapped.getCause() != null -> status(wrapped.getCause());
+    return switch (FailureCause.of(failure)) {
       case StatusRuntimeException refused -> refused.getStatus();
       case StatusException refused -> refused.getStatus();
       case StoreException refused when refused.reason() == StoreException.Reason.OLDER_MANAGERS ->
@@ -29,6 +28,18 @@ public final class Failure {
       case UnreadableRecordException unreadable -> Status.FAILED_PRECONDITION.withDescription(unreadable.getMessage());
       default -> unexpected(failure);
     };
+  }
+
+  /** Returns the reason code; empty if the failure has none. */
+  public static String reason(Throwable failure) {
+    if (FailureCause.of(failure) instanceof StoreException refused) {
+      return switch (refused.reason()) {
+        case OUT_OF_SEQUENCE -> ReasonCode.OUT_OF_SEQUENCE.name();
+        case TOO_LARGE -> ReasonCode.TOO_LARGE.name();
+        default -> ReasonCode.OTHER.name();
+      };
+    }
+    return ReasonTrailer.read(failure);
   }
 
   private static Status unexpected(Throwable failure) {

@@ -4,6 +4,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.feature.InternalRecord;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.proto.ReasonTrailer;
 import java.util.Optional;
 
 /** Creates gRPC errors with the codes and texts that clients match on. */
@@ -49,7 +51,11 @@ public final class Refusal {
   }
 
   public static StatusRuntimeException of(Status status, String text) {
-    return status.withDescription(text).asRuntimeException();
+    return of(status, ReasonCode.OTHER, text);
+  }
+
+  public static StatusRuntimeException of(Status status, ReasonCode reason, String text) {
+    return status.withDescription(text).asRuntimeException(ReasonTrailer.of(reason.name()));
   }
 
   /** Throws if a generic call would change an internal record. */

@@ -1,5 +1,6 @@
 package io.swarmd.controlapi.extension;
 
+import io.grpc.Status;
 import io.swarmd.api.CreateResourceRequest;
 import io.swarmd.api.CreateResourceResponse;
 import io.swarmd.api.GetResourceRequest;
@@ -19,6 +20,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreException;
@@ -125,7 +127,7 @@ public final class Resources {
       return tx.update(Table.RESOURCE, resource);
     } catch (StoreException refused) {
       throw refused.reason() == StoreException.Reason.OUT_OF_SEQUENCE
-          ? Refusal.invalidArgument(refused.getMessage()) : refused;
+          ? Refusal.of(Status.INVALID_ARGUMENT, ReasonCode.OUT_OF_SEQUENCE, refused.getMessage()) : refused;
     }
   }
 

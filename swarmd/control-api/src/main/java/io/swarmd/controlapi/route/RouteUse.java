@@ -1,5 +1,6 @@
 package io.swarmd.controlapi.route;
 
+import io.grpc.Status;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Secret;
@@ -88,7 +89,7 @@ public final class RouteUse {
   private static void checkAvoidsProxyPorts(StoreView all, ServiceSpec before, ServiceSpec spec) {
     for (int port : UnreadableRecordException.skipping(() -> RouteProxy.ports(RouteTable.settings(all))).orElse(List.of())) {
       if (publishes(spec, port) && !publishes(before, port) && !RouteTable.of(all).served().isEmpty()) {
-        throw Refusal.invalidArgument("port '" + port + "' " + ReasonCode.PORT_IN_USE
+        throw Refusal.of(Status.INVALID_ARGUMENT, ReasonCode.PORT_IN_USE, "port '" + port + "' " + ReasonCode.PORT_IN_USE
             + " by the proxy for routes: give the service the label " + Route.LABEL + " in place of the port");
       }
     }

@@ -1,5 +1,6 @@
 package io.swarmd.controlapi.service;
 
+import io.grpc.Status;
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Service;
@@ -25,13 +26,14 @@ final class PortUse {
     Map<String, Service> byId = new TreeMap<>();
     ports.forEach(port -> snapshot.find(Index.SERVICE_BY_PORT, port).forEach(other -> byId.put(other.getId(), other)));
     PortConflict.withOthers(spec.getEndpoint(), ownId, byId.values()).ifPresent(conflict -> {
-      throw Refusal.invalidArgument(conflict);
+      throw Refusal.of(Status.INVALID_ARGUMENT, ReasonCode.PORT_IN_USE, conflict);
     });
     List<Service> hidden =
         ports.stream().flatMap(port -> VisibleObjects.hidden(snapshot, Index.SERVICE_BY_PORT, port).stream()).toList();
     for (PortConfig port : spec.getEndpoint().getPortsList()) {
       if (PortConflict.withOthers(EndpointSpec.newBuilder().addPorts(port).build(), ownId, hidden).isPresent()) {
-        throw Refusal.invalidArgument("port '" + port.getPublishedPort() + "' " + ReasonCode.PORT_IN_USE + " by another service");
+        throw Refusal.of(Status.INVALID_ARGUMENT, ReasonCode.PORT_IN_USE,
+            "port '" + port.getPublishedPort() + "' " + ReasonCode.PORT_IN_USE + " by another service");
       }
     }
   }

@@ -29,10 +29,13 @@ import io.swarmd.api.HeartbeatRequest;
 import io.swarmd.api.HeartbeatResponse;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
+import io.swarmd.api.PortConfig;
+import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.SessionRequest;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.Version;
 import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.ExplainTasksResponse;
 import io.swarmd.api.v1.WaitingGrpc;
@@ -43,6 +46,7 @@ import io.swarmd.controlapi.health.HealthService;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.release.Release;
+import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.fixture.GivenGroup;
@@ -482,5 +486,28 @@ class LeaderProxyTest {
 
     assertThat(answer.isDone()).isTrue();
     assertThat(heartbeats).containsExactly("leader:4242");
+  }
+
+  @Test
+  void reasonCodesOfTheLeaderReachTheCaller() {
+    serve(LEADER.address(), leaderStore.store());
+    serve("follower", followerStore.store(), calledBy(SELF), proxy(Port.CONTROL_SOCKET));
+    ControlGrpc.ControlFutureStub follower = ControlGrpc.newFutureStub(channel("follower"));
+    CreateServiceRequest.Builder request = request().toBuilder();
+    request.getSpecBuilder().getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(80)
+        .setPublishMode(PortConfig.PublishMode.HOST);
+    Future<CreateServiceResponse> created = follower.createService(request.build());
+    environment.runDue();
+
+    Future<?> stale = follower.updateService(UpdateServiceRequest.newBuilder().setSpec(request.getSpec())
+        .setServiceId(created.resultNow().getService().getId()).setServiceVersion(Version.newBuilder().setIndex(999)).build());
+    request.getSpecBuilder().getAnnotationsBuilder().setName("second");
+    request.getSpecBuilder().getEndpointBuilder().getPortsBuilder(0).clearPublishMode();
+    Future<?> conflict = follower.createService(request.build());
+    Future<?> missing = follower.removeService(RemoveServiceRequest.newBuilder().setServiceId("is already in use").build());
+    environment.runDue();
+
+    assertThat(List.of(stale, conflict, missing)).extracting(call -> ReasonTrailer.read(call.exceptionNow()))
+        .containsExactly("OUT_OF_SEQUENCE", "PORT_IN_USE", "OTHER");
   }
 }

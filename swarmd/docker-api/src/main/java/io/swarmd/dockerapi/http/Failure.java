@@ -3,6 +3,7 @@ package io.swarmd.dockerapi.http;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.proto.ReasonTrailer;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
@@ -32,11 +33,14 @@ public final class Failure extends RuntimeException {
   public static Failure of(StatusRuntimeException refusal) {
     Status status = refusal.getStatus();
     String text = status.getDescription() == null ? "" : status.getDescription();
-    if (ReasonCode.TOO_LARGE.isIn(text) || text.contains("message exceeds maximum size")) { // the latter is gRPC's
+    String reason = ReasonTrailer.read(refusal);
+    boolean exceedsGrpcLimit = reason.isEmpty() && text.contains("message exceeds maximum size");
+    if (ReasonCode.TOO_LARGE.matches(reason, text) || exceedsGrpcLimit) {
       return new Failure(413, "this is larger than 1.5 MiB, the most that managers store of one object: put large data into the "
           + "image or a volume");
     }
-    if (status.getCode() == Status.Code.PERMISSION_DENIED && !ReasonCode.NODE_UNAUTHORIZED.isIn(text)) {
+    if (status.getCode() == Status.Code.PERMISSION_DENIED && !ReasonCode.NODE_UNAUTHORIZED.matches(reason, text)
+        && !ReasonCode.NODE_REMOVED.name().equals(reason)) {
       // A refusal by the access policy is a sentence for the user; the others are SwarmKit's.
       return new Failure(403, text);
     }

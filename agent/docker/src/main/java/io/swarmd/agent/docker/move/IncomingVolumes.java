@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker.move;
 
+import io.grpc.Status;
 import io.swarmd.agent.docker.move.EngineVolumes.Volume;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.Mount;
@@ -9,7 +10,6 @@ import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
@@ -105,9 +105,9 @@ public final class IncomingVolumes {
     notBeforeNanos = now + backoffNanos + (bytes == 0 ? 0 : Math.min(now - began, MAX_COOLDOWN_NANOS));
     backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
     String reason = String.valueOf(failure.getMessage());
+    boolean isRemote = Status.fromThrowable(failure).getCode() == Status.Code.FAILED_PRECONDITION;
     // Omits the cause: the agent silently retries after a timeout or cancellation.
-    lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device")
-        && !ReasonCode.SOURCE_NODE_FAILED.isIn(reason)
+    lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device") && !isRemote
         ? new TemporaryFailure("no space left on this node for volume " + name + ", after " + bytes / MEGABYTE + " MB: free some")
         : new TemporaryFailure("cannot copy volume " + name + ": " + reason));
     return lastFailure.get();
