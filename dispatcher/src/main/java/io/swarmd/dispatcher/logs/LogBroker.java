@@ -27,7 +27,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -66,7 +65,7 @@ public final class LogBroker implements AutoCloseable {
     this.limits = limits;
     this.loop = environment.newLoop("log-broker-" + term);
     this.listeners = new Listeners(limits.listenersOfNode());
-    this.completion = new Completion(loop, store, limits, interests, listeners);
+    this.completion = new Completion();
   }
 
   /** Starts the broker. Must be called once. */
@@ -119,7 +118,7 @@ public final class LogBroker implements AutoCloseable {
   private void followChanges() {
     if (changes.isEmpty()) {
       changes = Optional.of(
-          store.watch(loop, new SourceWatch(interests, completion, this::addSource, this::stopFollowing)));
+          store.watch(loop, new SourceWatch()));
     }
   }
 
@@ -227,24 +226,7 @@ public final class LogBroker implements AutoCloseable {
    * Updates the subscriptions when the cluster changes: selected tasks get new nodes, nodes go down, tasks and services end
    * (dispatch sheet, 7.3). Only subscriptions that a change concerns are checked. Runs on the broker's loop.
    */
-  private static final class SourceWatch implements Subscription.Watcher {
-
-    private final SubscriptionIndex interests;
-    private final Completion completion;
-    private final BiConsumer<LogSubscription, String> addSource;
-    private final Runnable whenUnused;
-
-    /**
-     * @param addSource adds a node to a subscription if it is new
-     * @param whenUnused called after a change that concerns no subscription
-     */
-    SourceWatch(SubscriptionIndex interests, Completion completion, BiConsumer<LogSubscription, String> addSource,
-        Runnable whenUnused) {
-      this.interests = interests;
-      this.completion = completion;
-      this.addSource = addSource;
-      this.whenUnused = whenUnused;
-    }
+  private final class SourceWatch implements Subscription.Watcher {
 
     @Override
     public Collection<Table<?>> kinds() {
@@ -254,7 +236,7 @@ public final class LogBroker implements AutoCloseable {
     @Override
     public void onChanges(ChangeSet changes) {
       if (interests.size() == 0) {
-        whenUnused.run();
+        stopFollowing();
         return;
       }
       for (Change<?> change : changes.changes()) {
@@ -272,7 +254,7 @@ public final class LogBroker implements AutoCloseable {
       Stream.of(task.getServiceId(), task.getId()).flatMap(name -> interests.in(name).stream())
           .filter(LogSubscription::follows).forEach(subscription -> {
             if (!task.getNodeId().isEmpty()) {
-              addSource.accept(subscription, task.getNodeId());
+              addSource(subscription, task.getNodeId());
             }
             if (ended) {
               completion.check(subscription, after);
@@ -294,7 +276,7 @@ public final class LogBroker implements AutoCloseable {
     public void onResync(StoreView view) {
       for (LogSubscription subscription : interests.all()) {
         if (subscription.follows()) {
-          subscription.selection().targets(view).nodes().forEach(node -> addSource.accept(subscription, node));
+          subscription.selection().targets(view).nodes().forEach(node -> addSource(subscription, node));
         }
         completion.check(subscription, view);
       }
@@ -306,23 +288,9 @@ public final class LogBroker implements AutoCloseable {
    * {@code follow}, it ends when no selected task can write any more and the remaining lines have arrived (dispatch sheet, 7.5
    * and 7.6). Runs on the broker's loop.
    */
-  private static final class Completion {
+  private final class Completion {
 
     private static final String UNAVAILABLE = "is not available";
-
-    private final EventLoop loop;
-    private final Store store;
-    private final LogLimits limits;
-    private final SubscriptionIndex interests;
-    private final Listeners listeners;
-
-    Completion(EventLoop loop, Store store, LogLimits limits, SubscriptionIndex interests, Listeners listeners) {
-      this.loop = loop;
-      this.store = store;
-      this.limits = limits;
-      this.interests = interests;
-      this.listeners = listeners;
-    }
 
     /**
      * Gives up at once on nodes that cannot connect, and on others after some time, because nodes need a while to find a new

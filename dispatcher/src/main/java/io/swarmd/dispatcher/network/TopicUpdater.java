@@ -44,7 +44,7 @@ final class TopicUpdater {
   private final Topics topics = new Topics();
   private final PublishedPorts publishedPorts = new PublishedPorts();
   private final Members members = new Members(topics, publishedPorts);
-  private final Balancers balancers = new Balancers(topics);
+  private final Balancers balancers = new Balancers();
   private final GossipRelays gossipRelays = new GossipRelays(topics);
   private final TunnelRelays tunnelRelays = new TunnelRelays();
   private final PublishedServices publishedServices = new PublishedServices(topics, publishedPorts);
@@ -222,17 +222,12 @@ final class TopicUpdater {
    * The addresses from which Docker Engines forward connections to tasks, one for each network of an Engine. They also show which
    * networks Engines are in.
    */
-  private static final class Balancers {
+  private final class Balancers {
 
-    private final Topics topics;
     private final Map<String, List<NetworkEndpoint>> byNode = new HashMap<>();
     /** The Engines in each network. */
     private final Map<String, Set<String>> byNetwork = new HashMap<>();
     private final Map<String, IpAddress> dataAddressByNode = new HashMap<>();
-
-    Balancers(Topics topics) {
-      this.topics = topics;
-    }
 
     /** @param now the addresses of one node; empty unless it is an Engine */
     void put(String nodeId, List<NetworkEndpoint> now) {

@@ -57,7 +57,7 @@ final class Decisions {
     this.settledServices = settledServices;
     this.reconsiderAll = stirAll;
     this.shares = new AddressShares(book);
-    this.tasks = new TaskDecision(book, networks, waiting, settledServices);
+    this.tasks = new TaskDecision();
   }
 
   Optional<Change> of(Subject subject, StoreView view, Instant now) {
@@ -141,20 +141,7 @@ final class Decisions {
    * Decides tasks. A task waits for its service. If it attaches a container that the node started itself, it also waits for the
    * node's address in the network, because the attachment would fail without it (dispatch sheet, 8.4).
    */
-  private static final class TaskDecision {
-
-    private final Book book;
-    private final Networks networks;
-    private final WaitingSubjects waiting;
-    private final Set<String> settledServices;
-
-    /** @param settledServices ids of the services that have all resources; read for each decision */
-    TaskDecision(Book book, Networks networks, WaitingSubjects waiting, Set<String> settledServices) {
-      this.book = book;
-      this.networks = networks;
-      this.waiting = waiting;
-      this.settledServices = settledServices;
-    }
+  private final class TaskDecision {
 
     Verdict<Task> of(Task task, StoreView view, Instant now) {
       if (task.getStatus().getState() != TaskState.NEW) {

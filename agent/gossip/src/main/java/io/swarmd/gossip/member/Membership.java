@@ -64,8 +64,8 @@ public final class Membership {
     this.pings = new Pings(loop);
     this.memberStates = new MemberStates(environment, loop, ownState, roster, gossipQueue, delegate, this::pushPull,
         this::checkFormer);
-    this.prober = new Prober(environment, loop, ownState, roster, memberStates, transport, pings);
-    this.joins = new Joins(environment, loop, roster, this::pushPull);
+    this.prober = new Prober(environment);
+    this.joins = new Joins(environment, this::pushPull);
   }
 
   public void start() {
@@ -197,7 +197,7 @@ public final class Membership {
   }
 
   /** Checks one member after the other: first directly, then through other members and by TCP. */
-  private static final class Prober {
+  private final class Prober {
 
     static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -206,23 +206,9 @@ public final class Membership {
     private static final Duration MAX_TIMER_DELAY = Duration.ofMillis(250);
 
     private final Environment environment;
-    private final EventLoop loop;
-    private final OwnState ownState;
-    private final Roster roster;
-    private final MemberStates memberStates;
-    private final Transport transport;
-    private final Pings pings;
 
-    Prober(Environment environment, EventLoop loop, OwnState ownState, Roster roster, MemberStates memberStates,
-        Transport transport,
-        Pings pings) {
+    Prober(Environment environment) {
       this.environment = environment;
-      this.loop = loop;
-      this.ownState = ownState;
-      this.roster = roster;
-      this.memberStates = memberStates;
-      this.transport = transport;
-      this.pings = pings;
     }
 
     void start() {
@@ -279,7 +265,7 @@ public final class Membership {
    * Joins the members at the given addresses and rejoins lost ones, with backoff. Only a few are contacted at a time, because
    * they report the others.
    */
-  private static final class Joins {
+  private final class Joins {
 
     private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
@@ -296,17 +282,13 @@ public final class Membership {
     }
 
     private final Environment environment;
-    private final EventLoop loop;
-    private final Roster roster;
     private final Function<Address, CompletableFuture<String>> exchangeState;
     private final Map<Address, JoinTarget> all = new HashMap<>();
     private Timer next = () -> {};
 
     /** @param exchangeState exchanges the full state and returns the other's name; completes on the event loop */
-    Joins(Environment environment, EventLoop loop, Roster roster, Function<Address, CompletableFuture<String>> exchangeState) {
+    Joins(Environment environment, Function<Address, CompletableFuture<String>> exchangeState) {
       this.environment = environment;
-      this.loop = loop;
-      this.roster = roster;
       this.exchangeState = exchangeState;
     }
 

@@ -52,7 +52,7 @@ public final class NetworkDb implements Delegate {
     this.membership = new Membership(environment, loop, name, address, transport, this);
     this.syncs = new BulkSyncs(environment, view, membership);
     this.pushes = new Pushes(loop, view, syncs);
-    this.reintroductions = new Reintroductions(loop, view, syncs, pushes);
+    this.reintroductions = new Reintroductions();
     this.ownRows = new OwnRows(environment, view, pushes::changed);
     this.report = new ListenerUpdates(environment, loop, view, listener);
     this.firstSyncs = new FirstSyncs(loop, environment.random(), view, syncs::request,
@@ -190,7 +190,7 @@ public final class NetworkDb implements Delegate {
    * Sends the rows again between members that had lost each other. Both have dropped the other's rows, and Engines exchange
    * them again only in a random bulk sync, which may take minutes.
    */
-  private static final class Reintroductions {
+  private final class Reintroductions {
 
     /**
      * When to send the rows: once all members know that the lost one is back, and again for late ones. Before that, they would
@@ -198,18 +198,7 @@ public final class NetworkDb implements Delegate {
      */
     private static final List<Duration> RESEND_DELAYS = List.of(Duration.ofSeconds(2), Duration.ofSeconds(6));
 
-    private final EventLoop loop;
-    private final NetworkView view;
-    private final BulkSyncs syncs;
-    private final Pushes pushes;
     private final Set<String> lost = new HashSet<>();
-
-    Reintroductions(EventLoop loop, NetworkView view, BulkSyncs syncs, Pushes pushes) {
-      this.loop = loop;
-      this.view = view;
-      this.syncs = syncs;
-      this.pushes = pushes;
-    }
 
     void failed(String member) {
       lost.add(member);

@@ -42,7 +42,7 @@ final class MeshRouting {
   MeshRouting(NetworkNamespace node) {
     this.node = node;
     this.firewall = new ForwardChain(ProgramOutput::of);
-    this.dockerTable = new DockerTable(node);
+    this.dockerTable = new DockerTable();
   }
 
   /**
@@ -111,18 +111,13 @@ final class MeshRouting {
    * has no chain for other programs' rules. So swarmd's rules go before Docker's own. They disappear when the Engine creates its
    * table again, and are then written again.
    */
-  private static final class DockerTable {
+  private final class DockerTable {
 
     private static final String TABLE = "docker-bridges";
     private static final String FORWARDED = "filter-FORWARD";
     private static final String OURS = "swarmd";
 
-    private final NetworkNamespace node;
     private volatile String rejection = "";
-
-    DockerTable(NetworkNamespace node) {
-      this.node = node;
-    }
 
     /** Accepts traffic of published ports and of processes. Does nothing without Docker's table. Returns whether it had to. */
     boolean allow(Set<String> gateways) {

@@ -83,7 +83,7 @@ public final class NameServer implements NameService {
     this.servers = servers;
     this.savedNames = savedNames;
     this.queryHandler = new QueryHandler(environment, changeSignal);
-    this.containers = new Containers(queryHandler, receiver);
+    this.containers = new Containers();
     queryHandler.update(savedNames.load());
   }
 
@@ -294,20 +294,13 @@ public final class NameServer implements NameService {
    * answer. Nothing else listens in a network's namespace, so this listens on the wildcard address, which also covers addresses
    * added later.
    */
-  private static final class Containers {
+  private final class Containers {
 
     private static final int PORT = 53;
     private static final String ANY_IPV4 = "0.0.0.0";
     private static final String ANY = "::";
 
-    private final QueryHandler queryHandler;
-    private final Receiver receiver;
     private final Map<String, QuerySockets> networks = new ConcurrentHashMap<>();
-
-    Containers(QueryHandler queryHandler, Receiver receiver) {
-      this.queryHandler = queryHandler;
-      this.receiver = receiver;
-    }
 
     void attach(
         NetworkNamespace overlay, String networkId, Collection<IpAddress> gateways, Function<InetAddress, QuerySource> who) {

@@ -32,7 +32,7 @@ final class Parser {
   private Parser(Source source, Set<String> functions) {
     this.source = source;
     this.tokens = new Tokens(source);
-    this.pipelines = new PipelineParser(source, tokens, functions);
+    this.pipelines = new PipelineParser(functions);
   }
 
   /** The nodes of a template, and its definitions by name. */
@@ -208,21 +208,17 @@ final class Parser {
   }
 
   /** Parses pipelines and checks the variables in them. */
-  private static final class PipelineParser {
+  private final class PipelineParser {
 
     private static final int VARIABLES_MAX = 200;
     private static final Set<Kind> AFTER_OPERAND = EnumSet.of(
         Kind.CLOSE, Kind.PIPE, Kind.RIGHT, Kind.DECLARE, Kind.ASSIGN, Kind.COMMA, Kind.END_OF_TEMPLATE);
 
-    private final Source source;
-    private final Tokens tokens;
     private final Set<String> functions;
     private List<String> variables = new ArrayList<>(List.of(""));
     private int depth;
 
-    PipelineParser(Source source, Tokens tokens, Set<String> functions) {
-      this.source = source;
-      this.tokens = tokens;
+    PipelineParser(Set<String> functions) {
       this.functions = functions;
     }
 

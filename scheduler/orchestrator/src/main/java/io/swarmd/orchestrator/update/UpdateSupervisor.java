@@ -64,7 +64,7 @@ public final class UpdateSupervisor {
 
   public UpdateSupervisor(Worklist work) {
     this.work = work;
-    this.statuses = new UpdateStatuses(work);
+    this.statuses = new UpdateStatuses();
   }
 
   /** Call this for every service when a leader starts. */
@@ -467,17 +467,12 @@ public final class UpdateSupervisor {
    * Pending changes of update statuses, in order, with one write at a time for each service. Each write reads the service
    * again. It is dropped when the service is deleted or has another spec by then.
    */
-  private static final class UpdateStatuses {
+  private final class UpdateStatuses {
 
     /** A change, and a test for the spec of its update. */
     private record Wanted(Predicate<ServiceSpec> spec, StatusChange change) {}
 
-    private final Worklist work;
     private final Map<String, ArrayDeque<Wanted>> services = new HashMap<>();
-
-    UpdateStatuses(Worklist work) {
-      this.work = work;
-    }
 
     void want(Service service, StatusChange change) {
       want(service.getId(), spec -> RollingUpdate.isSameUpdate(service.getSpec(), spec), change);

@@ -64,7 +64,7 @@ public final class NetworkPlugin implements AutoCloseable {
     this.namespaceOpener = new NamespaceOpener(networks, threads);
     this.endpoints = new Endpoints(networks, namespaceOpener, containers, threads);
     this.manualContainers = new ManualContainers(endpoints, budget);
-    this.failedContainers = new FailedContainers(engine);
+    this.failedContainers = new FailedContainers();
     NetworkDriver driver = new NetworkDriver(endpoints, manualContainers, threads, CALL_TIMEOUT);
     this.socket = PluginSocket.open(PluginSocket.in(directory), driver::handle);
   }
@@ -202,18 +202,12 @@ public final class NetworkPlugin implements AutoCloseable {
    * Starts containers in cluster networks that have a restart policy but that the Engine could not start when it started itself,
    * because this plugin was not ready. The Engine tries only once.
    */
-  private static final class FailedContainers {
+  private final class FailedContainers {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private static final int MAX_PARALLEL_STARTS = 8;
     /** The managers may be unreachable for a while. Retries stop after a few minutes. */
     private static final int ATTEMPTS = 60;
-
-    private final Engine engine;
-
-    FailedContainers(Engine engine) {
-      this.engine = engine;
-    }
 
     /** Starts the containers; blocks until all are running or out of attempts. */
     synchronized void start() {
