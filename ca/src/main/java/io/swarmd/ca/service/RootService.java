@@ -10,6 +10,7 @@ import io.swarmd.api.GetUnlockKeyRequest;
 import io.swarmd.api.GetUnlockKeyResponse;
 import io.swarmd.ca.ClusterObject;
 import io.swarmd.identity.lock.KeyLock;
+import io.swarmd.identity.transport.Responses;
 import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.store.Store;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public final class RootService extends CAGrpc.CAImplBase {
       Answers.refuse(call, Answers.STARTING);
       return;
     }
-    Answers.send(call, GetRootCACertificateResponse.newBuilder()
+    Responses.send(call, GetRootCACertificateResponse.newBuilder()
         .setCertificate(CertificateText.publicPart(cluster.get().getRootCa().getCaCert())).build());
   }
 

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeCertificateStatusResponse;
+import io.swarmd.identity.transport.Responses;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -73,7 +74,7 @@ final class StatusWaiters implements Subscription.Watcher, AutoCloseable {
     } else if (node.isEmpty()) {
       Answers.refuse(call, Status.NOT_FOUND.withDescription("NotFound"));
     } else if (IssuanceRequests.isFinal(node.get().getCertificate())) {
-      Answers.send(call, response(node.get()));
+      Responses.send(call, response(node.get()));
     } else {
       return false;
     }
@@ -108,7 +109,7 @@ final class StatusWaiters implements Subscription.Watcher, AutoCloseable {
     if (deleted) {
       take(node.getId()).forEach(call -> Answers.refuse(call, Status.NOT_FOUND.withDescription("NotFound")));
     } else if (IssuanceRequests.isFinal(node.getCertificate())) {
-      take(node.getId()).forEach(call -> Answers.send(call, response(node)));
+      take(node.getId()).forEach(call -> Responses.send(call, response(node)));
     }
   }
 

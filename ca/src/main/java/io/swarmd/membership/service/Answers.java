@@ -3,6 +3,7 @@ package io.swarmd.membership.service;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.identity.transport.Responses;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.membership.MembershipException;
 import java.util.concurrent.CompletableFuture;
@@ -14,14 +15,7 @@ final class Answers {
   private Answers() {}
 
   static <T, R> void answer(CompletableFuture<T> outcome, StreamObserver<R> observer, Function<T, R> answer) {
-    outcome.whenComplete((value, failure) -> {
-      if (failure == null) {
-        observer.onNext(answer.apply(value));
-        observer.onCompleted();
-      } else {
-        observer.onError(status(failure));
-      }
-    });
+    Responses.sendLater(observer, outcome.thenApply(answer), Answers::status);
   }
 
   static StatusRuntimeException status(Throwable failure) {

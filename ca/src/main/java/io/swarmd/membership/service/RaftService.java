@@ -8,6 +8,7 @@ import io.swarmd.api.ResolveAddressRequest;
 import io.swarmd.api.ResolveAddressResponse;
 import io.swarmd.api.StreamRaftMessageRequest;
 import io.swarmd.api.StreamRaftMessageResponse;
+import io.swarmd.identity.transport.Responses;
 import io.swarmd.membership.MembershipException;
 import io.swarmd.store.group.ManagerGroup;
 
@@ -28,10 +29,9 @@ public final class RaftService extends RaftGrpc.RaftImplBase {
     group.members().stream()
         .filter(member -> member.raftId() == request.getRaftId())
         .findFirst()
-        .ifPresentOrElse(member -> {
-          observer.onNext(ResolveAddressResponse.newBuilder().setAddr(member.address()).build());
-          observer.onCompleted();
-        }, () -> observer.onError(Answers.status(MembershipException.notFound(request.getRaftId()))));
+        .ifPresentOrElse(
+            member -> Responses.send(observer, ResolveAddressResponse.newBuilder().setAddr(member.address()).build()),
+            () -> observer.onError(Answers.status(MembershipException.notFound(request.getRaftId()))));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.ConnectionRequestsGrpc;
 import io.swarmd.api.v1.ListenForConnectionsRequest;
 import io.swarmd.dispatcher.service.GrpcOutlet;
 import io.swarmd.identity.Caller;
+import io.swarmd.identity.transport.Responses;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -40,13 +41,9 @@ public final class ConnectionRequestsService extends ConnectionRequestsGrpc.Conn
 
   @Override
   public void ask(AskForConnectionRequest request, StreamObserver<AskForConnectionResponse> observer) {
-    leading.get().ifPresentOrElse(calls -> calls.requestConnection(request).whenComplete((sent, failure) -> {
-      if (failure == null) {
-        observer.onNext(AskForConnectionResponse.getDefaultInstance());
-        observer.onCompleted();
-      } else {
-        observer.onError(failure);
-      }
-    }), () -> observer.onError(NOT_LEADING.asRuntimeException()));
+    leading.get().ifPresentOrElse(
+        calls -> Responses.sendLater(observer,
+            calls.requestConnection(request).thenApply(_ -> AskForConnectionResponse.getDefaultInstance())),
+        () -> observer.onError(NOT_LEADING.asRuntimeException()));
   }
 }

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageSourcesGrpc;
 import io.swarmd.identity.Caller;
+import io.swarmd.identity.transport.Responses;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -23,13 +24,8 @@ public final class ImageSourcesService extends ImageSourcesGrpc.ImageSourcesImpl
   @Override
   public void find(FindImageRequest request, StreamObserver<FindImageResponse> observer) {
     String nodeId = Caller.current().nodeId();
-    leading.get().ifPresentOrElse(finder -> finder.find(nodeId, request).whenComplete((response, failure) -> {
-      if (failure == null) {
-        observer.onNext(response);
-        observer.onCompleted();
-      } else {
-        observer.onError(failure);
-      }
-    }), () -> observer.onError(NOT_LEADING.asRuntimeException()));
+    leading.get().ifPresentOrElse(
+        finder -> Responses.sendLater(observer, finder.find(nodeId, request)),
+        () -> observer.onError(NOT_LEADING.asRuntimeException()));
   }
 }

@@ -1,6 +1,5 @@
 package io.swarmd.dispatcher.image;
 
-import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -28,6 +27,7 @@ import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.image.NodeQuery.Outcome;
 import io.swarmd.dispatcher.image.RelayLimiter.Delivery;
 import io.swarmd.identity.Caller;
+import io.swarmd.identity.transport.Responses;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.PruneRecord;
@@ -89,7 +89,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
     List<String> asked = request.getNodeId().isEmpty()
         ? NodeQuery.queryable(store.view()).stream().map(Node::getId).toList() : List.of(request.getNodeId());
     String managerId = Caller.current().nodeId();
-    describing(request.toBuilder().setBrief(true).build(), SHORT_TIMEOUT).queryAll(asked, nodes)
+    var response = describing(request.toBuilder().setBrief(true).build(), SHORT_TIMEOUT).queryAll(asked, nodes)
         .thenCompose(outcomes -> {
           List<CompletableFuture<Optional<ImageDescription>>> whole = preferredOfEachPlatform(outcomes, managerId).stream()
               .map(found -> request.getBrief() || found.getValue().getFromRegistry()
@@ -98,7 +98,8 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
           return CompletableFuture.allOf(whole.toArray(CompletableFuture[]::new)).thenApply(done ->
               DescribeImageResponse.newBuilder().addAllImages(whole.stream().flatMap(each -> each.join().stream()).toList())
                   .build());
-        }).whenComplete((response, failure) -> respond(observer, response, failure));
+        });
+    Responses.sendLater(observer, response);
   }
 
   private static NodeQuery<ImageDescription> describing(DescribeImageRequest request, Duration timeout) {
@@ -132,8 +133,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   @Override
   public void list(ListImagesRequest request, StreamObserver<ListImagesResponse> observer) {
-    list().whenComplete((lists, failure) ->
-        respond(observer, ListImagesResponse.newBuilder().addAllNodes(failure == null ? lists : List.of()).build(), failure));
+    Responses.sendLater(observer, list().thenApply(lists -> ListImagesResponse.newBuilder().addAllNodes(lists).build()));
   }
 
   /** The lists of all nodes that run containers, by name. Those that cannot be queried have an error instead. */
@@ -180,7 +180,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   @Override
   public void prune(PruneImagesRequest request, StreamObserver<PruneImagesResponse> observer) {
     UnneededImages unneeded = UnneededImages.of(store.view());
-    list().thenCompose(lists -> {
+    var response = list().thenCompose(lists -> {
       List<CompletableFuture<NodeImages>> gone = lists.stream().map(list -> {
         NodeImages chosen = list.toBuilder().clearImages()
             .addAllImages(list.getImagesList().stream().filter(unneeded::has).toList()).build();
@@ -188,14 +188,15 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
       }).toList();
       return CompletableFuture.allOf(gone.toArray(CompletableFuture[]::new))
           .thenApply(done -> pruned(gone.stream().map(CompletableFuture::join).toList()));
-    }).whenComplete((response, failure) -> respond(observer, response, failure));
+    });
+    Responses.sendLater(observer, response);
   }
 
   @Override
   public void listPruned(ListPrunedRequest request, StreamObserver<PrunedImages> observer) {
     try {
-      respond(observer, PrunedImages.newBuilder().addAllImages(PruneRecord.read(store.view().get(Table.RESOURCE, PruneRecord.ID)))
-          .build(), null);
+      Responses.send(observer,
+          PrunedImages.newBuilder().addAllImages(PruneRecord.read(store.view().get(Table.RESOURCE, PruneRecord.ID))).build());
     } catch (UnreadableRecordException unreadable) {
       observer.onError(Status.FAILED_PRECONDITION.withDescription(unreadable.getMessage()).asRuntimeException());
     }
@@ -214,14 +215,5 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   private static PruneImagesResponse pruned(List<NodeImages> nodes) {
     return PruneImagesResponse.newBuilder().addAllNodes(nodes).setFreed(
         nodes.stream().flatMap(node -> node.getImagesList().stream()).mapToLong(StoredImage::getSize).sum()).build();
-  }
-
-  private static <T extends Message> void respond(StreamObserver<T> observer, T response, Throwable failure) {
-    if (failure == null) {
-      observer.onNext(response);
-      observer.onCompleted();
-    } else {
-      observer.onError(FailureCause.of(failure));
-    }
   }
 }

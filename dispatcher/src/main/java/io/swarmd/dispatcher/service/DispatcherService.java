@@ -1,6 +1,5 @@
 package io.swarmd.dispatcher.service;
 
-import com.google.protobuf.Duration;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.AssignmentsMessage;
 import io.swarmd.api.AssignmentsRequest;
@@ -20,6 +19,8 @@ import io.swarmd.dispatcher.stream.OpenStream;
 import io.swarmd.dispatcher.stream.Outlet;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.identity.Caller;
+import io.swarmd.identity.transport.Responses;
+import io.swarmd.model.time.WireTime;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -90,10 +91,7 @@ public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
   public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> answer) {
     try {
       java.time.Duration period = dispatcher().heartbeat(Caller.current().nodeId(), request.getSessionId());
-      answer.onNext(HeartbeatResponse.newBuilder()
-          .setPeriod(Duration.newBuilder().setSeconds(period.getSeconds()).setNanos(period.getNano()))
-          .build());
-      answer.onCompleted();
+      Responses.send(answer, HeartbeatResponse.newBuilder().setPeriod(WireTime.span(period)).build());
     } catch (Refusal refused) {
       answer.onError(Refusals.status(refused));
     }
@@ -119,14 +117,7 @@ public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
 
   private <T> void unary(StreamObserver<T> answer, T done, Report report) {
     try {
-      report.to(dispatcher()).whenComplete((ignored, failure) -> {
-        if (failure == null) {
-          answer.onNext(done);
-          answer.onCompleted();
-        } else {
-          answer.onError(Refusals.status(failure));
-        }
-      });
+      Responses.sendLater(answer, report.to(dispatcher()).thenApply(_ -> done), Refusals::status);
     } catch (Refusal refused) {
       answer.onError(Refusals.status(refused));
     }

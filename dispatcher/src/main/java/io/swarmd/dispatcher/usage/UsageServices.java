@@ -10,8 +10,8 @@ import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.UsageReportsGrpc;
 import io.swarmd.identity.Caller;
+import io.swarmd.identity.transport.Responses;
 import io.swarmd.proto.CallingUser;
-import java.util.concurrent.CompletableFuture;
 
 /** The gRPC services in front of a {@link UsageTracker}. */
 public final class UsageServices {
@@ -23,7 +23,7 @@ public final class UsageServices {
     return new UsageReportsGrpc.UsageReportsImplBase() {
       @Override
       public void report(ReportUsageRequest request, StreamObserver<ReportUsageResponse> observer) {
-        respond(tracker.report(Caller.current().nodeId(), request), observer);
+        Responses.sendLater(observer, tracker.report(Caller.current().nodeId(), request));
       }
     };
   }
@@ -37,20 +37,9 @@ public final class UsageServices {
           observer.onError(Status.INVALID_ARGUMENT.withDescription("history needs either service_id or node_id")
               .asRuntimeException());
         } else {
-          respond(tracker.list(request, CallingUser.current()), observer);
+          Responses.sendLater(observer, tracker.list(request, CallingUser.current()));
         }
       }
     };
-  }
-
-  private static <R> void respond(CompletableFuture<R> answer, StreamObserver<R> observer) {
-    answer.whenComplete((response, failure) -> {
-      if (failure == null) {
-        observer.onNext(response);
-        observer.onCompleted();
-      } else {
-        observer.onError(failure);
-      }
-    });
   }
 }
