@@ -1,5 +1,6 @@
 package io.swarmd.images;
 
+import io.swarmd.http.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -195,7 +196,7 @@ final class BlobFile {
         attempt);
   }
 
-  private final class Follower extends InputStream {
+  private final class Follower extends BulkInputStream {
 
     private final FileChannel file;
     private final int openedAttempt;
@@ -204,12 +205,6 @@ final class BlobFile {
     Follower(FileChannel file, int openedAttempt) {
       this.file = file;
       this.openedAttempt = openedAttempt;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.swarmd.images;
 
 import com.github.luben.zstd.util.Native;
+import io.swarmd.http.BulkInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -109,7 +110,7 @@ public final class CompressedBlobs {
     };
   }
 
-  private abstract static class Converted extends InputStream {
+  private abstract static class Converted extends BulkInputStream {
 
     private static final ExecutorService THREADS =
         Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("image-block").factory());
@@ -124,12 +125,6 @@ public final class CompressedBlobs {
 
     /** Converts the next block; empty at the end. */
     abstract ByteBuffer next(Block block) throws IOException;
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-    }
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {

@@ -1,23 +1,21 @@
 package io.swarmd.images;
 
+import io.swarmd.http.Closeables;
+import io.swarmd.http.SocketServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.channels.Channels;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +28,6 @@ public final class LoopbackRegistry implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LoopbackRegistry.class);
   private static final int MAX_CONNECTIONS = 1000;
   private static final int SECRET_BYTES = 16;
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
   private static final String USER = "swarmd";
   private static final String VERSIONS = "/v2/";
 
@@ -38,7 +35,7 @@ public final class LoopbackRegistry implements AutoCloseable {
   private final int port;
   private final SecureRandom random = new SecureRandom();
   private final Map<String, ReceivedImage> admitted = new ConcurrentHashMap<>();
-  private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
+  private final SocketServer server = new SocketServer("image-registry", MAX_CONNECTIONS, this::serve);
 
   /** The credentials with which the Engine can pull one image, valid until closed. */
   public final class Login implements AutoCloseable {
@@ -71,7 +68,7 @@ public final class LoopbackRegistry implements AutoCloseable {
   public LoopbackRegistry(ServerSocketChannel listener) throws IOException {
     this.listener = listener;
     this.port = ((InetSocketAddress) listener.getLocalAddress()).getPort();
-    Thread.ofVirtual().name("image-registry").start(this::accept);
+    server.start(listener, failure -> log.warn("cannot accept a registry connection from the Engine: {}", failure.getMessage()));
   }
 
   /** The host and port, which prefix the names of its images. */
@@ -88,25 +85,6 @@ public final class LoopbackRegistry implements AutoCloseable {
     return new Login(password);
   }
 
-  private void accept() {
-    while (listener.isOpen()) {
-      try {
-        SocketChannel connection = listener.accept();
-        connections.add(connection);
-        if (connections.size() > MAX_CONNECTIONS || !listener.isOpen()) {
-          closeConnection(connection);
-        } else {
-          Thread.ofVirtual().name("image-pull").start(() -> serve(connection));
-        }
-      } catch (ClosedChannelException closed) {
-        return;
-      } catch (IOException failure) {
-        log.warn("cannot accept a registry connection from the Engine: {}", failure.getMessage());
-        LockSupport.parkNanos(RETRY_DELAY.toNanos());
-      }
-    }
-  }
-
   private void serve(SocketChannel channel) {
     try {
       RegistryConnection connection = new RegistryConnection(Channels.newInputStream(channel), Channels.newOutputStream(channel));
@@ -116,17 +94,6 @@ public final class LoopbackRegistry implements AutoCloseable {
     } catch (IOException | RuntimeException failure) {
       // The Engine resumes with a new request.
       log.debug("closing a registry connection: {}", failure.getMessage());
-    } finally {
-      closeConnection(channel);
-    }
-  }
-
-  private void closeConnection(SocketChannel connection) {
-    connections.remove(connection);
-    try {
-      connection.close();
-    } catch (IOException gone) {
-      log.debug("a registry connection was already closed", gone);
     }
   }
 
@@ -177,11 +144,7 @@ public final class LoopbackRegistry implements AutoCloseable {
   /** Closes all connections. */
   @Override
   public void close() {
-    try {
-      listener.close();
-    } catch (IOException failure) {
-      log.debug("the registry was already closed", failure);
-    }
-    connections.forEach(this::closeConnection);
+    Closeables.closeQuietly(listener);
+    server.closeConnections();
   }
 }

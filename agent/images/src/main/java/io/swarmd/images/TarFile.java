@@ -1,5 +1,6 @@
 package io.swarmd.images;
 
+import io.swarmd.http.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -73,7 +74,7 @@ record TarFile(Path path, Map<String, Entry> entries) {
   }
 
   /** Copies what is read to the file, so that offsets in the file match those that the reader counts. */
-  private static final class Copying extends InputStream {
+  private static final class Copying extends BulkInputStream {
 
     private final InputStream input;
     private final OutputStream output;
@@ -83,12 +84,6 @@ record TarFile(Path path, Map<String, Entry> entries) {
     Copying(InputStream input, OutputStream output) {
       this.input = input;
       this.output = output;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     @Override

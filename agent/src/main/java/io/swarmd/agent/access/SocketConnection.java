@@ -1,5 +1,6 @@
 package io.swarmd.agent.access;
 
+import io.swarmd.http.Closeables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -34,10 +35,6 @@ public record SocketConnection(SocketChannel socket) implements TaskConnection {
 
   @Override
   public void close() {
-    try {
-      socket.close();
-    } catch (IOException gone) {
-      // Nothing else can be done when closing fails.
-    }
+    Closeables.closeQuietly(socket);
   }
 }

@@ -7,6 +7,7 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.swarmd.api.v1.ImageBytes;
+import io.swarmd.http.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -102,7 +103,7 @@ public final class ManagerRpc {
     }
   }
 
-  private static final class Bytes extends InputStream {
+  private static final class Bytes extends BulkInputStream {
 
     private final DispatcherClient manager;
     private final BlockingClientCall<?, ImageBytes> call;
@@ -112,12 +113,6 @@ public final class ManagerRpc {
     Bytes(DispatcherClient manager, BlockingClientCall<?, ImageBytes> call) {
       this.manager = manager;
       this.call = call;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.swarmd.network.image;
 
+import io.swarmd.http.BulkInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -46,7 +47,7 @@ final class BlobFraming {
   }
 
   /** Fails if the blob is truncated. */
-  static final class Input extends InputStream {
+  static final class Input extends BulkInputStream {
 
     private final DataInputStream connection;
     private final Closeable transport;
@@ -57,12 +58,6 @@ final class BlobFraming {
     Input(InputStream connection, Closeable transport) {
       this.connection = new DataInputStream(connection);
       this.transport = transport;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -9,21 +9,18 @@ import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImagePermit;
 import io.swarmd.api.v1.ImageServer;
 import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.http.SocketServer;
 import io.swarmd.identity.certificate.CertificateSubject;
 import io.swarmd.identity.tls.NodeIdentity;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +37,11 @@ public final class DirectImages {
   private static final int REQUEST_TIMEOUT_MILLIS = 10_000;
   private static final int MAX_CONNECTIONS = 100;
   private static final int MAX_PERMITS = 10_000;
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final NodeSockets sockets;
   private final NodeIdentity identity;
   private final Map<ByteString, Permitted> permits = new LruCache<>(MAX_PERMITS);
-  private final Semaphore connectionSlots = new Semaphore(MAX_CONNECTIONS);
+  private final SocketServer server = new SocketServer("images-to-nodes", MAX_CONNECTIONS, this::serve);
   private Optional<ServerSocketChannel> listener = Optional.empty();
 
   private record Permitted(ImagePermit permit, OfferedImages images) {}
@@ -106,28 +102,11 @@ public final class DirectImages {
     ServerSocketChannel current = sockets.listen();
     if (listener.filter(known -> known == current).isEmpty()) {
       listener = Optional.of(current);
-      Thread.ofVirtual().name("images-to-nodes").start(() -> accept(current));
+      server.start(current,
+          failure -> log.warn("cannot accept an image connection from another node: {}", failure.getMessage()));
     }
     InetSocketAddress address = (InetSocketAddress) current.getLocalAddress();
     return address.getAddress().getHostAddress() + ":" + address.getPort();
-  }
-
-  private void accept(ServerSocketChannel from) {
-    while (from.isOpen()) {
-      try {
-        SocketChannel connection = from.accept();
-        if (connectionSlots.tryAcquire()) {
-          Thread.ofVirtual().name("image-to-node").start(() -> serve(connection));
-        } else {
-          connection.close();
-        }
-      } catch (ClosedChannelException over) {
-        return;
-      } catch (IOException failure) {
-        log.warn("cannot accept an image connection from another node: {}", failure.getMessage());
-        LockSupport.parkNanos(RETRY_DELAY.toNanos());
-      }
-    }
   }
 
   private void serve(SocketChannel connection) {
@@ -145,8 +124,6 @@ public final class DirectImages {
     } catch (IOException | RuntimeException failure) {
       // The peer falls back to a manager and gets the error there.
       log.debug("image transfer to another node failed: {}", failure.getMessage());
-    } finally {
-      connectionSlots.release();
     }
   }
 

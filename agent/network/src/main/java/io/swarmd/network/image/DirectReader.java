@@ -6,6 +6,7 @@ import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.ReadImageRequest;
+import io.swarmd.http.BulkInputStream;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import java.io.IOException;
@@ -105,7 +106,7 @@ final class DirectReader implements ClusterImages {
   }
 
   /** A blob stream that resumes over another path after a failure. */
-  private final class ResumingStream extends InputStream {
+  private final class ResumingStream extends BulkInputStream {
 
     private final ReadImageRequest request;
     private long bytesRead;
@@ -133,12 +134,6 @@ final class DirectReader implements ClusterImages {
         }
       }
       return throughManagers.read(rest);
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

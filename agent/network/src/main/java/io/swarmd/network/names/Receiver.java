@@ -1,5 +1,6 @@
 package io.swarmd.network.names;
 
+import io.swarmd.http.Closeables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channel;
@@ -72,7 +73,7 @@ final class Receiver implements AutoCloseable {
         selector.select(Receiver::dispatch);
         closePending();
       }
-      List.copyOf(selector.keys()).forEach(key -> close(key.channel()));
+      List.copyOf(selector.keys()).forEach(key -> Closeables.closeQuietly(key.channel()));
       selector.close();
     } catch (IOException | RuntimeException broken) {
       LOG.error("the name server of this node has stopped", broken);
@@ -83,7 +84,7 @@ final class Receiver implements AutoCloseable {
 
   private void closePending() throws IOException {
     for (Closing closing = closings.poll(); closing != null; closing = closings.poll()) {
-      closing.channels().forEach(Receiver::close);
+      closing.channels().forEach(Closeables::closeQuietly);
       selector.selectNow(Receiver::dispatch); // the kernel frees the sockets only now
       closing.done().complete(null);
     }
@@ -95,14 +96,6 @@ final class Receiver implements AutoCloseable {
     } catch (IOException | RuntimeException failed) {
       LOG.debug("a socket of the resolver failed: {}", failed.toString());
       LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
-    }
-  }
-
-  private static void close(Channel channel) {
-    try {
-      channel.close();
-    } catch (IOException gone) {
-      LOG.debug("cannot close a resolver socket: {}", gone.toString());
     }
   }
 

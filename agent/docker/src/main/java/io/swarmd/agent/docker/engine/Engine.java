@@ -13,6 +13,7 @@ import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.http.Closeables;
 import io.swarmd.model.engine.EngineApi;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -209,11 +210,7 @@ public final class Engine implements AutoCloseable {
   /** Closes the connections; running calls fail. */
   @Override
   public void close() {
-    try {
-      client.close();
-    } catch (IOException closed) {
-      log.debug("connections to the Engine at {} were already closed", address, closed);
-    }
+    Closeables.closeQuietly(client);
   }
 
   private RuntimeException translated(Throwable failure) {

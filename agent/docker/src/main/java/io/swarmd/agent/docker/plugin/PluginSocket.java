@@ -6,21 +6,17 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.agent.system.Sockets;
 import io.swarmd.http.HttpHead;
 import io.swarmd.http.HttpMessages;
+import io.swarmd.http.SocketServer;
 import io.swarmd.model.network.EngineCopy;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +29,12 @@ final class PluginSocket implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   /** An Engine keeps one connection for each running call, and a few more. */
   private static final int MAX_CONNECTIONS = 1000;
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final Path path;
   private final Optional<Path> standby;
   private final ServerSocketChannel listener;
   private final BiFunction<String, JsonNode, Optional<JsonNode>> calls;
-  private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
+  private final SocketServer server = new SocketServer("plugin", MAX_CONNECTIONS, this::serve);
 
   private PluginSocket(Path path, Optional<Path> standby, ServerSocketChannel listener,
       BiFunction<String, JsonNode, Optional<JsonNode>> calls) {
@@ -75,27 +70,8 @@ final class PluginSocket implements AutoCloseable {
       throw new IOException("the socket " + path + " cannot be created: " + failure.getMessage(), failure);
     }
     PluginSocket socket = new PluginSocket(path, standby, listener, calls);
-    Thread.ofVirtual().name("plugin").start(socket::accept);
+    socket.server.start(listener, failure -> log.warn("cannot accept a connection from the Engine: {}", failure.getMessage()));
     return socket;
-  }
-
-  private void accept() {
-    while (listener.isOpen()) {
-      try {
-        SocketChannel connection = listener.accept();
-        connections.add(connection);
-        if (connections.size() > MAX_CONNECTIONS || !listener.isOpen()) {
-          closeConnection(connection);
-        } else {
-          Thread.ofVirtual().name("plugin-call").start(() -> serve(connection));
-        }
-      } catch (ClosedChannelException closed) {
-        return;
-      } catch (IOException failure) {
-        log.warn("cannot accept a connection from the Engine: {}", failure.getMessage());
-        LockSupport.parkNanos(RETRY_DELAY.toNanos());
-      }
-    }
   }
 
   private void serve(SocketChannel channel) {
@@ -114,22 +90,11 @@ final class PluginSocket implements AutoCloseable {
       if (listener.isOpen()) {
         log.warn("closing a connection from the Engine: {}", failure.getMessage());
       }
-    } finally {
-      closeConnection(channel);
     }
   }
 
   private static JsonNode read(byte[] body) throws IOException {
     return body.length == 0 ? JsonNodeFactory.instance.objectNode() : JSON.readTree(body);
-  }
-
-  private void closeConnection(SocketChannel connection) {
-    connections.remove(connection);
-    try {
-      connection.close();
-    } catch (IOException gone) {
-      log.debug("a connection from the Engine was already closed", gone);
-    }
   }
 
   /** Closes all connections; in-flight calls get no response. */
@@ -147,7 +112,7 @@ final class PluginSocket implements AutoCloseable {
     } catch (IOException failure) {
       log.debug("the socket {} is left behind", path, failure);
     }
-    connections.forEach(this::closeConnection);
+    server.closeConnections();
   }
 
   /** @param status code and text, such as {@code 200 OK} */
