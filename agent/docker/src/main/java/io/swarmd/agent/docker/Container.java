@@ -26,14 +26,7 @@ record Container(InspectContainerResponse inspected) {
 
   /** The container with this name or id, if it exists. */
   static Optional<Container> find(Engine engine, String name) {
-    try {
-      return Optional.of(new Container(engine.read(client -> client.inspectContainerCmd(name).exec())));
-    } catch (EngineRefusal refused) {
-      if (refused.isNotFound()) {
-        return Optional.empty();
-      }
-      throw refused;
-    }
+    return EngineRefusal.ifFound(() -> new Container(engine.read(client -> client.inspectContainerCmd(name).exec())));
   }
 
   String id() {

@@ -2,7 +2,6 @@ package io.swarmd.agent.docker;
 
 import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
-import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
@@ -62,12 +61,6 @@ record DockerExecutorContext(
    * removed.
    */
   void remove(String container) {
-    try {
-      engine.ask(client -> client.removeContainerCmd(container).withForce(true).withRemoveVolumes(true).exec());
-    } catch (EngineRefusal refused) {
-      if (!refused.isNotFound() && !refused.isConflict()) {
-        throw refused;
-      }
-    }
+    engine.tryRemove(client -> client.removeContainerCmd(container).withForce(true).withRemoveVolumes(true).exec());
   }
 }

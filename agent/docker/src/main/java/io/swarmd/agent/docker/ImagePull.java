@@ -104,15 +104,7 @@ final class ImagePull {
   }
 
   private boolean isHere() {
-    try {
-      engine.ask(client -> client.inspectImageCmd(image.text()).exec());
-      return true;
-    } catch (EngineRefusal refused) {
-      if (refused.isNotFound()) {
-        return false;
-      }
-      throw refused;
-    }
+    return EngineRefusal.ifFound(() -> engine.ask(client -> client.inspectImageCmd(image.text()).exec())).isPresent();
   }
 
   private LocalImage pullOrUseLocal() {

@@ -217,26 +217,13 @@ final class LocalNetworks {
   }
 
   private void remove(NetworkRequest network) {
-    try {
-      Network found = engine.ask(client -> client.inspectNetworkCmd().withNetworkId(network.name()).exec());
-      if (found.getLabels() != null && network.id().equals(found.getLabels().get(EngineCopy.LABEL))) {
-        remove(found.getId());
-      }
-    } catch (EngineRefusal refused) {
-      if (!refused.isNotFound()) {
-        throw refused;
-      }
-    }
+    EngineRefusal.ifFound(() -> engine.ask(client -> client.inspectNetworkCmd().withNetworkId(network.name()).exec()))
+        .filter(found -> found.getLabels() != null && network.id().equals(found.getLabels().get(EngineCopy.LABEL)))
+        .ifPresent(found -> remove(found.getId()));
   }
 
   /** Does nothing if the network no longer exists or is in use. */
   private void remove(String networkId) {
-    try {
-      engine.ask(client -> client.removeNetworkCmd(networkId).exec());
-    } catch (EngineRefusal refused) {
-      if (!refused.isNotFound() && !refused.isConflict()) {
-        throw refused;
-      }
-    }
+    engine.tryRemove(client -> client.removeNetworkCmd(networkId).exec());
   }
 }

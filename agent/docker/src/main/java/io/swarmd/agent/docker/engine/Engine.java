@@ -93,6 +93,17 @@ public final class Engine implements AutoCloseable {
     }
   }
 
+  /** Like {@link #ask}, for a removal. Does nothing if the object is gone, is being removed, or is in use. */
+  public void tryRemove(Function<DockerClient, Void> removal) {
+    try {
+      ask(removal);
+    } catch (EngineRefusal refused) {
+      if (!refused.isNotFound() && !refused.isConflict()) {
+        throw refused;
+      }
+    }
+  }
+
   /**
    * Like {@link #ask}, for frequent calls without a body. Their answers have no raw values: to keep those, the library converts
    * each object again for every level that it is nested in.

@@ -1,5 +1,8 @@
 package io.swarmd.agent.docker.engine;
 
+import java.util.Optional;
+import java.util.function.Supplier;
+
 /** An Engine refused a call; the message is the Engine's own. */
 public final class EngineRefusal extends RuntimeException {
 
@@ -19,6 +22,18 @@ public final class EngineRefusal extends RuntimeException {
     super(CauseFirst.of(answer), cause);
     this.status = status;
     this.answer = answer;
+  }
+
+  /** Makes a call. Empty if the Engine has no such object, or the call returns nothing. */
+  public static <A> Optional<A> ifFound(Supplier<A> call) {
+    try {
+      return Optional.ofNullable(call.get());
+    } catch (EngineRefusal refused) {
+      if (refused.isNotFound()) {
+        return Optional.empty();
+      }
+      throw refused;
+    }
   }
 
   /** The Engine's original message. */

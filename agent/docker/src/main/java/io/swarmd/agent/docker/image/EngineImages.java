@@ -46,14 +46,7 @@ final class EngineImages {
 
   /** Inspects an image; empty if the name is unknown. */
   Optional<JsonNode> inspect(String name) {
-    try {
-      return Optional.of(engine.json("/images/" + name + "/json"));
-    } catch (EngineRefusal rejected) {
-      if (rejected.isNotFound()) {
-        return Optional.empty();
-      }
-      throw rejected;
-    }
+    return EngineRefusal.ifFound(() -> engine.json("/images/" + name + "/json"));
   }
 
   /** Finds an image by id, tag or digest. A digest overrides the rest of the reference. */
@@ -225,13 +218,7 @@ final class EngineImages {
   }
 
   void removeName(String name) {
-    try {
-      engine.ask(client -> client.removeImageCmd(name).exec());
-    } catch (EngineRefusal rejected) {
-      if (!rejected.isNotFound() && !rejected.isConflict()) {
-        throw rejected;
-      }
-    }
+    engine.tryRemove(client -> client.removeImageCmd(name).exec());
   }
 
   /** Tags an image, possibly moving the tag from another image. */

@@ -166,13 +166,7 @@ final class EngineVolumes {
   }
 
   private void removeIfExists(Function<DockerClient, Void> removal) {
-    try {
-      engine.ask(removal);
-    } catch (EngineRefusal refused) {
-      if (!refused.isNotFound()) {
-        throw refused;
-      }
-    }
+    EngineRefusal.ifFound(() -> engine.ask(removal));
   }
 
   /** Removes helpers left by an earlier process or an Engine outage. */

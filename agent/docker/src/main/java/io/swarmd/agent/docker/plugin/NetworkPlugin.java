@@ -284,14 +284,7 @@ public final class NetworkPlugin implements AutoCloseable {
     }
 
     private static Optional<Network> find(Engine engine, String network) {
-      try {
-        return Optional.of(engine.read(client -> client.inspectNetworkCmd().withNetworkId(network).exec()));
-      } catch (EngineRefusal refused) {
-        if (refused.isNotFound()) {
-          return Optional.empty();
-        }
-        throw refused;
-      }
+      return EngineRefusal.ifFound(() -> engine.read(client -> client.inspectNetworkCmd().withNetworkId(network).exec()));
     }
 
     private static String link(Network bridge) {

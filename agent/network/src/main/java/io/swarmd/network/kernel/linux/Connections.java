@@ -151,9 +151,7 @@ final class Connections {
   /** Deletes the entries. Later packets of these connections count as new ones. */
   static void forget(NetlinkSocket socket, List<Tracked> connections) {
     for (Response response : socket.send(connections.stream().map(Tracked::deletion).toList())) {
-      if (response.errno() != 0 && response.errno() != Errno.ENOENT) {
-        throw Errno.exception("delete a conntrack entry", response.errno(), response.reason());
-      }
+      response.checkIgnoring(Errno.ENOENT, "delete a conntrack entry");
     }
   }
 

@@ -9,7 +9,19 @@ import java.util.function.Consumer;
 final class Exchange {
 
   /** The kernel's response to one message: an error number or zero, and an optional explanation. */
-  record Response(int errno, String reason) {}
+  record Response(int errno, String reason) {
+
+    /** Throws the error, if there is one. */
+    void check(String action) {
+      checkIgnoring(0, action);
+    }
+
+    void checkIgnoring(int ignored, String action) {
+      if (errno != 0 && errno != ignored) {
+        throw Errno.exception(action, errno, reason);
+      }
+    }
+  }
 
   /** The body of a data message. Valid only during the callback. */
   record Data(int type, ByteBuffer body) {}

@@ -52,9 +52,7 @@ final class FilterMaps {
     messages.addAll(messages(PUT, Message.CREATE, table, ipv4, put));
     if (!messages.isEmpty()) {
       Exchange.Response response = socket.sendTransaction(mark(BEGIN), messages, mark(END));
-      if (response.errno() != 0) {
-        throw Errno.exception("change maps of the table " + table, response.errno(), response.reason());
-      }
+      response.check("change maps of the table " + table);
     }
   }
 

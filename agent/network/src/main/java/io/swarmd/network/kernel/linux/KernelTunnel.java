@@ -71,10 +71,10 @@ final class KernelTunnel implements TunnelDevice {
     if (response.errno() == Errno.EADDRINUSE) {
       throw WireGuards.portInUse(port);
     }
-    check(response, "set the port of the WireGuard interface " + link);
+    response.check("set the port of the WireGuard interface " + link);
     PublicKey key = key(socket, family, link).orElseGet(() -> {
-      check(socket.get(message(family, SET, Message.ACKNOWLEDGE, link).attribute(PRIVATE_KEY, TunnelKeys.newPrivateKey()),
-          data -> { }), "set the key of the WireGuard interface " + link);
+      socket.get(message(family, SET, Message.ACKNOWLEDGE, link).attribute(PRIVATE_KEY, TunnelKeys.newPrivateKey()),
+          data -> { }).check("set the key of the WireGuard interface " + link);
       return key(socket, family, link).orElseThrow();
     });
     return new KernelTunnel(socket, family, link, key, port);
@@ -114,9 +114,9 @@ final class KernelTunnel implements TunnelDevice {
       }
       List<Part> together = parts.subList(from, to);
       Message message = new Message(family, Message.ACKNOWLEDGE, PEERS_BYTES + HEADERS_BYTES);
-      check(socket.get(started(message, SET, link)
-              .nested(PEERS, list -> together.forEach(part -> part.addTo(list))), data -> { }),
-          "change the peers of the WireGuard interface " + link);
+      socket.get(started(message, SET, link)
+              .nested(PEERS, list -> together.forEach(part -> part.addTo(list))), data -> { })
+          .check("change the peers of the WireGuard interface " + link);
     }
   }
 
@@ -142,12 +142,6 @@ final class KernelTunnel implements TunnelDevice {
     return found;
   }
 
-  private static void check(Exchange.Response response, String action) {
-    if (response.errno() != 0) {
-      throw Errno.exception(action, response.errno(), response.reason());
-    }
-  }
-
   /** Resolves generic netlink family ids. */
   private static final class Controller {
 
@@ -160,9 +154,9 @@ final class KernelTunnel implements TunnelDevice {
 
     static int wireGuard(NetlinkSocket socket) {
       int[] id = new int[1];
-      check(socket.get(new Message(CONTROLLER, Message.ACKNOWLEDGE).bytes(GET_FAMILY, VERSION, 0, 0)
-              .attribute(NAME, "wireguard"), data -> id[0] = new Attributes(data.body(), HEADER_BYTES).integer(ID)),
-          "talk to the kernel's WireGuard");
+      socket.get(new Message(CONTROLLER, Message.ACKNOWLEDGE).bytes(GET_FAMILY, VERSION, 0, 0)
+              .attribute(NAME, "wireguard"), data -> id[0] = new Attributes(data.body(), HEADER_BYTES).integer(ID))
+          .check("talk to the kernel's WireGuard");
       return id[0];
     }
   }

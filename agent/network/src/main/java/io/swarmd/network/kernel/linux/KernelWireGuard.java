@@ -92,8 +92,6 @@ final class KernelWireGuard implements WireGuard {
   }
 
   private static void check(Exchange.Response response, String action, String link) {
-    if (response.errno() != 0) {
-      throw Errno.exception(action + " the WireGuard interface " + link, response.errno(), response.reason());
-    }
+    response.check(action + " the WireGuard interface " + link);
   }
 }

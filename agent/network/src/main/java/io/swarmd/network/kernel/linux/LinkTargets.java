@@ -42,9 +42,7 @@ final class LinkTargets {
     int[] number = {NOT_ASSIGNED};
     Message question = new Message(GET_NUMBER, Message.ACKNOWLEDGE).bytes(Family.ANY, 0, 0, 0).attribute(NETNSA_FD, namespace);
     Response response = socket.get(question, data -> number[0] = new Attributes(data.body(), HEADER_BYTES).integer(NETNSA_NSID));
-    if (response.errno() != 0) {
-      throw Errno.exception("query the peer namespaces of interfaces", response.errno(), response.reason());
-    }
+    response.check("query the peer namespaces of interfaces");
     return number[0] == NOT_ASSIGNED ? NOWHERE : number[0];
   }
 }

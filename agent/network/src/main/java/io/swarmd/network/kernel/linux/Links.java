@@ -63,9 +63,7 @@ final class Links {
     Message question = header(GET, Message.ACKNOWLEDGE, 0, 0)
         .attribute(IFLA_IFNAME, name).attribute(IFLA_EXT_MASK, WITHOUT_STATISTICS);
     Exchange.Response response = socket.get(question, data -> each.accept(data.body()));
-    if (response.errno() != 0 && response.errno() != Errno.ENODEV) {
-      throw Errno.exception("look up the interface " + name, response.errno(), response.reason());
-    }
+    response.checkIgnoring(Errno.ENODEV, "look up the interface " + name);
     return response.errno() == 0;
   }
 
@@ -114,9 +112,7 @@ final class Links {
     Message down = new Message(NEW, Message.ACKNOWLEDGE).bytes(Family.ANY, 0, 0, 0).integers(index, 0, UP);
     for (Message message : List.of(down, header(NEW, Message.ACKNOWLEDGE, index, 0).attribute(IFLA_IFNAME, newName))) {
       Exchange.Response response = socket.get(message, data -> { });
-      if (response.errno() != 0) {
-        throw Errno.exception("rename the interface " + name + " to " + newName, response.errno(), response.reason());
-      }
+      response.check("rename the interface " + name + " to " + newName);
     }
     return null;
   }

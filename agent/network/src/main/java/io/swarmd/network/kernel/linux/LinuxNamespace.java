@@ -97,9 +97,7 @@ final class LinuxNamespace implements NetworkNamespace {
   /** Deletes an interface, even if the namespace itself was deleted and only exists while it is open. Ignores a missing one. */
   void deleteLink(String name) {
     Exchange.Response response = usage.during(() -> route.get(Links.deletion(name), data -> { }));
-    if (response.errno() != 0 && response.errno() != Errno.ENODEV) {
-      throw Errno.exception("remove the interface " + name, response.errno(), response.reason());
-    }
+    response.checkIgnoring(Errno.ENODEV, "remove the interface " + name);
   }
 
   /** Runs work on a thread in the namespace. See {@link NamespaceThread} for its limits. */
@@ -383,9 +381,7 @@ final class LinuxNamespace implements NetworkNamespace {
         Message message = new Message(SET, Message.ACKNOWLEDGE).bytes(OF_BRIDGE, 0, 0, 0).integers(index, 0, 0)
             .nested(IFLA_PROTINFO, settings -> settings.attribute(setting, new byte[] {1}));
         Exchange.Response response = socket.get(message, data -> { });
-        if (response.errno() != 0 && response.errno() != Errno.ENODEV) {
-          throw Errno.exception("change the bridge port " + port, response.errno(), response.reason());
-        }
+        response.checkIgnoring(Errno.ENODEV, "change the bridge port " + port);
       });
       return null;
     }

@@ -65,9 +65,7 @@ final class NewLinks {
   }
 
   private static Void check(Exchange.Response response, String description) {
-    if (response.errno() != 0) {
-      throw Errno.exception("create " + description, response.errno(), response.reason());
-    }
+    response.check("create " + description);
     return null;
   }
 

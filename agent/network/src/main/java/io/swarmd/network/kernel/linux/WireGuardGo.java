@@ -120,9 +120,7 @@ record WireGuardGo(Path program) implements WireGuard {
     Exchange.Response response = own.withLinks((ownLinks, ownFile) -> inside.withLinks((links, file) ->
         ownLinks.get(TunnelLinks.up(ownLinks, initialName, own).attribute(NewLinks.IFLA_NET_NS_FD, file)
             .attribute(Links.IFLA_IFNAME, link), data -> { })));
-    if (response.errno() != 0) {
-      throw Errno.exception("move the interface of " + NAME + " as " + link, response.errno(), response.reason());
-    }
+    response.check("move the interface of " + NAME + " as " + link);
   }
 
   private static boolean serves(ProcessHandle process, String initialName) {
