@@ -6,6 +6,7 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.FileTarget;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
+import io.swarmd.identity.file.Directories;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.SecretVariables;
 import java.io.IOException;
@@ -109,7 +110,7 @@ record PrivateFiles(List<Wanted> wanted) {
     SecretVariables.values(task, id -> payloads.secret(id).data())
         .forEach((name, value) -> values.put(variables.get(name).getFile().getName(), ByteString.copyFromUtf8(value)));
     Path staging = staging(task.getId());
-    TaskDirectory.deleteTree(staging);
+    Directories.deleteTree(staging);
     Files.createDirectories(
         staging, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     for (Wanted file : wanted) {
@@ -163,7 +164,7 @@ record PrivateFiles(List<Wanted> wanted) {
   /** Deletes the staged files of an interrupted start. */
   static void unstage(String taskId) throws IOException {
     for (Path memory : MEMORY) {
-      TaskDirectory.deleteTree(memory.resolve(STAGING).resolve(taskId));
+      Directories.deleteTree(memory.resolve(STAGING).resolve(taskId));
     }
   }
 

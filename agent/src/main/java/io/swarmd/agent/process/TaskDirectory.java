@@ -2,8 +2,8 @@ package io.swarmd.agent.process;
 
 import io.swarmd.agent.output.OutputCapture;
 import io.swarmd.agent.output.OutputLimits;
+import io.swarmd.identity.file.Directories;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -13,10 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 
 /**
  * The files that record the state of one task. Every file is created atomically, so that the record is readable after a crash at
@@ -169,22 +167,6 @@ record TaskDirectory(Path path) {
   }
 
   void delete() throws IOException {
-    deleteTree(path);
-  }
-
-  /** Deletes a directory with its contents, if it exists. */
-  static void deleteTree(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(directory)) {
-      all.sorted(Comparator.reverseOrder()).forEach(file -> {
-        try {
-          Files.deleteIfExists(file);
-        } catch (IOException failure) {
-          throw new UncheckedIOException(failure);
-        }
-      });
-    }
+    Directories.deleteTree(path);
   }
 }

@@ -1,5 +1,6 @@
 package io.swarmd.network.proxy;
 
+import io.swarmd.identity.file.Directories;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.network.overlay.Families;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The directory with the settings and the socket of one proxy. No key is ever written there. */
 public record ProxyFiles(Path directory) {
@@ -43,13 +43,6 @@ public record ProxyFiles(Path directory) {
   }
 
   void delete() throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.list(directory)) {
-        for (Path file : files.toList()) {
-          Files.delete(file);
-        }
-      }
-      Files.delete(directory);
-    }
+    Directories.deleteTree(directory);
   }
 }

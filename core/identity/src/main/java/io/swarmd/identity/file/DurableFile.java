@@ -44,8 +44,6 @@ public final class DurableFile {
   /** Renames, replacing any existing file, and syncs the directory to disk. */
   public static void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel directory = FileChannel.open(to.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-      directory.force(true);
-    }
+    Directories.sync(to.toAbsolutePath().getParent());
   }
 }

@@ -6,12 +6,9 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A node's state directory, locked by this process while it is open. The operating system releases the lock when the process ends
@@ -91,10 +88,10 @@ public final class StateDirectory implements AutoCloseable {
    */
   public void erase() {
     try {
-      deleteTree(path.resolve(CERTIFICATES));
-      for (Path child : children(path)) {
+      Directories.deleteTree(path.resolve(CERTIFICATES));
+      for (Path child : Directories.children(path)) {
         if (!child.endsWith(LOCK)) {
-          deleteTree(child);
+          Directories.deleteTree(child);
         }
       }
       Files.deleteIfExists(path.resolve(LOCK));
@@ -102,21 +99,6 @@ public final class StateDirectory implements AutoCloseable {
       throw new IdentityException("cannot erase state directory " + path + ": " + FileFailure.of(failed)
           + ": delete what is left in it by hand", failed);
     }
-  }
-
-  private static List<Path> children(Path directory) throws IOException {
-    try (Stream<Path> children = Files.list(directory)) {
-      return children.toList();
-    }
-  }
-
-  private static void deleteTree(Path root) throws IOException {
-    if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
-      for (Path child : children(root)) {
-        deleteTree(child);
-      }
-    }
-    Files.deleteIfExists(root);
   }
 
   @Override

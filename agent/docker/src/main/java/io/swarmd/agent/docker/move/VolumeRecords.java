@@ -1,12 +1,12 @@
 package io.swarmd.agent.docker.move;
 
 import io.swarmd.api.v1.VolumeRecord;
+import io.swarmd.identity.file.Directories;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.label.KnownLabels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ final class VolumeRecords {
   void put(VolumeRecord record) throws IOException {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
-      sync(directory.toAbsolutePath().getParent());
+      Directories.sync(directory.toAbsolutePath().getParent());
     }
     try {
       DurableFile.write(file(record.getVolume().getName()), record.toByteArray(), DurableFile.PRIVATE);
@@ -81,14 +81,8 @@ final class VolumeRecords {
   void remove(String volume) throws IOException {
     if (records.containsKey(volume)) {
       Files.deleteIfExists(file(volume));
-      sync(directory);
+      Directories.sync(directory);
       records.remove(volume);
-    }
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory)) {
-      channel.force(true);
     }
   }
 

@@ -1,0 +1,38 @@
+package io.swarmd.identity.file;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Directory operations that the JDK lacks. */
+public final class Directories {
+
+  private Directories() {}
+
+  public static List<Path> children(Path directory) throws IOException {
+    try (Stream<Path> children = Files.list(directory)) {
+      return children.toList();
+    }
+  }
+
+  /** Deletes a file, or a directory with its contents, if it exists. Does not follow symlinks. */
+  public static void deleteTree(Path root) throws IOException {
+    if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path child : children(root)) {
+        deleteTree(child);
+      }
+    }
+    Files.deleteIfExists(root);
+  }
+
+  /** Syncs the directory's entries to disk. */
+  public static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory)) {
+      channel.force(true);
+    }
+  }
+}
