@@ -123,11 +123,6 @@ public final class SavedImage {
     return manifest;
   }
 
-  /** The bytes of all blobs together. */
-  public long size() {
-    return blobs.values().stream().distinct().mapToLong(TarFile.Entry::size).sum();
-  }
-
   /**
    * Opens a blob at an offset; empty if the image has no such blob. A compressed layer is found by both its digests. The caller
    * closes the stream.

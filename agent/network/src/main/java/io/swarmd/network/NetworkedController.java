@@ -10,6 +10,7 @@ import io.swarmd.api.v1.EngineCall;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.loop.FailureCause;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -17,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Controls a task that is in networks. Before the task is stopped, new connections go elsewhere. Its end is reported only after
@@ -102,7 +102,7 @@ final class NetworkedController extends ForwardingController {
 
   /** Returns whether the agent gives up the task instead of trying again. */
   private static boolean isFinal(Throwable failure) {
-    return Stream.iterate(failure, link -> link != null, Throwable::getCause).noneMatch(link ->
+    return FailureCause.chain(failure).noneMatch(link ->
         link instanceof TemporaryFailure || link instanceof CancellationException || link instanceof TimeoutException);
   }
 

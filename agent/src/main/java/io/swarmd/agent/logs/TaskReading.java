@@ -13,7 +13,6 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiConsumer;
 
 /**
  * Reads the output of one task for one subscription. Lines arrive on a thread of the executor and are passed to the event loop.

@@ -11,7 +11,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -45,16 +44,20 @@ public record NetworkNamespace(Path file) {
     return open(() -> ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getByName(LOCALHOST.getFirst()), 0)));
   }
 
-  private <S> S open(Callable<S> socket) throws IOException {
+  private interface Opener<S> {
+    S open() throws IOException;
+  }
+
+  private <S> S open(Opener<S> socket) throws IOException {
     if (Files.isSameFile(file, OWN)) {
-      return opened(socket);
+      return socket.open();
     }
     CompletableFuture<S> connected = new CompletableFuture<>();
     // The thread ends in the namespace, because returning to the old one might fail. The socket keeps working.
     Thread.ofPlatform().name("task-port").daemon().start(() -> {
       try {
         enter();
-        connected.complete(socket.call());
+        connected.complete(socket.open());
       } catch (Throwable failure) {
         connected.completeExceptionally(failure);
       }
@@ -63,16 +66,6 @@ public record NetworkNamespace(Path file) {
       return connected.join();
     } catch (CompletionException failed) {
       throw new IOException(failed.getCause().getMessage(), failed.getCause());
-    }
-  }
-
-  private static <S> S opened(Callable<S> socket) throws IOException {
-    try {
-      return socket.call();
-    } catch (IOException | RuntimeException failure) {
-      throw failure;
-    } catch (Exception impossible) {
-      throw new IllegalStateException(impossible);
     }
   }
 

@@ -1,7 +1,9 @@
 package io.swarmd.loop;
 
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /** Finds the original exception inside the ones that futures wrap around it. */
 public final class FailureCause {
@@ -14,5 +16,10 @@ public final class FailureCause {
       cause = cause.getCause();
     }
     return cause;
+  }
+
+  /** The failure and all its causes, outermost first. */
+  public static Stream<Throwable> chain(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
   }
 }

@@ -8,6 +8,7 @@ import io.swarmd.dispatcher.stream.Outlet;
 import io.swarmd.dispatcher.stream.StreamHandle;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.store.ordered.Multimaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -84,10 +85,7 @@ public final class NodeCalls implements AutoCloseable {
 
   private void timeOut(String nodeId, Waiting wanted) {
     wanted.sent().completeExceptionally(ABSENT.asRuntimeException());
-    waiting.computeIfPresent(nodeId, (id, all) -> {
-      all.remove(wanted);
-      return all.isEmpty() ? null : all;
-    });
+    Multimaps.remove(waiting, nodeId, wanted);
   }
 
   /** Ends all streams and waiting requests; nodes and callers turn to the next leader. */

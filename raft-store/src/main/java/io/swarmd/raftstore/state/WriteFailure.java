@@ -1,5 +1,6 @@
 package io.swarmd.raftstore.state;
 
+import io.swarmd.loop.FailureCause;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -20,20 +21,12 @@ public final class WriteFailure {
 
   /** Whether the disk is full. */
   public static boolean isNoSpace(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (String.valueOf(cause.getMessage()).contains(NO_SPACE)) {
-        return true;
-      }
-    }
-    return false;
+    return FailureCause.chain(failure).anyMatch(cause -> String.valueOf(cause.getMessage()).contains(NO_SPACE));
   }
 
   /** The innermost cause's message, in one line. */
   public static String rootText(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = FailureCause.chain(failure).toList().getLast();
     return String.join(" ", String.valueOf(root.getMessage()).split("\\s+"));
   }
 }

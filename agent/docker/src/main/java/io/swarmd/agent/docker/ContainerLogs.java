@@ -28,8 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the output of a container from its Engine (dispatch sheet, 5.7). While the sink is not ready, nothing is read, so the
@@ -38,8 +36,6 @@ import org.slf4j.LoggerFactory;
  * @param container its name
  */
 record ContainerLogs(String container, String taskId, DockerExecutorContext context) implements TaskLogs {
-
-  private static final Logger log = LoggerFactory.getLogger(ContainerLogs.class);
 
   @Override
   public LogReading read(LogOptions options, LogSink sink) {

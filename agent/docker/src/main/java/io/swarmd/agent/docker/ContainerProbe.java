@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -88,14 +88,8 @@ record ContainerProbe(ContainerAccess access, List<String> command) implements H
   private static Optional<String> failure(TaskConnection running, Duration timeout)
       throws ExecutionException, InterruptedException {
     Output output = new Output();
-    CompletableFuture<OptionalInt> end = new CompletableFuture<>();
-    Thread.startVirtualThread(() -> {
-      try {
-        end.complete(running.listen(output));
-      } catch (IOException | InterruptedException | RuntimeException broken) {
-        end.completeExceptionally(broken);
-      }
-    });
+    FutureTask<OptionalInt> end = new FutureTask<>(() -> running.listen(output));
+    Thread.startVirtualThread(end);
     try {
       int code = end.get(timeout.toMillis(), TimeUnit.MILLISECONDS).orElse(0);
       return code == 0 ? Optional.empty() : Optional.of("exit code " + code + output.suffix());

@@ -6,9 +6,6 @@ import java.util.Optional;
 @FunctionalInterface
 public interface RequestCounts {
 
-  /** Knows no task. */
-  RequestCounts NONE = taskId -> Optional.empty();
-
   /** Both count from the start of the task's process, so they decrease only on a counter reset. */
   record Counts(long bad, long all) {
 

@@ -59,7 +59,7 @@ public final class SlotVolumes {
     return target.replaceAll("/+", "/").replaceAll("/$", "");
   }
 
-  private static String hash(String text) {
+  static String hash(String text) {
     CRC32 sum = new CRC32();
     sum.update(text.getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().toHexDigits((int) sum.getValue());

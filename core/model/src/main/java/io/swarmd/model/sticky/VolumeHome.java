@@ -7,10 +7,7 @@ import io.swarmd.api.Resource;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.time.WireTime;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Optional;
-import java.util.zip.CRC32;
 
 /**
  * The node that has a local volume or a data directory. It is keyed by name, so it outlives services and is shared by all that
@@ -44,9 +41,7 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
 
   /** Id and name of the volume's resource. The hash distinguishes names that differ only in case, which the store does not. */
   public static String id(String name) {
-    CRC32 sum = new CRC32();
-    sum.update(name.getBytes(StandardCharsets.UTF_8));
-    return KIND + "." + name + "." + HexFormat.of().toHexDigits((int) sum.getValue());
+    return KIND + "." + name + "." + SlotVolumes.hash(name);
   }
 
   @Override

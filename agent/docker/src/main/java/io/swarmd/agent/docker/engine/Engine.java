@@ -14,6 +14,7 @@ import com.github.dockerjava.httpclient5.ApacheDockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.http.Closeables;
+import io.swarmd.loop.FailureCause;
 import io.swarmd.model.engine.EngineApi;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -234,10 +235,7 @@ public final class Engine implements AutoCloseable {
   }
 
   private TemporaryFailure gone(Throwable why) {
-    Throwable root = why;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = FailureCause.chain(why).toList().getLast();
     String reason = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
     return new TemporaryFailure("the Engine at " + address + " does not respond: " + reason, why);
   }

@@ -39,15 +39,8 @@ final class NamespaceThread {
   }
 
   private static <T> T onNewThread(Supplier<T> work) {
-    CompletableFuture<T> outcome = new CompletableFuture<>();
     Thread.Builder thread = Thread.ofPlatform().name("network-namespace").daemon().stackSize(STACK_BYTES);
-    thread.inheritInheritableThreadLocals(false).start(() -> {
-      try {
-        outcome.complete(work.get());
-      } catch (Throwable failure) {
-        outcome.completeExceptionally(failure);
-      }
-    });
+    CompletableFuture<T> outcome = CompletableFuture.supplyAsync(work, thread.inheritInheritableThreadLocals(false)::start);
     try {
       return outcome.join();
     } catch (CompletionException failed) {
