@@ -32,8 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Controls a task that runs as a process. Long operations run on the executor's threads. A lock keeps start and shutdown apart,
@@ -209,9 +207,7 @@ final class ProcessController implements TaskController {
 
   private void await(CompletableFuture<Void> end) {
     health.ifPresent(watch -> watch.unhealthy().thenCompose(verdict -> endProcess(spec.grace())));
-    new ProcessWatch(
-        directory, context.bootId(), supervisor, output, () -> health.flatMap(HealthWatch::unhealthyReason), this::exitFailure)
-        .until(end);
+    new ProcessWatch().until(end);
   }
 
   private ExitFailure exitFailure(ContainerStatus process) {
@@ -319,33 +315,15 @@ final class ProcessController implements TaskController {
    * Waits for the end of a process, started by this agent or adopted, and copies its output meanwhile. The end of a process
    * started by this agent is noticed at once, that of an adopted one within a quarter of a second.
    */
-  private static final class ProcessWatch {
+  private final class ProcessWatch {
 
     /** Reported when the exit code is not known; Docker Engines report the same for containers they lost. */
     static final int UNKNOWN_EXIT_CODE = 255;
 
     private static final long POLL_MILLIS = 250;
 
-    private final TaskDirectory directory;
-    private final ProcessStopper end;
-    private final Optional<Process> supervisor;
-    private final OutputCapture output;
-    private final Supplier<Optional<String>> verdict;
-    private final Function<ContainerStatus, ExitFailure> exitFailure;
-
-    /**
-     * @param verdict why this agent stopped the process as unhealthy; empty if it did not
-     * @param badEnd converts the status of a process that failed by itself
-     */
-    ProcessWatch(TaskDirectory directory, String bootId, Optional<Process> supervisor, OutputCapture output,
-        Supplier<Optional<String>> verdict, Function<ContainerStatus, ExitFailure> badEnd) {
-      this.exitFailure = badEnd;
-      this.directory = directory;
-      this.output = output;
-      this.verdict = verdict;
-      this.end = new ProcessStopper(directory, bootId);
-      this.supervisor = supervisor;
-    }
+    private final ProcessStopper end = new ProcessStopper(directory, context.bootId());
+    private final Optional<Process> supervisor = ProcessController.this.supervisor;
 
     /** Completes the future when the process ends. Returns early if the future is completed or cancelled elsewhere. */
     void until(CompletableFuture<Void> ended) {
@@ -377,13 +355,14 @@ final class ProcessController implements TaskController {
       ContainerStatus.Builder status = ContainerStatus.newBuilder();
       directory.process().ifPresent(process -> status.setPid((int) process.pid()));
       OptionalInt code = directory.exitCode();
+      Optional<String> verdict = health.flatMap(HealthWatch::unhealthyReason);
       if (code.isEmpty()) {
         ended.completeExceptionally(new ExitFailure(
             status.setExitCode(UNKNOWN_EXIT_CODE).build(), "the process is gone and its exit code is not known"));
-      } else if (verdict.get().isPresent()) {
-        ended.completeExceptionally(new ExitFailure(status.setExitCode(code.getAsInt()).build(), verdict.get().get()));
+      } else if (verdict.isPresent()) {
+        ended.completeExceptionally(new ExitFailure(status.setExitCode(code.getAsInt()).build(), verdict.get()));
       } else if (code.getAsInt() != 0) {
-        ended.completeExceptionally(exitFailure.apply(status.setExitCode(code.getAsInt()).build()));
+        ended.completeExceptionally(exitFailure(status.setExitCode(code.getAsInt()).build()));
       } else {
         ended.complete(null);
       }

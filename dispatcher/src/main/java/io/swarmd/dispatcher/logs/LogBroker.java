@@ -117,8 +117,7 @@ public final class LogBroker implements AutoCloseable {
   /** Subscribes to the store only while there are readers, which is rare. Otherwise every task change would wake this loop. */
   private void followChanges() {
     if (changes.isEmpty()) {
-      changes = Optional.of(
-          store.watch(loop, new SourceWatch()));
+      changes = Optional.of(store.watch(loop, new SourceWatch()));
     }
   }
 

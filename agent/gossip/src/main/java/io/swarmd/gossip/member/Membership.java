@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,6 +40,7 @@ public final class Membership {
   /** In clusters larger than this, full exchanges are less frequent because they are larger. */
   private static final int PUSH_PULL_SCALE_THRESHOLD = 32;
 
+  private final Environment environment;
   private final EventLoop loop;
   private final Transport transport;
   private final Delegate delegate;
@@ -55,6 +55,7 @@ public final class Membership {
   /** @param name must not have been used before */
   public Membership(Environment environment, EventLoop loop, String name, Address address, Transport transport,
       Delegate delegate) {
+    this.environment = environment;
     this.loop = loop;
     this.transport = transport;
     this.delegate = delegate;
@@ -64,8 +65,8 @@ public final class Membership {
     this.pings = new Pings(loop);
     this.memberStates = new MemberStates(environment, loop, ownState, roster, gossipQueue, delegate, this::pushPull,
         this::checkFormer);
-    this.prober = new Prober(environment);
-    this.joins = new Joins(environment, this::pushPull);
+    this.prober = new Prober();
+    this.joins = new Joins();
   }
 
   public void start() {
@@ -205,12 +206,6 @@ public final class Membership {
     /** If the timeout fires later than this, this process was stalled, and the missing ack is ignored. */
     private static final Duration MAX_TIMER_DELAY = Duration.ofMillis(250);
 
-    private final Environment environment;
-
-    Prober(Environment environment) {
-      this.environment = environment;
-    }
-
     void start() {
       loop.schedule(INTERVAL, this::round);
     }
@@ -281,16 +276,8 @@ public final class Membership {
       Duration pause = MIN_BACKOFF;
     }
 
-    private final Environment environment;
-    private final Function<Address, CompletableFuture<String>> exchangeState;
     private final Map<Address, JoinTarget> all = new HashMap<>();
     private Timer next = () -> {};
-
-    /** @param exchangeState exchanges the full state and returns the other's name; completes on the event loop */
-    Joins(Environment environment, Function<Address, CompletableFuture<String>> exchangeState) {
-      this.environment = environment;
-      this.exchangeState = exchangeState;
-    }
 
     void want(Set<Address> addresses) {
       all.keySet().retainAll(addresses);
@@ -314,7 +301,7 @@ public final class Membership {
         if (!wanted.asked && asked < MAX_CONCURRENT_JOINS && wanted.notBeforeNanos <= now) {
           asked++;
           wanted.asked = true;
-          exchangeState.apply(entry.getKey()).whenComplete((name, failure) -> exchanged(wanted, name));
+          pushPull(entry.getKey()).whenComplete((name, failure) -> exchanged(wanted, name));
         }
       }
       if (!all.isEmpty()) {
