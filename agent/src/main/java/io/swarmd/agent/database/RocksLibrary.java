@@ -1,9 +1,9 @@
 package io.swarmd.agent.database;
 
+import io.swarmd.identity.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 
 /**
@@ -32,21 +32,12 @@ public final class RocksLibrary {
         NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         loaded = true;
       } finally {
-        delete(directory);
+        // Linux keeps a loaded library usable after its file is deleted.
+        Directories.deleteTree(directory);
       }
     } catch (IOException | UnsatisfiedLinkError failure) {
       throw new DatabaseFailure("the database's native library cannot be loaded from " + temporary + ": "
           + failure.getMessage() + "; set SWARMD_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY to use another directory", failure);
     }
-  }
-
-  /** Linux keeps a loaded library usable after its file is deleted. */
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.toList()) {
-        Files.delete(file);
-      }
-    }
-    Files.delete(directory);
   }
 }

@@ -2,12 +2,11 @@ package io.swarmd.dispatcher.network;
 
 import io.swarmd.api.Endpoint.VirtualIP;
 import io.swarmd.api.EndpointSpec.ResolutionMode;
-import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.Service;
-import io.swarmd.api.TaskSpec;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkService;
+import io.swarmd.model.network.NetworkTraits;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,7 +75,7 @@ final class PublishedServices {
       }
       Map<String, NetworkService.Builder> items = new LinkedHashMap<>();
       if (service.getEndpoint().getSpec().getMode() == ResolutionMode.DNSRR) {
-        wanted(service).forEach(config -> item(items, service, config.getTarget()));
+        NetworkTraits.requestedBy(service.getSpec()).forEach(config -> item(items, service, config.getTarget()));
       } else {
         for (VirtualIP virtual : service.getEndpoint().getVirtualIpsList()) {
           if (!virtual.getAddr().isEmpty()) {
@@ -84,7 +83,7 @@ final class PublishedServices {
           }
         }
       }
-      wanted(service).stream().filter(config -> items.containsKey(config.getTarget()))
+      NetworkTraits.requestedBy(service.getSpec()).stream().filter(config -> items.containsKey(config.getTarget()))
           .forEach(config -> items.get(config.getTarget()).addAllAliases(config.getAliasesList()));
       return items.values().stream().filter(item -> isOverlay.test(item.getNetworkId()))
           .map(NetworkService.Builder::build).toList();
@@ -94,12 +93,6 @@ final class PublishedServices {
         Map<String, NetworkService.Builder> items, Service service, String networkId) {
       return items.computeIfAbsent(networkId, id -> NetworkService.newBuilder().setServiceId(service.getId())
           .setNetworkId(id).setName(service.getSpec().getAnnotations().getName()));
-    }
-
-    /** The networks in the task template, or else those in the service spec, where older clients put them. */
-    private static List<NetworkAttachmentConfig> wanted(Service service) {
-      TaskSpec task = service.getSpec().getTask();
-      return task.getNetworksCount() > 0 ? task.getNetworksList() : service.getSpec().getNetworksList();
     }
 
     private static String withoutPrefix(String address) {

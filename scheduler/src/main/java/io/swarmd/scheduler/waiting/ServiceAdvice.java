@@ -292,8 +292,7 @@ final class ServiceAdvice {
    */
   private static Task connected(Task plain, ServiceSpec spec, StoreView view) {
     List<PortConfig> ports = spec.getEndpoint().getPortsList();
-    List<NetworkAttachmentConfig> requested =
-        spec.getTask().getNetworksCount() > 0 ? spec.getTask().getNetworksList() : spec.getNetworksList();
+    List<NetworkAttachmentConfig> requested = NetworkTraits.requestedBy(spec);
     Stream<Network> ingress = ports.stream().noneMatch(port -> port.getPublishMode() == PublishMode.INGRESS)
         ? Stream.empty() : view.all(Table.NETWORK).stream().filter(NetworkTraits::ingress).limit(1);
     Task.Builder task = plain.toBuilder();

@@ -2,8 +2,10 @@ package io.swarmd.model.network;
 
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.Network;
+import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.PortConfig.PublishMode;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import java.util.Collection;
@@ -22,6 +24,11 @@ public final class NetworkTraits {
   private static final String INTERNAL_LABEL = "com.docker.swarm.internal";
 
   private NetworkTraits() {}
+
+  /** The networks in the task template, or else those in the service spec, where older clients put them. */
+  public static List<NetworkAttachmentConfig> requestedBy(ServiceSpec spec) {
+    return spec.getTask().getNetworksCount() > 0 ? spec.getTask().getNetworksList() : spec.getNetworksList();
+  }
 
   /** Whether it spans nodes with Docker's overlay driver, which is also the default driver. */
   public static boolean overlay(Network network) {

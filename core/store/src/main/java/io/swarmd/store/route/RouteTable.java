@@ -184,7 +184,7 @@ public final class RouteTable {
 
   /** The first overlay network of the spec, or its first encrypted one. */
   private Optional<String> network(ServiceSpec spec) {
-    return (spec.getTask().getNetworksCount() > 0 ? spec.getTask().getNetworksList() : spec.getNetworksList()).stream()
+    return NetworkTraits.requestedBy(spec).stream()
         .map(NetworkAttachmentConfig::getTarget).flatMap(id -> view.get(Table.NETWORK, id).stream())
         .filter(network -> NetworkTraits.overlay(network)
             && !(NetworkTraits.encrypted(network) && network.hasDriverState() && !NetworkTraits.tunnelled(network)))

@@ -75,7 +75,7 @@ public final class ServiceRule {
       wanted.add(ingress.map(network -> network.network().getId())
           .orElseThrow(() -> new UnavailableException(Lack.INGRESS, "ingress network is missing")));
     }
-    for (NetworkAttachmentConfig config : Attachments.wanted(service)) {
+    for (NetworkAttachmentConfig config : NetworkTraits.requestedBy(service.getSpec())) {
       wanted.add(config.getTarget());
     }
     return wanted;

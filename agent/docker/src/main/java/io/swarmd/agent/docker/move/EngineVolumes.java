@@ -97,18 +97,12 @@ final class EngineVolumes {
   }
 
   Optional<Volume> find(String name) {
-    try {
-      JsonNode found = engine.json("/volumes/" + encoded(name));
+    return EngineRefusal.ifFound(() -> engine.json("/volumes/" + encoded(name))).map(found -> {
       Map<String, String> labels = new TreeMap<>();
       found.path("Labels").properties().forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-      return Optional.of(new Volume(name, found.path("Mountpoint").asText(), found.path("CreatedAt").asText(), labels,
-          found.path("Driver").asText().equals("local") && !found.path("Options").has("device")));
-    } catch (EngineRefusal refused) {
-      if (refused.isNotFound()) {
-        return Optional.empty();
-      }
-      throw refused;
-    }
+      return new Volume(name, found.path("Mountpoint").asText(), found.path("CreatedAt").asText(), labels,
+          found.path("Driver").asText().equals("local") && !found.path("Options").has("device"));
+    });
   }
 
   /** Returns the existing volume, with its own labels, if there is one. */
