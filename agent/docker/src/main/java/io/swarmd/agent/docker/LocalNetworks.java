@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +34,7 @@ final class LocalNetworks {
 
   private final Engine engine;
   private final Map<String, Set<String>> users = new HashMap<>();
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
 
   LocalNetworks(Engine engine) {
     this.engine = engine;
@@ -43,11 +42,8 @@ final class LocalNetworks {
 
   /** Records that a task needs the networks, so that they are kept. */
   void use(String taskId, List<NetworkRequest> networks) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       networks.forEach(network -> users.computeIfAbsent(network.name(), name -> new HashSet<>()).add(taskId));
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -64,11 +60,8 @@ final class LocalNetworks {
             + "published in host mode");
       }
       if (!network.predefined() && !hasCopy(network)) {
-        lock.lock();
-        try {
+        synchronized (lock) {
           make(network);
-        } finally {
-          lock.unlock();
         }
       }
     }
@@ -172,8 +165,7 @@ final class LocalNetworks {
 
   /** Records that a task has been removed, and removes the networks that no other task needs. */
   void release(String taskId, List<NetworkRequest> networks) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       for (NetworkRequest network : networks) {
         users.computeIfPresent(network.name(), (name, tasks) -> {
           tasks.remove(taskId);
@@ -188,8 +180,6 @@ final class LocalNetworks {
           }
         }
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -206,13 +196,10 @@ final class LocalNetworks {
     NetworkCopies copies = new NetworkCopies(engine);
     // Before the lock: a starting Engine answers only after the tasks with its containers' addresses have called use().
     List<Network> all = copies.list();
-    lock.lock();
-    try {
+    synchronized (lock) {
       // Stopped containers count, because they could not start again without this very network.
       all.stream().filter(network -> !users.containsKey(network.getName()) && copies.containersIn(network).isEmpty())
           .forEach(network -> remove(network.getId()));
-    } finally {
-      lock.unlock();
     }
   }
 

@@ -21,7 +21,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -43,7 +42,7 @@ public final class GatewayBridge implements OutsideLinks {
 
   private final Kernel kernel;
   private final ContainerGateway containers;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   /** The subnets of the bridge; empty before its first use. */
   private List<Subnet> subnets = List.of();
 
@@ -57,8 +56,7 @@ public final class GatewayBridge implements OutsideLinks {
     if (isInternalOnly(task)) {
       return OutsideLink.NONE;
     }
-    lock.lock();
-    try {
+    synchronized (lock) {
       List<IpAddress> there = addresses(namespace);
       if (!there.isEmpty() && !namespace.leadsTo(kernel.own())) {
         // The interface leads to a network namespace that this machine had before.
@@ -66,8 +64,6 @@ public final class GatewayBridge implements OutsideLinks {
         there = List.of();
       }
       return new OutsideLink(LINK, there.isEmpty() ? connect(namespace) : there);
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -76,13 +72,10 @@ public final class GatewayBridge implements OutsideLinks {
     if (!ContainerGateway.isNeededBy(task, link) || !Families.ofThisMachine().ipv6()) {
       return link;
     }
-    lock.lock();
-    try {
+    synchronized (lock) {
       List<IpAddress> all = new ArrayList<>(link.addresses());
       all.add(addresses(namespace).stream().findFirst().orElseGet(() -> containers.connect(namespace)));
       return new OutsideLink(link.gateway(), all);
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -175,8 +168,7 @@ public final class GatewayBridge implements OutsideLinks {
   @Override
   public List<String> repair(Collection<Connected> tasks) {
     List<Port> ports = ports(tasks);
-    lock.lock();
-    try {
+    synchronized (lock) {
       // The tasks may be those of an earlier daemon, and the bridge must get the subnet that they have.
       ports.stream().filter(port -> subnets.isEmpty() && port.address().isIpv4()).findFirst().ifPresent(port ->
           subnets = List.of(Subnet.parse(port.address() + "/16").orElseThrow(), GatewaySubnet.IPV6));
@@ -196,8 +188,6 @@ public final class GatewayBridge implements OutsideLinks {
       ports.stream().filter(port -> !plugged.contains(port.name()) && restorePort(port))
           .forEach(port -> restored.add("the interface " + port.name()));
       return restored;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -275,11 +265,8 @@ public final class GatewayBridge implements OutsideLinks {
 
   @Override
   public void erase() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       subnets = List.of();
-    } finally {
-      lock.unlock();
     }
     kernel.own().change(List.of(new Link(LINK, 0, Optional.empty(), Optional.empty())), List.of());
     containers.erase();
