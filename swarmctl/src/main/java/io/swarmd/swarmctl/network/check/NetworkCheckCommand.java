@@ -23,6 +23,7 @@ import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.network.check.Probes.Outcome;
 import io.swarmd.swarmctl.text.Columns;
+import io.swarmd.swarmctl.text.NameList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.WayFault;
 import io.swarmd.api.v1.WayFault.Kind;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.swarmctl.text.NameList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
