@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.command;
 
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CAGrpc;
@@ -72,87 +73,91 @@ public final class Invocation {
     return socket;
   }
 
+  private Channel connect() {
+    return session.connect().apply(socket);
+  }
+
   /** Returns the client of the Control service; connects on first use. */
   public ControlGrpc.ControlBlockingStub control() {
     if (control == null) {
-      control = session.control(socket);
+      control = ControlGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
     }
     return control;
   }
 
   /** Explains why tasks are pending; only managers of swarmd have this service. */
   public WaitingGrpc.WaitingBlockingStub waiting() {
-    return session.waiting(socket);
+    return WaitingGrpc.newBlockingStub(connect());
   }
 
   /** Returns free resources of nodes; only managers of swarmd have this service. */
   public CapacityGrpc.CapacityBlockingStub capacity() {
-    return session.capacity(socket);
+    return CapacityGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   /** Returns what tasks use; only managers of swarmd have this service. */
   public UsageGrpc.UsageBlockingStub usage() {
-    return session.usage(socket);
+    return UsageGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   /** The access policy; only managers of swarmd have this service. */
   public AccessGrpc.AccessBlockingStub access() {
-    return session.access(socket);
+    return AccessGrpc.newBlockingStub(connect());
   }
 
   /** Reads the audit log; only managers of swarmd have this service. */
   public AuditGrpc.AuditBlockingStub audit() {
-    return session.audit(socket);
+    return AuditGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   /** Creates backups; only managers of swarmd have this service. */
   public BackupGrpc.BackupBlockingStub backup() {
-    return session.backup(socket);
+    return BackupGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   /** The backups that managers make by themselves. */
   public SwarmBackupsGrpc.SwarmBackupsBlockingStub swarmBackups() {
-    return session.swarmBackups(socket);
+    return SwarmBackupsGrpc.newBlockingStub(connect());
   }
 
   /** Images of all nodes; only managers of swarmd have this service. */
   public ImagesGrpc.ImagesBlockingStub images() {
-    return session.images(socket);
+    return ImagesGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   /** Lists the volumes of all nodes; managers of earlier releases do not have this service. */
   public LocalVolumesGrpc.LocalVolumesBlockingStub localVolumes() {
-    return session.localVolumes(socket);
+    return LocalVolumesGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   /** Changes the homes of volumes; managers of earlier releases do not have this service. */
   public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
-    return session.volumeHomes(socket);
+    return VolumeHomesGrpc.newBlockingStub(connect());
   }
 
   /** Managers of earlier releases do not have this service. */
   public VolumeBackupsGrpc.VolumeBackupsBlockingStub volumeBackups() {
-    return session.volumeBackups(socket);
+    return VolumeBackupsGrpc.newBlockingStub(connect());
   }
 
   /** Managers of earlier releases do not have this service. */
   public BackupTargetsGrpc.BackupTargetsBlockingStub backupTargets() {
-    return session.backupTargets(socket);
+    return BackupTargetsGrpc.newBlockingStub(connect());
   }
 
   /** Managers of earlier releases do not have this service. */
   public RoutesGrpc.RoutesBlockingStub routes() {
-    return session.routes(socket);
+    return RoutesGrpc.newBlockingStub(connect());
   }
 
   public ProblemsGrpc.ProblemsBlockingStub problems() {
-    return session.problems(socket);
+    return ProblemsGrpc.newBlockingStub(connect());
   }
 
   /** Opens connections to tasks; only managers of swarmd have this service. Connects on first use. Thread-safe. */
   public synchronized TaskConnectionsGrpc.TaskConnectionsBlockingV2Stub connections() {
     if (connections == null) {
-      connections = session.connections(socket);
+      connections = TaskConnectionsGrpc.newBlockingV2Stub(connect());
     }
     return connections;
   }
@@ -160,22 +165,22 @@ public final class Invocation {
   /** Streams logs of tasks; connects on first use. */
   public LogsGrpc.LogsStub logs() {
     if (logs == null) {
-      logs = session.logs(socket);
+      logs = LogsGrpc.newStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
     }
     return logs;
   }
 
   /** Streams changes of the cluster. */
   public WatchGrpc.WatchBlockingStub watch() {
-    return session.watch(socket);
+    return WatchGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   public HealthGrpc.HealthBlockingStub health() {
-    return session.health(socket);
+    return HealthGrpc.newBlockingStub(connect());
   }
 
   public CAGrpc.CABlockingStub authority() {
-    return session.ca(socket);
+    return CAGrpc.newBlockingStub(connect());
   }
 
   /** Returns standard input. */

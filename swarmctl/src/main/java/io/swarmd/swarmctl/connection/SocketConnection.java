@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
@@ -50,7 +49,7 @@ public final class SocketConnection {
   public static Channel connect(String path) {
     UnixDomainSocketAddress address =
         UnixDomainSocketAddress.of(path.startsWith(SCHEME) ? path.substring(SCHEME.length()) : path);
-    return openWithoutTls(address).<ManagedChannel>map(greeted -> new BlockingChannel(address, greeted, () -> inClear(address)))
+    return openWithoutTls(address).<ManagedChannel>map(greeted -> new BlockingChannel(address, greeted))
         .orElseGet(() -> byTls(address));
   }
 
@@ -111,19 +110,14 @@ public final class SocketConnection {
   private static final class BlockingChannel extends ManagedChannel {
 
     private final UnixDomainSocketAddress address;
-    private final Supplier<ManagedChannel> transport;
     private Optional<Connection> greeted;
     private Optional<ManagedChannel> grpcChannel = Optional.empty();
     private boolean ended;
 
-    /**
-     * @param greeted a connection for the first call
-     * @param transport creates gRPC's own channel
-     */
-    BlockingChannel(UnixDomainSocketAddress address, Connection greeted, Supplier<ManagedChannel> transport) {
+    /** @param greeted a connection for the first call */
+    BlockingChannel(UnixDomainSocketAddress address, Connection greeted) {
       this.address = address;
       this.greeted = Optional.of(greeted);
-      this.transport = transport;
     }
 
     @Override
@@ -141,7 +135,7 @@ public final class SocketConnection {
     }
 
     private synchronized ManagedChannel grpcChannel() {
-      grpcChannel = grpcChannel.or(() -> Optional.of(transport.get()));
+      grpcChannel = grpcChannel.or(() -> Optional.of(inClear(address)));
       return grpcChannel.get();
     }
 
