@@ -58,7 +58,7 @@ public final class AccessCommands {
   private static void apply(Invocation in) {
     String file = in.argument().equals("-") ? "standard input" : in.argument();
     AccessPolicy policy = PolicyFile.read(content(in, file), file);
-    warn(in, in.access().applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build()).getWarningsList());
+    in.warn(in.access().applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build()).getWarningsList());
     int teams = policy.getTeamsCount();
     in.out().println("The policy is in force, with " + teams + (teams == 1 ? " team" : " teams"));
   }
@@ -79,16 +79,12 @@ public final class AccessCommands {
     }
   }
 
-  private static void warn(Invocation in, List<String> warnings) {
-    warnings.forEach(warning -> in.err().println("Warning: " + warning));
-  }
-
   private static void show(Invocation in) {
     GetPolicyResponse stored = in.access().getPolicy(GetPolicyRequest.newBuilder().setWithUses(true).build());
     if (!stored.hasPolicy()) {
       throw new CommandException("there is no policy: everybody who reaches a manager may do everything");
     }
-    warn(in, stored.getWarningsList());
+    in.warn(stored.getWarningsList());
     PolicyText.of(stored.getPolicy()).forEach(in.out()::println);
     QuotaUsageTable.of(stored).forEach(in.out()::println);
   }
@@ -98,10 +94,8 @@ public final class AccessCommands {
       in.out().println("There is no policy");
       return;
     }
-    if (!in.on(FORCE.name()) && !in.confirms("This removes the policy: everybody who reaches a manager may then do everything, "
-        + "also with the certificate of a team's member.")) {
-      throw new CommandException("the policy was not removed");
-    }
+    in.confirm(FORCE, "This removes the policy: everybody who reaches a manager may then do everything, "
+        + "also with the certificate of a team's member.", "the policy was not removed");
     in.access().removePolicy(RemovePolicyRequest.getDefaultInstance());
     in.out().println("The policy is removed");
   }

@@ -4,7 +4,7 @@ import io.swarmd.api.v1.GetPolicyResponse;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.resource.Amounts;
-import java.util.ArrayList;
+import io.swarmd.swarmctl.text.Columns;
 import java.util.List;
 import java.util.function.LongFunction;
 
@@ -18,24 +18,18 @@ final class QuotaUsageTable {
     if (stored.getUsesMap().values().stream().allMatch(use -> use.getTasks() == 0)) {
       return List.of();
     }
-    List<List<String>> rows = new ArrayList<>(List.of(List.of("TEAM", "CPUS", "MEMORY", "TASKS")));
+    Columns table = Columns.plain(2).line("TEAM", "CPUS", "MEMORY", "TASKS");
     for (Team team : stored.getPolicy().getTeamsList()) {
       TeamQuota use = stored.getUsesOrDefault(team.getName(), TeamQuota.getDefaultInstance());
       TeamQuota quota = team.getQuota();
-      rows.add(List.of(team.getName(), cell(use.getNanoCpus(), quota.getNanoCpus(), Amounts::cpus),
+      table.line(team.getName(), cell(use.getNanoCpus(), quota.getNanoCpus(), Amounts::cpus),
           cell(use.getMemoryBytes(), quota.getMemoryBytes(), Amounts::bytes),
-          cell(use.getTasks(), quota.getTasks(), Long::toString)));
+          cell(use.getTasks(), quota.getTasks(), Long::toString));
     }
-    return rows.stream().map(row -> "# " + padded(rows, row, 0) + padded(rows, row, 1) + padded(rows, row, 2) + row.getLast())
-        .toList();
+    return table.text().stream().map("# "::concat).toList();
   }
 
   private static String cell(long used, long quota, LongFunction<String> text) {
     return text.apply(used) + (quota > 0 ? " of " + text.apply(quota) : "");
-  }
-
-  private static String padded(List<List<String>> rows, List<String> row, int column) {
-    int width = rows.stream().mapToInt(other -> other.get(column).length()).max().orElseThrow();
-    return row.get(column) + " ".repeat(width + 2 - row.get(column).length());
   }
 }

@@ -10,7 +10,6 @@ import io.swarmd.api.ExternalCA;
 import io.swarmd.api.JoinTokens;
 import io.swarmd.api.KeyRotation;
 import io.swarmd.api.ListClustersRequest;
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ManagerStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.BackupBegin;
@@ -211,7 +210,7 @@ public final class ClusterCommands {
 
     /** Returns the leader's address. Any manager would do, but the leader is certainly running. */
     private static String address(Invocation in) {
-      List<ManagerStatus> managers = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+      List<ManagerStatus> managers = in.listNodes().stream()
           .filter(Node::hasManagerStatus).map(Node::getManagerStatus).toList();
       return managers.stream().filter(ManagerStatus::getLeader).findFirst()
           .or(() -> managers.stream().findFirst()).map(ManagerStatus::getAddr).orElse("MANAGER:PORT");

@@ -9,7 +9,6 @@ import io.swarmd.api.ExternalCA;
 import io.swarmd.api.GetClusterRequest;
 import io.swarmd.api.KeyRotation;
 import io.swarmd.api.UpdateClusterRequest;
-import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.certificate.KeyText;
 import io.swarmd.model.external.AuthorityOption;
 import io.swarmd.model.external.AuthorityUrl;
@@ -25,6 +24,7 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.label.LabelChanges;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.text.Pairs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,12 +120,7 @@ final class ClusterUpdate {
   }
 
   private static Driver logDriver(Invocation in) {
-    Driver.Builder driver = Driver.newBuilder().setName(in.text("--log-driver"));
-    for (String option : in.list("--log-opt")) {
-      String[] parts = option.split("=", 2);
-      driver.putOptions(parts[0], parts.length > 1 ? parts[1] : "");
-    }
-    return driver.build();
+    return Driver.newBuilder().setName(in.text("--log-driver")).putAllOptions(Pairs.parse(in.list("--log-opt"))).build();
   }
 
   /** An external CA in a flag: {@code protocol=cfssl,url=...} and options (control sheet, 18.5). */
@@ -156,8 +151,7 @@ final class ClusterUpdate {
         AuthorityUrl.parse(named.getUrl());
         return named;
       } catch (IllegalArgumentException malformed) {
-        throw new UsageException("invalid argument \"" + text + "\" for \"--external-ca\" flag: "
-            + malformed.getMessage());
+        throw FLAG.refusal(text, malformed.getMessage());
       }
     }
   }
@@ -196,7 +190,7 @@ final class ClusterUpdate {
         spec.getCaConfigBuilder().setSigningCaCert(stored.getRootCa().getCaCert()).clearSigningCaKey()
             .setForceRotate(stored.getRootCa().getLastForcedRotation());
       } else if (named) {
-        spec.getCaConfigBuilder().setSigningCaCert(certificates(in));
+        spec.getCaConfigBuilder().setSigningCaCert(RouteSettings.certificates(in, CERTIFICATE));
         if (in.given(KEY.name())) {
           spec.getCaConfigBuilder().setSigningCaKey(key(in));
         }
@@ -205,16 +199,6 @@ final class ClusterUpdate {
       } else if (in.on(ROTATE.name())) {
         spec.getCaConfigBuilder().setForceRotate(stored.getRootCa().getLastForcedRotation() + 1);
       }
-    }
-
-    private static ByteString certificates(Invocation in) {
-      return FileArgument.of(in, CERTIFICATE).read(text -> {
-        byte[] certificates = CertificateText.require(text);
-        if (certificates.length == 0) {
-          throw new IllegalArgumentException("holds no certificate in PEM form");
-        }
-        return ByteString.copyFrom(certificates);
-      });
     }
 
     private static ByteString key(Invocation in) {

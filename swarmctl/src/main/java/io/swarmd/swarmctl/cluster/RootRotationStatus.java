@@ -2,7 +2,6 @@ package io.swarmd.swarmctl.cluster;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.api.Cluster;
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.node.NodeFitness;
@@ -31,7 +30,7 @@ record RootRotationStatus(String targetDigest, int nodes, List<Node> waiting) {
   static RootRotationStatus of(Invocation in, Cluster cluster) {
     ByteString target = cluster.getRootCa().getRootRotation().getCaCert();
     X509Certificate root = certificate(target);
-    List<Node> nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
+    List<Node> nodes = in.listNodes();
     return new RootRotationStatus(
         digest(target), nodes.size(), nodes.stream().filter(node -> !isOf(node, root)).toList());
   }

@@ -6,4 +6,10 @@ public final class CommandException extends RuntimeException {
   public CommandException(String message) {
     super(message, null, false, false);
   }
+
+  /** Also restores the thread's interrupt status. */
+  public static CommandException interrupted() {
+    Thread.currentThread().interrupt();
+    return new CommandException("interrupted");
+  }
 }

@@ -6,7 +6,11 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CAGrpc;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.HealthGrpc;
+import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.LogsGrpc;
+import io.swarmd.api.Node;
+import io.swarmd.api.Task;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AuditGrpc;
@@ -83,6 +87,18 @@ public final class Invocation {
       control = ControlGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
     }
     return control;
+  }
+
+  public List<Node> listNodes() {
+    return control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
+  }
+
+  public List<Task> listTasks(ListTasksRequest.Filters.Builder filters) {
+    return control().listTasks(ListTasksRequest.newBuilder().setFilters(filters).build()).getTasksList();
+  }
+
+  public List<Task> tasksOf(String serviceId) {
+    return listTasks(ListTasksRequest.Filters.newBuilder().addServiceIds(serviceId));
   }
 
   /** Explains why tasks are pending; only managers of swarmd have this service. */
@@ -205,6 +221,13 @@ public final class Invocation {
     }
   }
 
+  /** Fails with the message unless the user confirms the warning or has set the flag. */
+  public void confirm(Flag skipPrompt, String warning, String abortMessage) {
+    if (!on(skipPrompt.name()) && !confirms(warning)) {
+      throw new CommandException(abortMessage);
+    }
+  }
+
   public PrintStream out() {
     return session.out();
   }
@@ -277,8 +300,7 @@ public final class Invocation {
     try {
       session.pause().sleep(span);
     } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CommandException("interrupted");
+      throw CommandException.interrupted();
     }
   }
 

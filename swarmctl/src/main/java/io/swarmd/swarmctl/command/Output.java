@@ -70,8 +70,16 @@ public final class Output {
   }
 
   public static String json(Message object) {
+    return print(JsonFormat.printer(), object);
+  }
+
+  public static String jsonLine(Message object) {
+    return print(JsonFormat.printer().omittingInsignificantWhitespace(), object);
+  }
+
+  private static String print(JsonFormat.Printer printer, Message object) {
     try {
-      return JsonFormat.printer().print(object);
+      return printer.print(object);
     } catch (InvalidProtocolBufferException unknownAny) {
       throw new CommandException("cannot show this as JSON: " + unknownAny.getMessage());
     }

@@ -223,11 +223,6 @@ public final class DependencyCommands<T extends Message> {
     }
 
     @Override
-    public List<Flag> updateFlags() {
-      return List.of(Payload.FILE);
-    }
-
-    @Override
     public String update(Invocation in, Secret secret, Annotations annotations) {
       SecretSpec.Builder spec = secret.getSpec().toBuilder().setAnnotations(annotations);
       newData(in, annotations).ifPresent(spec::setData);
@@ -291,11 +286,6 @@ public final class DependencyCommands<T extends Message> {
       return in.control().listConfigs(ListConfigsRequest.newBuilder().setFilters(ListConfigsRequest.Filters.newBuilder()
           .addAllNames(wanted.names()).addAllNamePrefixes(wanted.namePrefixes()).addAllIdPrefixes(wanted.idPrefixes())
           .putAllLabels(wanted.labels())).build()).getConfigsList();
-    }
-
-    @Override
-    public List<Flag> updateFlags() {
-      return List.of(Payload.FILE);
     }
 
     @Override

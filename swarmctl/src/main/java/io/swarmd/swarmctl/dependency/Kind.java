@@ -48,9 +48,9 @@ interface Kind<T extends Message> {
     return Output.json(object);
   }
 
-  /** Returns flags that only this kind has for updates. */
+  /** Returns the flags for updates, other than those for labels. */
   default List<Flag> updateFlags() {
-    return List.of();
+    return List.of(Payload.FILE);
   }
 
   /** Prints what follows the common properties. */

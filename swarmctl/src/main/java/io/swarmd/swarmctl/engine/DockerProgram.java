@@ -52,7 +52,7 @@ public final class DockerProgram {
     } catch (IOException failure) {
       throw unusable(failure);
     } catch (InterruptedException interrupted) {
-      throw interrupted();
+      throw CommandException.interrupted();
     }
   }
 
@@ -85,7 +85,7 @@ public final class DockerProgram {
     } catch (IOException failure) {
       throw unusable(failure);
     } catch (InterruptedException interrupted) {
-      throw interrupted();
+      throw CommandException.interrupted();
     }
   }
 
@@ -106,10 +106,5 @@ public final class DockerProgram {
 
   private CommandException unusable(IOException failure) {
     return new CommandException("cannot run " + program + ": " + failure.getMessage());
-  }
-
-  private static CommandException interrupted() {
-    Thread.currentThread().interrupt();
-    return new CommandException("interrupted");
   }
 }

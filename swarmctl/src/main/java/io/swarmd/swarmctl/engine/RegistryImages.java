@@ -3,7 +3,6 @@ package io.swarmd.swarmctl.engine;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.Platform;
 import io.swarmd.http.HttpHead;
 import io.swarmd.swarmctl.command.Invocation;
@@ -86,15 +85,15 @@ public final class RegistryImages {
   }
 
   private static RegistryImage read(String body) throws UnknownImageException {
-    Struct.Builder json = Struct.newBuilder();
+    Struct json;
     try {
-      JsonFormat.parser().merge(body.isBlank() ? "{}" : body, json);
+      json = DockerContext.parse(body.isBlank() ? "{}" : body);
     } catch (InvalidProtocolBufferException malformed) {
       throw new UnknownImageException("the Engine's response cannot be read");
     }
-    String digest = DockerContext.text(field(json.build(), "Descriptor"), "digest");
+    String digest = DockerContext.text(json, "Descriptor", "digest");
     if (digest.isEmpty()) {
-      String reason = DockerContext.text(json.build(), "message");
+      String reason = DockerContext.text(json, "message");
       throw new UnknownImageException(reason.isEmpty() ? "the Engine did not report it" : reason);
     }
     List<Value> platforms = json.getFieldsOrDefault("Platforms", Value.getDefaultInstance()).getListValue().getValuesList();
@@ -106,9 +105,5 @@ public final class RegistryImages {
   /** Nodes report ARM variants in several ways, so docker omits this architecture. */
   private static String architecture(String name) {
     return name.toLowerCase(Locale.ROOT).equals("arm") ? "" : name;
-  }
-
-  private static Struct field(Struct object, String name) {
-    return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStructValue();
   }
 }

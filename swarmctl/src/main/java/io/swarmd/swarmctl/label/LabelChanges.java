@@ -4,6 +4,7 @@ import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.text.Pairs;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,7 @@ public final class LabelChanges {
   public static Map<String, String> of(Invocation in, Target target, Map<String, String> labels) {
     Map<String, String> changed = new LinkedHashMap<>(labels);
     in.each(REMOVE.name()).forEach(changed::remove);
-    for (String label : in.each(ADD.name())) {
-      String[] parts = label.split("=", 2);
-      changed.put(parts[0], parts.length > 1 ? parts[1] : "");
-    }
+    changed.putAll(Pairs.parse(in.each(ADD.name())));
     in.warn(LabelWarnings.of(target, changed));
     return changed;
   }

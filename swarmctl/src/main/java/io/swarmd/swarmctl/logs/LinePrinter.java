@@ -1,14 +1,12 @@
 package io.swarmd.swarmctl.logs;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.LogMessage;
 import io.swarmd.api.LogStream;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.text.Times;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +22,6 @@ final class LinePrinter {
 
   private final Invocation in;
   private final TaskNames names;
-  private final JsonFormat.Printer json = JsonFormat.printer().omittingInsignificantWhitespace();
 
   LinePrinter(Invocation in, TaskNames names) {
     this.in = in;
@@ -73,11 +70,7 @@ final class LinePrinter {
       line.getAttrsList().forEach(attribute -> put(attributes, attribute.getKey(), attribute.getValue()));
       object.putFields("details", Value.newBuilder().setStructValue(attributes).build());
     }
-    try {
-      return json.print(object);
-    } catch (InvalidProtocolBufferException impossible) {
-      throw new CommandException("cannot show this as JSON: " + impossible.getMessage());
-    }
+    return Output.jsonLine(object.build());
   }
 
   private static void put(Struct.Builder object, String name, String value) {

@@ -115,8 +115,7 @@ public final class LogCommands {
     List<String> services = request.getSelector().getServiceIdsList();
     List<Task> tasks = new ArrayList<>(named);
     if (!services.isEmpty()) {
-      tasks.addAll(in.control().listTasks(ListTasksRequest.newBuilder()
-          .setFilters(ListTasksRequest.Filters.newBuilder().addAllServiceIds(services)).build()).getTasksList());
+      tasks.addAll(in.listTasks(ListTasksRequest.Filters.newBuilder().addAllServiceIds(services)));
     }
     long lines = new LogReader(in, request, new LinePrinter(in, new TaskNames(in, tasks))).run();
     String typed = String.join(", ", in.arguments());

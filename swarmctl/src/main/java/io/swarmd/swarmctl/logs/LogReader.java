@@ -99,8 +99,7 @@ final class LogReader {
         }
       }
     } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CommandException("interrupted");
+      throw CommandException.interrupted();
     }
     window.rest().forEach(printer::print);
     printer.flush();

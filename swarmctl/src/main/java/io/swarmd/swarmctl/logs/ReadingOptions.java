@@ -53,7 +53,7 @@ final class ReadingOptions {
     try {
       return -Math.addExact(Integer.parseUnsignedInt(text), 1L);
     } catch (NumberFormatException notANumber) {
-      throw wrong(TAIL, text, "must be a number of lines, or all");
+      throw TAIL.refusal(text, "must be a number of lines, or all");
     }
   }
 
@@ -63,10 +63,6 @@ final class ReadingOptions {
       return Optional.empty();
     }
     return Optional.of(Moments.parse(text, in.now()).orElseThrow(
-        () -> wrong(SINCE, text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a duration like 42m")));
-  }
-
-  private static UsageException wrong(Flag flag, String value, String fault) {
-    return new UsageException("invalid argument \"" + value + "\" for \"" + flag.name() + "\" flag: " + fault);
+        () -> SINCE.refusal(text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a duration like 42m")));
   }
 }

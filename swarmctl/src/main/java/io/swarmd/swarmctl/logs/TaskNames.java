@@ -59,12 +59,7 @@ final class TaskNames {
   }
 
   private Optional<Task> find(String id) {
-    Optional<Task> task = known.get(id);
-    if (task == null) {
-      task = ask(id);
-      known.put(id, task);
-    }
-    return task;
+    return known.computeIfAbsent(id, this::ask);
   }
 
   private Optional<Task> ask(String id) {

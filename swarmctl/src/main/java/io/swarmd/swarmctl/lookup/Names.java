@@ -80,12 +80,7 @@ public final class Names {
     if (id.isEmpty() || !in.resolveNames()) {
       return id;
     }
-    String name = known.get(id);
-    if (name == null) {
-      name = orId(id, ask);
-      known.put(id, name);
-    }
-    return name;
+    return known.computeIfAbsent(id, _ -> orId(id, ask));
   }
 
   private static String orId(String id, Supplier<String> ask) {

@@ -15,7 +15,6 @@ import io.swarmd.model.address.Subnet;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
-import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Group;
 import io.swarmd.swarmctl.command.Invocation;
@@ -214,9 +213,7 @@ public final class NetworkCommands {
     private static void prune(Invocation in) {
       ListNetworksRequest.Builder request = ListNetworksRequest.newBuilder();
       FILTERS.askIfGiven(in, request::getFiltersBuilder);
-      if (!in.on(FORCE.name()) && !in.confirms("This removes all networks that no service uses.")) {
-        throw new CommandException("nothing was removed");
-      }
+      in.confirm(FORCE, "This removes all networks that no service uses.", "nothing was removed");
       for (Network network : in.control().listNetworks(request.build()).getNetworksList()) {
         if (!network.getSpec().getIngress() && removed(in, network)) {
           in.out().println(network.getSpec().getAnnotations().getName());

@@ -86,8 +86,7 @@ public final class NodeCommands {
     Output.one(in, node, () -> NodeResources.json(node, capacity), () -> {
       NodeDetails.print(in, node);
       capacity.ifPresent(its -> NodeResources.print(in, its));
-      List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder()
-          .setFilters(ListTasksRequest.Filters.newBuilder().addNodeIds(node.getId())).build()).getTasksList();
+      List<Task> tasks = in.listTasks(ListTasksRequest.Filters.newBuilder().addNodeIds(node.getId()));
       if (!tasks.isEmpty()) {
         in.out().println();
         TaskTable.print(in, tasks, in.on(ALL.name()));

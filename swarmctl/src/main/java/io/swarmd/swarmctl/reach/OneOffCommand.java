@@ -5,7 +5,6 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.GetServiceRequest;
-import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -141,8 +140,7 @@ public final class OneOffCommand {
   /** The first task of the job; an empty one until it is created. */
   private static Task task(Invocation in, Service job) {
     in.control().getService(GetServiceRequest.newBuilder().setServiceId(job.getId()).build());
-    return in.control().listTasks(ListTasksRequest.newBuilder()
-            .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(job.getId())).build()).getTasksList().stream()
+    return in.tasksOf(job.getId()).stream()
         .min(Comparator.comparing(task -> WireTime.instant(task.getMeta().getCreatedAt()))).orElse(Task.getDefaultInstance());
   }
 

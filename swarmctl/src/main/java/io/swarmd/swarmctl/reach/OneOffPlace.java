@@ -2,7 +2,6 @@ package io.swarmd.swarmctl.reach;
 
 import io.swarmd.api.GetVolumeRequest;
 import io.swarmd.api.ListResourcesRequest;
-import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -44,8 +43,7 @@ record OneOffPlace(Invocation in, Service service, String place) {
     boolean everyNode = ServiceMode.of(service).everyNode();
     long slot = everyNode ? 0 : slot();
     String named = everyNode && !place.isEmpty() ? HomeCommands.node(in, place).getId() : "";
-    Optional<Task> last = in.control().listTasks(ListTasksRequest.newBuilder()
-            .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(service.getId())).build()).getTasksList().stream()
+    Optional<Task> last = in.tasksOf(service.getId()).stream()
         .filter(task -> task.getStatus().hasContainer() && (task.getSlot() == slot || place.isEmpty())
             && (named.isEmpty() || task.getNodeId().equals(named)))
         .max(Comparator.comparing((Task task) -> task.getSlot() == slot).thenComparing(TaskStates::onAgent)

@@ -84,8 +84,7 @@ public final class PortForward {
     } catch (IOException failure) {
       throw new CommandException(failure.getMessage());
     } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CommandException("interrupted");
+      throw CommandException.interrupted();
     } finally {
       sockets.forEach(PortForward::close);
     }

@@ -78,8 +78,7 @@ public final class TaskConnection implements AutoCloseable {
     } catch (StatusException failed) {
       throw explained(failed);
     } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CommandException("interrupted");
+      throw CommandException.interrupted();
     }
   }
 

@@ -79,7 +79,7 @@ public final class DockerLogins {
   }
 
   private String helper(Registry registry) {
-    String own = DockerContext.text(Json.object(stored.configuration(), "credHelpers"), registry.key());
+    String own = DockerContext.text(stored.configuration(), "credHelpers", registry.key());
     return own.isEmpty() ? DockerContext.text(stored.configuration(), "credsStore") : own;
   }
 
@@ -112,7 +112,8 @@ public final class DockerLogins {
   private record StoredLogins(String source, Struct configuration) {
 
     Optional<Struct> find(Registry registry) {
-      Map<String, Value> logins = Json.object(configuration, "auths").getFieldsMap();
+      Map<String, Value> logins =
+          configuration.getFieldsOrDefault("auths", Value.getDefaultInstance()).getStructValue().getFieldsMap();
       return logins.entrySet().stream().filter(login -> registry.isAt(login.getKey())).findFirst()
           .flatMap(login -> login(registry, login.getValue().getStructValue()));
     }
@@ -162,11 +163,6 @@ public final class DockerLogins {
     static Struct withToken(Registry registry, String token) {
       return Struct.newBuilder().putFields("identitytoken", Values.of(token))
           .putFields("serveraddress", Values.of(registry.key())).build();
-    }
-
-    /** Returns an object field; empty when it is missing. */
-    static Struct object(Struct object, String name) {
-      return object.getFieldsOrDefault(name, Value.getDefaultInstance()).getStructValue();
     }
   }
 }

@@ -1,9 +1,7 @@
 package io.swarmd.swarmctl.registry;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Struct;
-import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.util.Structs;
 import com.google.protobuf.util.Values;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.ListSecretsRequest;
@@ -94,13 +92,7 @@ public final class RegistryCommands {
   }
 
   private static String enteredLogin(Invocation in) {
-    Struct.Builder login = Struct.newBuilder().putFields("username", Values.of(in.text(USER.name())))
-        .putFields("password", Values.of(password(in)));
-    try {
-      return JsonFormat.printer().omittingInsignificantWhitespace().print(login);
-    } catch (InvalidProtocolBufferException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return Output.jsonLine(Structs.of("username", Values.of(in.text(USER.name())), "password", Values.of(password(in))));
   }
 
   private static String password(Invocation in) {

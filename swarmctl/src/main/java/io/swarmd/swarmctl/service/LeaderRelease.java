@@ -25,11 +25,6 @@ public final class LeaderRelease {
 
   private LeaderRelease() {}
 
-  /** For a new service. */
-  public static void check(Invocation in, ServiceSpec spec) {
-    check(in, Service.getDefaultInstance(), spec);
-  }
-
   /** Queries the manager only if the spec adds such a label. */
   public static void check(Invocation in, Service stored, ServiceSpec spec) {
     if (Label.anyIn(spec.getAnnotations().getLabelsMap()) || !BackupLabels.of(spec).isEmpty()) {

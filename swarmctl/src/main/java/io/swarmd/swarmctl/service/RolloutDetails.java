@@ -1,7 +1,6 @@
 package io.swarmd.swarmctl.service;
 
 import io.grpc.StatusRuntimeException;
-import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -34,8 +33,7 @@ final class RolloutDetails {
   }
 
   private static void print(Invocation in, Service service) {
-    List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder()
-        .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(service.getId())).build()).getTasksList();
+    List<Task> tasks = in.tasksOf(service.getId());
     boolean counted = service.getRollout().hasTrial() && ErrorCounters.of(service.getSpec().getAnnotations()).isPresent();
     Map<String, CountedRequests> requests = counted ? requests(in, service) : Map.of();
     Columns table = Columns.table(2, "Service", "Tasks", "Running", "Image", counted ? "Errors" : "");

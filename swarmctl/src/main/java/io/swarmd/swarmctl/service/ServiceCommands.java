@@ -4,7 +4,6 @@ import com.google.protobuf.BoolValue;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateServiceResponse;
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.ListTasksRequest;
@@ -50,7 +49,6 @@ import io.swarmd.swarmctl.task.TaskTable;
 import io.swarmd.swarmctl.usage.TopCommands;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -83,22 +81,13 @@ public final class ServiceCommands {
   }
 
   private static Set<String> addTasks(ListTasksRequest.Filters.Builder filters, Invocation in) {
-    Set<String> jobs = new HashSet<>();
-    for (String typed : in.arguments()) {
-      Service service = Objects.service(in.control(), typed);
-      filters.addServiceIds(service.getId());
-      if (service.getSpec().hasReplicatedJob()) {
-        jobs.add(service.getId());
-      }
-    }
-    return jobs;
+    return TaskHistory.select(filters, in.arguments().stream().map(typed -> Objects.service(in.control(), typed)).toList());
   }
 
   private static void inspect(Invocation in, String typed) {
     Service service = VisibleFields.of(Objects.service(in.control(), typed));
     Output.one(in, service, () -> {
-      List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder()
-          .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(service.getId())).build()).getTasksList();
+      List<Task> tasks = in.tasksOf(service.getId());
       ServiceDetails.print(in, service,
           Replicas.text(service, Statuses.of(in, List.of(service)).get(service.getId())));
       if (!tasks.isEmpty()) {
@@ -223,7 +212,7 @@ public final class ServiceCommands {
 
     private static void run(Invocation in) {
       ServiceSpec spec = in.arguments().isEmpty() ? likeTheOriginal(in) : likeDocker(in);
-      LeaderRelease.check(in, spec);
+      LeaderRelease.check(in, Service.getDefaultInstance(), spec);
       CreateServiceResponse answer = in.control().createService(
           CreateServiceRequest.newBuilder().setSpec(spec).setCheckCluster(true).build());
       Service service = answer.getService();
@@ -316,7 +305,7 @@ public final class ServiceCommands {
       if (spec.build().equals(stored.getSpec()) && !in.given("--image")) {
         throw new UsageException("no changes detected");
       }
-      finish(in, request(in, stored, spec.build()).setResolveImage(BoolValue.of(in.given("--image"))));
+      Progress.follow(in, change(in, request(in, stored, spec.build()).setResolveImage(BoolValue.of(in.given("--image")))));
     }
 
     private static void rollback(Invocation in, Service stored) {
@@ -328,7 +317,7 @@ public final class ServiceCommands {
       }
       UpdateServiceRequest.Builder request = request(in, stored, stored.getSpec());
       if (!in.given(TO.name())) {
-        finish(in, request.setRollback(Rollback.PREVIOUS));
+        Progress.follow(in, change(in, request.setRollback(Rollback.PREVIOUS)));
         return;
       }
       List<ServiceVersion> versions = VersionCommands.versions(in, stored);
@@ -336,10 +325,6 @@ public final class ServiceCommands {
       versions.stream().filter(version -> version.getNumber() == in.number(TO.name()))
           .forEach(version -> VersionCommands.warnOfNewerData(in, version.getSpec(), changed.getSpec()));
       Progress.follow(in, changed);
-    }
-
-    private static void finish(Invocation in, UpdateServiceRequest.Builder request) {
-      Progress.follow(in, change(in, request));
     }
 
     private static Service change(Invocation in, UpdateServiceRequest.Builder request) {
@@ -393,7 +378,7 @@ public final class ServiceCommands {
 
     static void print(Invocation in, ServiceSpec spec) {
       if (ServiceOption.WARN_OF_UNKNOWN_LABELS.isOn(spec)) {
-        List<Node> nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
+        List<Node> nodes = in.listNodes();
         in.warn(UnknownLabels.warnings(spec, nodes));
       }
     }

@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.stack;
 
-import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Build;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
@@ -49,15 +48,10 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
       object.environment().ifPresent(variable -> object.content().ifPresent(value -> variables.put(variable, value)));
     });
     if (!docker.runVisibly(command, build.dockerfileInline().orElse(""), variables)) {
-      throw new CommandException(problem("cannot be built: see docker's output above" + service.image().map(image ->
-          "; write pull_policy: missing to take " + image + " from its registry").orElse("")).toString());
+      throw new CommandException(project.problem(service, "cannot be built: see docker's output above"
+          + service.image().map(image -> "; write pull_policy: missing to take " + image + " from its registry").orElse(""),
+          "build").toString());
     }
-  }
-
-  private Problem problem(String text, String... path) {
-    List<String> whole = new ArrayList<>(List.of("services", service.name(), "build"));
-    whole.addAll(List.of(path));
-    return project.problem(text, whole.toArray(String[]::new));
   }
 
   private List<String> arguments() {
@@ -99,8 +93,8 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
     String id = "id=" + secret.target().orElse(secret.source());
     FileObject object = project.secrets().get(secret.source());
     return object.file().map(file -> id + ",src=" + file).or(() -> object.environment().map(name -> id + ",env=" + name))
-        .orElseThrow(() -> new CommandException(problem("needs secret " + secret.source()
-            + ", whose data is not here: give it a file or an environment", "secrets").toString()));
+        .orElseThrow(() -> new CommandException(project.problem(service, "needs secret " + secret.source()
+            + ", whose data is not here: give it a file or an environment", "build", "secrets").toString()));
   }
 
   private List<String> limits() {

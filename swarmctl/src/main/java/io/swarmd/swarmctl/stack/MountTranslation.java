@@ -54,9 +54,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
   }
 
   private void reject(String text, String... path) {
-    List<String> whole = new ArrayList<>(List.of("services", service.name()));
-    whole.addAll(List.of(path));
-    problems.add(project.problem(text, whole.toArray(String[]::new)));
+    problems.add(project.problem(service, text, path));
   }
 
   private Mount mount(Storage.Mount volume, String at) {

@@ -132,28 +132,24 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
   List<Problem> warnings() {
     List<Problem> warnings = new ArrayList<>();
     if (ports().size() < service.networking().ports().size()) {
-      warnings.add(problem("is ignored, as by docker compose: the service uses the network of its node", "ports"));
+      warnings.add(
+          project.problem(service, "is ignored, as by docker compose: the service uses the network of its node", "ports"));
     }
     if (service.container().entrypoint().filter(List::isEmpty).isPresent() && entrypoint().isEmpty()) {
-      warnings.add(problem("is empty, which a cluster ignores without a command: add command", "entrypoint"));
+      warnings.add(
+          project.problem(service, "is empty, which a cluster ignores without a command: add command", "entrypoint"));
     }
     service.container().environment().forEach((name, value) -> {
       if (value.filter(text -> isForeignTemplate(text, service.deploy().labels())).isPresent()) {
-        warnings.add(problem("has {{ }}, but no template that a cluster knows: the task gets the text as it is",
-            "environment", name));
+        warnings.add(project.problem(service,
+            "has {{ }}, but no template that a cluster knows: the task gets the text as it is", "environment", name));
       }
     });
     return warnings;
   }
 
   private void reject(String text, String... path) {
-    problems.add(problem(text, path));
-  }
-
-  private Problem problem(String text, String... path) {
-    List<String> whole = new ArrayList<>(List.of("services", service.name()));
-    whole.addAll(List.of(path));
-    return project.problem(text, whole.toArray(String[]::new));
+    problems.add(project.problem(service, text, path));
   }
 
   /** Some programs have templates of their own, such as <code>backup-{{ .Extension }}</code>. Managers would reject those. */

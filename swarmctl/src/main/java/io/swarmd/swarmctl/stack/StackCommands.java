@@ -24,7 +24,6 @@ import io.swarmd.swarmctl.service.progress.Statuses;
 import io.swarmd.swarmctl.task.PortText;
 import io.swarmd.swarmctl.task.TaskHistory;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -139,15 +138,6 @@ public final class StackCommands {
   }
 
   private static Set<String> addTasks(ListTasksRequest.Filters.Builder filters, Invocation in) {
-    Set<String> jobs = new HashSet<>();
-    for (String stack : in.arguments()) {
-      for (Service service : present(in, stack)) {
-        filters.addServiceIds(service.getId());
-        if (service.getSpec().hasReplicatedJob()) {
-          jobs.add(service.getId());
-        }
-      }
-    }
-    return jobs;
+    return TaskHistory.select(filters, in.arguments().stream().flatMap(stack -> present(in, stack).stream()).toList());
   }
 }

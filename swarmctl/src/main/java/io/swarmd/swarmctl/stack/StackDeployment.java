@@ -3,7 +3,6 @@ package io.swarmd.swarmctl.stack;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ConfigSpec;
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.RestartPolicy;
@@ -150,7 +149,7 @@ final class StackDeployment {
   private Optional<String> olderManager() {
     if (nodes == null) {
       try {
-        nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
+        nodes = in.listNodes();
       } catch (StatusRuntimeException hidden) {
         nodes = List.of();
       }

@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.stack;
 
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
@@ -67,7 +66,7 @@ final class StackVolumes {
     if (names.isEmpty()) {
       return;
     }
-    List<Node> nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
+    List<Node> nodes = in.listNodes();
     if (nodes.size() > 1) {
       wanted.values().forEach(spec -> warnOfDirectories(spec, noHomes.isEmpty()));
     }

@@ -8,7 +8,6 @@ import io.swarmd.compose.yaml.Value;
 import io.swarmd.compose.yaml.Value.Fields;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,18 +24,13 @@ final class UnsupportedAttributes {
       "profiles", "develop", "attach", "build", "volumes_from");
   private static final String NOT_YET = "does not work on a cluster yet: remove it";
   /** The alternatives to suggest for some attributes. */
-  private static final Map<String, String> ADVICE = advice();
+  private static final Map<String, String> ADVICE = Map.of(
+      "external_links", "does not work on a cluster: put both services into one external network",
+      "mac_address", "does not work on a cluster: each container gets an address of its own; remove it",
+      "use_api_socket", "does not work on a cluster: mount the socket of the node instead",
+      "credential_spec", "does not work here yet: use docker stack deploy for services of Windows");
 
   private UnsupportedAttributes() {}
-
-  private static Map<String, String> advice() {
-    Map<String, String> advice = new HashMap<>();
-    advice.put("external_links", "does not work on a cluster: put both services into one external network");
-    advice.put("mac_address", "does not work on a cluster: each container gets an address of its own; remove it");
-    advice.put("use_api_socket", "does not work on a cluster: mount the socket of the node instead");
-    advice.put("credential_spec", "does not work here yet: use docker stack deploy for services of Windows");
-    return advice;
-  }
 
   static List<Problem> of(Project project) {
     List<Problem> problems = new ArrayList<>();

@@ -1,8 +1,6 @@
 package io.swarmd.swarmctl.sticky;
 
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListResourcesRequest;
-import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
@@ -102,10 +100,8 @@ public final class StickySlots {
 
   private static void forget(Invocation in, String typed) {
     Released slot = released(in, typed);
-    if (!in.on(FORCE.name()) && !in.confirms(typed + " may then start on another node, with empty volumes or an older copy"
-        + " that is there. Its data stays on " + slot.shown().node() + ".")) {
-      throw new CommandException("nothing was forgotten");
-    }
+    in.confirm(FORCE, typed + " may then start on another node, with empty volumes or an older copy"
+        + " that is there. Its data stays on " + slot.shown().node() + ".", "nothing was forgotten");
     change(in, slot, slot.shown().home().forgotten().resource(Optional.empty()), "");
     in.out().println(typed + " is forgotten; its data stays on " + slot.shown().node());
   }
@@ -114,10 +110,8 @@ public final class StickySlots {
     String typed = in.arguments().getFirst();
     Released slot = released(in, typed);
     Node node = HomeCommands.node(in, in.arguments().getLast());
-    if (!in.on(FORCE.name()) && !in.confirms(typed + " will start on " + NodeName.of(node)
-        + " with the volumes that are there, or with empty ones.")) {
-      throw new CommandException("nothing was changed");
-    }
+    in.confirm(FORCE, typed + " will start on " + NodeName.of(node)
+        + " with the volumes that are there, or with empty ones.", "nothing was changed");
     SlotHome old = slot.shown().home();
     change(in, slot, SlotHome.on(node, old.serviceId(), old.slot()).pinnedByUser(slot.stored()), node.getId());
     in.out().println(typed + " has its home on " + NodeName.of(node));
@@ -136,9 +130,8 @@ public final class StickySlots {
   }
 
   static List<ShownHome> of(Invocation in, Service service, List<Resource> stored) {
-    List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder()
-        .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(service.getId())).build()).getTasksList();
-    Map<String, Node> nodes = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+    List<Task> tasks = in.tasksOf(service.getId());
+    Map<String, Node> nodes = in.listNodes().stream()
         .collect(Collectors.toMap(Node::getId, node -> node));
     return ShownHome.of(SlotHome.of(stored), tasks, id -> Optional.ofNullable(nodes.get(id)));
   }

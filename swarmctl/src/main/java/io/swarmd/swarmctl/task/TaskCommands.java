@@ -53,8 +53,7 @@ public final class TaskCommands {
     WaitingReasons waiting = WaitingReasons.ask(in, List.of(task));
     Output.one(in, task, () -> waiting.json(task), () -> {
       TaskDetails.print(in, task, waiting.of(task));
-      List<Task> family = in.control().listTasks(ListTasksRequest.newBuilder()
-          .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(task.getServiceId())).build()).getTasksList()
+      List<Task> family = in.tasksOf(task.getServiceId())
           .stream().filter(other -> other.getSlot() == task.getSlot()).toList();
       in.out().println();
       in.out().println("===> Task Parents");
@@ -99,7 +98,7 @@ public final class TaskCommands {
     private static List<Row> find(Invocation in) {
       ListTasksRequest.Filters.Builder filters = FILTERS.ask(in, ListTasksRequest.Filters.newBuilder());
       boolean all = in.on(ALL.name()) || filters.getDesiredStatesCount() > 0;
-      List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder().setFilters(filters).build()).getTasksList();
+      List<Task> tasks = in.listTasks(filters);
       Names names = new Names(in).learn(tasks);
       return FILTERS.apply(in, tasks.stream()
               .filter(task -> all || TaskStates.wanted(task))

@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.task;
 
 import io.swarmd.api.ListTasksRequest;
+import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.task.ShownTask;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Lists tasks with their history and errors, like {@code docker service ps} (control sheet, 18.3). */
 public final class TaskHistory {
@@ -95,10 +97,17 @@ public final class TaskHistory {
         in -> TASKS.show(in, () -> find(in, selection), rows -> explain(in, rows)));
   }
 
+  /** Selects the tasks of these services, as {@link Selection#addTo} does. */
+  public static Set<String> select(ListTasksRequest.Filters.Builder filters, List<Service> services) {
+    services.forEach(service -> filters.addServiceIds(service.getId()));
+    return services.stream().filter(service -> service.getSpec().hasReplicatedJob()).map(Service::getId)
+        .collect(Collectors.toSet());
+  }
+
   private static List<Row> find(Invocation in, Selection selection) {
     ListTasksRequest.Filters.Builder filters = FILTERS.ask(in, ListTasksRequest.Filters.newBuilder());
     Set<String> numberedFromZero = selection.addTo(filters, in);
-    List<Task> tasks = in.control().listTasks(ListTasksRequest.newBuilder().setFilters(filters).build()).getTasksList();
+    List<Task> tasks = in.listTasks(filters);
     RowData data = new RowData(new Names(in).learn(tasks), TaskRoles.fetch(in, tasks),
         in.on(Output.QUIET.name()) ? WaitingReasons.NONE : WaitingReasons.ask(in, tasks), in.on(NO_TRUNC.name()), in.now());
     return history(FILTERS.apply(in, tasks.stream().map(task -> {

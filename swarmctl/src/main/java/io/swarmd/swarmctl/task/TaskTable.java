@@ -3,6 +3,7 @@ package io.swarmd.swarmctl.task;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.text.Columns;
@@ -25,7 +26,8 @@ public final class TaskTable {
     TaskRoles roles = TaskRoles.fetch(in, tasks);
     tasks.stream()
         .filter(task -> all || TaskStates.wanted(task))
-        .sorted(Comparator.comparing(Task::getSlot, Long::compareUnsigned).thenComparing(TaskTable::newestFirst))
+        .sorted(Comparator.comparing(Task::getSlot, Long::compareUnsigned)
+            .thenComparing(task -> WireTime.instant(task.getMeta().getCreatedAt()), Comparator.reverseOrder()))
         .forEach(task -> table.line(cells(hasGpus, task.getId(), task.getServiceAnnotations().getName() + roles.mark(task),
             Long.toUnsignedString(task.getSlot()), task.getSpec().getContainer().getImage(),
             task.getDesiredState().name(), lastState(in, task), names.node(task.getNodeId()),
@@ -39,12 +41,5 @@ public final class TaskTable {
 
   static String lastState(Invocation in, Task task) {
     return task.getStatus().getState().name() + " " + Times.relative(task.getStatus().getTimestamp(), in.now());
-  }
-
-  private static int newestFirst(Task one, Task other) {
-    int bySeconds = Long.compare(
-        other.getMeta().getCreatedAt().getSeconds(), one.getMeta().getCreatedAt().getSeconds());
-    return bySeconds != 0 ? bySeconds
-        : Integer.compare(other.getMeta().getCreatedAt().getNanos(), one.getMeta().getCreatedAt().getNanos());
   }
 }

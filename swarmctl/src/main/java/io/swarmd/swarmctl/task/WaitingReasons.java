@@ -9,6 +9,7 @@ import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.text.NameList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,6 @@ public final class WaitingReasons {
 
   /** Limit of tasks in one request; managers explain no more. */
   private static final int MAX_ASKED = 1000;
-  /** Limit of tasks that are named per reason. */
-  private static final int MAX_NAMED = 5;
   private static final long SECONDS = 10;
 
   private final Map<String, WaitingTask> byTask;
@@ -77,17 +76,12 @@ public final class WaitingReasons {
     if (!byReason.isEmpty()) {
       in.out().println();
       in.out().println("===> Waiting");
-      byReason.forEach((reason, waiting) -> in.out().println(names(waiting, name) + ": " + reason));
+      byReason.forEach((reason, waiting) ->
+          in.out().println(NameList.of(waiting.stream().map(name).toList()) + ": " + reason));
     }
   }
 
   private static String line(WaitingTask why) {
     return why.getText() + (why.getHint().isEmpty() ? "" : " (" + why.getHint() + ")");
-  }
-
-  private static <R> String names(List<R> rows, Function<R, String> name) {
-    String named = rows.stream().limit(MAX_NAMED).map(name).collect(Collectors.joining(", "));
-    int more = rows.size() - MAX_NAMED;
-    return more > 0 ? named + " and " + more + " more" : named;
   }
 }

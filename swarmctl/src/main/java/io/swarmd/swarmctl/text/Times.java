@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.text;
 
 import com.google.protobuf.Timestamp;
+import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -43,7 +44,7 @@ public final class Times {
   private Times() {}
 
   public static String relative(Timestamp moment, Instant now) {
-    Duration ago = Duration.between(instant(moment), now);
+    Duration ago = Duration.between(WireTime.instant(moment), now);
     Duration distance = ago.abs();
     Step step = STEPS.stream().filter(s -> distance.compareTo(s.below) < 0).findFirst().orElse(STEPS.getLast());
     if (step.text.equals("now")) {
@@ -54,10 +55,6 @@ public final class Times {
   }
 
   public static String exact(Timestamp moment) {
-    return EXACT.format(instant(moment));
-  }
-
-  private static Instant instant(Timestamp moment) {
-    return Instant.ofEpochSecond(moment.getSeconds(), moment.getNanos());
+    return EXACT.format(WireTime.instant(moment));
   }
 }

@@ -207,8 +207,7 @@ public final class TopCommands {
 
   private static List<Row<Placed>> taskRows(Invocation in, ListUsageRequest.Builder of, ListTasksRequest.Filters.Builder which) {
     Filters<ListTasksRequest.Filters.Builder, Placed> filters = taskFilters();
-    List<Task> tasks =
-        in.control().listTasks(ListTasksRequest.newBuilder().setFilters(filters.ask(in, which)).build()).getTasksList();
+    List<Task> tasks = in.listTasks(filters.ask(in, which));
     Function<String, UsageOf> usage = byId(queryUsage(in, of.setTasks(true)).getTasksList());
     Names names = new Names(in).learn(tasks);
     // A task that should stop uses its node until it has. One on a lost node also seems to run, but has no metrics.

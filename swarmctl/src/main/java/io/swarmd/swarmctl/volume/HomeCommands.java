@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.volume;
 
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
@@ -90,12 +89,6 @@ public final class HomeCommands {
     return rows;
   }
 
-  private static void confirm(Invocation in, Flag skipPrompt, String warning, String abortMessage) {
-    if (!in.on(skipPrompt.name()) && !in.confirms(warning)) {
-      throw new CommandException(abortMessage);
-    }
-  }
-
   private static void setHome(Invocation in) {
     LeaderRelease.check(in, Need.VOLUME_HOMES);
     String name = in.arguments().getFirst();
@@ -103,7 +96,7 @@ public final class HomeCommands {
     LocalVolume volume = LocalVolumes.measured(in, name).orElse(LocalVolume.getDefaultInstance());
     boolean isThere = volume.getCopiesList().stream().anyMatch(copy -> copy.getNodeId().equals(node.getId()));
     if (!isThere && !volume.getNodeId().equals(node.getId()) && VolumeNames.isValid(name)) {
-      confirm(in, FORCE, "Tasks will find " + VolumeNames.describe(name) + " empty unless " + NodeName.of(node)
+      in.confirm(FORCE, "Tasks will find " + VolumeNames.describe(name) + " empty unless " + NodeName.of(node)
           + " has it, and that node has not reported it."
           + (volume.getCopiesCount() == 0 ? "" : " It is on " + LocalVolumes.copies(volume) + "."), "nothing was changed");
     }
@@ -113,7 +106,7 @@ public final class HomeCommands {
 
   /** A node that has left and joined again is listed twice. The name then stands for the one that is up. */
   public static Node node(Invocation in, String typed) {
-    List<Node> up = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+    List<Node> up = in.listNodes().stream()
         .filter(node -> NodeName.of(node).equals(typed) && !NodeFitness.down(node)).toList();
     return up.size() == 1 ? up.getFirst() : Objects.node(in.control(), typed);
   }
@@ -123,7 +116,7 @@ public final class HomeCommands {
     LocalVolume volume = homed.stream().filter(each -> each.getName().equals(name)).findFirst().orElseThrow(
         () -> Lookup.unknown("the home of volume", name, () -> homed.stream().map(LocalVolume::getName).toList()));
     String stays = volume.getNodeId().isEmpty() ? "" : "; its data stays on " + volume.getNodeName();
-    confirm(in, FORCE, "Tasks with " + VolumeNames.describe(name) + " may then start on another node, with an empty one"
+    in.confirm(FORCE, "Tasks with " + VolumeNames.describe(name) + " may then start on another node, with an empty one"
         + " or an older copy that is there" + stays + ".", "nothing was forgotten");
     in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).build());
     in.out().println(VolumeNames.describe(name) + " is forgotten" + stays);
@@ -138,7 +131,7 @@ public final class HomeCommands {
       throw new CommandException(VolumeNames.describe(volume.getName()) + " is in use by " + LocalVolumes.users(volume));
     }
     if (!VolumeNames.isDirectory(volume.getName())) {
-      confirm(in, YES, "This deletes volume " + volume.getName() + " with all its data"
+      in.confirm(YES, "This deletes volume " + volume.getName() + " with all its data"
           + (going.getCopiesCount() == 0 ? "" : " on " + LocalVolumes.copies(going)) + "."
           + (nodeId.isEmpty() || volume.getNodeId().isEmpty() ? "" : nodeId.equals(volume.getNodeId()) ? " That node is its home."
               : " Its home on " + volume.getNodeName() + " stays."), "nothing was removed");

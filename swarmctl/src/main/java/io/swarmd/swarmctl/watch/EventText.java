@@ -1,14 +1,12 @@
 package io.swarmd.swarmctl.watch;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Object;
 import io.swarmd.api.Task;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.WatchMessage.Event;
 import io.swarmd.model.visibility.VisibleFields;
-import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.lookup.Names;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -59,11 +57,7 @@ final class EventText {
 
   /** Returns the message as JSON in one line. */
   static String json(WatchMessage message) {
-    try {
-      return JsonFormat.printer().omittingInsignificantWhitespace().print(withoutSecrets(message));
-    } catch (InvalidProtocolBufferException unknownAny) {
-      throw new CommandException("cannot show this as JSON: " + unknownAny.getMessage());
-    }
+    return Output.jsonLine(withoutSecrets(message));
   }
 
   /** Managers send watchers whole objects (control sheet, 15), so secrets are removed here. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A parsed Compose project. Services, networks and so on are sorted by their keys in the files.
@@ -104,6 +105,11 @@ public record Project(
   /** An error or a warning about an attribute. The text continues the sentence that the attribute begins. */
   public Problem problem(String text, String... path) {
     return new Problem(place(path), String.join(".", path), text);
+  }
+
+  /** @param path below the service */
+  public Problem problem(Service service, String text, String... path) {
+    return problem(text, Stream.concat(Stream.of("services", service.name()), Stream.of(path)).toArray(String[]::new));
   }
 
   /**

@@ -2,7 +2,6 @@ package io.swarmd.swarmctl.network.check;
 
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ListClustersRequest;
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.TaskState;
@@ -56,9 +55,8 @@ public final class NetworkCheckCommand {
       throw new CommandException("network " + in.argument() + " connects no tasks on different nodes: name another one");
     }
     Map<String, NodeAddresses> nodes = nodes(in);
-    TestedTasks tasks = TestedTasks.of(network, in.control().listTasks(ListTasksRequest.newBuilder()
-        .setFilters(ListTasksRequest.Filters.newBuilder().addDesiredStates(TaskState.RUNNING)
-            .addDesiredStates(TaskState.COMPLETE)).build()).getTasksList(), nodes.keySet());
+    TestedTasks tasks = TestedTasks.of(network, in.listTasks(ListTasksRequest.Filters.newBuilder()
+        .addDesiredStates(TaskState.RUNNING).addDesiredStates(TaskState.COMPLETE)), nodes.keySet());
     Map<String, Outcome> outcomes = new Probes(in, tasks).run(tasks.nodes().stream()
         .filter(id -> nodes.get(id).canTest() && !tasks.targets(id).isEmpty()).toList());
     NetworkCheck check = new Summary(network, nodes, tasks, outcomes, dataPort(in)).check();
@@ -73,7 +71,7 @@ public final class NetworkCheckCommand {
   }
 
   private static Map<String, NodeAddresses> nodes(Invocation in) {
-    return in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+    return in.listNodes().stream()
         .map(node -> new NodeAddresses(in.resolveNames() && !Names.of(node).isEmpty() ? Names.of(node) : node.getId(), node))
         .collect(Collectors.toMap(NodeAddresses::id, node -> node));
   }

@@ -15,6 +15,7 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Lookup;
+import io.swarmd.swarmctl.text.Pairs;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -153,7 +154,7 @@ final class DependencyOptions {
       String name = "";
       FileTarget.Builder file = readable();
       for (String field : CommaSeparated.parse(text)) {
-        Map.Entry<String, String> pair = Pair.strict(field);
+        Map.Entry<String, String> pair = Pairs.strict(field);
         switch (pair.getKey().toLowerCase(Locale.ROOT)) {
           case "source", "src" -> name = pair.getValue();
           case "target" -> file.setName(pair.getValue());

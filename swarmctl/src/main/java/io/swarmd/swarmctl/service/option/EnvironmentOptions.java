@@ -4,6 +4,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.text.SavedText;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.text.Pairs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,7 +18,7 @@ import java.util.function.Function;
 final class EnvironmentOptions {
 
   private static final Items<String> VARIABLES = new Items<>("env", "environment variables (KEY=value)",
-      variable -> Pair.lenient(variable).getKey(), EnvironmentOptions::resolved,
+      variable -> Pairs.lenient(variable).getKey(), EnvironmentOptions::resolved,
       spec -> spec.getTask().getContainer().getEnvList(), EnvironmentOptions::replace);
 
   static final Option ENV = new Option(
@@ -46,7 +47,7 @@ final class EnvironmentOptions {
   }
 
   private static List<String> lastOfEach(List<String> variables) {
-    Function<String, String> name = variable -> Pair.lenient(variable).getKey();
+    Function<String, String> name = variable -> Pairs.lenient(variable).getKey();
     List<String> last = new ArrayList<>();
     for (String variable : variables) {
       last.removeIf(earlier -> name.apply(earlier).equals(name.apply(variable)));
@@ -76,7 +77,7 @@ final class EnvironmentOptions {
     }
 
     private static String checked(String file, String line) {
-      String name = Pair.lenient(line).getKey();
+      String name = Pairs.lenient(line).getKey();
       if (name.isEmpty()) {
         throw new UsageException("invalid env file (" + file + "): no variable name on line '" + line + "'");
       }

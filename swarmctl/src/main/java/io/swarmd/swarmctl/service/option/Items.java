@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.service.option;
 
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.text.Pairs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +31,8 @@ record Items<T>(String name, String what, Function<T, ?> key, Function<OptionVal
   static Items<Map.Entry<String, String>> pairs(String name, String what,
       Function<ServiceSpec.Builder, Map<String, String>> get,
       BiConsumer<ServiceSpec.Builder, Map<String, String>> set) {
-    return new Items<>(name, what, Map.Entry::getKey, given -> given.readAll(Pair::lenient),
-        spec -> List.copyOf(get.apply(spec).entrySet()), (spec, pairs) -> set.accept(spec, Pair.map(pairs)));
+    return new Items<>(name, what, Map.Entry::getKey, given -> given.readAll(Pairs::lenient),
+        spec -> List.copyOf(get.apply(spec).entrySet()), (spec, pairs) -> set.accept(spec, Pairs.map(pairs)));
   }
 
   Option create() {

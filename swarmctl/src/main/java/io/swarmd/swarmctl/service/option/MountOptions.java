@@ -5,6 +5,7 @@ import io.swarmd.api.Mount.BindOptions;
 import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.text.Pairs;
 import io.swarmd.swarmctl.text.Sizes;
 import java.util.Arrays;
 import java.util.List;
@@ -117,7 +118,7 @@ final class MountOptions {
       if (SWITCHES.contains(name)) {
         return Map.entry(name, "true");
       }
-      Map.Entry<String, String> pair = Pair.strict(text);
+      Map.Entry<String, String> pair = Pairs.strict(text);
       return Map.entry(pair.getKey().toLowerCase(Locale.ROOT), pair.getValue());
     }
 
@@ -156,7 +157,7 @@ final class MountOptions {
 
     private void ofVolume(String name, String value) {
       Mount.VolumeOptions.Builder volume = mount.getVolumeOptionsBuilder();
-      Map.Entry<String, String> pair = Pair.lenient(value);
+      Map.Entry<String, String> pair = Pairs.lenient(value);
       switch (name) {
         case "volume-nocopy" -> volume.setNocopy(on(name, value));
         case "volume-subpath" -> volume.setSubpath(value);

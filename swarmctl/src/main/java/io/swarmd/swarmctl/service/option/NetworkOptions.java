@@ -7,7 +7,9 @@ import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.listing.Choice;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.text.Pairs;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,12 +48,12 @@ final class NetworkOptions {
       return attachment.setTarget(text).build();
     }
     for (String field : CommaSeparated.parse(text)) {
-      Map.Entry<String, String> pair = Pair.strict(field);
+      Map.Entry<String, String> pair = Pairs.strict(field);
       switch (pair.getKey().toLowerCase(Locale.ROOT)) {
         case "name" -> attachment.setTarget(pair.getValue());
         case "alias" -> attachment.addAliases(pair.getValue());
         case "driver-opt" -> {
-          Map.Entry<String, String> option = Pair.strict(pair.getValue());
+          Map.Entry<String, String> option = Pairs.strict(pair.getValue());
           attachment.putDriverAttachmentOpts(option.getKey().toLowerCase(Locale.ROOT), option.getValue());
         }
         default -> throw new IllegalArgumentException(
@@ -82,10 +84,6 @@ final class NetworkOptions {
   }
 
   private static EndpointSpec.ResolutionMode mode(String text) {
-    return switch (text.toLowerCase(Locale.ROOT)) {
-      case "vip" -> EndpointSpec.ResolutionMode.VIP;
-      case "dnsrr" -> EndpointSpec.ResolutionMode.DNSRR;
-      default -> throw new IllegalArgumentException("must be vip or dnsrr");
-    };
+    return Choice.of(text, List.of(EndpointSpec.ResolutionMode.VIP, EndpointSpec.ResolutionMode.DNSRR));
   }
 }

@@ -24,6 +24,7 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.registry.DockerLogins;
 import io.swarmd.swarmctl.registry.Registry;
+import io.swarmd.swarmctl.text.Pairs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -130,12 +131,12 @@ public final class Options {
     private ModeOptions() {}
 
     private static void labels(OptionValue given, ServiceSpec.Builder spec) {
-      spec.getAnnotationsBuilder().clearLabels().putAllLabels(Pair.map(given.list().stream()
+      spec.getAnnotationsBuilder().clearLabels().putAllLabels(Pairs.map(given.list().stream()
           .map(text -> {
             if (!given.dockers() && text.indexOf('=') < 0) {
               throw new UsageException("malformed label: " + text);
             }
-            return Pair.lenient(text);
+            return Pairs.lenient(text);
           }).toList()));
     }
 
@@ -226,7 +227,7 @@ public final class Options {
       if (text.indexOf('=') < 0) {
         throw new IllegalArgumentException("placement preference must be of the format \"<strategy>=<arg>\"");
       }
-      Map.Entry<String, String> preference = Pair.strict(text);
+      Map.Entry<String, String> preference = Pairs.strict(text);
       if (!preference.getKey().equalsIgnoreCase("spread")) {
         throw new IllegalArgumentException(
             "unsupported placement preference " + preference.getKey() + " (only spread is supported)");
@@ -423,7 +424,7 @@ public final class Options {
       if (!given.in().given(DRIVER)) {
         throw new UsageException("--log-opt can only be given together with --log-driver");
       }
-      task.getLogDriverBuilder().putAllOptions(Pair.map(given.list().stream().map(Pair::lenient).toList()));
+      task.getLogDriverBuilder().putAllOptions(Pairs.parse(given.list()));
     }
   }
 

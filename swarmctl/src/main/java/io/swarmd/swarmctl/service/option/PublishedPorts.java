@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.service.option;
 
 import io.swarmd.api.PortConfig;
 import io.swarmd.model.text.CommaSeparated;
+import io.swarmd.swarmctl.text.Pairs;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -85,7 +86,7 @@ final class PublishedPorts {
   private static PortConfig named(String text) {
     PortConfig.Builder port = PortConfig.newBuilder();
     for (String field : CommaSeparated.parse(text)) {
-      Map.Entry<String, String> pair = Pair.strict(field);
+      Map.Entry<String, String> pair = Pairs.strict(field);
       switch (pair.getKey().toLowerCase(Locale.ROOT)) {
         case "protocol" -> port.setProtocol(known(pair.getValue()));
         case "mode" -> port.setPublishMode(mode(pair.getValue()));

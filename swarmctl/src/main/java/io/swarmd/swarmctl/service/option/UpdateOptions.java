@@ -7,6 +7,7 @@ import io.swarmd.model.update.UpdateRule;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.UsageException;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -96,11 +97,7 @@ final class UpdateOptions {
     if (!List.of(failureActions.split(", ")).contains(text)) {
       throw new IllegalArgumentException("must be one of " + failureActions);
     }
-    return switch (text) {
-      case "pause" -> UpdateConfig.FailureAction.PAUSE;
-      case "continue" -> UpdateConfig.FailureAction.CONTINUE;
-      default -> UpdateConfig.FailureAction.ROLLBACK;
-    };
+    return UpdateConfig.FailureAction.valueOf(text.toUpperCase(Locale.ROOT));
   }
 
   private static UpdateConfig.UpdateOrder order(OptionValue given) {

@@ -1,9 +1,7 @@
 package io.swarmd.swarmctl.service.progress;
 
-import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListServiceStatusesRequest;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
-import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.ListTasksRequest.Filters;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The number of running tasks per service: the managers' count without tasks on nodes that are down. */
 public final class Statuses {
@@ -31,7 +28,7 @@ public final class Statuses {
     in.control().listServiceStatuses(ListServiceStatusesRequest.newBuilder()
         .addAllServices(services.stream().map(Service::getId).toList()).build()).getStatusesList()
         .forEach(status -> statuses.put(status.getServiceId(), status));
-    List<String> down = in.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
+    List<String> down = in.listNodes().stream()
         .filter(node -> node.getStatus().getState() == NodeStatus.State.DOWN).map(Node::getId).toList();
     if (!down.isEmpty()) {
       recount(in, services, Set.copyOf(down), statuses);
@@ -50,19 +47,15 @@ public final class Statuses {
     Predicate<Task> counted = task -> task.getStatus().getState() == TaskState.RUNNING
         && task.getTaskSet() == sets.getOrDefault(task.getServiceId(), 0L)
         && task.getJobIteration().equals(iterations.get(task.getServiceId()));
-    Set<String> touched = tasks(in, Filters.newBuilder().addAllNodeIds(down))
+    Set<String> touched = in.listTasks(Filters.newBuilder().addAllNodeIds(down)).stream()
         .filter(counted).map(Task::getServiceId).collect(Collectors.toSet());
     if (touched.isEmpty()) {
       return;
     }
-    Map<String, Long> running = tasks(in, Filters.newBuilder().addAllServiceIds(touched))
+    Map<String, Long> running = in.listTasks(Filters.newBuilder().addAllServiceIds(touched)).stream()
         .filter(counted.and(task -> !down.contains(task.getNodeId())))
         .collect(Collectors.groupingBy(Task::getServiceId, Collectors.counting()));
     touched.forEach(id -> statuses.computeIfPresent(id,
         (same, status) -> status.toBuilder().setRunningTasks(running.getOrDefault(id, 0L)).build()));
-  }
-
-  private static Stream<Task> tasks(Invocation in, Filters.Builder which) {
-    return in.control().listTasks(ListTasksRequest.newBuilder().setFilters(which).build()).getTasksList().stream();
   }
 }
