@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.ListNodesRequest;
@@ -97,7 +98,7 @@ public final class ClusterUnderTest implements AutoCloseable {
     return JoinToken.parse(cluster().getRootCa().getJoinTokens().getWorker());
   }
 
-  private Cluster cluster() {
+  Cluster cluster() {
     return control().listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0);
   }
 
@@ -194,6 +195,11 @@ public final class ClusterUnderTest implements AutoCloseable {
   private List<Task> list(String serviceId) {
     return control().listTasks(ListTasksRequest.newBuilder()
         .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(serviceId)).build()).getTasksList();
+  }
+
+  /** Returns the id. */
+  public String createService(ServiceSpec spec) {
+    return control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService().getId();
   }
 
   /** Updates a service. Retries if the managers have changed it meanwhile, as they do at the end of an update. */

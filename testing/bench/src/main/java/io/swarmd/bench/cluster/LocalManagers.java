@@ -1,8 +1,6 @@
 package io.swarmd.bench.cluster;
 
-import io.swarmd.api.Cluster;
 import io.swarmd.api.JoinTokens;
-import io.swarmd.api.ListClustersRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -92,9 +90,8 @@ public final class LocalManagers implements Managers {
   }
 
   private List<String> joining(ClusterUnderTest seen, Function<JoinTokens, String> token) {
-    Cluster cluster = seen.control().listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0);
     return List.of("--join-addr", managers.getFirst().address(),
-        "--join-token", token.apply(cluster.getRootCa().getJoinTokens()));
+        "--join-token", token.apply(seen.cluster().getRootCa().getJoinTokens()));
   }
 
   private void awaitManagers(ClusterUnderTest seen, int count) {

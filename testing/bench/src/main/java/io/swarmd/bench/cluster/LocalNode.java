@@ -84,12 +84,7 @@ final class LocalNode implements AutoCloseable {
 
   /** Starts the process again after it was killed. */
   void restart() {
-    try {
-      process.waitFor();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new BenchFailure("interrupted");
-    }
+    process.onExit().join();
     start();
     awaitSocket();
   }

@@ -24,4 +24,9 @@ public final class Polling {
       LockSupport.parkNanos(every.toNanos());
     }
   }
+
+  public static void pause(Duration span) {
+    long end = System.nanoTime() + span.toNanos();
+    until("the end of the wait", Duration.ofMillis(100), span.multipliedBy(2), () -> System.nanoTime() >= end);
+  }
 }

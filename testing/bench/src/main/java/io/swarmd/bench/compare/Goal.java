@@ -9,14 +9,6 @@ sealed interface Goal {
 
   record AtMost(double max) implements Goal {}
 
-  static Goal timesAsFast(double min) {
-    return new TimesAsFast(min);
-  }
-
-  static Goal atMost(double max) {
-    return new AtMost(max);
-  }
-
   /** Whether the goal is certainly missed. */
   default boolean missedBy(OptionalDouble value, OptionalDouble ratio) {
     return switch (this) {

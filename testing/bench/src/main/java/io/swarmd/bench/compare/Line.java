@@ -31,7 +31,7 @@ record Line(Row row, Side other, Map<Side, List<Double>> samples, Map<Side, Stri
 
   /** Compared with another checkout, the goal is equal speed within the noise between runs. */
   Goal goal() {
-    return other == Side.RELEASE && row.goal instanceof Goal.TimesAsFast ? Goal.timesAsFast(0.9) : row.goal;
+    return other == Side.RELEASE && row.goal instanceof Goal.TimesAsFast ? new Goal.TimesAsFast(0.9) : row.goal;
   }
 
   boolean missed() {

@@ -1,40 +1,42 @@
 package io.swarmd.bench.compare;
 
+import io.swarmd.bench.compare.Goal.AtMost;
+import io.swarmd.bench.compare.Goal.TimesAsFast;
 import java.util.Locale;
 
 /** The rows of the table, in order, with their goals. */
 enum Row {
-  FIRST_SERVICE("the first service of a new swarm, until its container runs", Unit.SECONDS, Goal.timesAsFast(1.0)),
-  LATER_SERVICE("a later service, until its container runs", Unit.SECONDS, Goal.timesAsFast(1.5)),
-  GROW("a service on an overlay network grows from 1 to 20 containers", Unit.SECONDS, Goal.timesAsFast(1.3)),
-  REPLACE("its 20 containers are replaced", Unit.SECONDS, Goal.timesAsFast(1.8)),
-  REMOVE("its 20 containers are removed", Unit.SECONDS, Goal.timesAsFast(2.5)),
-  DOCKER_LISTS("`docker service ls`, `service ps` and `node ls`", Unit.SECONDS, Goal.timesAsFast(1.0)),
-  MEMORY_BESIDE_ENGINE("memory of an idle worker; swarmd's comes on top of its Engine's", Unit.MIB, Goal.atMost(100)),
-  THIRD_THOUSAND("new services, one caller: third thousand of a new manager", Unit.PER_SECOND, Goal.timesAsFast(0.8)),
-  AFTER_12000("the same after 12,000 calls", Unit.PER_SECOND, Goal.timesAsFast(1.2)),
-  THREE_MANAGERS("the same, three warm managers", Unit.PER_SECOND, Goal.timesAsFast(1.0)),
-  CALLERS_16("new services, 16 callers, one manager", Unit.PER_SECOND, Goal.timesAsFast(1.5)),
-  CALLERS_64("new services, 64 callers, one manager", Unit.PER_SECOND, Goal.timesAsFast(2.5)),
-  TASKS_1000_COLD("1,000 tasks on 100 workers, new manager", Unit.SECONDS, Goal.timesAsFast(1.1)),
-  TASKS_1000_WARM("the same, warm manager", Unit.SECONDS, Goal.timesAsFast(3)),
-  TASKS_10000("10,000 tasks on 100 workers, warm manager", Unit.SECONDS, Goal.timesAsFast(4)),
-  UPDATE("rolling update of 1,000 tasks, 100 at a time", Unit.SECONDS, Goal.timesAsFast(5)),
-  JOIN_COLD("100 workers join a new manager", Unit.SECONDS, Goal.timesAsFast(1.0)),
-  JOIN_100("100 workers join a warm manager", Unit.SECONDS, Goal.timesAsFast(1.0)),
-  JOIN_1000("1,000 workers join a warm manager", Unit.SECONDS, Goal.timesAsFast(1.0)),
-  FAILOVER("leader killed, until the next change is accepted", Unit.SECONDS, Goal.atMost(1.2)),
-  START("start of a manager until its node is READY", Unit.SECONDS, Goal.atMost(1.8)),
-  MANAGER_MEMORY("memory of an idle manager", Unit.MIB, Goal.atMost(135)),
-  WORKER_MEMORY("memory of an idle worker, swarmd without an Engine", Unit.MIB, Goal.atMost(100)),
-  NODE_LS("list of nodes by the command line", Unit.SECONDS, Goal.timesAsFast(0.25)),
-  TEAMS_CALLER("new services, one caller", Unit.PER_SECOND, Goal.timesAsFast(0.9)),
-  TEAMS_CALLERS_16("new services, 16 callers", Unit.PER_SECOND, Goal.timesAsFast(0.9)),
-  TEAMS_TASKS("1,000 tasks on 100 workers", Unit.SECONDS, Goal.timesAsFast(0.9)),
-  TEAMS_LIST("lists of 1,000 services", Unit.PER_SECOND, Goal.timesAsFast(0.9)),
-  MILLION_UP("1,000,000 tasks on 1,000 workers, heap of 4 GiB: until all run", Unit.SECONDS, Goal.atMost(240)),
-  MILLION_DOWN("the same until all are gone", Unit.SECONDS, Goal.atMost(240)),
-  MILLION_LEADS_LOST("leadership lost meanwhile", Unit.TIMES, Goal.atMost(0));
+  FIRST_SERVICE("the first service of a new swarm, until its container runs", Unit.SECONDS, new TimesAsFast(1.0)),
+  LATER_SERVICE("a later service, until its container runs", Unit.SECONDS, new TimesAsFast(1.5)),
+  GROW("a service on an overlay network grows from 1 to 20 containers", Unit.SECONDS, new TimesAsFast(1.3)),
+  REPLACE("its 20 containers are replaced", Unit.SECONDS, new TimesAsFast(1.8)),
+  REMOVE("its 20 containers are removed", Unit.SECONDS, new TimesAsFast(2.5)),
+  DOCKER_LISTS("`docker service ls`, `service ps` and `node ls`", Unit.SECONDS, new TimesAsFast(1.0)),
+  MEMORY_BESIDE_ENGINE("memory of an idle worker; swarmd's comes on top of its Engine's", Unit.MIB, new AtMost(100)),
+  THIRD_THOUSAND("new services, one caller: third thousand of a new manager", Unit.PER_SECOND, new TimesAsFast(0.8)),
+  AFTER_12000("the same after 12,000 calls", Unit.PER_SECOND, new TimesAsFast(1.2)),
+  THREE_MANAGERS("the same, three warm managers", Unit.PER_SECOND, new TimesAsFast(1.0)),
+  CALLERS_16("new services, 16 callers, one manager", Unit.PER_SECOND, new TimesAsFast(1.5)),
+  CALLERS_64("new services, 64 callers, one manager", Unit.PER_SECOND, new TimesAsFast(2.5)),
+  TASKS_1000_COLD("1,000 tasks on 100 workers, new manager", Unit.SECONDS, new TimesAsFast(1.1)),
+  TASKS_1000_WARM("the same, warm manager", Unit.SECONDS, new TimesAsFast(3)),
+  TASKS_10000("10,000 tasks on 100 workers, warm manager", Unit.SECONDS, new TimesAsFast(4)),
+  UPDATE("rolling update of 1,000 tasks, 100 at a time", Unit.SECONDS, new TimesAsFast(5)),
+  JOIN_COLD("100 workers join a new manager", Unit.SECONDS, new TimesAsFast(1.0)),
+  JOIN_100("100 workers join a warm manager", Unit.SECONDS, new TimesAsFast(1.0)),
+  JOIN_1000("1,000 workers join a warm manager", Unit.SECONDS, new TimesAsFast(1.0)),
+  FAILOVER("leader killed, until the next change is accepted", Unit.SECONDS, new AtMost(1.2)),
+  START("start of a manager until its node is READY", Unit.SECONDS, new AtMost(1.8)),
+  MANAGER_MEMORY("memory of an idle manager", Unit.MIB, new AtMost(135)),
+  WORKER_MEMORY("memory of an idle worker, swarmd without an Engine", Unit.MIB, new AtMost(100)),
+  NODE_LS("list of nodes by the command line", Unit.SECONDS, new TimesAsFast(0.25)),
+  TEAMS_CALLER("new services, one caller", Unit.PER_SECOND, new TimesAsFast(0.9)),
+  TEAMS_CALLERS_16("new services, 16 callers", Unit.PER_SECOND, new TimesAsFast(0.9)),
+  TEAMS_TASKS("1,000 tasks on 100 workers", Unit.SECONDS, new TimesAsFast(0.9)),
+  TEAMS_LIST("lists of 1,000 services", Unit.PER_SECOND, new TimesAsFast(0.9)),
+  MILLION_UP("1,000,000 tasks on 1,000 workers, heap of 4 GiB: until all run", Unit.SECONDS, new AtMost(240)),
+  MILLION_DOWN("the same until all are gone", Unit.SECONDS, new AtMost(240)),
+  MILLION_LEADS_LOST("leadership lost meanwhile", Unit.TIMES, new AtMost(0));
 
   final String description;
   final Unit unit;

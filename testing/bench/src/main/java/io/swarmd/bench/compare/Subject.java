@@ -310,8 +310,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     }
 
     private static void settle() {
-      long end = System.nanoTime() + SETTLE_TIME.toNanos();
-      Polling.until("the end of the wait", Duration.ofMillis(100), SETTLE_TIME.multipliedBy(2), () -> System.nanoTime() >= end);
+      Polling.pause(SETTLE_TIME);
     }
 
     private static double idleMib(long pid) {

@@ -143,7 +143,7 @@ public final class DataPlane implements Callable<Integer> {
     }
 
     /** Measures a service whose tasks run on one machine. */
-    List<Row> measure(Machine machine, int service, String place) throws IOException {
+    List<Row> measure(Machine machine, int service, String place) throws Exception {
       List<AutoCloseable> open = new ArrayList<>();
       List<String> tasks = IntStream.range(0, ClusterState.TASKS).mapToObj(task -> ClusterState.taskAddress(service, task))
           .toList();
@@ -164,16 +164,8 @@ public final class DataPlane implements Callable<Integer> {
                 formatComparison(connections, 1, "per s")));
       } finally {
         for (AutoCloseable resource : open.reversed()) {
-          close(resource);
+          resource.close();
         }
-      }
-    }
-
-    private static void close(AutoCloseable resource) {
-      try {
-        resource.close();
-      } catch (Exception failure) {
-        throw new IllegalStateException(failure);
       }
     }
 

@@ -16,11 +16,13 @@ import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.token.JoinToken;
+import io.swarmd.identity.transport.CallAnswer;
 import io.swarmd.identity.transport.NodeChannels;
 import java.security.KeyPair;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Obtains a certificate like a node that joins for the first time. It gets the root from any manager and verifies it with the
@@ -40,7 +42,7 @@ public record Admission(String address, JoinToken token) {
 
   private CompletableFuture<RootCertificates> roots() {
     ManagedChannel channel = NodeChannels.unverified(address).directExecutor().build();
-    Answer<GetRootCACertificateResponse> answer = new Answer<>();
+    CallAnswer<GetRootCACertificateResponse> answer = new CallAnswer<>(UnaryOperator.identity());
     CAGrpc.newStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
         .getRootCACertificate(GetRootCACertificateRequest.getDefaultInstance(), answer);
     return answer.future().whenComplete((response, failure) -> channel.shutdown()).thenApply(response -> {
@@ -57,7 +59,7 @@ public record Admission(String address, JoinToken token) {
     ManagedChannel channel = NodeChannels.anonymous(roots, address).directExecutor().build();
     NodeCAGrpc.NodeCAStub authority =
         NodeCAGrpc.newStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
-    Answer<IssueNodeCertificateResponse> issued = new Answer<>();
+    CallAnswer<IssueNodeCertificateResponse> issued = new CallAnswer<>(UnaryOperator.identity());
     authority.issueNodeCertificate(IssueNodeCertificateRequest.newBuilder()
         .setCsr(ByteString.copyFrom(CertificateRequest.create(pair))).setToken(token.text()).build(), issued);
     return issued.future()
@@ -70,7 +72,7 @@ public record Admission(String address, JoinToken token) {
   /** Managers may answer before the certificate is final. In that case the call is repeated. */
   private static CompletableFuture<NodeCertificateStatusResponse> status(
       NodeCAGrpc.NodeCAStub authority, String nodeId) {
-    Answer<NodeCertificateStatusResponse> answer = new Answer<>();
+    CallAnswer<NodeCertificateStatusResponse> answer = new CallAnswer<>(UnaryOperator.identity());
     authority.nodeCertificateStatus(NodeCertificateStatusRequest.newBuilder().setNodeId(nodeId).build(), answer);
     return answer.future().thenCompose(response -> switch (response.getStatus().getState()) {
       case ISSUED -> CompletableFuture.completedFuture(response);

@@ -24,6 +24,7 @@ import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.UsageReportsGrpc;
 import io.swarmd.identity.tls.NodeIdentity;
+import io.swarmd.identity.transport.CallAnswer;
 import io.swarmd.identity.transport.NodeChannels;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A simulated worker: session, heartbeats, assignments and reports, with at most one report call at a time. If the session is
@@ -160,7 +162,7 @@ final class HollowWorker implements AutoCloseable {
     ManagedChannel mine = channel;
     UpdateTaskStatusRequest request =
         UpdateTaskStatusRequest.newBuilder().setSessionId(session).addAllUpdates(batch).build();
-    Answer<UpdateTaskStatusResponse> answer = new Answer<>();
+    CallAnswer<UpdateTaskStatusResponse> answer = new CallAnswer<>(UnaryOperator.identity());
     dispatcher.updateTaskStatus(request, answer);
     answer.future().whenComplete((response, failure) -> answered(mine, batch, failure));
   }

@@ -7,11 +7,11 @@ import io.swarmd.api.RemoveServiceResponse;
 import io.swarmd.bench.measure.Latencies;
 import io.swarmd.bench.measure.Measurement;
 import io.swarmd.bench.measure.Meter;
-import io.swarmd.bench.worker.Answer;
+import io.swarmd.identity.transport.CallAnswer;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
 
 /** Creates services without tasks with several concurrent callers (rows 8 and 9), and removes them afterwards. */
 public final class Creating {
@@ -31,7 +31,7 @@ public final class Creating {
     Queue<String> created = new ConcurrentLinkedQueue<>();
     Meter meter = bench.meter();
     InFlight.run(calls, inFlight, number -> {
-      Answer<CreateServiceResponse> answer = new Answer<>();
+      CallAnswer<CreateServiceResponse> answer = new CallAnswer<>(UnaryOperator.identity());
       long start = System.nanoTime();
       bench.cluster().asyncControl().createService(CreateServiceRequest.newBuilder()
           .setSpec(bench.specs().of(prefix + "-" + number, 0)).build(), answer);
@@ -49,11 +49,10 @@ public final class Creating {
 
   private static void remove(Bench bench, List<String> services) {
     InFlight.run(services.size(), REMOVALS_IN_FLIGHT, number -> {
-      Answer<RemoveServiceResponse> answer = new Answer<>();
+      CallAnswer<RemoveServiceResponse> answer = new CallAnswer<>(UnaryOperator.identity());
       bench.cluster().asyncControl().removeService(
           RemoveServiceRequest.newBuilder().setServiceId(services.get(number)).build(), answer);
-      CompletableFuture<RemoveServiceResponse> removed = answer.future();
-      return removed;
+      return answer.future();
     });
   }
 }

@@ -1,6 +1,5 @@
 package io.swarmd.bench.workload;
 
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.bench.cluster.Polling;
 import io.swarmd.bench.cluster.Services;
@@ -31,34 +30,25 @@ public final class Idling {
     for (int number = 0; number < schedules; number++) {
       ServiceSpec.Builder nightly = Services.replicated(name + "-nightly-" + number, 1).toBuilder();
       nightly.getAnnotationsBuilder().putLabels(Schedule.LABEL, "0 3 1 1 *");
-      create(bench, nightly.build());
+      bench.cluster().createService(nightly.build());
     }
     settled(bench, "and " + schedules + " services with a schedule", span);
-    String id = create(bench, Services.replicated(name, tasks));
+    String id = bench.cluster().createService(Services.replicated(name, tasks));
     Polling.until(tasks + " tasks RUNNING", LOOK, LIMIT, () -> bench.cluster().running(id) >= tasks);
     settled(bench, "and " + tasks + " tasks", span);
     bench.fleet().reportUsage();
     settled(bench, "and their usage figures", span);
   }
 
-  private static String create(Bench bench, ServiceSpec spec) {
-    return bench.cluster().control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService().getId();
-  }
-
   /** The manager's compiler goes on working after a change. */
   private static void settled(Bench bench, String title, Duration span) {
-    pass(span);
+    Polling.pause(span);
     run(bench, title, span);
-  }
-
-  private static void pass(Duration span) {
-    long end = System.nanoTime() + span.toNanos();
-    Polling.until("the end of the wait", LOOK, span.multipliedBy(2), () -> System.nanoTime() >= end);
   }
 
   private static void run(Bench bench, String title, Duration span) {
     Meter meter = bench.meter();
-    pass(span);
+    Polling.pause(span);
     double seconds = meter.seconds();
     Measurement measured = meter.into(Measurement.of(title).with("s", seconds));
     Number used = measured.figures().getOrDefault("manager_cpu_s", 0);

@@ -1,8 +1,8 @@
 package io.swarmd.bench.workload;
 
 import io.swarmd.bench.cluster.BenchFailure;
+import io.swarmd.loop.FailureCause;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -43,8 +43,7 @@ final class InFlight {
     try {
       run.done.get(LIMIT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException failed) {
-      Throwable cause =
-          failed.getCause() instanceof CompletionException wrapped ? wrapped.getCause() : failed.getCause();
+      Throwable cause = FailureCause.of(failed);
       // The status may be only UNKNOWN, so the cause is added.
       String reason = cause.getCause() == null ? "" : ", for " + cause.getCause();
       throw new BenchFailure("a call failed: " + cause.getMessage() + reason, cause);

@@ -1,6 +1,5 @@
 package io.swarmd.bench.workload;
 
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.ListTasksResponse;
 import io.swarmd.bench.cluster.Polling;
@@ -20,8 +19,7 @@ public final class Listing {
 
   /** @param name of a service that is created for this and removed; must be unused */
   public static void run(Bench bench, String name, int tasks, int calls) {
-    String id = bench.cluster().control().createService(
-        CreateServiceRequest.newBuilder().setSpec(Services.replicated(name, tasks)).build()).getService().getId();
+    String id = bench.cluster().createService(Services.replicated(name, tasks));
     Polling.until(tasks + " tasks RUNNING", LOOK, LIMIT, () -> bench.cluster().running(id) >= tasks);
     Latencies latencies = new Latencies(calls);
     long bytes = 0;

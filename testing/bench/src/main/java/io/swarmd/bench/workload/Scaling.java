@@ -1,6 +1,5 @@
 package io.swarmd.bench.workload;
 
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.bench.cluster.BenchFailure;
 import io.swarmd.bench.cluster.ClusterUnderTest;
 import io.swarmd.bench.cluster.Polling;
@@ -53,8 +52,7 @@ public final class Scaling {
   private void up(String name) {
     fleet.resetCounts();
     Meter meter = bench.meter();
-    serviceId = cluster.control().createService(CreateServiceRequest.newBuilder()
-        .setSpec(bench.specs().of(name, replicas)).build()).getService().getId();
+    serviceId = cluster.createService(bench.specs().of(name, replicas));
     awaitRunning();
     double seconds = meter.seconds();
     Measurement up = Measurement.of("up " + replicas + " replicas on " + fleet.size() + " workers");
