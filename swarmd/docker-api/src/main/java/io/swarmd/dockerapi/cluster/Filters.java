@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
@@ -84,14 +85,19 @@ public record Filters(Map<String, List<String>> values) {
     return !get(key).isEmpty();
   }
 
+  /** Whether the filter is absent, or one of its values matches. */
+  public boolean allows(String key, Predicate<String> matches) {
+    return !has(key) || get(key).stream().anyMatch(matches);
+  }
+
   /** Whether a name contains one of the values, literally or as a regular expression; true without values. */
   public boolean finds(String key, String name) {
-    return !has(key) || get(key).stream().anyMatch(value -> value.equals(name) || Search.finds(value, name));
+    return allows(key, value -> value.equals(name) || Search.finds(value, name));
   }
 
   /** Whether an id or name starts with one of the values; true without values. */
   public boolean begins(String key, String... names) {
-    return !has(key) || get(key).stream().anyMatch(value -> Arrays.stream(names).anyMatch(name -> name.startsWith(value)));
+    return allows(key, value -> Arrays.stream(names).anyMatch(name -> name.startsWith(value)));
   }
 
   /**

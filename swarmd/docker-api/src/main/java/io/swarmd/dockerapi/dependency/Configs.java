@@ -1,11 +1,9 @@
 package io.swarmd.dockerapi.dependency;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.CreateConfigRequest;
 import io.swarmd.api.ListConfigsRequest;
 import io.swarmd.api.RemoveConfigRequest;
-import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.UpdateConfigRequest;
 import io.swarmd.api.Version;
 import io.swarmd.dockerapi.cluster.Filters;
@@ -40,12 +38,11 @@ public final class Configs {
 
   private Reply list(Call call) {
     Filters filters = Filters.of(call, FILTERS);
-    ArrayNode list = JsonNodeFactory.instance.arrayNode();
-    managers.control().listConfigs(ListConfigsRequest.newBuilder().setFilters(ListConfigsRequest.Filters.newBuilder()
+    ListConfigsRequest.Filters.Builder wanted = ListConfigsRequest.Filters.newBuilder()
         .addAllNamePrefixes(filters.get("name")).addAllIdPrefixes(filters.get("id"))
-        .putAllLabels(filters.labels("label"))).build()).getConfigsList()
-        .forEach(config -> list.add(DependencyShapes.CONFIG.toJson(config)));
-    return Reply.ok(list);
+        .putAllLabels(filters.labels("label"));
+    return Reply.list(managers.control().listConfigs(ListConfigsRequest.newBuilder().setFilters(wanted).build()).getConfigsList(),
+        DependencyShapes.CONFIG::toJson);
   }
 
   private static ConfigSpec spec(Call call) {

@@ -1,7 +1,5 @@
 package io.swarmd.dockerapi.dependency;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.ListSecretsRequest;
 import io.swarmd.api.RemoveSecretRequest;
@@ -40,12 +38,11 @@ public final class Secrets {
 
   private Reply list(Call call) {
     Filters filters = Filters.of(call, FILTERS);
-    ArrayNode list = JsonNodeFactory.instance.arrayNode();
-    managers.control().listSecrets(ListSecretsRequest.newBuilder().setFilters(ListSecretsRequest.Filters.newBuilder()
+    ListSecretsRequest.Filters.Builder wanted = ListSecretsRequest.Filters.newBuilder()
         .addAllNamePrefixes(filters.get("name")).addAllNames(filters.get("names")).addAllIdPrefixes(filters.get("id"))
-        .putAllLabels(filters.labels("label"))).build()).getSecretsList()
-        .forEach(secret -> list.add(DependencyShapes.SECRET.toJson(secret)));
-    return Reply.ok(list);
+        .putAllLabels(filters.labels("label"));
+    return Reply.list(managers.control().listSecrets(ListSecretsRequest.newBuilder().setFilters(wanted).build()).getSecretsList(),
+        DependencyShapes.SECRET::toJson);
   }
 
   private static SecretSpec spec(Call call) {

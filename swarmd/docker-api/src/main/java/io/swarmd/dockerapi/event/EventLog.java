@@ -19,6 +19,7 @@ import io.swarmd.api.WatchMessage;
 import io.swarmd.api.WatchRequest;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -241,8 +242,6 @@ public final class EventLog implements AutoCloseable {
   /** Converts changes of objects to events. */
   static final class EventTable {
 
-    private static final long NANOS = 1_000_000_000L;
-
     private EventTable() {}
 
     /**
@@ -305,7 +304,7 @@ public final class EventLog implements AutoCloseable {
     }
 
     private static long nanos(Timestamp time) {
-      return time.getSeconds() * NANOS + time.getNanos();
+      return ClusterEvent.nanos(WireTime.instant(time));
     }
 
     private static boolean isUpdate(WatchMessage.Event event) {

@@ -15,7 +15,6 @@ import io.swarmd.proto.CallingUser;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -139,8 +138,7 @@ public final class EventRoutes {
     }
 
     private boolean is(String key, String word) {
-      List<String> wanted = filters.get(key);
-      return wanted.isEmpty() || wanted.contains(word);
+      return filters.allows(key, word::equals);
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.swarmd.dockerapi.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Blocker;
 
 /** Writes a reply to the client. Clients older than any supported version get errors as plain text. */
 public record Answer(Response response, ApiVersion version) {
@@ -24,7 +22,7 @@ public record Answer(Response response, ApiVersion version) {
     switch (reply) {
       case Reply.Json json when json.status() >= 400 && version.compareTo(ApiVersion.OLDEST) < 0 ->
           whole(json.status(), "text/plain; charset=utf-8", json.body().path("message").asText() + "\n");
-      case Reply.Json json -> whole(json.status(), "application/json", text(json.body()) + "\n");
+      case Reply.Json json -> whole(json.status(), "application/json", MAPPER.writeValueAsString(json.body()) + "\n");
       case Reply.Text text -> {
         text.headers().forEach(response.getHeaders()::put);
         whole(text.status(), "text/plain; charset=utf-8", text.text());
@@ -35,14 +33,10 @@ public record Answer(Response response, ApiVersion version) {
       }
       case Reply.Empty empty -> {
         response.setStatus(empty.status());
-        last(ByteBuffer.allocate(0));
+        Content.Sink.write(response, true, ByteBuffer.allocate(0));
       }
       case Reply.Stream stream -> stream(stream, client);
     }
-  }
-
-  private static String text(JsonNode body) throws IOException {
-    return MAPPER.writeValueAsString(body);
   }
 
   private void whole(int status, String kind, String text) throws IOException {
@@ -53,14 +47,7 @@ public record Answer(Response response, ApiVersion version) {
     response.setStatus(status);
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, kind);
     response.getHeaders().put(HttpHeader.CONTENT_LENGTH, bytes.remaining());
-    last(bytes);
-  }
-
-  private void last(ByteBuffer bytes) throws IOException {
-    try (Blocker.Callback written = Blocker.callback()) {
-      response.write(true, bytes, written);
-      written.block();
-    }
+    Content.Sink.write(response, true, bytes);
   }
 
   /** The connection closes after a stream, since the check for disconnected clients has read from it. */

@@ -180,7 +180,6 @@ public final class FrontHandler extends Handler.Abstract {
     /** Limit in bytes; the largest config that a manager accepts is smaller. */
     static final int MAX = 4 << 20;
 
-    private static final int CHUNK_BYTES = 16 << 10;
     private static final int MAX_DEPTH = 100;
     private static final String TOO_LONG = "the body of the request takes too long";
     private static final String JSON_TYPE = "application/json";

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The response to a request. */
 public sealed interface Reply {
@@ -50,6 +52,10 @@ public sealed interface Reply {
 
   static Reply ok(JsonNode body) {
     return new Json(200, body);
+  }
+
+  static <T> Reply list(List<T> objects, Function<T, JsonNode> json) {
+    return ok(JsonNodeFactory.instance.arrayNode().addAll(objects.stream().map(json).toList()));
   }
 
   static Reply created(String member, String id) {

@@ -3,8 +3,8 @@ package io.swarmd.dockerapi.image;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.service.ServiceOption;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 /**
  * Remembers recently resolved images that exist only on nodes. Services that use one get a label that keeps them off Docker
@@ -16,21 +16,17 @@ public final class BuiltImages {
   private static final String LABEL = ServiceOption.BUILT_IMAGE.label();
 
   /** Keyed by digest; the oldest is evicted first. */
-  private final Map<String, Boolean> digests = new LinkedHashMap<>() {
-    private static final long serialVersionUID = 1;
-
-    @Override
-    protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
-      return size() > MAX_ENTRIES;
-    }
-  };
+  private final SequencedSet<String> digests = new LinkedHashSet<>();
 
   synchronized void add(String digest) {
-    digests.put(digest, true);
+    digests.add(digest);
+    if (digests.size() > MAX_ENTRIES) {
+      digests.removeFirst();
+    }
   }
 
   private synchronized boolean has(String digest) {
-    return digests.containsKey(digest);
+    return digests.contains(digest);
   }
 
   /** @param before the previous spec; empty for a new service */

@@ -5,12 +5,11 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.protobuf.Timestamp;
 import io.swarmd.api.Network;
 import io.swarmd.model.network.EngineCopy;
+import io.swarmd.model.time.WireTime;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,15 +26,7 @@ public record CopiedNetworks(LocalEngine engine) {
 
   /** Empty if the Engine does not respond. */
   private Optional<List<JsonNode>> copies() {
-    return engine.show(COPIES).map(networks -> {
-      List<JsonNode> copies = new ArrayList<>();
-      networks.forEach(network -> {
-        if (isCopy(network)) {
-          copies.add(network);
-        }
-      });
-      return copies;
-    });
+    return engine.show(COPIES).map(networks -> networks.valueStream().filter(CopiedNetworks::isCopy).toList());
   }
 
   /** Whether the Engine's network is a copy of one of the cluster's. */
@@ -79,8 +70,7 @@ public record CopiedNetworks(LocalEngine engine) {
 
   private static Timestamp time(String text) {
     try {
-      Instant time = OffsetDateTime.parse(text).toInstant();
-      return Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()).build();
+      return WireTime.timestamp(OffsetDateTime.parse(text).toInstant());
     } catch (DateTimeException unknown) {
       return Timestamp.getDefaultInstance();
     }

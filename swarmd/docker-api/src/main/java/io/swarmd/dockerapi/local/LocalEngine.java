@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.dockerapi.compat.AcceptedVersions;
+import io.swarmd.dockerapi.compat.EngineCall;
 import io.swarmd.dockerapi.http.ApiVersion;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
-import io.swarmd.dockerapi.compat.AcceptedVersions;
-import io.swarmd.dockerapi.compat.EngineCall;
 import io.swarmd.model.network.EngineCopy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -61,10 +61,6 @@ public final class LocalEngine {
   /** How much of the Engine the clients get. */
   private enum Sight { WHOLE, VIEWED, HIDDEN }
 
-  private LocalEngine(Supplier<Optional<SocketAddress>> address) {
-    this(address, Sight.WHOLE);
-  }
-
   private LocalEngine(Supplier<Optional<SocketAddress>> address, Sight sight) {
     this.address = address;
     this.sight = sight;
@@ -77,7 +73,7 @@ public final class LocalEngine {
 
   /** @param address the same, asked for each time, as an Engine may be installed later */
   public static LocalEngine at(Supplier<String> address) {
-    return new LocalEngine(() -> Optional.of(socket(URI.create(address.get()))));
+    return new LocalEngine(() -> Optional.of(socket(URI.create(address.get()))), Sight.WHOLE);
   }
 
   private static SocketAddress socket(URI uri) {
@@ -86,7 +82,7 @@ public final class LocalEngine {
   }
 
   public static LocalEngine none() {
-    return new LocalEngine(Optional::empty);
+    return new LocalEngine(Optional::empty, Sight.WHOLE);
   }
 
   /** The Engine as users see it who are no admins: it has nothing, and refuses to create anything. */
@@ -321,7 +317,6 @@ public final class LocalEngine {
   /** Translates the Engine's events for one client: events of a copied network show the cluster's network. */
   static final class ShownEvents {
 
-    private static final JsonMapper JSON = new JsonMapper();
     private static final String OF_COPY = "\"" + EngineCopy.DRIVER + "\"";
 
     private final CopiedNetworks copies;
@@ -337,7 +332,7 @@ public final class LocalEngine {
         return line;
       }
       try {
-        JsonNode event = JSON.readTree(line);
+        JsonNode event = MAPPER.readTree(line);
         if (event.path("Type").asText().equals("network") && event.path("Actor") instanceof ObjectNode actor
             && actor.path("Attributes") instanceof ObjectNode attributes
             && attributes.path("type").asText().equals(EngineCopy.DRIVER)) {
@@ -347,7 +342,7 @@ public final class LocalEngine {
           }
           actor.put("ID", clusterIds.getOrDefault(id, id));
           attributes.put("type", "overlay");
-          return JSON.writeValueAsString(event);
+          return MAPPER.writeValueAsString(event);
         }
       } catch (JsonProcessingException notAnEvent) {
         // Not JSON from the Engine: pass it on unchanged.

@@ -23,6 +23,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.HttpStream;
 import org.eclipse.jetty.server.Request;
@@ -117,7 +118,7 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
     } else if (engineRequest.responseMapper().isPresent() && HttpStatus.isSuccess(exchange.status())) {
       byte[] answer = JSON.writeValueAsBytes(engineRequest.responseMapper().get().apply(JSON.readTree(exchange.body())));
       response.getHeaders().put(HttpHeader.CONTENT_LENGTH, answer.length);
-      write(response, true, ByteBuffer.wrap(answer));
+      Content.Sink.write(response, true, ByteBuffer.wrap(answer));
     } else {
       copy(exchange, response);
     }
@@ -131,11 +132,11 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
 
   /** Sends the headers before any body arrives: "docker run" starts a container only after the headers of its wait request. */
   private static void copy(EngineExchange exchange, Response response) throws IOException {
-    write(response, false, BufferUtil.EMPTY_BUFFER);
+    Content.Sink.write(response, false, BufferUtil.EMPTY_BUFFER);
     for (ByteBuffer part = exchange.next(); part.hasRemaining(); part = exchange.next()) {
-      write(response, false, part);
+      Content.Sink.write(response, false, part);
     }
-    write(response, true, BufferUtil.EMPTY_BUFFER);
+    Content.Sink.write(response, true, BufferUtil.EMPTY_BUFFER);
   }
 
   private static HttpFields headers(HttpFields headers, long length) {
@@ -157,13 +158,6 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
       exchange.send(engineRequest.body(), engineRequest.length() < 0);
     } catch (IOException broken) {
       exchange.endOutput();
-    }
-  }
-
-  private static void write(Response response, boolean last, ByteBuffer part) throws IOException {
-    try (Blocker.Callback written = Blocker.callback()) {
-      response.write(last, part, written);
-      written.block();
     }
   }
 

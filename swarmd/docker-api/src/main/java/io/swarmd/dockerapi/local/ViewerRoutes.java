@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.dockerapi.compat.EngineCall;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.JsonStream;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
@@ -71,10 +71,7 @@ public final class ViewerRoutes {
       return query(target, "No such container: " + call.variable("name"));
     }
     return new Reply.Stream("application/json", (out, client) -> {
-      try (Following stats = engine.follow(target, line -> {
-        out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
-        out.flush();
-      })) {
+      try (Following stats = engine.follow(target, line -> JsonStream.LINES.write(out, line))) {
         client.onGone(stats::close);
         stats.await();
       }

@@ -1,6 +1,5 @@
 package io.swarmd.dockerapi.log;
 
-import com.google.protobuf.Timestamp;
 import io.grpc.Context;
 import io.swarmd.api.LogAttr;
 import io.swarmd.api.LogMessage;
@@ -16,11 +15,11 @@ import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.model.time.WireTime;
 import java.io.ByteArrayOutputStream;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
@@ -91,8 +90,7 @@ public final class LogRoutes {
       if (options.getStreamsCount() == 0) {
         throw Failure.invalid("must specify at least one of 'stdout' or 'stderr'");
       }
-      call.moment("since").ifPresent(since -> options.setSince(
-          Timestamp.newBuilder().setSeconds(since.getEpochSecond()).setNanos(since.getNano())));
+      call.moment("since").ifPresent(since -> options.setSince(WireTime.timestamp(since)));
       return options.build();
     }
 
@@ -131,9 +129,7 @@ public final class LogRoutes {
     public byte[] bytes(LogMessage message) {
       ByteArrayOutputStream line = new ByteArrayOutputStream();
       if (timestamps) {
-        Timestamp time = message.getTimestamp();
-        line.writeBytes(TIME.format(Instant.ofEpochSecond(time.getSeconds(), time.getNanos()))
-            .getBytes(StandardCharsets.UTF_8));
+        line.writeBytes(TIME.format(WireTime.instant(message.getTimestamp())).getBytes(StandardCharsets.UTF_8));
       }
       if (details) {
         line.writeBytes((attributes(message) + " ").getBytes(StandardCharsets.UTF_8));

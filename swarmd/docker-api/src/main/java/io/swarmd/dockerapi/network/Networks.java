@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Routes of networks: the cluster's, and those of this node's Engine. */
@@ -116,15 +115,11 @@ public final class Networks {
   /** Networks of the cluster never count as unused or predefined here. */
   private static boolean fits(Network network, Filters filters) {
     return filters.finds("name", network.getSpec().getAnnotations().getName()) && filters.finds("id", network.getId())
-        && any(filters.get("driver"), network.getDriverState().getName()::equals)
-        && any(filters.get("scope"), SCOPE::equals)
-        && any(filters.get("type"), "custom"::equals)
-        && any(filters.get("dangling"), value -> Set.of("1", "true").contains(value))
+        && filters.allows("driver", network.getDriverState().getName()::equals)
+        && filters.allows("scope", SCOPE::equals)
+        && filters.allows("type", "custom"::equals)
+        && filters.allows("dangling", value -> Set.of("1", "true").contains(value))
         && filters.labelled(network.getSpec().getAnnotations().getLabelsMap());
-  }
-
-  private static boolean any(List<String> wanted, Predicate<String> is) {
-    return wanted.isEmpty() || wanted.stream().anyMatch(is);
   }
 
   private Reply get(Call call) {

@@ -1,7 +1,5 @@
 package io.swarmd.dockerapi.node;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
@@ -53,11 +51,11 @@ public final class Nodes {
         .addAllMemberships(filters.choices("membership", NodeSpec.Membership.class));
     List<Node> found = managers.control().listNodes(ListNodesRequest.newBuilder().setFilters(wanted).build())
         .getNodesList();
-    ArrayNode list = JsonNodeFactory.instance.arrayNode();
-    asMachines(found, filters.values().isEmpty() ? SharedMachine.all(found) : SharedMachine.containing(found, managers))
-        .filter(node -> wanted.getRolesCount() == 0 || wanted.getRolesList().contains(node.getRole()))
-        .forEach(node -> list.add(NodeShapes.NODE.toJson(node)));
-    return Reply.ok(list);
+    List<SharedMachine> shared =
+        filters.values().isEmpty() ? SharedMachine.all(found) : SharedMachine.containing(found, managers);
+    return Reply.list(asMachines(found, shared)
+        .filter(node -> wanted.getRolesCount() == 0 || wanted.getRolesList().contains(node.getRole())).toList(),
+        NodeShapes.NODE::toJson);
   }
 
   /** Replaces nodes that share a machine by one. It is found if either of its nodes matches. */

@@ -65,7 +65,7 @@ final class LegacyNetworksField {
   /** Moves the networks into the template, unless those beside it did not change and the template has its own. */
   private static void moveToTemplate(JsonNode sent, ObjectNode template, ServiceSpec stored) {
     JsonNode beside = Member.find(sent, NAME).orElseGet(JsonNodeFactory.instance::arrayNode);
-    if (Member.find(template, NAME).isEmpty() || !beside.equals(networksIn(ServiceShapes.SPEC.toJson(stored).path(TEMPLATE)))) {
+    if (Member.find(template, NAME).isEmpty() || !beside.equals(ServiceShapes.SPEC.toJson(stored).path(TEMPLATE).path(NAME))) {
       template.set(NAME, beside);
     }
   }
@@ -73,14 +73,10 @@ final class LegacyNetworksField {
   /** Managers accept changed networks only in the template, so changed ones move there. */
   private static void keepLegacyField(ObjectNode sent, ObjectNode template, ServiceSpec stored) {
     JsonNode given = Member.find(template, NAME).orElseGet(JsonNodeFactory.instance::arrayNode);
-    if (given.equals(networksIn(ServiceShapes.SPEC.toJson(stored)))) {
+    if (given.equals(ServiceShapes.SPEC.toJson(stored).path(NAME))) {
       template.remove(NAME);
     } else {
       sent.putArray(NAME);
     }
-  }
-
-  private static JsonNode networksIn(JsonNode holder) {
-    return holder.path(NAME);
   }
 }

@@ -17,7 +17,6 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.object.ClusterShapes;
 import io.swarmd.dockerapi.shape.Member;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -95,9 +94,7 @@ public final class Swarm {
   }
 
   private static List<String> texts(JsonNode body, String name) {
-    List<String> texts = new ArrayList<>();
-    Member.find(body, name).ifPresent(list -> list.forEach(text -> texts.add(text.asText())));
-    return texts;
+    return Member.find(body, name).stream().flatMap(JsonNode::valueStream).map(JsonNode::asText).toList();
   }
 
   private static ClusterSpec spec(Call call, ClusterSpec stored, JsonNode json) {

@@ -1,8 +1,6 @@
 package io.swarmd.dockerapi.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
@@ -61,11 +59,9 @@ public final class Tasks {
     filters.get("service").forEach(service -> wanted.addServiceIds(serviceId(service)));
     filters.get("node").forEach(node -> wanted.addNodeIds(references.node(node).getId()));
     wanted.addAllDesiredStates(filters.choices("desired-state", TaskState.class));
-    ArrayNode list = JsonNodeFactory.instance.arrayNode();
     DownNodes down = new DownNodes(managers);
-    managers.control().listTasks(ListTasksRequest.newBuilder().setFilters(wanted).build()).getTasksList()
-        .forEach(task -> list.add(shown(task, down)));
-    return Reply.ok(list);
+    return Reply.list(managers.control().listTasks(ListTasksRequest.newBuilder().setFilters(wanted).build()).getTasksList(),
+        task -> shown(task, down));
   }
 
   /** Tasks exist for a moment after their service was deleted; clients still ask for them by its id. */

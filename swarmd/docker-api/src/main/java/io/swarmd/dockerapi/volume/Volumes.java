@@ -90,11 +90,10 @@ public final class Volumes {
 
   private static boolean matches(Volume volume, Filters filters) {
     String driver = volume.getSpec().getDriver().getName();
-    List<String> drivers = filters.get("driver");
     List<String> unused = filters.get("dangling");
     return filters.finds("name", volume.getSpec().getAnnotations().getName())
         && filters.labelled(volume.getSpec().getAnnotations().getLabelsMap())
-        && (drivers.isEmpty() || drivers.stream().anyMatch(name -> DriverName.isSame(name, driver)))
+        && filters.allows("driver", name -> DriverName.isSame(name, driver))
         && (unused.isEmpty() || unused.stream().anyMatch(TRUE_VALUES::contains) == (volume.getPublishStatusCount() == 0));
   }
 

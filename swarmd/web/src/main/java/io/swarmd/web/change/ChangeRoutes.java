@@ -86,8 +86,7 @@ public record ChangeRoutes(Managers managers) {
   }
 
   private ObjectNode resize(Service service, ServiceSpec.Builder spec) {
-    String warning = managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
-        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec)
+    String warning = managers.control().updateService(updateOf(service).setSpec(spec)
         .setResolveImage(BoolValue.of(false)).build()).getCountWarning();
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     return warning.isEmpty() ? answer : answer.put("warning", warning);
@@ -99,8 +98,7 @@ public record ChangeRoutes(Managers managers) {
       throw Failure.invalid("version: a whole number from 1 is expected");
     }
     Service service = service(call);
-    managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
-        .setServiceVersion(service.getMeta().getVersion()).setSpec(service.getSpec()).setRollbackTo(wanted.longValue()).build());
+    managers.control().updateService(updateOf(service).setRollbackTo(wanted.longValue()).build());
     return JsonNodeFactory.instance.objectNode();
   }
 
@@ -111,8 +109,7 @@ public record ChangeRoutes(Managers managers) {
     }
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     spec.getAnnotationsBuilder().putLabels(RolloutPolicy.PROMOTE, "true");
-    managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
-        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build());
+    managers.control().updateService(updateOf(service).setSpec(spec).build());
     return JsonNodeFactory.instance.objectNode();
   }
 
@@ -121,9 +118,7 @@ public record ChangeRoutes(Managers managers) {
     if (!service.getRollout().hasTrial() && !service.getRollout().hasKept()) {
       throw Failure.invalid("no version of the service waits for its promotion, and no old tasks are kept");
     }
-    managers.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
-        .setServiceVersion(service.getMeta().getVersion()).setSpec(service.getSpec())
-        .setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build());
+    managers.control().updateService(updateOf(service).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build());
     return JsonNodeFactory.instance.objectNode();
   }
 
@@ -138,6 +133,11 @@ public record ChangeRoutes(Managers managers) {
       throw Failure.invalid("seen: the service was changed meanwhile; review it and try again");
     }
     return service;
+  }
+
+  private static UpdateServiceRequest.Builder updateOf(Service service) {
+    return UpdateServiceRequest.newBuilder().setServiceId(service.getId()).setServiceVersion(service.getMeta().getVersion())
+        .setSpec(service.getSpec());
   }
 
   private Service service(Call call) {

@@ -33,16 +33,13 @@ public record WaitingRoutes(Managers managers) {
   private ObjectNode drain(Call call) {
     PreviewDrainResponse preview =
         managers.waiting().previewDrain(PreviewDrainRequest.newBuilder().setNodeId(call.variable("id")).build());
-    ObjectNode moved = json();
+    ObjectNode answer = json();
+    ObjectNode moved = answer.putObject("moved");
     for (MovedTask task : preview.getMovedList()) {
       moved.put(task.getTaskId(), task.getNodeId());
     }
-    ArrayNode ending = JsonNodeFactory.instance.arrayNode();
-    preview.getEndingTaskIdsList().forEach(ending::add);
-    ObjectNode answer = json();
-    answer.set("moved", moved);
     answer.set("waiting", tasks(preview.getWaitingList()));
-    answer.set("ending", ending);
+    preview.getEndingTaskIdsList().forEach(answer.putArray("ending")::add);
     return answer;
   }
 

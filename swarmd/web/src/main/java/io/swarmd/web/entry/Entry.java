@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ProtocolMessageEnum;
 import com.google.protobuf.Timestamp;
 import io.swarmd.api.Annotations;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.text.VisibleText;
 import java.util.Locale;
 import java.util.Map;
@@ -15,14 +16,12 @@ import java.util.Map;
  */
 public final class Entry {
 
-  private static final String STACK = "com.docker.stack.namespace";
-
   private final ObjectNode json = JsonNodeFactory.instance.objectNode();
 
   /** Starts an entry with the object's name and its stack. */
   static Entry of(Annotations annotations) {
     return new Entry().text("name", annotations.getName())
-        .text("stack", annotations.getLabelsOrDefault(STACK, ""));
+        .text("stack", Stack.of(annotations));
   }
 
   public Entry text(String member, String text) {

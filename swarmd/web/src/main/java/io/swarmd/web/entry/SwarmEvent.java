@@ -1,6 +1,5 @@
 package io.swarmd.web.entry;
 
-import com.google.protobuf.Timestamp;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -50,12 +49,12 @@ public record SwarmEvent(String key, long at, String json) {
   public static Stream<SwarmEvent> of(Service service) {
     UpdateStatus update = service.getUpdateStatus();
     Stream.Builder<SwarmEvent> all = Stream.builder();
-    all.add(of("service " + service.getId(), seconds(service.getMeta().getCreatedAt()), "service-made", about(service)));
+    all.add(of("service " + service.getId(), service.getMeta().getCreatedAt().getSeconds(), "service-made", about(service)));
     if (service.hasUpdateStatus()) {
-      long began = seconds(update.getStartedAt());
+      long began = update.getStartedAt().getSeconds();
       all.add(of("update " + service.getId() + " " + began, began, "update-began", about(service)));
       if (update.getState() != UpdateState.UPDATING) {
-        long at = update.hasCompletedAt() ? seconds(update.getCompletedAt()) : seconds(service.getMeta().getUpdatedAt());
+        long at = update.hasCompletedAt() ? update.getCompletedAt().getSeconds() : service.getMeta().getUpdatedAt().getSeconds();
         all.add(of("update " + service.getId() + " " + began + update.getState(), at, "update",
             about(service).word("state", update.getState()).text("text", update.getMessage())));
       }
@@ -65,15 +64,15 @@ public record SwarmEvent(String key, long at, String json) {
 
   /** Returns when a node joined, and when it went down. */
   public static Stream<SwarmEvent> of(Node node) {
-    SwarmEvent joined = of("node " + node.getId(), seconds(node.getMeta().getCreatedAt()), "node-joined", about(node));
-    long down = seconds(node.getStatus().getDownSince());
+    SwarmEvent joined = of("node " + node.getId(), node.getMeta().getCreatedAt().getSeconds(), "node-joined", about(node));
+    long down = node.getStatus().getDownSince().getSeconds();
     return down == 0 ? Stream.of(joined) : Stream.of(joined,
         of("down " + node.getId() + " " + down, down, "node-down", about(node).text("text", node.getStatus().getMessage())));
   }
 
   /** Returns events that only a comparison shows: a node is up again, or its availability changed. */
   public static Stream<SwarmEvent> between(Node before, Node after) {
-    long at = seconds(after.getMeta().getUpdatedAt());
+    long at = after.getMeta().getUpdatedAt().getSeconds();
     Stream.Builder<SwarmEvent> all = Stream.builder();
     if (before.getStatus().getState() != after.getStatus().getState() && !after.getStatus().hasDownSince()) {
       all.add(of("state " + after.getId() + " " + at, at, "node-state",
@@ -97,9 +96,5 @@ public record SwarmEvent(String key, long at, String json) {
   /** Returns the event that another manager became leader. */
   public static SwarmEvent newLeader(Node node, Instant now) {
     return of("leader " + node.getId() + " " + now.getEpochSecond(), now.getEpochSecond(), "leader", about(node));
-  }
-
-  private static long seconds(Timestamp time) {
-    return time.getSeconds();
   }
 }
