@@ -31,7 +31,6 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
   private final Calls calls;
   private final SecureRandom secrets = new SecureRandom();
 
-  /** @param workers compute and send the responses */
   public SwarmBackupsService(ManagerContext manager) {
     this.environment = manager.environment();
     this.calls = manager.newCalls();
