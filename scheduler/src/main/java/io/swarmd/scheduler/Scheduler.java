@@ -275,7 +275,7 @@ public final class Scheduler implements ControlLoop {
     boolean failed = state == TaskState.FAILED || state == TaskState.REJECTED;
     boolean placedHere = hosts.chargeOf(task.getId()).filter(charge -> !charge.preset()).isPresent();
     if (failed && placedHere && hosts.recordFailure(task, now)) {
-      log.warn("tasks of service {} failed {} times on node {} within {} minutes: it is used last for this version",
+      log.warn("tasks of service {} failed {} times on node {} within {} minutes: other nodes are now preferred",
           task.getServiceAnnotations().getName(), RecentFailures.LIMIT,
           NodeName.of(hosts.find(task.getNodeId()).map(Host::node), task.getNodeId()), RecentFailures.WINDOW.toMinutes());
     }

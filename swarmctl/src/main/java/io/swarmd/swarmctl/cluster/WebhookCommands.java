@@ -58,7 +58,7 @@ public final class WebhookCommands {
     }
     settings.setUrl(in.given(URL.name()) ? FileArgument.of(in, URL).read(WebhookCommands::url) : readFromStdin(in));
     store(in, settings.build());
-    in.out().println("Problems go to " + get(in).getReceiver() + ". Try it with 'swarmctl webhook test'.");
+    in.out().println("Alerts are sent to " + get(in).getReceiver() + ". Try it with 'swarmctl webhook test'.");
   }
 
   private static String readFromStdin(Invocation in) {

@@ -119,12 +119,12 @@ final class VolumeBackupCommands {
         .findFirst();
     boolean replaces = present.isPresent();
     if (replaces && !in.on(FORCE.name()) && !in.confirms("This stops the tasks of volume " + in.argument()
-        + ", and replaces its files by those of " + time(snapshot) + ". The present ones stay for a day."
+        + ", and replaces its files with the backup of " + time(snapshot) + ". The current files are kept for a day."
         + node.map(chosen -> homeMoveNotice(present.get(), chosen)).orElse(""))) {
       throw new CommandException("nothing was restored");
     }
     VolumeRun run = await(in, in.volumeBackups().restoreVolume(request.build()));
-    in.out().println("volume " + in.argument() + " on " + new Names(in).node(run.getNodeId()) + " has the files of "
+    in.out().println("volume " + in.argument() + " on " + new Names(in).node(run.getNodeId()) + " was restored from the backup of "
         + time(snapshot));
     if (replaces) {
       in.err().println("The files from before stay for a day: see \"swarmctl volume ls\".");

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.ReportEventResponse;
 import io.swarmd.controlapi.call.Failure;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.identity.Caller;
+import io.swarmd.identity.transport.Responses;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.proto.AuditReporter;
@@ -51,14 +52,8 @@ public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
       response.onError(
           Refusal.invalidArgument("action: only rejections, logins, reads and connections to tasks can be reported"));
     } else {
-      report(event.toBuilder().setNodeId(Caller.current().nodeId()).build()).whenComplete((done, failure) -> {
-        if (failure != null) {
-          response.onError(Failure.status(failure).asRuntimeException());
-        } else {
-          response.onNext(ReportEventResponse.getDefaultInstance());
-          response.onCompleted();
-        }
-      });
+      Responses.sendLater(response, report(event.toBuilder().setNodeId(Caller.current().nodeId()).build())
+          .thenApply(_ -> ReportEventResponse.getDefaultInstance()), failure -> Failure.status(failure).asRuntimeException());
     }
   }
 

@@ -130,13 +130,13 @@ public final class VolumeBackup {
   /** Describes a run's current step. */
   public static String describeStep(VolumeRun run) {
     return switch (run.getStep()) {
-      case WAIT -> "waits for other backups, jobs or updates";
-      case CHECK -> "tries target " + run.getPlan().getTarget();
-      case FETCH -> "fetches the files from " + run.getPlan().getTarget();
-      case STOP -> "stops the tasks";
-      case SAVE -> "saves to " + run.getPlan().getTarget();
-      case SWAP -> "puts the files in place";
-      case TIDY, UNRECOGNIZED -> "removes old backups";
+      case WAIT -> "is waiting for other backups, jobs or updates";
+      case CHECK -> "is checking target " + run.getPlan().getTarget();
+      case FETCH -> "is downloading from " + run.getPlan().getTarget();
+      case STOP -> "is stopping the tasks";
+      case SAVE -> "is uploading to " + run.getPlan().getTarget();
+      case SWAP -> "is replacing the files";
+      case TIDY, UNRECOGNIZED -> "is pruning old snapshots";
     };
   }
 

@@ -56,7 +56,7 @@ public record BackupKeeper(Path directory, Function<BackupTarget, Restic> restic
     Iterator<byte[]> frames = backup.apply(UnlockKey.parse(key));
     return KeptBackups.newBuilder().addAllBackups(target.isEmpty() ? inDirectory(frames, now) : inTarget(frames, view,
         Targets.named(target, view).filter(_ -> Targets.team(target, view).isEmpty())
-            .orElseThrow(() -> new IOException("the admins have no target " + target)))).build();
+            .orElseThrow(() -> new IOException("the swarm has no target " + target)))).build();
   }
 
   private static void write(Iterator<byte[]> frames, OutputStream output) throws IOException {

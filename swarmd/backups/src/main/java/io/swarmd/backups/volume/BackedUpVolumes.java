@@ -72,9 +72,9 @@ public final class BackedUpVolumes {
   /** Why {@link #target} finds none. */
   public static String noTarget(String volume, String name, StoreView view) {
     String team = Targets.team(volume, view);
-    String owner = team.isEmpty() ? "the admins have " : "team " + team + " has ";
+    String owner = team.isEmpty() ? "the swarm has " : "team " + team + " has ";
     return name.isEmpty() && !Targets.ofTeam(team, view).isEmpty()
-        ? owner + "several targets: name one by the label " + BackupLabels.TO + " or by --target"
+        ? owner + "several targets: select one with the label " + BackupLabels.TO + " or --target"
         : owner + ("no target " + VisibleText.value(name)).strip() + ": run \"swarmctl backup target add\"";
   }
 

@@ -311,7 +311,7 @@ class VolumeBackupsSoakTest {
 
   private void newSwarmNeedsOnlyTheTarget(long rows) throws Exception {
     assertThat(swarmctl("backup", "target", "rm", "-f", "offsite").orFail()).contains("offsite");
-    await().atMost(LONG).until(() -> swarmctl("volume", "ls", "--local").text().contains("the admins have no target offsite"));
+    await().atMost(LONG).until(() -> swarmctl("volume", "ls", "--local").text().contains("the swarm has no target offsite"));
     machines.nodes().forEach(node -> assertThat(node.log()).content()
         .doesNotContain("the-secret", keys.strip().split("WORD=")[1]));
     weed.stop();

@@ -110,7 +110,7 @@ class ReleasedStackTest {
         assertThat(swarmctl.shows("route", "ls", "--format", "{{.Route}} {{.Service}} {{.Target}}").lines())
             .containsExactlyInAnyOrder("shop.test/api shop_web port 3000", "own.test shop_web port 80");
         assertThat(restore(swarmctl, "shop_rows")).endsWith("\none row");
-        assertThat(restore(swarmctl, "shop_files")).contains("volume shop_files on m1 has the files of");
+        assertThat(restore(swarmctl, "shop_files")).contains("volume shop_files on m1 was restored from");
 
         String files = engine.docker("volume", "inspect", "--format", "{{.Mountpoint}}", "shop_files").orFail();
         assertThat(machine.run("find", files, "-printf", "/%P %M %U:%G\\n").orFail().lines()).containsExactlyInAnyOrder(
