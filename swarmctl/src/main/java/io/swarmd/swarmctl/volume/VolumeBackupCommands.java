@@ -124,8 +124,8 @@ final class VolumeBackupCommands {
       throw new CommandException("nothing was restored");
     }
     VolumeRun run = await(in, in.volumeBackups().restoreVolume(request.build()));
-    in.out().println("volume " + in.argument() + " on " + new Names(in).node(run.getNodeId()) + " was restored from the backup of "
-        + time(snapshot));
+    in.out().println("volume " + in.argument() + " on " + new Names(in).node(run.getNodeId())
+        + " was restored from the backup of " + time(snapshot));
     if (replaces) {
       in.err().println("The files from before stay for a day: see \"swarmctl volume ls\".");
     }
