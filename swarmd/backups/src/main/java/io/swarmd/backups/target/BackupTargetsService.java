@@ -62,7 +62,6 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     T run() throws IOException;
   }
 
-  /** @param workers compute and send the responses, and wait for restic */
   public BackupTargetsService(ManagerContext manager, Restic.Directories directories) {
     this.calls = manager.newCalls();
     this.store = manager.store();

@@ -75,7 +75,6 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   /** A dump lasts as long as its reader wants, so it shares no permits with lists and restores. */
   private final Semaphore dumpPermits = new Semaphore(4, true);
 
-  /** @param workers compute and send the responses, and wait for restic */
   public VolumeBackupsService(ManagerContext manager, Restic.Directories directories) {
     this.environment = manager.environment();
     this.calls = manager.newCalls();
