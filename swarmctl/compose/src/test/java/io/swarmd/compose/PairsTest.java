@@ -129,7 +129,7 @@ class PairsTest {
         .containsExactly("8000", "8001", "8002");
     assertThat(ports("[9000-9005:99]")).singleElement().satisfies(port -> assertThat(port.published()).contains("9000-9005"));
     assertThat(ports("['127.0.0.1::81']")).containsExactly(
-        new Port(81, Optional.empty(), "tcp", "ingress", Optional.of("127.0.0.1")));
+        new Port(81, Optional.empty(), "tcp", "ingress", Optional.of("127.0.0.1"), Optional.empty(), Optional.empty()));
     assertThat(ports("['80:80', '80:80/tcp']")).hasSize(1);
   }
 

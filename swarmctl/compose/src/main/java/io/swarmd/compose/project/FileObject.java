@@ -15,13 +15,13 @@ import java.util.Optional;
  */
 public record FileObject(String name, boolean external, Optional<Path> file, Optional<String> environment,
     Optional<String> content, Map<String, String> labels, Optional<String> driver, Map<String, String> driverOpts,
-    Optional<String> templateDriver) {
+    Optional<String> templateDriver, Map<String, Object> extensions) {
 
   static FileObject read(Attributes object, Variables variables) {
     Optional<String> variable = object.text("environment");
     return new FileObject(object.text("name").orElseThrow(), object.flag("external"), object.text("file").map(Path::of), variable,
         object.text("content").or(() -> variable.map(variables::get)), object.map("labels"), object.text("driver"),
-        object.map("driver_opts"), object.text("template_driver"));
+        object.map("driver_opts"), object.text("template_driver"), object.extensions());
   }
 
   /** Omits the data. */

@@ -10,6 +10,7 @@ public record Isolation(
     List<String> capAdd,
     List<String> capDrop,
     List<String> securityOpt,
+    Optional<CredentialSpec> credentialSpec,
     Optional<String> usernsMode,
     Optional<String> ipc,
     Optional<String> pid,
@@ -18,7 +19,11 @@ public record Isolation(
     Optional<String> cgroupParent,
     Optional<String> isolation,
     Optional<String> runtime,
-    Map<String, String> sysctls) {
+    Map<String, String> sysctls,
+    boolean useApiSocket) {
+
+  /** For Windows containers. */
+  public record CredentialSpec(Optional<String> config, Optional<String> file, Optional<String> registry) {}
 
   static Isolation read(Attributes service) {
     return new Isolation(
@@ -26,6 +31,8 @@ public record Isolation(
         service.texts("cap_add"),
         service.texts("cap_drop"),
         service.texts("security_opt"),
+        service.object("credential_spec",
+            spec -> new CredentialSpec(spec.text("config"), spec.text("file"), spec.text("registry"))),
         service.text("userns_mode"),
         service.text("ipc"),
         service.text("pid"),
@@ -34,6 +41,7 @@ public record Isolation(
         service.text("cgroup_parent"),
         service.text("isolation"),
         service.text("runtime"),
-        service.map("sysctls"));
+        service.map("sysctls"),
+        service.flag("use_api_socket"));
   }
 }

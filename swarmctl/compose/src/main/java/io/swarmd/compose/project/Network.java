@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record Network(String name, boolean external, Optional<String> driver, Map<String, String> driverOpts,
     boolean internal, boolean attachable, Optional<Boolean> enableIpv4, Optional<Boolean> enableIpv6, Optional<Ipam> ipam,
-    Map<String, String> labels) {
+    Map<String, String> labels, Map<String, Object> extensions) {
 
   public record Ipam(Optional<String> driver, List<Pool> config, Map<String, String> options) {}
 
@@ -25,6 +25,6 @@ public record Network(String name, boolean external, Optional<String> driver, Ma
         network.optionalFlag("enable_ipv6"),
         network.object("ipam", ipam -> new Ipam(ipam.text("driver"), ipam.objects("config", pool -> new Pool(pool.text("subnet"),
             pool.text("ip_range"), pool.text("gateway"), pool.map("aux_addresses"))), ipam.map("options"))),
-        network.map("labels"));
+        network.map("labels"), network.extensions());
   }
 }

@@ -20,7 +20,7 @@ public record Storage(
    * @param source the key of a volume in the project, or a path; absent for an anonymous volume
    */
   public record Mount(String type, Optional<String> source, String target, boolean readOnly, Optional<String> consistency,
-      Optional<Bind> bind, Optional<VolumeOptions> volume, Optional<Tmpfs> tmpfs) {
+      Optional<Bind> bind, Optional<VolumeOptions> volume, Optional<Tmpfs> tmpfs, Optional<String> imageSubpath) {
 
     static Mount read(Attributes mount) {
       return new Mount(mount.text("type").orElseThrow(), mount.text("source"), mount.text("target").orElseThrow(),
@@ -29,7 +29,8 @@ public record Storage(
               bind.text("selinux"))),
           mount.object("volume",
               volume -> new VolumeOptions(volume.map("labels"), volume.flag("nocopy"), volume.text("subpath"))),
-          mount.object("tmpfs", tmpfs -> new Tmpfs(tmpfs.bytes("size"), tmpfs.number("mode").map(Long::intValue))));
+          mount.object("tmpfs", tmpfs -> new Tmpfs(tmpfs.bytes("size"), tmpfs.number("mode").map(Long::intValue))),
+          mount.nested("image").text("subpath"));
     }
   }
 

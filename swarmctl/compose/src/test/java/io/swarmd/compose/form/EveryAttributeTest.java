@@ -27,16 +27,12 @@ class EveryAttributeTest {
   /** They are gone once the project is read. */
   private static final Set<String> RESOLVED_ON_LOAD = Set.of("extends", "env_file", "label_file", "profiles");
   /** They only apply to local development. {@link Service#attributes} lists them. */
-  private static final Set<String> WITHOUT_EFFECT = Set.of("attach", "develop", "pull_refresh_after");
-  /** A deploy rejects them by their names in {@link Service#attributes}, and never reads their values. */
-  private static final Set<String> REJECTED = Set.of("credential_spec", "external_links", "mac_address", "models", "pre_start",
-      "post_start", "pre_stop", "use_api_socket");
+  private static final Set<String> WITHOUT_EFFECT = Set.of("attach", "develop");
 
   @Test
   void everyAttributeReachesTheProject() throws IOException {
     Set<String> seen = new TreeSet<>(RESOLVED_ON_LOAD);
     Set<String> effective = new TreeSet<>(WITHOUT_EFFECT);
-    effective.addAll(REJECTED);
     for (Sample sample : Sample.all()) {
       Project project = sample.read();
       project.services().forEach((name, service) -> {
