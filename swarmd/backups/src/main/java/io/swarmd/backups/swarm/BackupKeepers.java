@@ -7,12 +7,16 @@ import io.swarmd.api.v1.BackupGrpc.BackupBlockingStub;
 import io.swarmd.api.v1.KeepBackupRequest;
 import io.swarmd.api.v1.KeptBackups;
 import io.swarmd.store.group.ManagerGroup;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Client for the managers that create swarm backups. */
 @FunctionalInterface
 public interface BackupKeepers {
+
+  /** Also the gRPC deadline, because the timers of a loop stop when its manager loses leadership. */
+  Duration TIMEOUT = Duration.ofMinutes(30);
 
   /** For an in-memory swarm, which cannot store backups. */
   BackupKeepers NONE = (_, _) -> CompletableFuture.failedFuture(new IllegalStateException("this swarm keeps no backups"));
@@ -28,7 +32,8 @@ public interface BackupKeepers {
   static BackupKeepers over(Function<ManagerGroup.Member, BackupBlockingStub> stubs) {
     return (manager, target) -> CompletableFuture.supplyAsync(() -> {
       try {
-        return stubs.apply(manager).keepBackup(KeepBackupRequest.newBuilder().setTarget(target).build());
+        return stubs.apply(manager).withDeadlineAfter(TIMEOUT)
+            .keepBackup(KeepBackupRequest.newBuilder().setTarget(target).build());
       } catch (StatusRuntimeException failed) {
         throw new IllegalStateException(failed.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
             ? failed.getStatus().getDescription() : "the manager does not answer", failed);

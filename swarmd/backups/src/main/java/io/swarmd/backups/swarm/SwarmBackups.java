@@ -52,7 +52,7 @@ public final class SwarmBackups extends Reconciler<String> {
   private static final Duration INITIAL_DELAY = Duration.ofMinutes(10);
   /** Raft's members change without a change in the store. */
   private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
-  private static final CallPolicy BACKUP = CallPolicy.withTimeout(Duration.ofMinutes(30));
+  private static final CallPolicy BACKUP = CallPolicy.withTimeout(BackupKeepers.TIMEOUT);
   private static final int MAX_ERROR_LENGTH = 400;
 
   /** @param requests the request count when the run started */
