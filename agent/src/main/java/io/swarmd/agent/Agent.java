@@ -31,6 +31,7 @@ import io.swarmd.csi.ControllerCalls;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.FailureCause;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.release.ProgramVersion;
@@ -43,7 +44,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
@@ -365,7 +365,7 @@ public final class Agent implements AutoCloseable {
     }
 
     private static boolean isHandshakeFailure(Status failure) {
-      return Stream.iterate(failure.getCause(), link -> link != null, Throwable::getCause)
+      return FailureCause.chain(failure.getCause())
           .anyMatch(SSLException.class::isInstance);
     }
   }

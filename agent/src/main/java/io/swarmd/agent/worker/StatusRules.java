@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /** Decides how the result of a step changes a task's status (dispatch sheet, 4.2 and 4.3). Pure functions. */
 final class StatusRules {
@@ -33,11 +32,11 @@ final class StatusRules {
    * the task.
    */
   static Failed failed(TaskStatus before, Throwable failure) {
-    if (chain(failure).anyMatch(StatusRules::isInterruption)) {
+    if (FailureCause.chain(failure).anyMatch(StatusRules::isInterruption)) {
       return new Failed(before, true);
     }
     String error = text(failure);
-    if (chain(failure).anyMatch(TemporaryFailure.class::isInstance)) {
+    if (FailureCause.chain(failure).anyMatch(TemporaryFailure.class::isInstance)) {
       return new Failed(before.toBuilder().setErr(error).build(), true);
     }
     return new Failed(ended(before, error), false);
@@ -102,14 +101,10 @@ final class StatusRules {
   }
 
   private static Optional<ExitFailure> exit(Throwable failure) {
-    return chain(failure).filter(ExitFailure.class::isInstance).map(ExitFailure.class::cast).findFirst();
+    return FailureCause.chain(failure).filter(ExitFailure.class::isInstance).map(ExitFailure.class::cast).findFirst();
   }
 
   private static boolean isInterruption(Throwable failure) {
     return failure instanceof CancellationException || failure instanceof TimeoutException;
-  }
-
-  private static Stream<Throwable> chain(Throwable failure) {
-    return Stream.iterate(failure, link -> link != null, Throwable::getCause);
   }
 }

@@ -2,22 +2,20 @@ package io.swarmd.gossip.simulated;
 
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.ForwardingEnvironment;
 import io.swarmd.loop.Timer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.random.RandomGenerator;
 
 /** A machine in simulated time that can be paused. All events that were due meanwhile happen when it resumes. */
-final class PausableMachine implements Environment {
+final class PausableMachine extends ForwardingEnvironment {
 
-  private final Environment environment;
   private final List<Runnable> late = new ArrayList<>();
   private boolean paused;
 
   PausableMachine(Environment environment) {
-    this.environment = environment;
+    super(environment);
   }
 
   void pause() {
@@ -29,21 +27,6 @@ final class PausableMachine implements Environment {
     List<Runnable> tasks = List.copyOf(late);
     late.clear();
     tasks.forEach(Runnable::run);
-  }
-
-  @Override
-  public Instant now() {
-    return environment.now();
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return environment.monotonicNanos();
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return environment.random();
   }
 
   @Override
