@@ -60,10 +60,11 @@ public final class ServiceHistory {
    * @param stored the resource with the service's id, if there is one
    */
   public static Optional<Resource> changed(Service before, Service after, Optional<Resource> stored, Instant now) {
-    if (stored.isPresent() && read(stored.get()).isEmpty()) {
+    Optional<ServiceVersions> readable = UnreadableRecordException.skipping(() -> known(before, stored));
+    if (readable.isEmpty()) {
       return Optional.empty(); // An unreadable history must not block updates and rollbacks.
     }
-    ServiceVersions known = known(before, stored);
+    ServiceVersions known = readable.get();
     ServiceVersions next = versionedPart(before.getSpec()).equals(versionedPart(after.getSpec()))
         ? known.toBuilder().setPresent(withOutcome(known.getPresent(), before)).build() : next(known, before, after, now);
     if (next.getPresent().getNumber() == 1 || stored.isPresent() && next.equals(known)) {
