@@ -135,7 +135,10 @@ public final class CertificateLoop extends Reconciler<String> {
   }
 
   private void release(String host) {
-    Optional.ofNullable(calls.remove(host)).ifPresent(AsyncCall::cancel);
+    if (!calls.containsKey(host)) {
+      return;
+    }
+    calls.remove(host).cancel();
     // One of them may no longer need its call, so all try again.
     waitingForCall.forEach(this::enqueue);
     waitingForCall.clear();
