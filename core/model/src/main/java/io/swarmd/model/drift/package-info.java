@@ -1,2 +1,2 @@
-/** Which spec a task should run, and whether it still matches (orchestration sheet, section 4). */
+/** Which spec a task should run, and whether it still matches (docs/reference/orchestration/services.md, 4). */
 package io.swarmd.model.drift;

@@ -34,12 +34,12 @@ public record PlannedTimes(ScheduledRuns updatedRuns, Optional<Instant> due, Opt
   /** Resets when the schedule changes, and drops times written with a wrong clock. */
   private static ScheduledRuns.Builder upToDate(ScheduledRuns stored, Schedule schedule, Instant now) {
     ScheduledRuns.Builder runs = stored.toBuilder().setSchedule(schedule.text()).clearLeftToHelper();
-    boolean anew = !stored.getSchedule().equals(schedule.text()) || stored.getLeftToHelper();
+    boolean needsReset = !stored.getSchedule().equals(schedule.text()) || stored.getLeftToHelper();
     Instant furthest = now.plus(MAX_CLOCK_SKEW);
-    if (anew || WireTime.instant(stored.getPlanned()).isAfter(furthest)) {
+    if (needsReset || WireTime.instant(stored.getPlanned()).isAfter(furthest)) {
       runs.setPlanned(WireTime.timestamp(now));
     }
-    if (anew || WireTime.instant(stored.getSince()).isAfter(furthest)) {
+    if (needsReset || WireTime.instant(stored.getSince()).isAfter(furthest)) {
       runs.setSince(WireTime.timestamp(now));
     }
     return runs;

@@ -162,9 +162,9 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
       return;
     }
     VolumeHome undecided = VolumeHome.undecided(name);
-    VolumeHome anew = home.filter(old -> old.nodeId().equals(nodeId)).or(() -> stored.map(undecided::forgotten))
+    VolumeHome updated = home.filter(old -> old.nodeId().equals(nodeId)).or(() -> stored.map(undecided::forgotten))
         .orElse(undecided);
-    put(tx, node.map(anew::on).orElse(anew));
+    put(tx, node.map(updated::on).orElse(updated));
     if (node.isEmpty()) {
       // A sticky slot would take the volume back to where it was.
       uses.tasks(name).stream().map(task -> SlotHome.id(task.getServiceId(), task.getSlot())).distinct()

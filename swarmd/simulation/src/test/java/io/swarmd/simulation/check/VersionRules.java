@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks that no version of a service is lost or changed afterwards, whoever leads (docs/reference/control/api.md, 7.6). */
+/** Checks that no version of a service is lost or changed across leader changes (docs/reference/control/api.md, 7.6). */
 final class VersionRules {
 
   private static final int RETAINED_VERSIONS = 10;
