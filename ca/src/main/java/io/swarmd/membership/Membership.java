@@ -236,7 +236,7 @@ public final class Membership implements AutoCloseable {
         .filter(node -> node.getSpec().getDesiredRole() == NodeRole.WORKER).isPresent();
     if (demoted) {
       throw new MembershipException(Reason.NOT_A_MANAGER,
-          "node " + nodeId + " is to be a worker; promote it before it joins as a manager");
+          "node " + nodeId + " has the desired role worker; promote it before it joins as a manager");
     }
   }
 

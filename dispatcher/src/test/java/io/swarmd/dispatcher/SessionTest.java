@@ -87,7 +87,7 @@ class SessionTest {
       at.beat("n1", holder, Duration.ofMillis(8_001), Duration.ofSeconds(4));
       RecordingOutlet<SessionMessage> second = at.register("n1");
       assertThat(second.ended()).contains(Reason.SECOND_OF_A_NODE);
-      assertThat(second.text()).contains("node n1 runs already in another process whose session is open: two use one "
+      assertThat(second.text()).contains("node n1 is already running in another process whose session is open: two use one "
           + "identity, perhaps a copied state directory; stop one of them, empty its state directory and join again");
     }
     assertThat(last.ended()).isEmpty();

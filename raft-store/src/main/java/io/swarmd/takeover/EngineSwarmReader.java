@@ -218,7 +218,7 @@ public final class EngineSwarmReader {
 
     private void requireManager(Set<String> names) {
       if (role() != Role.MANAGER || !names.contains(RAFT)) {
-        throw new TakeOverException(path + " is a worker's: give the directory of the swarm's last manager");
+        throw new TakeOverException(path + " belongs to a worker: specify the directory of the swarm's last manager");
       }
       if (!Files.isDirectory(log())) {
         throw new TakeOverException(UNENCRYPTED.stream().anyMatch(old -> Files.exists(path.resolve(RAFT).resolve(old)))

@@ -61,7 +61,7 @@ class EngineDirectoryTest {
     NodeCredentials worker = NodeCredentials.issue(CertificateAuthority.create(Instant.now()),
         new NodeSubject("self", Role.WORKER, "thecluster"), Duration.ofDays(1), Instant.now());
     Files.write(swarm.resolve("certificates/swarm-node.crt"), worker.chainPem());
-    assertRejected(swarm, "is a worker's", "last manager");
+    assertRejected(swarm, "belongs to a worker", "last manager");
   }
 
   @Test

@@ -24,8 +24,8 @@ public final class StartFirst {
   /** Advice for the user about a task that fits on no node; empty when its update does not block itself. */
   public static String advice(Task waiting, StoreView view) {
     return mayBlockItself(waiting) ? startsFirst(waiting, view).flatMap(service -> holder(waiting, view))
-        .map(holder -> "task " + holder.getId() + ", which it is to replace, keeps the room until this one runs: "
-            + "update the service with the order stop-first").orElse("") : "";
+        .map(holder -> "task " + holder.getId() + ", which it replaces, holds the resources until this task is running: update "
+            + "the service with the order stop-first").orElse("") : "";
   }
 
   private static boolean mayBlockItself(Task waiting) {

@@ -236,7 +236,7 @@ class ClusterVolumesTest {
     cluster.put(Table.TASK, writer("b", "v2")).settle();
     cluster.put(Table.TASK, writer("c", "v3")).settle();
     assertThat(List.of(nodeOf("a"), nodeOf("b"))).containsExactlyInAnyOrder("n1", "n2");
-    assertThat(errorOf("c")).contains("CSI plugin d has no room there for more volumes than 1");
+    assertThat(errorOf("c")).contains("CSI plugin d has reached its per-node volume limit of 1");
     cluster.put(Table.NODE, node("n3", info -> info.setMaxVolumesPerNode(2)));
     cluster.put(Table.TASK, task("d", mount("v3", false), mount("v4", false)));
     assertThat(nodeOf("c")).isEmpty();

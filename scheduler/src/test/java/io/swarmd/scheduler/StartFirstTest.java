@@ -20,8 +20,8 @@ class StartFirstTest {
 
   private static final String PORT = "port 58/tcp: ";
   private static final String REASON = "host-mode port already in use on 1 node";
-  private static final String ADVICE = "; task old, which it is to replace, keeps the room until this one runs: "
-      + "update the service with the order stop-first";
+  private static final String ADVICE = "; task old, which it replaces, holds the resources until this task is running: update "
+      + "the service with the order stop-first";
 
   private static Service updated(UpdateOrder order) {
     Service.Builder service = service("s", 2).toBuilder();

@@ -131,7 +131,7 @@ class AccessCommandsTest {
       quota: 8                     | teams.pay.quota must be a map
       nodes: [node.lables.a==b]    | teams.pay.nodes[0] is not a valid constraint: constraint key 'node.lables.a' does not exist
       nodes: team=pay              | teams.pay.nodes[0] is not a valid constraint
-      members: [*]                 | YAML takes * for an alias
+      members: [*]                 | YAML treats * as an alias
       members: a, b                | teams.pay.members has a comma
       members: [ou: pay]           | teams.pay.members[0] must be a string
       members: ["unit:pay"]        | teams.pay.members[0] is unit:pay: write a name, or begin with ou:
@@ -139,7 +139,7 @@ class AccessCommandsTest {
       members: ["oidc:pay"]        | teams.pay.members[0] is oidc:pay, but there is no provider
       members: ["a\\tb"]           | teams.pay.members[0] has an invisible character
       allow: {mounts: [/a/../b]}   | teams.pay.allow.mounts[0] must be a path
-      allow: {secrets: ["tls*"]}   | teams.pay.allow.secrets[0] is tls*, but there are no patterns
+      allow: {secrets: ["tls*"]}   | teams.pay.allow.secrets[0] is tls*, but patterns are not supported
       """)
   void aMistakeNamesItsLineAndChangesNothing(String mistake, String message) {
     assertRejected("teams:\n  shop: {stacks: [shop]}\n  pay:\n    ports: 443\n    " + mistake, "5: " + message);
@@ -154,8 +154,9 @@ class AccessCommandsTest {
     assertRejected("oidc:\n  client_id: a\n  issuer: http://id.example.com",
         "3: oidc.issuer must be an address that begins with https");
     assertRejected("tokens:\n  ci: " + "a".repeat(64), "2: tokens.ci must be sha256: and 64");
-    assertRejected("admins: [" + "a,".repeat(1001) + "]", "1: admins has 1001 entries, and may have 1000");
-    assertRejected("admins: [" + ("a".repeat(255) + ",").repeat(1100) + "]", " policy has 283800 bytes, and may have 262144");
+    assertRejected("admins: [" + "a,".repeat(1001) + "]", "1: admins has 1001 entries, but the maximum is 1000");
+    assertRejected("admins: [" + ("a".repeat(255) + ",").repeat(1100) + "]",
+        " policy has 283800 bytes, but the maximum is 262144");
   }
 
   private void assertRejected(String file, String message) {

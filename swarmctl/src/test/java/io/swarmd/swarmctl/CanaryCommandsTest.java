@@ -101,14 +101,14 @@ class CanaryCommandsTest {
     assertThat(labels()).containsEntry("swarmd.promote", "true");
     web.clearRollout();
     store();
-    line.fails("no version of service web waits for its promotion", "service", "promote", "web");
+    line.fails("no version of service web is awaiting promotion", "service", "promote", "web");
   }
 
   @Test
   @Tag("looks-after-itself-25")
   void waitSucceedsUnlessVersionFailed() {
     line.shows("service", "update", "web", "--image", "web:7", "--wait");
-    assertThat(line.err).contains("service web waits: 1 of 2 tasks runs the new version", "swarmctl service promote web");
+    assertThat(line.err).contains("service web is waiting: 1 of 2 tasks runs the new version", "swarmctl service promote web");
 
     web.getRolloutBuilder().getTrialBuilder().setFailure("too many errors");
     store();

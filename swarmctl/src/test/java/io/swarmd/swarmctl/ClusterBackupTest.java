@@ -115,7 +115,7 @@ class ClusterBackupTest {
   @Test
   void incompleteOrCorruptBackupLeavesNoFile() throws IOException {
     backups.sentAs = "headtall";
-    line.fails("the backup did not arrive as it was sent; nothing is written, try again",
+    line.fails("the backup was corrupted in transit; nothing was written, try again",
         "cluster", "backup", "-o", file());
     backups.breaksOff = true;
     assertThat(line.run("cluster", "backup", "-o", file())).isEqualTo(255);
@@ -125,7 +125,7 @@ class ClusterBackupTest {
   @Test
   void existingFileIsNotOverwritten() throws IOException {
     Files.writeString(Path.of(file()), "old");
-    line.fails("cannot write " + file() + ": it exists already: choose another name, or remove it",
+    line.fails("cannot write " + file() + ": it already exists: choose another name, or remove it",
         "cluster", "backup", "-o", file());
     assertThat(Path.of(file())).hasContent("old");
     line.fails("--output: name the file to write, as in 'swarmctl cluster backup -o swarm.backup'",

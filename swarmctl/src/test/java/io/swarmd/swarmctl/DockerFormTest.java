@@ -141,7 +141,7 @@ class DockerFormTest {
     assertThat(decoded(created("--with-registry-auth", "other.example/web"))).contains("kept");
 
     line.environment.put("DOCKER_AUTH_CONFIG", "secret");
-    line.fails("DOCKER_AUTH_CONFIG is not the JSON that the docker CLI writes: see 'docker login'",
+    line.fails("DOCKER_AUTH_CONFIG is not a valid docker CLI JSON file: see 'docker login'",
         "service", "create", "--with-registry-auth", "reg.example/web");
   }
 

@@ -65,7 +65,7 @@ class ImageCommandsTest {
         w1    myapp:1, myapp:latest  0123456789ab  223 MiB  yes     12 minutes ago
         w1    <none>                 fedcba987654  1 KiB    no      12 minutes ago
         """);
-    assertThat(line.err).isEqualTo("Images of w2 are missing: the node is down\n");
+    assertThat(line.err).isEqualTo("Cannot list images on w2: the node is down\n");
     assertThat(line.shows("image", "ls", "--node", "w2", "--quiet")).isEmpty();
     line.fails("there is no node w3 that has images", "image", "ls", "--node", "w3");
   }

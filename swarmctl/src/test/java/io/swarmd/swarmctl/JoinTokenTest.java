@@ -38,7 +38,7 @@ class JoinTokenTest {
 
             swarmd --join-addr 10.0.0.2:2377 --join-token SWMTKN-1-w
 
-        or, where Docker Engine is to run the tasks:
+        or, to join with a Docker Engine:
 
             docker swarm join --token SWMTKN-1-w 10.0.0.2:2377
 
@@ -58,6 +58,6 @@ class JoinTokenTest {
     assertThat(asked.getRotation().getManagerJoinToken()).isTrue();
     assertThat(asked.getRotation().getWorkerJoinToken()).isFalse();
     assertThat(asked.getSpec()).isEqualTo(line.control.clusters.getFirst().getSpec());
-    line.fails("unknown role king: there are worker and manager", "cluster", "join-token", "king");
+    line.fails("unknown role king: must be worker or manager", "cluster", "join-token", "king");
   }
 }

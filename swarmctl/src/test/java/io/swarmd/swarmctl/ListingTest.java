@@ -129,7 +129,7 @@ class ListingTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "rank=1 | unknown key 'rank': there are id, label, membership, name, node.label, role",
+      "rank=1 | unknown key 'rank': valid keys are id, label, membership, name, node.label, role",
       "name | must be key=value, with one of the keys id, label, membership, name, node.label, role",
       "role=king | must be manager or worker"})
   void unknownFiltersAreRefused(String filter, String reason) {

@@ -173,7 +173,7 @@ class LogCommandsTest {
     line.control.tasks.clear();
     line.control.tasks.add(task("task-1", 1, TaskState.PENDING));
     assertThat(line.shows("service", "logs", "web")).isEmpty();
-    assertThat(line.err).isEqualTo("swarmctl: there is nothing to read: no task of web has run yet\n");
+    assertThat(line.err).isEqualTo("swarmctl: no logs available: no task of web has run yet\n");
   }
 
   @Test
@@ -223,7 +223,7 @@ class LogCommandsTest {
     assertThat(line.shows("service", "logs", "--past", "gone", "service-1")).isEqualTo("gone.1@vm❯ bye\nweb.1@vm❯ hello\n");
     assertThat(logs.requests.getLast().getPast().getServiceNamesList()).containsExactly("gone", "web");
     assertThat(logs.requests.getLast().getSelector().getServiceIdsList()).containsExactly("service-1");
-    line.fails("typo does not exist, and no node has saved such lines of it", "stack", "logs", "--past", "typo");
+    line.fails("typo does not exist, and no node has matching saved logs", "stack", "logs", "--past", "typo");
   }
 
   @Test

@@ -153,7 +153,7 @@ class NetworkCheckTest {
 
         ===> Likely causes
         only small packets pass from m1 to w2, from w1 to w2: let packets of 1500 bytes pass between the machines, or recreate \
-        the network with "--opt com.docker.network.driver.mtu=1400", as an existing one keeps its size
+        the network with "--opt com.docker.network.driver.mtu=1400", as the MTU of an existing network cannot be changed
         """);
     assertThat(line.err).isEmpty();
   }
@@ -196,7 +196,7 @@ class NetworkCheckTest {
 
     assertThat(line.run("network", "check", "back")).isEqualTo(1);
     assertThat(line.out.lines().filter(row -> row.contains("no answer") && row.contains("n29"))).hasSize(20);
-    assertThat(line.out).contains("\n361 paths carry packets: --format json shows them all\n").doesNotContain("  ok\n");
+    assertThat(line.out).contains("\n361 paths are working: --format json shows them all\n").doesNotContain("  ok\n");
   }
 
   @Test
@@ -209,13 +209,14 @@ class NetworkCheckTest {
 
     nodeWithTasks("w1", 1);
     played.rejections.put("m10", Status.INVALID_ARGUMENT.withDescription("the first message must say what to connect to"));
-    line.fails("this manager is of an earlier release of swarmd, which cannot test networks: upgrade it, or ask another one",
+    line.fails("this manager runs an earlier release of swarmd, which cannot test networks: upgrade it, or use another manager",
         "network", "check", "back");
     try (CommandLineFixture stock = new CommandLineFixture()) {
       stock.control.networks.addAll(line.control.networks);
       stock.control.nodes.addAll(line.control.nodes);
       stock.control.tasks.addAll(line.control.tasks);
-      stock.fails("this manager has no connections to tasks: it is a Docker Engine, or of an earlier release of swarmd",
+      stock.fails(
+          "this manager does not support connections to tasks: it is a Docker Engine or runs an earlier release of swarmd",
           "network", "check", "back");
     }
   }

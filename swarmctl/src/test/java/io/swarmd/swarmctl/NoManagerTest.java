@@ -50,7 +50,7 @@ class NoManagerTest {
         Stream.concat(Stream.of("--socket", socket), Stream.of(command.split(" "))).toArray(String[]::new));
     assertThat(code).isEqualTo(255);
     assertThat(err.toString(StandardCharsets.UTF_8).lines()).singleElement().asString()
-        .startsWith("Error: no manager answers at " + socket + " (no such file or directory): run this on a manager");
+        .startsWith("Error: cannot connect to a manager at " + socket + " (no such file or directory): run this on a manager");
   }
 
   @Test
@@ -60,7 +60,7 @@ class NoManagerTest {
         .startsWith("the manager did not answer in time");
     assertThat(FailureReason.of(Status.UNAVAILABLE.withDescription("io exception")))
         .startsWith("the manager closed the connection");
-    assertThat(FailureReason.of(Status.UNIMPLEMENTED)).startsWith("this manager cannot do that");
+    assertThat(FailureReason.of(Status.UNIMPLEMENTED)).startsWith("this manager does not support this operation");
     assertThat(FailureReason.of(Status.UNAVAILABLE.withDescription("The swarm does not have a leader")))
         .isEqualTo("The swarm does not have a leader");
   }

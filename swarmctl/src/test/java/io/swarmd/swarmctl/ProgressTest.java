@@ -93,7 +93,7 @@ class ProgressTest {
     line.shows("service", "scale", "web=1", "--wait");
     assertThat(waited()).isZero();
     assertThat(line.run("service", "run", "web", "--timeout", "1s")).isEqualTo(255);
-    assertThat(line.err).contains("the run has not begun");
+    assertThat(line.err).contains("the run has not started");
 
     Service.Builder begun = EffectiveService.begin(nightly.build(), Schedule.of(nightly.getSpec().getAnnotations()).orElseThrow());
     Task.Builder task = Task.newBuilder().setId("t1").setServiceId("sid").setDesiredState(TaskState.COMPLETE)
@@ -143,8 +143,8 @@ class ProgressTest {
 
     assertThat(line.run("service", "scale", "web=1", "--wait")).isEqualTo(255);
 
-    assertThat(line.err).endsWith("Error: service web is not converging: a task ended as FAILED, and its restart "
-        + "policy starts it no more; see 'service ps web'\n");
+    assertThat(line.err).endsWith("Error: service web is not converging: a task ended as FAILED, and its restart policy allows "
+        + "no more restarts; see 'service ps web'\n");
     assertThat(waited()).isEqualTo(Duration.ofSeconds(2));
   }
 
@@ -164,8 +164,8 @@ class ProgressTest {
     line.control.tasks.addAll(List.of(ended, ended));
 
     assertThat(line.run("service", "scale", "web=1", "--wait")).isEqualTo(255);
-    assertThat(line.err).contains("Error: service web does not stay up: its task ended 3 times without an error, and starts "
-        + "again; if it is to run once, forbid restarts");
+    assertThat(line.err).contains("Error: service web does not stay up: its task ended 3 times without an error and keeps "
+        + "restarting; to run it once, disable restarts");
   }
 
   @Test
@@ -182,7 +182,7 @@ class ProgressTest {
 
     line.shows("service", "create", "--name", "none", "--image", "a", "--replicas", "0", "--wait");
 
-    assertThat(line.err).startsWith("the managers do not answer for now: The swarm does not have a leader\n")
+    assertThat(line.err).startsWith("the managers are not responding: The swarm does not have a leader\n")
         .endsWith("verify: service none converged\n");
   }
 

@@ -111,7 +111,8 @@ class ReachCommandsTest {
   @Test
   void unsupportedManagerIsReported() {
     try (CommandLineFixture other = new CommandLineFixture()) {
-      other.fails("this manager has no connections to tasks: it is a Docker Engine, or of an earlier release of swarmd", "task",
+      other.fails("this manager does not support connections to tasks: it is a Docker Engine or runs an earlier release of "
+          + "swarmd", "task",
           "exec", "web.1", "sh");
     }
   }

@@ -228,10 +228,10 @@ class ServiceOptionsTest {
       "--mount foo | invalid field 'foo' must be a key=value pair",
       "--mount foo=1,target=/b | unexpected key 'foo' in 'foo=1'",
       "--mount type=bind,source=/a,target=/b,volume-nocopy | cannot mix 'volume-*' options with mount type 'bind'",
-      "--mount type=tmpfs,target=/b,tmpfs-size=x | invalid value for tmpfs-size: x (must be a size as 64m)",
+      "--mount type=tmpfs,target=/b,tmpfs-size=x | invalid value for tmpfs-size: x (must be a size such as 64m)",
       "--mount type=bind,source=/a,target=/b,bind-recursive=readonly "
           + "| option 'bind-recursive=readonly' requires 'readonly' too",
-      "--secret source=a,mode=x | invalid mode specified: x (must be an octal number as 0444)",
+      "--secret source=a,mode=x | invalid mode specified: x (must be an octal number such as 0444)",
       "--secret target=x | source is required",
       "--network alias=a | network name/id is not specified",
       "--network name=a,foo=1 | invalid field key foo: must be name, alias or driver-opt",

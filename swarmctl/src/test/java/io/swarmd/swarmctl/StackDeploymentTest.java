@@ -170,15 +170,15 @@ class StackDeploymentTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "ipc: 'container:db'       | services.web.ipc has a wrong value: \"container:db\" is impossible on a cluster: "
-          + "that container may run on another node",
-      "cpuset: one               | services.web.cpuset has a wrong value: \"one\" is not a CPU list: write 0-3 or 0,2",
-      "'deploy: {labels: {swarmd.shm-size: lots}}' | services.web.deploy.labels has a wrong label swarmd.shm-size: \"lots\" is "
-          + "not a size: write 64m",
+      "ipc: 'container:db'       | services.web.ipc has an invalid value: \"container:db\" is not supported on a cluster: that "
+          + "container may run on another node",
+      "cpuset: one               | services.web.cpuset has an invalid value: \"one\" is not a CPU list: write 0-3 or 0,2",
+      "'deploy: {labels: {swarmd.shm-size: lots}}' | services.web.deploy.labels has an invalid label swarmd.shm-size: \"lots\" "
+          + "is not a size: write 64m",
       "volumes_from: ['container:x'] | services.web.volumes_from names a container, which may run on another node: "
           + "name a service",
-      "'ports: [\"9000-9005:99\"]' | services.web.ports.0 publishes one port at a range, which does not work on a cluster: "
-          + "name one port",
+      "'ports: [\"9000-9005:99\"]' | services.web.ports.0 publishes one port on a range, which does not work on a cluster: "
+          + "specify a single port",
       "security_opt: [apparmor=x] | services.web.security_opt has apparmor=x, which does not work on a cluster yet: remove it"})
   void rejectsUnsupportedAttributesUpFront(String attribute, String problem) throws IOException {
     String file = file("web:\n  image: nginx\n  " + attribute);
@@ -203,8 +203,8 @@ class StackDeploymentTest {
     String file = Files.writeString(directory.resolve("compose.yaml"),
         "services: {web: {image: nginx, networks: [own, far]}}\nnetworks:\n  own:\n  far: {external: true}\n").toString();
 
-    line.fails(file + ":4: networks.far is external, but there is no network far: create it first by "
-        + "swarmctl network create --driver overlay --name far",
+    line.fails(file + ":4: networks.far is external, but there is no network far: create it first with swarmctl network create "
+        + "--driver overlay --name far",
         "stack", "deploy", "-c", file, "shop");
     assertThat(line.control.changes).isEmpty();
   }
@@ -220,7 +220,7 @@ class StackDeploymentTest {
     String file = file("web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}");
     line.shows("stack", "deploy", "-c", file, "--resolve-image", "never", "shop");
     assertThat(line.err).isEqualTo("Warning: shop_web mounts " + directory.resolve("site")
-        + " of the node that runs the task: each node has its own data there\n");
+        + " from the node that runs the task: each node has its own data there\n");
   }
 
   @Test
@@ -419,7 +419,7 @@ class StackDeploymentTest {
       "acess_mode: {}               | acess_mode is unknown: did you mean access_mode?",
       "access_mode: {scope: many}   | access_mode.scope is many: write multi, single",
       "access_mode: multi           | access_mode must have attributes below it, not multi",
-      "capacity_range: {limit_bytes: big} | capacity_range.limit_bytes is big: write a size as 1G or 500M"})
+      "capacity_range: {limit_bytes: big} | capacity_range.limit_bytes is big: use a size such as 1G or 500M"})
   void reportsInvalidClusterVolume(String spec, String problem) throws IOException {
     String file = clusterVolume(spec);
 

@@ -182,7 +182,7 @@ class StackFilesTest {
     write("conf/a", "rw-r--r--", "a");
     Files.createSymbolicLink(directory.resolve("conf/out"), Path.of("../compose.yaml"));
 
-    assertRejected("cannot send ./conf with the stack: it has the link out, which leads out of it; put a copy in its place",
+    assertRejected("cannot send ./conf with the stack: it has the link out, which points outside it; put a copy in its place",
         web("./conf:/conf:ro"));
   }
 
@@ -196,7 +196,7 @@ class StackFilesTest {
     assertRejected("mounts ./missing, which does not exist: create it, or remove the mount", web("./missing:/m:ro"),
         FROM_A_LAPTOP);
     assertThat(container(deploy(web("./big:/big:ro"))).getMounts(0).getSource()).isEqualTo(directory + "/big");
-    assertThat(line.err).contains("mounts ./big of this node, and does not send it: it has 1100 KiB packed");
+    assertThat(line.err).contains("mounts ./big from this node, and does not upload it: it has 1100 KiB packed");
   }
 
   @Test
@@ -228,7 +228,7 @@ class StackFilesTest {
     Files.writeString(file, "2");
     assertThat(deploy(web("./data:/data"))).as("also when typed on a node").isEqualTo(first);
     assertThat(changes(UpdateConfigRequest.class)).isEmpty();
-    assertThat(line.err).contains("is the volume " + mount.getSource() + ", which does not get the changes of ./data");
+    assertThat(line.err).contains("is the volume " + mount.getSource() + ", which does not receive changes to ./data");
   }
 
   @Test
@@ -244,8 +244,7 @@ class StackFilesTest {
     String services = web("./conf:/conf:ro", "./data:/data");
 
     assertThat(deploy(services, FROM_A_LAPTOP)).isEqualTo(running.build());
-    assertThat(line.err).contains("mounts /srv/shop/conf of the node that runs the task, as it did until now: deploy with "
-        + "--send-files");
+    assertThat(line.err).contains("mounts /srv/shop/conf from the node that runs the task, as before: deploy with --send-files");
     ContainerSpec sent = container(deploy(services, "--send-files", FROM_A_LAPTOP[0], FROM_A_LAPTOP[1]));
     assertThat(sent.getMountsList()).extracting(Mount::getSource).containsExactly("/srv/shop/data");
     assertThat(sent.getConfigsCount()).isOne();
@@ -260,7 +259,7 @@ class StackFilesTest {
     ContainerSpec web = container(deploy(web("./conf:/conf:ro", "./conf/a:/a:ro")));
 
     assertThat(web.getMountsList()).extracting(Mount::getTarget).containsExactly("/conf");
-    assertThat(line.err).contains("does not send it: that needs a newer swarmd on all managers: upgrade m1");
+    assertThat(line.err).contains("does not upload it: that needs a newer swarmd on all managers: upgrade m1");
   }
 
   @Test

@@ -125,7 +125,7 @@ class StackImagesTest {
     ServiceSpec first = deploy(file("image: nginx"));
     line.environment.put("DOCKER_HOST", "unix://" + directory.resolve("none"));
     assertThat(deploy(file("image: nginx"))).isEqualTo(first);
-    assertThat(line.err).isEqualTo("Warning: cannot check for a newer nginx:latest, as no Docker API answers at unix://"
+    assertThat(line.err).isEqualTo("Warning: cannot check for a newer nginx:latest, as the Docker API is unreachable at unix://"
         + directory.resolve("none") + ": set DOCKER_HOST, or use --resolve-image never\n");
     assertThat(deploy(file("image: nginx"), "--resolve-image", "never")).isEqualTo(first);
     assertThat(line.err).isEmpty();
@@ -237,13 +237,13 @@ class StackImagesTest {
   void reportsMissingBuildPrerequisitesUpFront() throws IOException {
     String file = file("build: .");
     line.environment.put("PATH", directory.toString());
-    line.fails(file + ":3: services.web.build needs the program docker, which is not installed here: install it, or name "
-        + "an image of a registry", "stack", "deploy", "-c", file, "shop");
+    line.fails(file + ":3: services.web.build needs the docker CLI, which is not installed: install it, or use an image from a "
+        + "registry", "stack", "deploy", "-c", file, "shop");
 
     installDocker();
     Path off = Files.writeString(directory.resolve("engine-is-off"), "");
-    line.fails(file + ":3: services.web.build needs a Docker Engine, and docker reaches none: start one, set DOCKER_HOST, "
-        + "or name an image of a registry", "stack", "deploy", "-c", file, "shop");
+    line.fails(file + ":3: services.web.build needs a Docker Engine, but none is reachable: start one, set DOCKER_HOST, or use "
+        + "an image from a registry", "stack", "deploy", "-c", file, "shop");
 
     Files.delete(off);
     Files.writeString(directory.resolve("broken"), "");

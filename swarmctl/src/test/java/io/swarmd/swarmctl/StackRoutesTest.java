@@ -51,12 +51,12 @@ class StackRoutesTest {
       x-route: {host: shop.test}   | write a route such as shop.example.com
       x-route: 80                  | write a route such as shop.example.com
       x-route: shop.test;stop      | is not a host name
-      x-route: shop.test strpi     | is none of strip
+      x-route: shop.test strpi     | is not one of strip
       """)
   void wrongRouteCreatesNothing(String attributes, String message) throws IOException {
     assertThat(line.run(deploy(attributes))).isEqualTo(255);
 
-    assertThat(line.err).contains("compose.yaml:1: services.web.x-route is wrong: ", message);
+    assertThat(line.err).contains("compose.yaml:1: services.web.x-route is invalid: ", message);
     assertThat(line.control.changes).isEmpty();
   }
 }

@@ -161,7 +161,7 @@ class StackVolumesTest {
         b: {image: db, volumes: ['data:/data'], deploy: {placement: {constraints: [node.hostname==w1]}}}""",
         "shop_a and shop_b share volume shop_data");
     answer.addUnaskedBuilder().setNodeId("w1").setNodeName("w1").setReason("it is down").setAway(true);
-    assertRejected(DB, "w1 may have volume shop_data, and cannot be asked (it is down)");
+    assertRejected(DB, "w1 may have volume shop_data, but cannot be queried (it is down)");
     answer.clearUnasked();
     home("shop_more", "m1");
     assertRejected("db: {image: db, volumes: ['more:/more']}", "is not on its home m1, but on w1");
@@ -249,7 +249,7 @@ class StackVolumesTest {
     copy("shop_nfs", "w1").putOptions("type", "nfs").putOptions("device", ":/old");
 
     assertThat(deploy("db: {image: db, volumes: ['data:/data', 'nfs:/nfs'], deploy: {replicas: 2}}")).isZero();
-    assertThat(line.err).contains("w1 has volume shop_nfs with another driver or other options",
+    assertThat(line.err).contains("w1 has volume shop_nfs with a different driver or options",
         "the replicas of shop_db run on one node and write to volume shop_data");
   }
 

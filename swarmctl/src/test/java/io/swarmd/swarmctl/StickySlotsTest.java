@@ -82,7 +82,7 @@ class StickySlotsTest {
     old.getStatusBuilder().setState(NodeStatus.State.DOWN);
     line.control.nodes.add(old.build());
 
-    assertThat(line.shows("service", "home", "-f", "db.1", "a")).isEqualTo("db.1 has its home on a\n");
+    assertThat(line.shows("service", "home", "-f", "db.1", "a")).isEqualTo("db.1 is now pinned to a\n");
     assertThat(((UpdateResourceRequest) line.control.changes.getLast()).getAnnotations().getLabelsMap())
         .containsEntry("node", "again-id").containsKey("forgotten-at");
   }
@@ -118,7 +118,7 @@ class StickySlotsTest {
     swarm("move");
     afterPolls(() -> { }, () -> task("b-id", "a-id", TaskState.PREPARING, ""), () -> home("b"));
     assertThat(line.shows("node", "drain", "a")).isEqualTo("""
-        db.1 stops, so that its data can move
+        db.1 is stopping so that its data can be moved
         db.1 moves to b: preparing
         db.1 has its data on b now
         """);

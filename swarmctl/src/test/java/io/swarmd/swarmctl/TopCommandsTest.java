@@ -174,7 +174,7 @@ class TopCommandsTest {
     line.shows("service", "top", "web");
     assertThat(line.err).isEqualTo(WHY);
     line.shows("service", "top", "absent");
-    assertThat(line.err).isEqualTo("no usage data: no task runs\n");
+    assertThat(line.err).isEqualTo("no usage data: no tasks are running\n");
   }
 
   @Test
@@ -182,6 +182,6 @@ class TopCommandsTest {
     line.fails("service wbe not found: did you mean web?", "service", "top", "wbe");
     line.fails("top takes one node, or none for all", "node", "top", "n1", "n2");
     refusal = Status.UNIMPLEMENTED;
-    line.fails("no usage data: this manager or the leader is of an earlier release, or a Docker Engine", "node", "top");
+    line.fails("no usage data: this manager or the leader runs an earlier release or is a Docker Engine", "node", "top");
   }
 }

@@ -97,7 +97,7 @@ class VersionCommandsTest {
     UpdateServiceRequest asked = (UpdateServiceRequest) line.control.changes.getLast();
     assertThat(asked.getRollbackTo()).isEqualTo(2);
     assertThat(asked.getRollback()).isEqualTo(UpdateServiceRequest.Rollback.NONE);
-    line.fails("invalid argument \"0\" for \"--to\" flag: versions begin with 1", "service", "rollback", "web", "--to", "0");
+    line.fails("invalid argument \"0\" for \"--to\" flag: versions start at 1", "service", "rollback", "web", "--to", "0");
   }
 
   @Test

@@ -79,7 +79,8 @@ class VolumeCommandsTest {
       "data -d folders --type disk | invalid argument \"disk\" for \"--type\" flag: must be mount or block",
       "data -d folders --sharing some "
           + "| invalid argument \"some\" for \"--sharing\" flag: must be none, readonly, onewriter or all",
-      "data -d folders --limit-bytes much | invalid argument \"much\" for \"--limit-bytes\" flag: must be a size as 1G or 500M",
+      "data -d folders --limit-bytes much | invalid argument \"much\" for \"--limit-bytes\" flag: must be a size such as 1G or "
+          + "500M",
       "data -d folders --secret password | invalid argument \"password\" for \"--secret\" flag: must be key=value",
       "-d folders | create command takes a unique volume name as an argument"})
   void reportsInvalidArguments(String typed, String fault) {
@@ -144,7 +145,7 @@ class VolumeCommandsTest {
     assertThat(line.shows("volume", "rm", "data")).isEqualTo("data-id\n");
     assertThat(line.err).isEmpty();
     assertThat(line.shows("volume", "rm", "--force", "data", "new")).isEqualTo("data-id\nnew-id\n");
-    assertThat(line.err).isEqualTo("The storage of volume data stays: delete vol-7 with the tools of the driver folders\n");
+    assertThat(line.err).isEqualTo("The storage of volume data is kept: delete vol-7 with the tools of the driver folders\n");
     assertThat(line.control.changes).first().isEqualTo(RemoveVolumeRequest.newBuilder().setVolumeId("data-id").build());
   }
 

@@ -101,7 +101,7 @@ class WaitingForUpdatesTest {
     service("a", UpdateState.ROLLBACK_STARTED, "update rolled back due to failure of task t1");
     turnsOut(() -> service("a", UpdateState.ROLLBACK_COMPLETED, "rollback completed"));
     assertThat(failure("service", "update", "web", "--image", "b", "--wait")).isEqualTo(
-        "Error: service web runs as it did before, its update failed: rollback completed; see 'service ps web'");
+        "Error: service web was rolled back after its update failed: rollback completed; see 'service ps web'");
     assertThat(line.err).startsWith("overall progress: rolling back update: 1 out of 1 tasks\n");
   }
 

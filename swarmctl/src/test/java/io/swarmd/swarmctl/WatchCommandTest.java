@@ -99,7 +99,7 @@ class WatchCommandTest {
     assertThat(asked.getEntriesList()).containsExactly(entry.build(), entry.setKind("gadget").build());
     assertThat(asked.getResumeFrom().getIndex()).isEqualTo(7);
     assertThat(line.run("watch", "nodes")).isEqualTo(255);
-    assertThat(line.err).startsWith("Error: unknown kind nodes: there are node, service");
+    assertThat(line.err).startsWith("Error: unknown kind nodes: valid kinds are node, service");
     line.fails("invalid argument \"made\" for \"--action\" flag: must be create, update or remove",
         "watch", "--action", "made");
   }
@@ -108,7 +108,7 @@ class WatchCommandTest {
   void healthReportsWhetherAManagerServes() {
     assertThat(line.shows("health")).isEqualTo("SERVING\n");
     status = ServingStatus.NOT_SERVING;
-    assertThat(line.fails("ControlAPI does not serve yet: see the manager's log", "health")).isEmpty();
+    assertThat(line.fails("ControlAPI is not serving yet: see the manager's log", "health")).isEmpty();
     assertThat(line.out).isEqualTo("NOT_SERVING\n");
   }
 }

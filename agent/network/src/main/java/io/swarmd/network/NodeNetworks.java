@@ -368,7 +368,7 @@ public final class NodeNetworks implements TaskNetworks {
           .filter(name -> KernelNames.isTunnel(name, kernel.own()) || isConnectedToHost(kernel, name)).map(KernelNames::owner)
           .collect(Collectors.toSet());
       former.forEach(node -> {
-        log.info("this machine was node {} before, whose networks are removed", node.node());
+        log.info("this machine was previously node {}: removing that node's networks", node.node());
         node.deleteAll(kernel);
       });
     }

@@ -65,8 +65,7 @@ final class UnderlayWatch {
     boolean found = !refresh().address().isLoopback();
     boolean isNeeded = !found && !others.isEmpty();
     if (isNeeded && !unreachable) {
-      log.warn("this node has no address by which other nodes reach it: tasks do not reach those on other nodes until it has "
-          + "one");
+      log.warn("this node has no data path address: its tasks cannot reach tasks on other nodes");
     }
     unreachable = isNeeded;
     return found;
@@ -88,12 +87,12 @@ final class UnderlayWatch {
       });
     }
     if (found.isEmpty() && last.isPresent() && !missing) {
-      log.warn("no interface of this node has the address {} any more: tasks do not reach those on other nodes until one has it",
+      log.warn("no interface of this node has the address {} any more: its tasks cannot reach tasks on other nodes",
           wanted);
     }
     missing = found.isEmpty();
     return last.orElseThrow(() -> new IllegalStateException(
-        "no interface of this node has the address " + wanted + ", to which others would send the traffic of its tasks"));
+        "no interface of this node has the address " + wanted + ", which is its data path address"));
   }
 
   /** Keeps an address that was in use, even if it is lost. Without a default route, only other nodes show which one works. */

@@ -47,7 +47,7 @@ class UnderlayWatchTest {
     watch.refresh();
 
     assertThat(said.list).extracting(ILoggingEvent::getFormattedMessage).singleElement().asString()
-        .contains("192.0.2.1", "do not reach");
+        .contains("192.0.2.1", "cannot reach");
   }
 
   @Test

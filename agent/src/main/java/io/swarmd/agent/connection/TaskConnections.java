@@ -95,7 +95,7 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
     if (!shares.tryAcquire(share)) {
       throw share.isEmpty() ? new IllegalStateException(
           "the node has " + Shares.MAX_ADMIN_CONNECTIONS + " connections to its tasks open, the maximum: try again later")
-          : new IllegalStateException("the share of " + share + " in this node's connections is used up: close some");
+          : new IllegalStateException("the connection limit for " + share + " on this node is reached: close some connections");
     }
     try {
       tunnel.connect(wanted, Optional.ofNullable(tasks.get(request.getTaskId())).flatMap(TaskController::access)

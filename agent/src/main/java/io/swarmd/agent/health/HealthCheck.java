@@ -68,7 +68,7 @@ public record HealthCheck(
         yield List.copyOf(command);
       }
       default -> throw new IllegalArgumentException(
-          "health check \"" + config.getTest(0) + "\" is none of NONE, CMD and CMD-SHELL");
+          "health check \"" + config.getTest(0) + "\" is not one of NONE, CMD or CMD-SHELL");
     };
   }
 

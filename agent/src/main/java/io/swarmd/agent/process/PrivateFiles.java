@@ -78,7 +78,7 @@ record PrivateFiles(List<Wanted> wanted) {
     Path place = inside.resolve(target.getName()).normalize();
     if (target.getName().isEmpty() || !place.startsWith(inside) || place.equals(inside)) {
       throw new IllegalArgumentException("target \"" + target.getName() + "\" is outside of " + inside
-          + ": the process executor gives files only there; use a relative name, or nodes with a container engine");
+          + ": the process executor only creates files there; use a relative name, or nodes with a container engine");
     }
     number("uid", target.getUid());
     number("gid", target.getGid());

@@ -203,7 +203,7 @@ final class TaskRunner {
       if (failure == null) {
         controller.close();
       } else {
-        log.error("task {} could not be removed and is tried again after {} s: {}",
+        log.error("task {} could not be removed, retrying in {} s: {}",
             TaskName.of(task), pause.toSeconds(), StatusRules.text(failure));
         context.loop().execute(
             () -> context.loop().schedule(pause, () -> tryRemoval(longer(pause))));

@@ -80,6 +80,6 @@ class HealthTest {
   void otherFormsAreRefused() {
     assertThatThrownBy(() -> HealthCheck.of(container("CMD"))).hasMessage("the health check has no command");
     assertThatThrownBy(() -> HealthCheck.of(container("EXEC", "x")))
-        .hasMessage("health check \"EXEC\" is none of NONE, CMD and CMD-SHELL");
+        .hasMessage("health check \"EXEC\" is not one of NONE, CMD or CMD-SHELL");
   }
 }

@@ -127,7 +127,7 @@ class ProcessSpecTest {
         .addNetworks(network("host", "host")).setEndpoint(Endpoint.newBuilder().addPorts(
             port(80, 8080).toBuilder().setPublishMode(PortConfig.PublishMode.INGRESS))).build();
     assertThatThrownBy(() -> spec(task))
-        .hasMessageStartingWith("network host and ports published on every node exclude each other");
+        .hasMessageStartingWith("network host cannot be combined with ingress ports");
   }
 
   @Test

@@ -275,7 +275,7 @@ public final class SigningLoop implements ControlLoop {
   /** Concurrent orders fail for the same reason, which is logged only once. */
   private void pauseOrders(ExternalAuthorityException failure, Instant now) {
     if (askAgainAt.isEmpty()) {
-      log.warn("the external CA does not sign, next try in {} s: {}", RETRY.toSeconds(), failure.getMessage());
+      log.warn("the external CA failed to sign, retrying in {} s: {}", RETRY.toSeconds(), failure.getMessage());
       askAgainAt = Optional.of(now.plus(RETRY));
     }
   }

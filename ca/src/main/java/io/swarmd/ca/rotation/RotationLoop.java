@@ -107,7 +107,7 @@ public final class RotationLoop extends Reconciler<RotationLoop.NextRoot> {
     nextPass = now;
     wanted.ifPresentOrElse(next -> {
       view.all(Table.NODE).forEach(this::note);
-      log.info("the root is rotated: {} nodes need new certificates", unconverged.size());
+      log.info("root rotation started: {} nodes need new certificates", unconverged.size());
     }, () -> log.info("root rotation is no longer in progress"));
   }
 
@@ -125,7 +125,7 @@ public final class RotationLoop extends Reconciler<RotationLoop.NextRoot> {
       return;
     }
     if (unconverged.isEmpty()) {
-      log.info("every node has a certificate of the next root: it becomes the cluster's");
+      log.info("all nodes have certificates from the new root CA: completing the rotation");
       write(next, finished(ClusterObject.in(view).orElseThrow()));
       return;
     }

@@ -158,8 +158,8 @@ class MembershipServicesTest {
     store.commit(leader.build());
 
     assertThat(join("10.0.0.2:4242").exceptionNow()).hasMessage("INVALID_ARGUMENT: this node cannot be a manager: its swarmd is "
-        + "of an older release, and this swarm has used what managers know since release 0.3 (a WireGuard key for node m1); "
-        + "upgrade it first, or join with the worker token");
+        + "of an older release, and this swarm uses features introduced in release 0.3 (a WireGuard key for node m1); upgrade "
+        + "it first, or join with the worker token");
     assertThat(group.members()).hasSize(1);
     assertThat(store.view().get(Table.NODE, "n2")).isEmpty();
   }

@@ -54,7 +54,7 @@ public record CredentialHelper(String name, int seconds) {
       String answer = new String(asked.getInputStream().readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
       int code = asked.waitFor();
       if (ended.isCompletedExceptionally()) {
-        throw failure("gave no login within " + seconds + " s");
+        throw failure("returned no credentials within " + seconds + " s");
       }
       return code == 0 ? Optional.of(answer) : Optional.empty();
     } catch (InterruptedException interrupted) {

@@ -112,7 +112,7 @@ final class ConnectionRequester {
     String nodeId = message.getOpen().getNodeId();
     if (byNode.isPresent()) {
       return reject(client, Status.PERMISSION_DENIED.withDescription(
-          SUBJECTS.getOrDefault(message.getOpen().getToCase(), "calls to a node") + " are for managers alone"));
+          SUBJECTS.getOrDefault(message.getOpen().getToCase(), "calls to a node") + " are restricted to managers"));
     }
     if (store.view().get(Table.NODE, nodeId).isEmpty()) {
       return reject(client, Status.NOT_FOUND.withDescription("node " + nodeId + " not found"));
@@ -156,7 +156,7 @@ final class ConnectionRequester {
     static Optional<Status> obstacle(Task task, StoreView view) {
       String name = TaskName.of(task);
       if (task.getNodeId().isEmpty()) {
-        return rejection("task " + name + " is on no node yet: \"swarmctl service ps "
+        return rejection("task " + name + " is not assigned to a node yet: \"swarmctl service ps "
             + task.getServiceAnnotations().getName() + "\" shows why");
       }
       Optional<Node> node = view.get(Table.NODE, task.getNodeId());

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class NodeCalls implements AutoCloseable {
 
-  static final Status REPLACED = Status.UNAVAILABLE.withDescription("another manager leads now");
+  static final Status REPLACED = Status.UNAVAILABLE.withDescription("the leader has changed");
 
   /** Not UNAVAILABLE, because followers would then repeat the request to the leader. */
   private static final Status ABSENT = Status.FAILED_PRECONDITION.withDescription(

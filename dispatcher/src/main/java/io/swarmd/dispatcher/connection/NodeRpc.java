@@ -201,7 +201,7 @@ public final class NodeRpc {
 
     synchronized CommandEnd result(Status status) {
       if (!end.hasExitCode()) {
-        String error = status.isOk() ? "the task ended before the command"
+        String error = status.isOk() ? "the task stopped before the command finished"
             : Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
         end.setError(error.substring(0, Math.min(error.length(), MAX_TAIL_BYTES)));
       }

@@ -174,7 +174,8 @@ public final class ImageFinder implements AutoCloseable {
         proceed(search, requester);
       }
       case Step.Wait wait -> respond(requester, waiting(wait.waitsFor().isEmpty() ? wait.reason()
-          : names(wait.waitsFor(), view) + (wait.waitsFor().size() == 1 ? " gets it first" : " get it first"), wait.seconds()));
+          : names(wait.waitsFor(), view) + (wait.waitsFor().size() == 1 ? " is fetching it first" : " are fetching it first"),
+          wait.seconds()));
       case Step.Fail fail -> requester.answer()
           .completeExceptionally(Status.NOT_FOUND.withDescription(fail.reason()).asRuntimeException());
     }
@@ -298,7 +299,7 @@ public final class ImageFinder implements AutoCloseable {
 
   private void end() {
     open.values().forEach(answer -> answer.completeExceptionally(
-        Status.UNAVAILABLE.withDescription("another manager leads now").asRuntimeException()));
+        Status.UNAVAILABLE.withDescription("the leader has changed").asRuntimeException()));
   }
 
   /** Derives image state from task states. Pure functions. */

@@ -113,7 +113,8 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
             observer.onNext(CheckOldCopyResponse.newBuilder().setStoredElsewhere(elsewhere).build());
             observer.onCompleted();
           } else {
-            observer.onError(Status.UNAVAILABLE.withDescription("no leader confirms this manager's state").asRuntimeException());
+            observer.onError(Status.UNAVAILABLE.withDescription("cannot confirm this manager's state with a leader")
+                .asRuntimeException());
           }
         });
   }

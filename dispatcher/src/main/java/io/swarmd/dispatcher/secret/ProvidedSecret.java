@@ -17,7 +17,7 @@ public record ProvidedSecret(ByteString value, boolean forOneTask) {
   public ProvidedSecret {
     if (value.isEmpty() || value.size() > BYTES_MAX) {
       throw new IllegalArgumentException(
-          "the driver gave " + value.size() + " bytes, and a secret has 1 to " + BYTES_MAX);
+          "the driver returned " + value.size() + " bytes, but the size of a secret must be from 1 to " + BYTES_MAX);
     }
   }
 

@@ -11,7 +11,7 @@ public final class Refusal extends RuntimeException {
     SESSION_INVALID("session invalid"),
     TOO_MANY_REGISTRATIONS("exceeded rate limit count of registrations"),
     /** Another process uses the identity of a node that has an open session. */
-    SECOND_OF_A_NODE("runs already in another process"),
+    SECOND_OF_A_NODE("is already running in another process"),
     NODE_NOT_FOUND("node not found"),
     /** This manager is not the leader. */
     STOPPED("dispatcher is stopped"),
@@ -35,7 +35,7 @@ public final class Refusal extends RuntimeException {
     /** This manager is not the leader and does not serve logs. */
     NO_BROKER("broker is not running"),
     /** This manager cannot determine whether its state is as recent as the node's. */
-    BEHIND("this manager is out of touch with the others, try another one"),
+    BEHIND("this manager has lost contact with the other managers, try another one"),
     /** An internal error, which is logged by this manager. */
     FAILED("the dispatcher failed");
 

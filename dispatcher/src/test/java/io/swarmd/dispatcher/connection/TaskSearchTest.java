@@ -96,7 +96,8 @@ class TaskSearchTest {
         .isEqualTo("UNAVAILABLE: task web.1.t1 is on host-down, which is down");
     assertThat(obstacle(task("t1", 1, "stock", TaskState.RUNNING, "")))
         .contains("runs on host-stock, a Docker Engine", "docker -H ssh://host-stock", "web.1.t1");
-    assertThat(obstacle(task("t1", 1, "", TaskState.PENDING, ""))).contains("is on no node yet", "swarmctl service ps web");
+    assertThat(obstacle(task("t1", 1, "", TaskState.PENDING, ""))).contains("is not assigned to a node yet",
+        "swarmctl service ps web");
     assertThat(obstacle(task("t1", 1, "gone", TaskState.ORPHANED, ""))).contains("was removed");
   }
 }

@@ -161,7 +161,7 @@ class ImageFinderTest {
     }
     assertThat(source("t2")).isEqualTo("n1");
     assertThat(source("t3")).isEqualTo("n1");
-    assertThat(waits("t4")).isEqualTo("n2, n3 get it first");
+    assertThat(waits("t4")).isEqualTo("n2, n3 are fetching it first");
     reaches("t2", TaskState.RUNNING);
     nodes.put("n2", PINNED, ScriptedNodes.image("built", false, 1));
     assertThat(List.of(source("t4"), source("t5"), source("t6"))).containsExactlyInAnyOrder("n2", "n1", "n2");
@@ -247,7 +247,7 @@ class ImageFinderTest {
     }
     assertThat(answers).containsOnlyOnce(AnswerCase.ASK_REGISTRY).contains(AnswerCase.WAIT);
     assertThat(answers.getFirst()).isEqualTo(AnswerCase.ASK_REGISTRY);
-    assertThat(waits("t2")).isEqualTo("n1 gets it first");
+    assertThat(waits("t2")).isEqualTo("n1 is fetching it first");
     nodes.put("n1", "nginx@sha256:web", ScriptedNodes.image("web", true, 1));
     reaches("t1", TaskState.RUNNING);
     assertThat(source("t2")).isEqualTo("n1");
@@ -265,7 +265,7 @@ class ImageFinderTest {
     assertThat(waits("t2")).contains(LIMIT);
     environment.runFor(Duration.ofSeconds(11));
     assertPullsFromRegistry("t2");
-    assertThat(waits("t1")).isEqualTo("n2 gets it first");
+    assertThat(waits("t1")).isEqualTo("n2 is fetching it first");
     afterPullFailure("t2", LIMIT);
     environment.runFor(Duration.ofSeconds(70));
     assertThat(waits("t1")).as("the next pause is longer").contains(LIMIT);

@@ -96,8 +96,8 @@ public final class BackupFile {
       return Frame.open(sealer, number, sealed);
     } catch (SealException closed) {
       throw number == 0
-          ? new BackupException("the backup " + path + " does not open with this key: give the restore key that was "
-              + "given or printed when it was taken", closed)
+          ? new BackupException("the backup " + path
+              + " does not open with this key: use the restore key that was specified or printed when it was created", closed)
           : damaged("piece " + number + " does not belong where it is");
     }
   }

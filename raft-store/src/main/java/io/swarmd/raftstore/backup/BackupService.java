@@ -93,7 +93,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     }
     if (!free.tryAcquire()) {
       observer.onError(Status.RESOURCE_EXHAUSTED.withDescription(
-          MAX_AT_ONCE + " backups are being taken already, try again later").asException());
+          MAX_AT_ONCE + " backups are already in progress, try again later").asException());
       return;
     }
     PacedParts parts = new PacedParts((ServerCallStreamObserver<BackupPart>) observer);
@@ -113,7 +113,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     barrier.get().orTimeout(CATCH_UP_SECONDS, TimeUnit.SECONDS).whenCompleteAsync((_, lags) -> {
       try {
         if (lags != null) {
-          throw new IOException("no leader confirms this manager's state");
+          throw new IOException("cannot confirm this manager's state with a leader");
         }
         StoreView view = views.get();
         Instant now = environment.now();

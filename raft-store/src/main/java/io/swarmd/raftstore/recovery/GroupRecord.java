@@ -46,7 +46,7 @@ public final class GroupRecord {
             + file.getParent() + " to continue from"));
     List<PeerId> members = members(known);
     if (members.stream().noneMatch(member -> member.nodeId().equals(self.nodeId()))) {
-      throw new IOException("this manager was no member of its group yet, and may lack data: continue from another one");
+      throw new IOException("this manager had not finished joining and may be missing data: recover from another manager");
     }
     write(entry(self, address, known.getTerm(), known.getIndex() + 1));
     return members;

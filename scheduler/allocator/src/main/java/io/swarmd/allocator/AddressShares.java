@@ -56,7 +56,7 @@ final class AddressShares {
     String address = Lack.address(full.get().network().getId());
     return new Verdict.Waits<>(
         subject.kind() == Subject.Kind.TASK ? List.of(address, POLICY, Lack.service(serviceId)) : List.of(address, POLICY),
-        "team " + team.get().getName() + " has its share of the addresses in network "
+        "team " + team.get().getName() + " has used up its share of the addresses in network "
             + full.get().network().getSpec().getAnnotations().getName());
   }
 

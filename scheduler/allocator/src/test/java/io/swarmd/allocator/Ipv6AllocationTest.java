@@ -89,7 +89,7 @@ class Ipv6AllocationTest extends AllocatorFixture {
     assertThat(addresses("b")).containsExactly("10.9.0.77/24", "fd00:9::77/64");
     assertThat(task1("taken").getStatus().getErr()).startsWith("could not find an available IP in network ");
     assertThat(task1("foreign").getStatus().getErr())
-        .isEqualTo("network net-old has no IPv6 addresses, but fd00:9::5 is asked for");
+        .isEqualTo("network net-old has no IPv6 addresses, but fd00:9::5 was requested");
     cluster.delete(Table.TASK, "b").settle();
     assertThat(addresses("taken")).hasSize(2).contains("fd00:9::77/64");
   }

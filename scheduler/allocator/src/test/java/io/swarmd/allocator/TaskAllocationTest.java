@@ -173,7 +173,8 @@ class TaskAllocationTest extends AllocatorFixture {
 
     assertThat(stateOf("api")).isEqualTo(TaskState.PENDING);
     assertThat(cluster.state().all(Table.TASK)).filteredOn(task -> task.getStatus().getState() == TaskState.NEW).hasSize(132)
-        .allMatch(task -> task.getStatus().getErr().equals("team shop has its share of the addresses in network ingress"));
+        .allMatch(task -> task.getStatus().getErr()
+            .equals("team shop has used up its share of the addresses in network ingress"));
 
     cluster.delete(Table.RESOURCE, Policy.ID).settle();
     assertThat(cluster.state().all(Table.TASK)).filteredOn(task -> task.getStatus().getState() == TaskState.NEW).hasSize(50);

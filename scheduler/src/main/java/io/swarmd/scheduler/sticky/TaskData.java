@@ -123,7 +123,7 @@ final class TaskData {
     }
     DataHome first = deciding.getFirst();
     String target = wanted.apply(first);
-    String because = (leaving.contains(first) ? "is to get " : "has ") + first.contents();
+    String because = (leaving.contains(first) ? "will receive " : "has ") + first.contents();
     return NodeFitness.losesTasks(node(target))
         ? new Destination.Absent(target, Destination.waitsFor(NodeName.of(node(target), target), because,
             unavailableReason(node(target))))

@@ -86,7 +86,7 @@ public record VolumeChoice(List<RequestedVolume> mounts, Volumes volumes) {
         .filter(other -> DriverName.isSame(other.getSpec().getDriver().getName(), driver)).map(Volume::getId)
         .collect(Collectors.toSet());
     return there.contains(volume.volume().getId()) || there.size() < maxVolumes ? Optional.empty()
-        : Optional.of("CSI plugin " + driver + " has no room there for more volumes than " + maxVolumes);
+        : Optional.of("CSI plugin " + driver + " has reached its per-node volume limit of " + maxVolumes);
   }
 
   private String why(List<Used> known, RequestedVolume mount, Host host, List<Volume> taken) {

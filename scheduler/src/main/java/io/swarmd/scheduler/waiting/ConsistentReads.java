@@ -65,7 +65,7 @@ final class ConsistentReads {
     boolean ofStore = failure instanceof StoreException || failure.getCause() instanceof StoreException;
     return ofStore
         ? Status.UNAVAILABLE.withDescription(
-            "this manager does not know what is committed: try again when there is a leader")
+            "this manager's state may be stale: try again when there is a leader")
         : Status.INTERNAL.withCause(failure).withDescription("cannot summarize the cluster: " + failure);
   }
 

@@ -85,14 +85,15 @@ final class ServiceAdvice {
     }
     if (spec.getContainer().getMountsList().stream().allMatch(mount -> mount.getType() == Mount.Type.TMPFS)) {
       return Stream.of(
-          "mount a volume where the data is: what only the image declares is new for every task, also in a sticky slot");
+          "mount a volume at the data path: volumes declared only by the image are recreated for every task, even in a sticky "
+              + "slot");
     }
     return view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
         .filter(task -> TaskStates.wanted(task) && Sticky.of(task.getServiceAnnotations()) == Sticky.OFF)
         .flatMap(task -> task.getSpec().getContainer().getMountsList().stream()).filter(SlotVolumes::isAnonymous)
         .map(Mount::getTarget).distinct().sorted().map(target -> "save the data at " + target
-            + ": tasks from before the label " + Sticky.LABEL + " have a volume without a name there,"
-            + " which the next ones do not get");
+            + ": tasks created before the label " + Sticky.LABEL
+            + " was set have an anonymous volume there, which new tasks do not inherit");
   }
 
   static Stream<String> onSchedule(Service service, StoreView view) {
@@ -108,7 +109,7 @@ final class ServiceAdvice {
   private static String zoneAdvice(Service helper) {
     return helper.getSpec().getTask().getContainer().getEnvList().stream()
         .filter(variable -> variable.matches("TZ=[\\w/+-]{1,40}") && !variable.matches("TZ=(Etc/)?UTC")).findFirst()
-        .map(zone -> ". First put 'CRON_" + zone + " ' in front of each schedule without a zone: managers count in UTC")
+        .map(zone -> ". First put 'CRON_" + zone + " ' in front of each schedule without a zone: managers use UTC")
         .orElse("");
   }
 
@@ -122,7 +123,7 @@ final class ServiceAdvice {
           "remove the service docker-swarm-autoscaler, as managers follow its labels themselves; it scales this one until then");
     }
     return Scaling.parseError(service.getSpec()).or(() -> mayRunOnEngines(service, view) ? Optional.of(
-        "keep its tasks on nodes that run swarmd: stock Docker Engines send no usage data, so it does not shrink there")
+        "keep its tasks on nodes that run swarmd: stock Docker Engines send no usage data, so it cannot scale down there")
         : Optional.empty()).stream();
   }
 
@@ -153,7 +154,7 @@ final class ServiceAdvice {
         .filter(mount -> mount.getType() == Mount.Type.CLUSTER).map(Mount::getSource).distinct().map(VolumeSource::of)
         .filter(source -> view.all(Table.VOLUME).stream().noneMatch(volume -> source.includes(volume.getSpec())))
         .map(source -> source.isGroup() ? "create a cluster volume with --group " + source.name() + ": there is none"
-            : "create the cluster volume " + source.name() + ": there is none of that name");
+            : "create the cluster volume " + source.name() + ": it does not exist");
   }
 
   /** Ignores what other tasks reserve. Empty when a node could run the service, and while no node is up. */

@@ -42,7 +42,7 @@ final class WaitingReasons {
   private record CacheKey(GroupKey key, String nodeId) {}
 
   private static final WaitingTask ABOUT_TO_BE_PLACED =
-      WaitingTask.newBuilder().setText("a node suits; the task is about to be placed").build();
+      WaitingTask.newBuilder().setText("a suitable node was found; the task is about to be scheduled").build();
 
   private final StoreView view;
   private Map<String, QuotaUse> uses = Map.of();

@@ -93,7 +93,7 @@ class NetworkFilterTest {
       "rootless, back, 'swarmd does not run as root: overlay networks not available on 1 node'",
       "rootless, ingress, 'swarmd does not run as root: published ports not available on 1 node'",
       "mute, back, 'swarmd there does not support networks: overlay networks not available on 1 node'",
-      "old, back, 'swarmd there is of a release without networks: overlay networks not available on 1 node'"})
+      "old, back, 'its swarmd is too old to support networks: overlay networks not available on 1 node'"})
   void aNodeTakesTasksWhoseNetworksItSupports(String kind, String network, String refusal) {
     assertThat(rejectionReason(task("web", network), host(kind))).isEqualTo(refusal);
   }

@@ -88,9 +88,9 @@ class NetworkAdviceTest {
     rootless("n1");
     rootless("n2");
     node("n3", NetworkCarrier.EXECUTOR_LABEL, "docker");
-    assertThat(advice(NetworkAdviceTest::joinsBack)).contains("no suitable node (swarmd does not run as root: overlay "
-        + "networks not available on 2 nodes; swarmd there is of a release without networks: overlay networks not "
-        + "available on 1 node); its tasks wait for one");
+    assertThat(advice(NetworkAdviceTest::joinsBack)).contains("no suitable node (swarmd does not run as root: overlay networks "
+        + "not available on 2 nodes; its swarmd is too old to support networks: overlay networks not available on 1 node); its "
+        + "tasks wait for one");
     assertThat(advice(spec -> publishes(spec, PublishMode.INGRESS)).orElseThrow())
         .startsWith("no suitable node (swarmd does not run as root: published ports not available on 2 nodes; ")
         .endsWith("; its tasks wait for one, while ports published with mode=host would not need it");
@@ -127,7 +127,7 @@ class NetworkAdviceTest {
     swarmd("n1");
     Consumer<ServiceSpec.Builder> joins = spec -> spec.getTaskBuilder().addNetworksBuilder().setTarget("host");
     assertThat(advice(joins.andThen(spec -> publishes(spec, PublishMode.INGRESS))).orElseThrow())
-        .startsWith("network host and ports published on every node exclude each other: leave the ports out");
+        .startsWith("network host cannot be combined with ingress ports: remove the ports");
     assertThat(advice(joins.andThen(spec -> publishes(spec, PublishMode.HOST)))).isEmpty();
   }
 

@@ -171,7 +171,7 @@ class PlacementAdviceTest {
     Volume.Builder logs = Volume.newBuilder().setId("v1");
     logs.getSpecBuilder().setGroup("fast").getAnnotationsBuilder().setName("logs");
     assertThat(ServiceAdvice.of(service.build(), StoreState.of(logs.build()))).containsExactly(
-        "create the cluster volume data: there is none of that name",
+        "create the cluster volume data: it does not exist",
         "create a cluster volume with --group slow: there is none").allMatch(text -> text.length() < SHOWN);
   }
 

@@ -148,8 +148,8 @@ class WaitingReasonsTest {
     });
     assertThat(text("new")).isEqualTo("at most 1 per node: no suitable node (max replicas per node limit exceed: w1)");
     assertThat(why("new").orElseThrow().getReasons(0).getNodes(0).getDetail()).isEqualTo("runs 1 of at most 1");
-    assertThat(why("new").orElseThrow().getHint()).isEqualTo("task old, which it is to replace, keeps the room until "
-        + "this one runs: update the service with the order stop-first");
+    assertThat(why("new").orElseThrow().getHint()).isEqualTo("task old, which it replaces, holds the resources until this task "
+        + "is running: update the service with the order stop-first");
   }
 
   @Test
@@ -166,7 +166,7 @@ class WaitingReasonsTest {
     task("a", TaskState.PENDING, t -> { });
     assertThat(text("a")).isEqualTo("no suitable node");
     node("w1", n -> { });
-    assertThat(text("a")).isEqualTo("a node suits; the task is about to be placed");
+    assertThat(text("a")).isEqualTo("a suitable node was found; the task is about to be scheduled");
   }
 
   @Test

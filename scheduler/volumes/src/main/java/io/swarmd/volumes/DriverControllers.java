@@ -23,6 +23,6 @@ public interface DriverControllers {
   /** Allows calls only while this manager leads. A former leader's late call could undo its successor's work. */
   default DriverControllers whileLeading(Store store) {
     return (nodeId, call) -> store.readBarrier().thenCompose(known -> store.leading().isPresent() ? call(nodeId, call)
-        : CompletableFuture.failedFuture(Status.UNAVAILABLE.withDescription("another manager leads").asRuntimeException()));
+        : CompletableFuture.failedFuture(Status.UNAVAILABLE.withDescription("the leader has changed").asRuntimeException()));
   }
 }

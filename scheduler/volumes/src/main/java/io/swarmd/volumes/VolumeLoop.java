@@ -244,7 +244,7 @@ public final class VolumeLoop extends Reconciler<String> {
     Optional<String> node = ControllerNodes.of(step, volume, progress.failures(step), view);
     if (node.isEmpty()) {
       if (!ControllerNodes.isExpected(driver, view)) {
-        fail(step, volume, progress, Status.UNAVAILABLE.withDescription("no node that is up has its controller")
+        fail(step, volume, progress, Status.UNAVAILABLE.withDescription("its controller is not running on any available node")
             .asRuntimeException(), now);
       }
     } else if (capabilities.isPresent() && step instanceof VolumeStep.Create && !volume.hasVolumeInfo()) {

@@ -119,7 +119,7 @@ class VolumeLoopTest {
   @Tag("cluster-volumes-2")
   void missingDriverIsReportedAndOthersContinue() {
     cluster.put(Table.VOLUME, volume("lost", "nobody", volume -> { }), volume("data")).settle();
-    assertThat(stored("lost").getMessage()).isEqualTo("CSI plugin nobody: no node that is up has its controller");
+    assertThat(stored("lost").getMessage()).isEqualTo("CSI plugin nobody: its controller is not running on any available node");
     assertThat(VolumeStates.isCreated(stored("data"))).isTrue();
     Node late = node("n4").toBuilder()
         .setDescription(node("n4").getDescription().toBuilder().addCsiControllers("nobody:latest")).build();

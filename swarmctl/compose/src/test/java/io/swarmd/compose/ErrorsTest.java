@@ -24,10 +24,11 @@ class ErrorsTest {
       "dockerfile: x          | services.a.dockerfile is unknown: it belongs below build",
       "net: host              | services.a.net is unknown: write network_mode",
       "services: {}           | services.a.services is unknown: it belongs to the top level, so do not indent it",
-      "colour: red            | services.a.colour is unknown: remove it, or begin its name with x- if it is your own",
+      "colour: red            | services.a.colour is unknown: remove it, or prefix it with x- if it is a custom attribute",
       "deploy: {image: x}     | services.a.deploy.image is unknown: it is an attribute of services, so check how far it is "
           + "indented",
-      "healthcheck: {cmd: x}  | services.a.healthcheck.cmd is unknown: remove it, or begin its name with x- if it is your own",
+      "healthcheck: {cmd: x}  | services.a.healthcheck.cmd is unknown: remove it, or prefix it with x- if it is a custom "
+          + "attribute",
       "ports: [{taget: 80}]   | services.a.ports[0].taget is unknown: did you mean target?",
       "networks: {n: {alias: []}} | services.a.networks.n.alias is unknown: did you mean aliases?"})
   void unknownAttributes(String attribute, String message) {
@@ -66,8 +67,8 @@ class ErrorsTest {
       "scale: ''             | scale is empty. If it has a variable, set that, or write a default as ${NAME:-value}",
       "cpus: lots            | cpus must be a number, not \"lots\"",
       "tty: maybe            | tty must be true or false, not \"maybe\"",
-      "mem_limit: 5 potatoes | mem_limit must be a size, not \"5 potatoes\": write bytes, or a number with k, m or g, as 64m",
-      "mem_limit: 1.5        | mem_limit must be a size, not \"1.5\": write bytes, or a number with k, m or g, as 64m",
+      "mem_limit: 5 potatoes | mem_limit must be a size, not \"5 potatoes\": use bytes, or a number with k, m or g, such as 64m",
+      "mem_limit: 1.5        | mem_limit must be a size, not \"1.5\": use bytes, or a number with k, m or g, such as 64m",
       "stop_grace_period: 90 | stop_grace_period lacks a unit: write 90s for seconds",
       "stop_grace_period: 5x | stop_grace_period must be a duration, not \"5x\": write it as 90s, 1m30s or 500ms",
       "environment: x        | environment must be a mapping: write \"name: value\" lines below it, or a list of \"- "
@@ -81,17 +82,17 @@ class ErrorsTest {
       "command: 'a \"b'      | command has a quote \" that is not closed",
       "healthcheck: {test: [curl, x]} | healthcheck.test must begin with CMD, CMD-SHELL or NONE: write [CMD, curl, ...]",
       "extra_hosts: [a]      | extra_hosts has \"a\", which lacks an address: write it as \"name=10.0.0.1\"",
-      "extra_hosts: ['=1.1.1.1'] | extra_hosts has \"\" where the name of a host belongs: write it as \"name=10.0.0.1\"",
+      "extra_hosts: ['=1.1.1.1'] | extra_hosts has \"\" where a host name is expected: write it as \"name=10.0.0.1\"",
       "devices: ['a:b:c:d']  | devices[0] has too many colons: write it as \"/dev/sda:/dev/xvda:rwm\"",
       "gpus: some            | gpus must be all, or a list of \"- count: 1\"",
-      "gpus: [{count: 1, device_ids: ['0']}] | gpus[0] has count and device_ids: write one of them",
+      "gpus: [{count: 1, device_ids: ['0']}] | gpus[0] has both count and device_ids: use only one",
       "ulimits: {nofile: {soft: 1}} | ulimits.nofile lacks hard: write hard: 2048",
-      "ports: [x]            | ports[0] has \"x\" where a port belongs: write it as \"8080:80\"",
-      "ports: ['80:']        | ports[0] has \"\" where a port belongs: write it as \"8080:80\"",
-      "ports: ['80:70000']   | ports[0] has the ports 70000, which are not within 0 and 65535: write it as \"8080:80\"",
+      "ports: [x]            | ports[0] has \"x\" where a port is expected: write it as \"8080:80\"",
+      "ports: ['80:']        | ports[0] has \"\" where a port is expected: write it as \"8080:80\"",
+      "ports: ['80:70000']   | ports[0] has the ports 70000, which are not between 0 and 65535: write it as \"8080:80\"",
       "ports: ['80-81:80-82'] | ports[0] publishes 3 ports on 2: write ranges of the same length",
       "ports: ['80/http']    | ports[0] has the protocol \"http\": write tcp, udp or sctp",
-      "ports: ['host:80:80'] | ports[0] has \"host\" where an IP address belongs: write it as \"127.0.0.1:8080:80\"",
+      "ports: ['host:80:80'] | ports[0] has \"host\" where an IP address is expected: write it as \"127.0.0.1:8080:80\"",
       "ports: [{published: 80}] | ports[0] lacks target: write target: 80",
       "ports: [{target: 80, host_ip: x}] | ports[0].host_ip must be an IP address, not \"x\"",
       "volumes: ['data::b']     | volumes[0] has nothing between colons: write it as \"data:/var/lib/data\"",
@@ -102,7 +103,7 @@ class ErrorsTest {
       "volumes: [{type: tmpfs, target: /a, tmpfs: {size: -1}}] | volumes[0].tmpfs.size must not be negative: write it as 64m",
       "env_file: [{path: e, format: x}] | env_file has the format x: write raw, or leave it out",
       "label_file: no.labels | label_file names no.labels, and there is no such file: create it, or remove its name",
-      "build: {dockerfile: a, dockerfile_inline: b} | build has dockerfile and dockerfile_inline: write one of them"})
+      "build: {dockerfile: a, dockerfile_inline: b} | build has both dockerfile and dockerfile_inline: use only one"})
   void wrongValues(String attribute, String message) {
     assertThat(UserFiles.withService(attribute).error()).isEqualTo("compose.yaml:4: services.a." + message);
   }
@@ -119,12 +120,11 @@ class ErrorsTest {
       "network_mode: service:b | depends_on names b, and there is no such service: check the name",
       "depends_on: [p]        | depends_on names p, whose profiles are not active: add one with --profile, or write required: "
           + "false",
-      "network_mode: host, networks: [default] | has network_mode and networks: write one of them",
-      "scale: 2, deploy: {replicas: 3} | scale is 2, but deploy.replicas is 3: write one of them",
-      "cpus: 1, deploy: {resources: {limits: {cpus: '2'}}} | cpus is 1.0, but deploy.resources.limits.cpus is 2.0: write one of "
-          + "them",
+      "network_mode: host, networks: [default] | has both network_mode and networks: use only one",
+      "scale: 2, deploy: {replicas: 3} | scale is 2, but deploy.replicas is 3: use only one",
+      "cpus: 1, deploy: {resources: {limits: {cpus: '2'}}} | cpus is 1.0, but deploy.resources.limits.cpus is 2.0: use only one",
       "mem_limit: 1k, deploy: {resources: {limits: {memory: 2k}}} | mem_limit is 1024, but deploy.resources.limits.memory is "
-          + "2048: write one of them",
+          + "2048: use only one",
       "scale: -1              | scale must not be negative",
       "tmpfs: /a, volumes: ['/a/'] | volumes mounts /a, where something is mounted already"})
   void conflictingAttributes(String attributes, String message) {
@@ -138,7 +138,7 @@ class ErrorsTest {
         .error())
         .isEqualTo("""
             compose.yaml:3: secrets.s lacks file or environment: write one of them, or external: true
-            compose.yaml:4: secrets.t has more than one of file or environment: write one of them
+            compose.yaml:4: secrets.t has more than one of file or environment: use only one
             compose.yaml:6: configs.c lacks file, environment or content: write one of them, or external: true""");
     assertThat(UserFiles.with("volumes:\n  v: {external: true, driver: x}").error())
         .isEqualTo("compose.yaml:2: volumes.v.driver has no effect on an external volume: remove it, or external");
@@ -153,7 +153,8 @@ class ErrorsTest {
     UserFiles files = UserFiles.withService("depends_on: {b: {condition: service_healthy, required: false}}");
     assertThat(files.service().dependsOn()).isEmpty();
     assertThat(files.warnings())
-        .containsExactly("compose.yaml:4: services.a.depends_on names b, and there is no such service: nothing waits for it");
+        .containsExactly(
+            "compose.yaml:4: services.a.depends_on names b, and there is no such service: the dependency is ignored");
   }
 
   @Test

@@ -91,7 +91,7 @@ class ExtendsTest {
     assertThat(UserFiles.withService("extends: {file: b.yaml}").error())
         .isEqualTo("compose.yaml:4: services.a.extends lacks service: write service: NAME");
     assertThat(UserFiles.withService("extends: {file: 'https://x.example/b.yaml', service: b}").error())
-        .startsWith("compose.yaml:4: services.a.extends names https://x.example/b.yaml, but only files of this machine are read");
+        .startsWith("compose.yaml:4: services.a.extends names https://x.example/b.yaml, but only local files are supported");
     assertThat(UserFiles.withService("extends: {file: b.yaml, service: b}").file("b.yaml", "services:\n  b:\n    prots: []")
         .error())
         .isEqualTo("b.yaml:3: services.b.prots is unknown: did you mean ports?");

@@ -112,10 +112,10 @@ class IncludeTest {
       "[no.yaml]               | include names no.yaml, and there is no such file: check its path",
       "[{path: b.yaml, env_file: no.env}] | include names no.env, and there is no such file: create it, or remove its name",
       "[{env_file: b}]         | include lacks path: write path: other/compose.yaml",
-      "['https://x.example/b.yaml'] | include names https://x.example/b.yaml, but only files of this machine are read: download "
-          + "it, and name the copy",
+      "['https://x.example/b.yaml'] | include names https://x.example/b.yaml, but only local files are supported: download it "
+          + "and use the local path",
       "b.yaml                  | include must be a list: write \"- \" in front of each item",
-      "[{file: b.yaml}]        | include[0].file is unknown: remove it, or begin its name with x- if it is your own"})
+      "[{file: b.yaml}]        | include[0].file is unknown: remove it, or prefix it with x- if it is a custom attribute"})
   void errors(String include, String message) {
     assertThat(UserFiles.with("services: {}\ninclude: " + include).file("b.yaml", "").error())
         .isEqualTo("compose.yaml:2: " + message);

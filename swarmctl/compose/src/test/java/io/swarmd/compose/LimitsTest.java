@@ -33,10 +33,10 @@ class LimitsTest {
   void expansion() {
     String doubling = "A0=x\n" + lines(40, n -> "A" + n + "=${A" + (n - 1) + "}${A" + (n - 1) + "}");
     assertThat(UserFiles.with(SERVICE).file(".env", doubling).error())
-        .isEqualTo(".env:24: variables make more than 4 MiB of this text");
+        .isEqualTo(".env:24: variables expand to more than 4 MiB");
     String aliases = lines(5, n -> "x-" + n + ": &a" + n + " [" + ("*a" + (n - 1) + ", ").repeat(9) + "]");
     assertThat(UserFiles.with("x-0: &a0 " + "x$$".repeat(33_000) + "\n" + aliases + SERVICE).error())
-        .endsWith("aliases, variables and included files make more than 64 MiB of this project");
+        .endsWith("aliases, variables and included files expand to more than 64 MiB in this project");
     assertThatThrownBy(() -> FileAccess.local().read(Path.of("/dev/zero"))).hasMessage("it is larger than 16 MiB");
   }
 

@@ -116,7 +116,7 @@ class ProjectFilesTest {
   @Test
   void nonLatinNames() {
     assertThat(UserFiles.with("name: Bücher\nservices: {}").warnings()).containsExactly(
-        "compose.yaml:1: name is \"Bücher\", and becomes bcher: only Latin letters, digits, \"_\" and \"-\" stay");
+        "compose.yaml:1: name is \"Bücher\", and becomes bcher: only Latin letters, digits, \"_\" and \"-\" are kept");
     assertThat(UserFiles.with("name: 書店").error())
         .isEqualTo("compose.yaml:1: name is \"書店\", but needs Latin letters or digits");
   }
@@ -157,7 +157,7 @@ class ProjectFilesTest {
   @Test
   void errors() {
     assertThat(new UserFiles().error()).isEqualTo("/shop: there is no compose.yaml, compose.yml, docker-compose.yml, "
-        + "docker-compose.yaml here or in a parent directory: write one, or name yours with -c");
+        + "docker-compose.yaml here or in a parent directory: create one, or specify a file with -c");
     assertThatThrownBy(() -> new UserFiles().readFiles("x.yaml")).hasMessage("x.yaml: there is no such file: check its path");
     assertThatThrownBy(() -> files("compose.yaml").read(request -> request.withEnvFiles(Path.of("x.env"))))
         .hasMessage("x.env: there is no such env file: check its path");

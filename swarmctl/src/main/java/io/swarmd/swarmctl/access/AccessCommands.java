@@ -82,7 +82,7 @@ public final class AccessCommands {
   private static void show(Invocation in) {
     GetPolicyResponse stored = in.access().getPolicy(GetPolicyRequest.newBuilder().setWithUses(true).build());
     if (!stored.hasPolicy()) {
-      throw new CommandException("there is no policy: everybody who reaches a manager may do everything");
+      throw new CommandException("there is no policy: anyone who can reach a manager has full access");
     }
     in.warn(stored.getWarningsList());
     PolicyText.of(stored.getPolicy()).forEach(in.out()::println);
@@ -94,16 +94,16 @@ public final class AccessCommands {
       in.out().println("There is no policy");
       return;
     }
-    in.confirm(FORCE, "This removes the policy: everybody who reaches a manager may then do everything, "
-        + "also with the certificate of a team's member.", "the policy was not removed");
+    in.confirm(FORCE, "This removes the policy: anyone who can reach a manager will have full access, including team members.",
+        "the policy was not removed");
     in.access().removePolicy(RemovePolicyRequest.getDefaultInstance());
-    in.out().println("The policy is removed");
+    in.out().println("The policy was removed");
   }
 
   /** Contacts no manager. Only the token goes to standard output, so that a script can capture it. */
   private static void token(Invocation in) {
     if (!PolicyRules.isName(in.argument())) {
-      throw new UsageException("the name of a token has up to 63 letters, digits, - _ or ., and begins with a letter or digit");
+      throw new UsageException("a token name must have at most 63 letters, digits, - _ or ., and begin with a letter or digit");
     }
     byte[] random = new byte[TOKEN_BYTES];
     new SecureRandom().nextBytes(random);

@@ -95,7 +95,7 @@ final class PolicyFile {
     } catch (ComposeException invalidYaml) {
       Place place = invalidYaml.problems().getFirst().place();
       boolean star = text.lines().skip(Math.max(0, place.line() - 1)).limit(1).anyMatch(line -> BARE_STAR.matcher(line).find());
-      throw star ? new ComposeException(new Problem(place, "", "YAML takes * for an alias: write \"*\" in quotes")) : invalidYaml;
+      throw star ? new ComposeException(new Problem(place, "", "YAML treats * as an alias: write \"*\" in quotes")) : invalidYaml;
     }
   }
 
@@ -120,7 +120,7 @@ final class PolicyFile {
 
   private static long size(Field field) {
     return field.amount(text -> Sizes.parseBytes(text).filter(bytes -> bytes >= MIN_MEMORY),
-        "a size of 1m or more, as 512m or 16G");
+        "a size of 1m or more, such as 512m or 16G");
   }
 
   private static long count(Field field) {
@@ -139,13 +139,13 @@ final class PolicyFile {
         team.addPortsBuilder().setFirst(Integer.parseInt(range.group(1)))
             .setLast(Integer.parseInt(range.group(range.group(2) == null ? 1 : 2)));
       } else {
-        item.error("must be a port or a range, as 8000-8099; write several as [443, 8000-8099]");
+        item.error("must be a port or a range, such as 8000-8099; list several as [443, 8000-8099]");
         team.addPortsBuilder();
       }
     }
     Field quota = field.get("quota").allowOnly(QUOTA_KEYS);
     TeamQuota limits = TeamQuota.newBuilder()
-        .setNanoCpus(quota.get("cpus").amount(PolicyFile::cpus, "a number above 0, as 8 or 0.5"))
+        .setNanoCpus(quota.get("cpus").amount(PolicyFile::cpus, "a number above 0, such as 8 or 0.5"))
         .setMemoryBytes(size(quota.get("memory"))).setTasks(count(quota.get("tasks")))
         .setStoreBytes(size(quota.get("store"))).setAddresses(count(quota.get("addresses"))).build();
     if (!limits.equals(TeamQuota.getDefaultInstance())) {
@@ -241,7 +241,7 @@ final class PolicyFile {
     String text() {
       if (value instanceof Scalar(String text, Place _)) {
         if (CURLY_QUOTE.matcher(text).find()) {
-          error("has the quotes of a word processor: type \" instead");
+          error("contains curly quotes: use \" instead");
         }
         return text;
       }

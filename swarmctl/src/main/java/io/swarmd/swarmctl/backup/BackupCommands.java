@@ -107,7 +107,7 @@ public final class BackupCommands {
       created = in.backupTargets().addBackupTarget(AddBackupTargetRequest.newBuilder().setTarget(target).build()).getCreated();
     } catch (StatusRuntimeException failed) {
       if (isNew && UNKNOWN_OUTCOME.contains(failed.getStatus().getCode())) {
-        in.err().println("The repository may have been created. Keep this line, and give it if you try again:");
+        in.err().println("The repository may have been created. Save this line, and provide it if you try again:");
         in.out().println(PASSWORD + "=" + target.getPassword());
       }
       throw failed;
@@ -186,8 +186,8 @@ public final class BackupCommands {
     if (!names.contains(name)) {
       throw Lookup.unknown("backup target", name, () -> names);
     }
-    if (!in.on(FORCE.name()) && !in.confirms("No more backups will go to " + name
-        + ", and the swarm forgets its password. Without your copy of that, its backups are lost.")) {
+    if (!in.on(FORCE.name()) && !in.confirms("No more backups will be sent to " + name
+        + ", and its password is deleted from the swarm. Its backups cannot be restored without your copy of the password.")) {
       throw new CommandException("nothing was removed");
     }
     in.backupTargets().removeBackupTarget(RemoveBackupTargetRequest.newBuilder().setName(name).build());

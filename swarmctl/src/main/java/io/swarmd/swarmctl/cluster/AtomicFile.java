@@ -55,7 +55,7 @@ final class AtomicFile implements AutoCloseable {
   /** Explains in a few words why a file cannot be used. */
   static String reason(IOException failure) {
     return switch (failure) {
-      case FileAlreadyExistsException exists -> "it exists already: choose another name, or remove it";
+      case FileAlreadyExistsException exists -> "it already exists: choose another name, or remove it";
       case NoSuchFileException missing -> "no such file or directory";
       default -> failure.getMessage();
     };
@@ -73,7 +73,7 @@ final class AtomicFile implements AutoCloseable {
   /** Compares the written bytes with what the server sent. */
   void check(long sentBytes, byte[] sentDigest) {
     if (bytes != sentBytes || !Arrays.equals(digest.digest(), sentDigest)) {
-      throw new CommandException("the backup did not arrive as it was sent; nothing is written, try again");
+      throw new CommandException("the backup was corrupted in transit; nothing was written, try again");
     }
   }
 

@@ -141,7 +141,7 @@ public final class ClusterCommands {
         }
       }
       if (!whole) {
-        throw new CommandException("the manager sent an incomplete backup; nothing is written, try again");
+        throw new CommandException("the manager sent an incomplete backup; nothing was written, try again");
       }
       file.keep();
       report(in, begin, file);
@@ -172,7 +172,7 @@ public final class ClusterCommands {
     private JoinToken() {}
 
     static Command command() {
-      String missing = "name the role that the new node is to have: worker or manager";
+      String missing = "specify the role of the new node: worker or manager";
       return Command.of("join-token", "Show the join command and token", "worker|manager",
           ArgumentRule.one(missing, missing), List.of(ROTATE, QUIET), JoinToken::show);
     }
@@ -180,7 +180,7 @@ public final class ClusterCommands {
     private static void show(Invocation in) {
       String role = in.argument();
       if (!role.equals(WORKER) && !role.equals(MANAGER)) {
-        throw new UsageException("unknown role " + role + ": there are worker and manager");
+        throw new UsageException("unknown role " + role + ": must be worker or manager");
       }
       if (in.on(ROTATE.name())) {
         ClusterLookup.rotate(in, KeyRotation.newBuilder()
@@ -201,7 +201,7 @@ public final class ClusterCommands {
       in.out().println("    swarmd --join-addr " + manager + " --join-token " + token);
       in.out().println();
       if (role.equals(WORKER)) { // a Docker Engine can only be a worker here
-        in.out().println("or, where Docker Engine is to run the tasks:");
+        in.out().println("or, to join with a Docker Engine:");
         in.out().println();
         in.out().println("    docker swarm join --token " + token + " " + manager);
         in.out().println();

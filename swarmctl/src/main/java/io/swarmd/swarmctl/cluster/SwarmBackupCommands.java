@@ -69,7 +69,8 @@ final class SwarmBackupCommands {
       if (state.getPlacesCount() == 0) {
         in.err().println("No backup yet: the first is created 10 minutes after a leader is elected, or by " + NOW.name() + ".");
       } else if (!state.hasKeysShownAt()) {
-        in.warn(List.of("nobody has the keys of these backups yet: keep what \"swarmctl cluster backup-keys\" prints"));
+        in.warn(List.of(
+            "the keys for these backups have not been saved yet: store the output of \"swarmctl cluster backup-keys\""));
       }
       return state.getPlacesList().stream()
           .flatMap(place -> place.getBackupsList().stream().map(backup -> new Row(place, backup))).toList();

@@ -32,7 +32,8 @@ public final class WebhookCommands {
 
   private static final Flag URL = Flag.text("--url-file", "file with the URL; without it, the URL is read from standard input");
   private static final Flag NAME = Flag.text("--name", "name of this swarm in alerts");
-  private static final Flag CA = Flag.text("--ca", "file with the CA of the receiver, if the managers' machines do not trust it");
+  private static final Flag CA =
+      Flag.text("--ca", "CA certificate file for verifying the receiver, if the managers do not already trust it");
   /** More than managers accept. */
   private static final int MAX_URL_BYTES = 16 << 10;
 
@@ -40,10 +41,10 @@ public final class WebhookCommands {
 
   public static Group group() {
     return Group.of("webhook", "Manage the alert webhook", () -> List.of(
-        Command.of("set", "Send problems to a URL, which is read from standard input", "",
-            ArgumentRule.none("the URL is a secret: give it on standard input, or by " + URL.name()), List.of(URL, NAME, CA),
+        Command.of("set", "Send alerts to a URL read from standard input", "",
+            ArgumentRule.none("the URL is a secret: pass it on standard input or with " + URL.name()), List.of(URL, NAME, CA),
             WebhookCommands::set),
-        Command.of("status", "Show the receiver, and the problems that it has been sent", "",
+        Command.of("status", "Show the webhook receiver and the alerts sent to it", "",
             ArgumentRule.none("status command takes no arguments"), List.of(), WebhookCommands::status),
         Command.of("test", "Send a test message", "", ArgumentRule.none("test command takes no arguments"), List.of(),
             WebhookCommands::test),

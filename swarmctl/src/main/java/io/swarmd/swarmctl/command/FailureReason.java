@@ -17,7 +17,7 @@ public final class FailureReason {
       "can't remove member from the raft: this would result in a loss of quorum", "start the managers that are down first",
       "renaming services is not supported", "create one with the new name, then remove this one",
       "raft: failed to process the request: node lost leader status",
-      "the leader changed; check whether it was done, and try again if not");
+      "the leader changed; check whether the change was applied, and try again if not");
 
   private FailureReason() {}
 
@@ -32,7 +32,7 @@ public final class FailureReason {
     }
     if (code == Status.Code.UNIMPLEMENTED && startsWithAny(description, "Method not found", "unknown service",
         "unknown method")) {
-      return "this manager cannot do that: it is of an earlier release, or a Docker Engine";
+      return "this manager does not support this operation: it runs an earlier release or is a Docker Engine";
     }
     String advice = ADVICE.get(description);
     return advice != null ? description + ": " + advice : !description.isEmpty() ? description : "the manager gave no reason ("

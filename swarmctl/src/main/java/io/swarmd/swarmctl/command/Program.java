@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 public final class Program {
 
   public static final String SOCKET = "--socket";
-  public static final Flag CONTEXT = Flag.text("--context", "docker context to connect to instead, as its user");
+  public static final Flag CONTEXT = Flag.text("--context", "docker context to use instead of the socket");
   /** {@code service create} has a flag of that name too, so the value of this one is kept under its shorthand. */
-  static final Flag HOST = Flag.text("--host", "Docker API to connect to instead, as a user: tcp://HOST:PORT or unix:///PATH")
+  static final Flag HOST = Flag.text("--host", "Docker API address to use instead of the socket: tcp://HOST:PORT or unix:///PATH")
       .shorthand("-H");
   /** The exit code for errors that scripts for SwarmKit's program expect. */
   public static final int FAILED = 255;
@@ -96,7 +96,7 @@ public final class Program {
   private String destination(Map<String, List<String>> flags) {
     List<String> given = Stream.of(SOCKET, HOST.shorthand(), CONTEXT.name()).filter(flags::containsKey).toList();
     if (given.size() > 1) {
-      throw new UsageException("give only one of --socket, --host and --context");
+      throw new UsageException("specify only one of --socket, --host and --context");
     }
     String value = PastedText.trimmed(
         given.isEmpty() ? defaultSocket(session.environment()) : flags.get(given.getFirst()).getLast());

@@ -120,7 +120,7 @@ public final class ApiEndpoint {
       return typed;
     }
     if (typed.startsWith("ssh://")) {
-      throw new IOException("swarmctl does not connect to " + typed + ": log in there by ssh, and run it on the manager");
+      throw new IOException("swarmctl cannot connect to " + typed + ": log in with ssh and run it on the manager");
     }
     String invalidMessage = "\"" + typed + "\" is neither HOST:PORT nor unix:///PATH";
     try {

@@ -79,7 +79,7 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
       String text = SavedText.of(Files.readAllBytes(file));
       return text.isBlank() ? Struct.getDefaultInstance() : parse(text);
     } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
-      throw new IOException(file + " is not the JSON that the docker CLI writes", malformed);
+      throw new IOException(file + " is not a valid docker CLI JSON file", malformed);
     } catch (IOException unreadable) {
       throw new IOException(file + " cannot be read", unreadable);
     }

@@ -97,8 +97,8 @@ public final class SocketConnection {
       String reason = message.toLowerCase(Locale.ROOT);
       throw Status.UNAVAILABLE.withDescription(reason.contains("permission denied")
           ? "no access to the manager at " + address + " (" + reason + "): run this as the user swarmd runs as"
-          : "no manager answers at " + address + " (" + reason + "): run this on a manager, or name the path that its "
-              + "--listen-control-api has with --socket; workers have none. On another machine, give --context or --host")
+          : "cannot connect to a manager at " + address + " (" + reason + "): run this on a manager, or set --socket to its "
+              + "--listen-control-api path; workers have no control socket. From another machine, use --context or --host")
           .asRuntimeException();
     }
   }

@@ -63,10 +63,10 @@ public final class RegistryImages {
    */
   public Optional<RegistryImage> find(String image, Optional<String> login) throws UnknownImageException {
     if (!image.matches("[\\w./:@-]+")) {
-      throw new UnknownImageException("an image cannot have this name");
+      throw new UnknownImageException("invalid image name");
     }
     if (!engine.matches("(unix|tcp|https)://.*")) {
-      throw new UnknownImageException("swarmctl does not reach the Engine at " + engine + ": use unix:// or tcp://");
+      throw new UnknownImageException("swarmctl cannot connect to the Engine at " + engine + ": use unix:// or tcp://");
     }
     try {
       ApiEndpoint api = chosen.isPresent() ? chosen.get() : ApiEndpoint.ofDocker(engine, environment);
@@ -75,7 +75,7 @@ public final class RegistryImages {
       login.ifPresent(text -> request.with("X-Registry-Auth", text));
       return Optional.of(read(api.get(request, LOOKUP_TIMEOUT)));
     } catch (SocketTimeoutException silent) {
-      throw new UnknownImageException("the Engine does not answer");
+      throw new UnknownImageException("the Engine is not responding");
     } catch (IOException failed) {
       if (engine.startsWith("unix://") || failed.getCause() instanceof ConnectException) {
         return Optional.empty();

@@ -28,7 +28,7 @@ public final class HealthCommand {
         in.health().check(HealthCheckRequest.newBuilder().setService(service).build()).getStatus();
     in.out().println(status);
     if (status != ServingStatus.SERVING) {
-      throw new CommandException(service + " does not serve yet: see the manager's log");
+      throw new CommandException(service + " is not serving yet: see the manager's log");
     }
   }
 }

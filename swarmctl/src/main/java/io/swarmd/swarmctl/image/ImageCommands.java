@@ -54,7 +54,7 @@ public final class ImageCommands {
 
   public static Group group() {
     return Group.of("image", "Manage images on all nodes", () -> List.of(
-        Command.of("ls", "List the images that each node has", "", ArgumentRule.none("ls command takes no arguments"),
+        Command.of("ls", "List the images on each node", "", ArgumentRule.none("ls command takes no arguments"),
             IMAGES.flags(NODE), ImageCommands::list),
         Command.of("prune", "Remove images that no service or rollback needs from all nodes", "",
             ArgumentRule.none("prune command takes no arguments"), List.of(FORCE, DRY_RUN), ImageCommands::prune),
@@ -95,13 +95,13 @@ public final class ImageCommands {
 
   private static void explainErrors(Invocation in, List<NodeImages> nodes) {
     nodes.stream().filter(node -> !node.getError().isEmpty())
-        .forEach(node -> in.err().println("Images of " + node.getNodeName() + " are missing: " + node.getError()));
+        .forEach(node -> in.err().println("Cannot list images on " + node.getNodeName() + ": " + node.getError()));
   }
 
   private static void prune(Invocation in) {
     boolean isDryRun = in.on(DRY_RUN.name());
-    if (!isDryRun && !in.on(FORCE.name()) && !in.confirms("This removes all images from all nodes that no service needs, neither "
-        + "as it is nor after a rollback, and that no container uses. Images that only nodes have are lost.")) {
+    if (!isDryRun && !in.on(FORCE.name()) && !in.confirms("This removes all images from all nodes unless a service, its "
+        + "rollback version or a container uses them. Images that are not in a registry cannot be recovered.")) {
       throw new CommandException("nothing was removed");
     }
     PruneImagesResponse gone = in.images().prune(PruneImagesRequest.newBuilder().setDryRun(isDryRun).build());

@@ -114,7 +114,7 @@ public final class Filters<Q, R> {
         throw FLAG.refusal(text, "must be key=value, with one of the keys " + keys());
       }
       if (!asked.containsKey(parts[0]) && !applied.containsKey(parts[0])) {
-        throw FLAG.refusal(text, "unknown key '" + parts[0] + "': there are " + keys());
+        throw FLAG.refusal(text, "unknown key '" + parts[0] + "': valid keys are " + keys());
       }
       return new Wanted(text, parts[0], parts[1]);
     });

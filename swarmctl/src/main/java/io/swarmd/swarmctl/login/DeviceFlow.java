@@ -122,9 +122,9 @@ final class DeviceFlow {
         return json;
       }
     } catch (InvalidProtocolBufferException other) {
-      throw new IOException(url + " answers with the status " + response.status() + " and no JSON", other);
+      throw new IOException(url + " returned status " + response.status() + " and no JSON", other);
     }
-    throw new IOException(url + " answers with the status " + response.status());
+    throw new IOException(url + " returned status " + response.status());
   }
 
   private static Duration seconds(Struct json, String name, Duration fallback) {

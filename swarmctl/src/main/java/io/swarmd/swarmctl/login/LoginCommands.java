@@ -40,7 +40,7 @@ public final class LoginCommands {
   private LoginCommands() {}
 
   public static Command login() {
-    return Command.of("login", "Log in at the swarm's provider, and write a docker context that is valid for 12 hours",
+    return Command.of("login", "Log in with the swarm's identity provider and create a docker context valid for 12 hours",
         "[host[:port]]", ArgumentRule.most(1, "login command takes at most 1 argument"), List.of(CA_CERT), in -> run(in, true));
   }
 
@@ -54,7 +54,7 @@ public final class LoginCommands {
       String typed = in.arguments().isEmpty() ? PastedText.trimmed(in.text("-H")) : in.argument();
       Optional<String> host = typed.isEmpty() ? Optional.empty() : Optional.of(ApiEndpoint.normalize(typed));
       if (host.isPresent() && !host.get().startsWith(ApiEndpoint.TCP)) {
-        throw new UsageException("a unix socket knows its users without a login: name the TLS port of a manager, as HOST:PORT");
+        throw new UsageException("a unix socket needs no login: specify the TLS port of a manager, as HOST:PORT");
       }
       DockerContext context = context(in, host);
       if (isLogin) {
@@ -75,7 +75,7 @@ public final class LoginCommands {
     String name = PastedText.trimmed(in.text(Program.CONTEXT.name()));
     if (name.isEmpty() && host.isEmpty()) {
       return DockerContext.currentLogin(environment).orElseThrow(
-          () -> new UsageException("name a manager as HOST:PORT: the current docker context is not from a login"));
+          () -> new UsageException("specify a manager as HOST:PORT: the current docker context was not created by a login"));
     }
     if (name.isEmpty()) {
       name = DockerContext.at(host.get(), environment).filter(DockerContext::isLogin).map(DockerContext::name)
@@ -87,10 +87,11 @@ public final class LoginCommands {
     }
     DockerContext context = DockerContext.named(name, environment);
     if (!context.host().isEmpty() && !context.isLogin()) {
-      throw new CommandException("the docker context " + name + " is not from a login: give another name with --context");
+      throw new CommandException("the docker context " + name
+          + " was not created by a login: choose another name with --context");
     }
     if (context.host().isEmpty() && host.isEmpty()) {
-      throw new UsageException("there is no docker context " + name + ": name a manager as HOST:PORT");
+      throw new UsageException("there is no docker context " + name + ": specify a manager as HOST:PORT");
     }
     if (!context.host().isEmpty() && !in.given(Program.CONTEXT.name()) && !context.host().equals(host.orElseThrow())) {
       throw new CommandException("the docker context " + name + " is for " + context.host() + ": give a name with --context");

@@ -120,10 +120,10 @@ public final class LogCommands {
     long lines = new LogReader(in, request, new LinePrinter(in, new TaskNames(in, tasks))).run();
     String typed = String.join(", ", in.arguments());
     if (lines == 0 && request.hasPast() && services.isEmpty()) {
-      throw new CommandException(typed + " does not exist, and no node has saved such lines of it");
+      throw new CommandException(typed + " does not exist, and no node has matching saved logs");
     }
     if (lines == 0 && tasks.stream().noneMatch(TaskStates::mayHaveOutput)) {
-      in.err().println("swarmctl: there is nothing to read: no task of " + typed + " has run yet");
+      in.err().println("swarmctl: no logs available: no task of " + typed + " has run yet");
     }
   }
 }

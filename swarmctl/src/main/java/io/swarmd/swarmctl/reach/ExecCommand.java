@@ -112,7 +112,7 @@ public final class ExecCommand {
         default -> { } // for messages of later releases
       }
     }
-    return exitCode.orElseThrow(() -> new CommandException("the task ended before the command"));
+    return exitCode.orElseThrow(() -> new CommandException("the task stopped before the command finished"));
   }
 
   private static void show(PrintStream stream, byte[] bytes) {

@@ -50,7 +50,7 @@ public final class OneOffCommand {
 
   public static void run(Invocation in) {
     if (in.argumentsBeforeDashes().size() > 1) {
-      throw new UsageException("a command runs with one service: write SERVICE -- COMMAND");
+      throw new UsageException("a one-off command takes exactly one service: use SERVICE -- COMMAND");
     }
     List<String> words = in.arguments().subList(1, in.arguments().size());
     if (words.isEmpty()) {
@@ -150,7 +150,7 @@ public final class OneOffCommand {
       throw new CommandException("the command did not start: " + (reason.isEmpty() ? "its task was stopped" : reason));
     }
     if (TaskStates.unassigned(task) && waited.compareTo(reason.isEmpty() ? OneOff.CONNECT_TIMEOUT : PENDING_TIMEOUT) > 0) {
-      throw new CommandException("the command did not start: " + (reason.isEmpty() ? "it got no node" : reason));
+      throw new CommandException("the command did not start: " + (reason.isEmpty() ? "it was not assigned to a node" : reason));
     }
   }
 

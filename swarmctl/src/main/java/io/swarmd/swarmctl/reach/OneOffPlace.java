@@ -72,7 +72,7 @@ record OneOffPlace(Invocation in, Service service, String place) {
       return 1;
     }
     if (!place.matches("[1-9][0-9]{0,8}")) {
-      throw new UsageException("'" + name() + "." + place + "' names no slot: write a number, such as " + name() + ".2");
+      throw new UsageException("'" + name() + "." + place + "' is not a valid slot: use a number, such as " + name() + ".2");
     }
     return Long.parseLong(place);
   }
@@ -131,7 +131,7 @@ record OneOffPlace(Invocation in, Service service, String place) {
           + String.join(", ", new TreeSet<>(nodes.values())) + "): choose one with 'swarmctl volume home'");
     }
     if (nodes.isEmpty() && !names.isEmpty()) {
-      in.warn(List.of("no node shows " + String.join(", ", names) + ": the command may get empty volumes"));
+      in.warn(List.of("no node reports " + String.join(", ", names) + ": the command may get empty volumes"));
     }
     return nodes.keySet().stream().findFirst();
   }

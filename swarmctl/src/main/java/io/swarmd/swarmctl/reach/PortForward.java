@@ -73,7 +73,7 @@ public final class PortForward {
         Ports ports = Ports.parse(text);
         ServerSocketChannel socket = listen(ports.local());
         sockets.add(socket);
-        in.out().println("localhost:" + ((InetSocketAddress) socket.getLocalAddress()).getPort() + " leads to port "
+        in.out().println("localhost:" + ((InetSocketAddress) socket.getLocalAddress()).getPort() + " forwards to port "
             + ports.remote() + " of " + task.getName());
         listening.add(Thread.ofPlatform().daemon().start(() -> new PortForward(in, ports.remote()).serve(socket)));
       }

@@ -24,7 +24,7 @@ public final class TaskConnection implements AutoCloseable {
 
   private static final int CHUNK_BYTES = 32 << 10;
   private static final String UNSUPPORTED =
-      "this manager has no connections to tasks: it is a Docker Engine, or of an earlier release of swarmd";
+      "this manager does not support connections to tasks: it is a Docker Engine or runs an earlier release of swarmd";
 
   private final BlockingClientCall<ToTask, FromTask> call;
 

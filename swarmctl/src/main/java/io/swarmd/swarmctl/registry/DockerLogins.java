@@ -64,7 +64,7 @@ public final class DockerLogins {
     try {
       return new StoredLogins(source, json.isBlank() ? Struct.getDefaultInstance() : DockerContext.parse(json));
     } catch (InvalidProtocolBufferException malformed) {
-      throw new CommandException(source + " is not the JSON that the docker CLI writes: see 'docker login'");
+      throw new CommandException(source + " is not a valid docker CLI JSON file: see 'docker login'");
     }
   }
 

@@ -49,7 +49,7 @@ public final class RegistryCommands {
 
   public static Group group() {
     return Group.of("registry", "Manage registry logins for all nodes", () -> List.of(
-        Command.of("login", "Save a login for new tasks, without restarting any", "[registry]",
+        Command.of("login", "Save registry credentials for new tasks, without restarting running tasks", "[registry]",
             ArgumentRule.most(1, "login command takes at most 1 argument"), List.of(USER, PASSWORD), RegistryCommands::login),
         Command.of("ls", "List the registries that have a login", "", ArgumentRule.none("ls command takes no arguments"),
             LOGINS.flags(), in -> LOGINS.show(in, () -> logins(in))),
@@ -119,8 +119,8 @@ public final class RegistryCommands {
     DockerLogins logins = DockerLogins.of(in::variable);
     Optional<String> found = logins.find(Registry.of(registry + "/image"));
     if (found.isPresent() && logins.isOfHelper(Registry.of(registry + "/image"))) {
-      in.err().println("Warning: this login comes from a credential helper and may expire: those of ECR do after 12 hours, "
-          + "Google's after one. Renew it, or set the helper up on the nodes");
+      in.err().println("Warning: this login comes from a credential helper and may expire (ECR after 12 hours, Google after 1 "
+          + "hour). Renew it, or set up the helper on the nodes");
     }
     return found
         .map(login -> new String(Base64.getUrlDecoder().decode(login), StandardCharsets.UTF_8))

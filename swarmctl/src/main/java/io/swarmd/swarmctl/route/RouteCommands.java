@@ -57,7 +57,7 @@ public final class RouteCommands {
             ArgumentRule.some("host missing"), List.of(), in -> in.forEachArgument(host -> retry(in, host))),
         Command.of("ca", "Print the certificate of the CA that signs local names", "",
             ArgumentRule.none("ca command takes no arguments"), List.of(), RouteCommands::printCa),
-        Command.of("settings", "Show the settings of routes, which 'cluster update' changes", "",
+        Command.of("settings", "Show route settings; change them with 'cluster update'", "",
             ArgumentRule.none("settings command takes no arguments"), List.of(), RouteCommands::printSettings)));
   }
 

@@ -78,7 +78,7 @@ final class RunCommands {
       }
       boolean waits = Schedule.of(service.getSpec().getAnnotations()).filter(schedule -> !schedule.replaces()).isPresent();
       if (waits && Statuses.of(in, List.of(service)).get(service.getId()).getRunningTasks() > 0) {
-        throw new CommandException("service " + name(service) + " still runs; the label " + Schedule.OVERLAP
+        throw new CommandException("service " + name(service) + " is still running; the label " + Schedule.OVERLAP
             + "=replace lets a new run stop the previous one");
       }
       force(spec);
@@ -88,7 +88,7 @@ final class RunCommands {
   static Command promote() {
     return command("promote", "Promote a canary or blue-green version", (service, spec) -> {
       if (!service.getRollout().hasTrial()) {
-        throw new CommandException("no version of service " + name(service) + " waits for its promotion");
+        throw new CommandException("no version of service " + name(service) + " is awaiting promotion");
       }
       spec.getAnnotationsBuilder().putLabels(RolloutPolicy.PROMOTE, "true");
     });
@@ -122,7 +122,7 @@ final class RunCommands {
 
   private static void rejectStopped(Service service) {
     if (EffectiveService.isStopped(service.getSpec())) {
-      throw new CommandException("service " + name(service) + " is stopped: 'service start' starts it");
+      throw new CommandException("service " + name(service) + " is stopped: start it with 'service start'");
     }
   }
 

@@ -262,7 +262,8 @@ public final class ServiceCommands {
     private static final Flag FORCE = Flag.toggle("--force", "replace all tasks even if nothing changed");
     private static final Flag ROLLBACK =
         Flag.toggle("--rollback", "roll back to the previous spec, like 'service rollback'");
-    private static final Flag TO = Flag.unsigned("--to", "the one before", "roll back to this version from 'service history'");
+    private static final Flag TO = Flag.unsigned("--to", "the previous version",
+        "roll back to this version from 'service history'");
 
     private ServiceChanges() {}
 
@@ -310,7 +311,7 @@ public final class ServiceCommands {
 
     private static void rollback(Invocation in, Service stored) {
       if (in.given(TO.name()) && in.number(TO.name()) == 0) {
-        throw TO.refusal("0", "versions begin with 1");
+        throw TO.refusal("0", "versions start at 1");
       }
       if (in.given(TO.name())) {
         LeaderRelease.check(in, Need.ROLLBACK_TO_VERSION);

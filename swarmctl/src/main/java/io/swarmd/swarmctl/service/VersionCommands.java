@@ -118,7 +118,8 @@ public final class VersionCommands {
         then.getSecretsList().stream().filter(secret -> !now.getSecretsList().contains(secret))
             .map(secret -> "secret " + secret.getSecretName() + " keeps its present data: older secrets are not kept"),
         then.getConfigsList().stream().filter(config -> !now.getConfigsList().contains(config))
-            .map(config -> "config " + config.getConfigName() + " keeps its present data: that of the version is gone"))
+            .map(config -> "config " + config.getConfigName()
+                + " keeps its present data: the data of that version is no longer available"))
         .toList());
   }
 

@@ -101,7 +101,7 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
       fields.keySet().stream().map(String::valueOf).filter(name -> !List.of(names).contains(name)).forEach(name ->
           reject(childPath(name), "is unknown: " + ClosestWord.to(name, List.of(names))
               .map(close -> "did you mean " + close + "?")
-              .orElse("there are " + String.join(", ", names))));
+              .orElse("valid keys are " + String.join(", ", names))));
       return this;
     }
 
@@ -126,7 +126,7 @@ record ClusterVolume(Project project, String key, Volume volume, List<Problem> p
 
     long bytes(String name) {
       return text(name).map(size -> Sizes.parseBytes(size).orElseGet(() -> {
-        reject(childPath(name), "is " + size + ": write a size as 1G or 500M");
+        reject(childPath(name), "is " + size + ": use a size such as 1G or 500M");
         return 0L;
       })).orElse(0L);
     }

@@ -47,7 +47,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
     project.networks().forEach((key, network) -> {
       if (network.external() && !stored.networks.containsKey(network.name())) {
         problems.add(project.problem("is external, but there is no network " + network.name()
-            + ": create it first by swarmctl network create --driver overlay --name " + network.name(), "networks", key));
+            + ": create it first with swarmctl network create --driver overlay --name " + network.name(), "networks", key));
       }
     });
     project.services().values().forEach(service -> service.networking().networkMode()

@@ -132,8 +132,8 @@ final class HomePlan {
                 : "first run \"docker compose down\" there, for the project " + copy.getComposeProject()));
       }
       if (driver.filter(requested -> differs(requested, copy)).isPresent()) {
-        warnings.add(copy.getNodeName() + " has " + label(volume) + " with another driver or other options, which tasks get in "
-            + "place of those in the file: give the volume a new name, or remove it there");
+        warnings.add(copy.getNodeName() + " has " + label(volume) + " with a different driver or options, which override those "
+            + "in the file: rename the volume, or remove it from that node");
       }
     }
   }
@@ -223,8 +223,8 @@ final class HomePlan {
       (isNew ? errors : warnings).add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " would need "
           + places.entrySet().stream()
               .map(place -> label(place.getValue()) + " on " + nodeName(place.getKey())).collect(Collectors.joining(" and "))
-          + ": bring the data to one node, by \"swarmctl node drain --move-data --to NODE\", or yourself and then"
-          + " \"swarmctl volume home NAME NODE\"");
+          + ": move the data to one node with \"swarmctl node drain --move-data --to NODE\", or copy it manually and run "
+          + "\"swarmctl volume home NAME NODE\"");
       return;
     }
     String nodeId = places.keySet().stream().findFirst().orElse("");
@@ -267,7 +267,7 @@ final class HomePlan {
         && volume.getCopiesList().stream().noneMatch(copy -> copy.getNodeId().equals(volume.getNodeId()))
         && response.getUnaskedList().stream().noneMatch(unasked -> unasked.getNodeId().equals(volume.getNodeId()))) {
       errors.add(label(volume) + " is not on its home " + volume.getNodeName() + ", but on " + copies(volume) + ": "
-          + chooseHomeHint(volume) + ", or delete it by \"swarmctl volume rm " + volume.getName() + "\"");
+          + chooseHomeHint(volume) + ", or delete it with \"swarmctl volume rm " + volume.getName() + "\"");
     } else if (volume.getUsersCount() == 0 && volume.getCopiesCount() > 1) {
       // Compose may have run the project on another machine since the stack was removed.
       measured.apply(volume.getName()).filter(HomePlan::hasNewerCopy).ifPresent(sized -> warnings.add(label(volume)
@@ -287,7 +287,7 @@ final class HomePlan {
   }
 
   private static String chooseHomeHint(LocalVolume volume) {
-    return "choose by \"swarmctl volume home " + volume.getName() + " NODE\"";
+    return "choose a node with \"swarmctl volume home " + volume.getName() + " NODE\"";
   }
 
   /**
@@ -318,7 +318,8 @@ final class HomePlan {
     }
     response.getUnaskedList().stream().filter(node -> homes.isEmpty() && nodes.containsKey(node.getNodeId())
         && allAllow(users, nodes.get(node.getNodeId()))).forEach(node -> {
-          String unknown = node.getNodeName() + " may have " + label(volume) + ", and cannot be asked (" + node.getReason() + ")";
+          String unknown = node.getNodeName() + " may have " + label(volume) + ", but cannot be queried (" + node.getReason()
+              + ")";
           if (node.getAway()) {
             errors.add(unknown + ": start or remove that node, or " + chooseHomeHint(volume));
           } else {
@@ -334,7 +335,7 @@ final class HomePlan {
         && allAllow(users, node) && !NodeFitness.drained(node) && !NetworkCarrier.runsProcesses(node.getDescription()));
     if (own.isEmpty()) {
       warnings.add(label(directory)
-          + " is that of the node that runs the tasks, which cannot be this machine: have its files there");
+          + " is mounted from the node that runs the tasks, which cannot be this machine: make sure its files exist there");
     }
     return own.map(Node::getId);
   }
@@ -361,7 +362,7 @@ final class HomePlan {
     if (writers(spec, volume).isPresent()
         && (!volume.getHasHome() || storedSpec(spec).flatMap(old -> writers(old, volume)).isEmpty())) {
       warnings.add(writers(spec, volume).orElseThrow() + " of " + name(spec) + " run on one node and write to " + label(volume)
-          + " at the same time, which a database does not survive");
+          + " at the same time, which can corrupt a database");
     }
   }
 

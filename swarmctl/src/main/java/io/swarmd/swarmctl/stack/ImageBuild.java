@@ -94,7 +94,7 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
     FileObject object = project.secrets().get(secret.source());
     return object.file().map(file -> id + ",src=" + file).or(() -> object.environment().map(name -> id + ",env=" + name))
         .orElseThrow(() -> new CommandException(project.problem(service, "needs secret " + secret.source()
-            + ", whose data is not here: give it a file or an environment", "build", "secrets").toString()));
+            + ", whose data is not available locally: set its file or environment attribute", "build", "secrets").toString()));
   }
 
   private List<String> limits() {

@@ -48,7 +48,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
     List<Mount> shared = new MountTranslation(project, project.services().get(parts[0]), problems).mounts().stream()
         .filter(mount -> mount.getType() != Mount.Type.TMPFS).toList();
     shared.stream().filter(mount -> mount.getSource().isEmpty()).forEach(mount -> reject("takes " + mount.getTarget() + " of "
-        + parts[0] + ", a volume without a name, which each container has for itself: name it there", "volumes_from"));
+        + parts[0] + ", an anonymous volume, which containers cannot share: give it a name in that service", "volumes_from"));
     return parts.length > 1 && parts[1].equals("ro")
         ? shared.stream().map(mount -> mount.toBuilder().setReadonly(true).build()).toList() : shared;
   }
@@ -153,7 +153,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
               + "and exec", "tmpfs");
         }
       } catch (RuntimeException unreadable) {
-        reject("has a wrong option " + option + ": write size=64m or mode=755", "tmpfs");
+        reject("has an invalid option " + option + ": write size=64m or mode=755", "tmpfs");
       }
     }
     if (!forEngine.isEmpty()) {

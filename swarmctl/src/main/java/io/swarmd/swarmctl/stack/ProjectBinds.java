@@ -111,8 +111,8 @@ final class ProjectBinds {
     Optional<Path> onNodes = storedSource(bind.source(), storedMounts(bind.service()).filter(Mount::getReadonly));
     if (onNodes.isPresent() && !sendsAll) {
       keep(bind, onNodes.get());
-      warnings.add(problem(bind, "mounts " + onNodes.get() + " of the node that runs the task, as it did until now: "
-          + "deploy with --send-files to send it with the stack"));
+      warnings.add(problem(bind, "mounts " + onNodes.get()
+          + " from the node that runs the task, as before: deploy with --send-files to upload it with the stack"));
       return;
     }
     boolean inPlace = mayUseInPlace.test(bind.source());
@@ -184,8 +184,8 @@ final class ProjectBinds {
   /** If so, the directory is mounted from the node, as in the releases that the cluster runs. */
   private boolean staysForOlderNodes(Bind bind) {
     Optional<String> reason = noDirectories.get();
-    reason.ifPresent(why -> warnings.add(problem(bind, "mounts " + bind.source() + " of the node that runs the task, and does "
-        + "not send it: " + why)));
+    reason.ifPresent(why -> warnings.add(problem(bind, "mounts " + bind.source()
+        + " from the node that runs the task, and does not upload it: " + why)));
     return reason.isPresent();
   }
 
@@ -203,7 +203,7 @@ final class ProjectBinds {
       });
     } catch (SentFile.UnsendableException unsent) {
       if (mayStay && unsent.isData) {
-        warnings.add(problem(bind, "mounts " + displayPath(bind.source()) + " of this node, and does not send it: it "
+        warnings.add(problem(bind, "mounts " + displayPath(bind.source()) + " from this node, and does not upload it: it "
             + unsent.getMessage()));
       } else {
         reject(bind, bind.source(), unsent);
@@ -277,7 +277,7 @@ final class ProjectBinds {
       return;
     }
     boolean isThere = Files.exists(directory);
-    warnIf(!bind.mount().getReadonly(), bind, "can be written, so it becomes the volume " + volume(directory)
+    warnIf(!bind.mount().getReadonly(), bind, "is writable, so it becomes the volume " + volume(directory)
         + (isThere ? ", which is filled from " + displayPath(directory) + " once: add :ro to send each change" : ""));
     try {
       if (isThere) {
@@ -302,7 +302,7 @@ final class ProjectBinds {
     if (Files.notExists(directory) || usedSeeds.containsKey(name)) {
       return;
     }
-    Problem changed = problem(bind, "is the volume " + volume(directory) + ", which does not get the changes of "
+    Problem changed = problem(bind, "is the volume " + volume(directory) + ", which does not receive changes to "
         + displayPath(directory)
         + ": add :ro to send them, if no task writes there");
     try {

@@ -36,9 +36,10 @@ final class RouteLabel {
           : completed.stream().map(Route::toString).collect(Collectors.joining(", ")));
     } catch (IllegalArgumentException wrong) {
       problems.add(labelled != null
-          ? project.problem("has a wrong label " + Route.LABEL + ": " + wrong.getMessage(), "services", service.name(), "deploy",
+          ? project.problem("has an invalid label " + Route.LABEL + ": " + wrong.getMessage(), "services", service.name(),
+              "deploy",
               "labels")
-          : project.problem("is wrong: " + wrong.getMessage(), "services", service.name(), ATTRIBUTE));
+          : project.problem("is invalid: " + wrong.getMessage(), "services", service.name(), ATTRIBUTE));
       return Optional.empty();
     }
   }

@@ -74,7 +74,7 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
           + (isPrivate ? " as not all of it is world-readable" : ""), true);
     }
     if (!reader.linksOut.isEmpty()) {
-      throw new UnsendableException("has the link " + reader.linksOut.getFirst() + ", which leads out of it", false);
+      throw new UnsendableException("has the link " + reader.linksOut.getFirst() + ", which points outside it", false);
     }
     return new SentFile(file, data, isPrivate, !isPlain);
   }

@@ -90,7 +90,8 @@ final class ServiceImages {
         return with(wanted, image.contains("@") ? image : image + "@" + found.get().digest(), found.get().platforms());
       }
       if (same.isPresent() && !image.contains("@") && unresolved.remove(image)) {
-        in.err().println("Warning: cannot check for a newer " + image + ", as no Docker API answers at " + registries.address()
+        in.err().println("Warning: cannot check for a newer " + image + ", as the Docker API is unreachable at "
+            + registries.address()
             + ": set DOCKER_HOST, or use --resolve-image never");
       }
     }
@@ -201,11 +202,11 @@ final class ServiceImages {
     if (docker == null) {
       String attribute = service.build().isPresent() ? "build" : "pull_policy";
       docker = DockerProgram.find(in).orElseThrow(() -> new CommandException(project.problem(
-          "needs the program docker, which is not installed here: install it, or name an image of a registry", "services",
+          "needs the docker CLI, which is not installed: install it, or use an image from a registry", "services",
           service.name(), attribute).toString()));
       if (docker.query("version", "--format", "{{.Server.Version}}").isEmpty()) {
-        throw new CommandException(project.problem("needs a Docker Engine, and docker reaches none: start one, set DOCKER_HOST, "
-            + "or name an image of a registry", "services", service.name(), attribute).toString());
+        throw new CommandException(project.problem("needs a Docker Engine, but none is reachable: start one, set DOCKER_HOST, "
+            + "or use an image from a registry", "services", service.name(), attribute).toString());
       }
     }
     return docker;

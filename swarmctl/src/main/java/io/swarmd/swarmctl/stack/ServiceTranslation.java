@@ -99,7 +99,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
         .ifPresent(other -> reject("gets the same name on a cluster as " + other + ": rename one of them"));
     HostAddresses.validate(spec.build()).or(() -> StartOrder.validate(spec.getAnnotations()))
         .or(() -> ContainerSetting.validate(spec.getAnnotations()))
-        .ifPresent(fault -> reject("has a wrong " + fault, "deploy", "labels"));
+        .ifPresent(fault -> reject("has an invalid " + fault, "deploy", "labels"));
     return spec.build();
   }
 
@@ -115,7 +115,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
             String.join(",", named.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()).toList()));
       }
     } catch (IllegalArgumentException wrong) {
-      reject("has a wrong " + wrong.getMessage(), "deploy", "labels");
+      reject("has an invalid " + wrong.getMessage(), "deploy", "labels");
     }
   }
 
@@ -133,7 +133,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     List<Problem> warnings = new ArrayList<>();
     if (ports().size() < service.networking().ports().size()) {
       warnings.add(
-          project.problem(service, "is ignored, as by docker compose: the service uses the network of its node", "ports"));
+          project.problem(service, "is ignored, as in docker compose: the service uses the host network", "ports"));
     }
     if (service.container().entrypoint().filter(List::isEmpty).isPresent() && entrypoint().isEmpty()) {
       warnings.add(
@@ -142,7 +142,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     service.container().environment().forEach((name, value) -> {
       if (value.filter(text -> isForeignTemplate(text, service.deploy().labels())).isPresent()) {
         warnings.add(project.problem(service,
-            "has {{ }}, but no template that a cluster knows: the task gets the text as it is", "environment", name));
+            "contains {{ }} but is not a valid swarm template: the text is passed to the task unchanged", "environment", name));
       }
     });
     return warnings;
@@ -499,7 +499,8 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     for (Port port : ports()) {
       int at = service.networking().ports().indexOf(port);
       if (port.published().orElse("").contains("-")) {
-        reject("publishes one port at a range, which does not work on a cluster: name one port", "ports", Integer.toString(at));
+        reject("publishes one port on a range, which does not work on a cluster: specify a single port", "ports",
+            Integer.toString(at));
         continue;
       }
       ports.add(PortConfig.newBuilder().setTargetPort(port.target())

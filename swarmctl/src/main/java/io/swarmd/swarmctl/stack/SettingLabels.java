@@ -98,7 +98,7 @@ final class SettingLabels {
       String value = row.value().apply(service);
       row.setting().validate(value).ifPresentOrElse(
           fault -> problems.add(
-              project.problem("has a wrong value: " + fault, "services", service.name(), row.attribute())),
+              project.problem("has an invalid value: " + fault, "services", service.name(), row.attribute())),
           () -> labels.put(row.setting().label(), value));
     }
     if (project.services().values().stream().filter(other -> !other.resources().gpus().isEmpty()).count() > 1) {
@@ -108,7 +108,7 @@ final class SettingLabels {
     service.resources().gpus().stream().map(DeviceRequest::capabilities)
         .filter(capabilities -> !capabilities.isEmpty() && !capabilities.contains(GPU)).findFirst()
         .ifPresent(other -> problems.add(project.problem("asks for " + String.join(", ", other)
-            + ", and a cluster has only devices with the capability gpu: use devices of the service",
+            + ", but a cluster only supports the device capability gpu: use the service's devices attribute",
             "services", service.name(), "deploy", "resources", "reservations", "devices")));
     labels.put(ContainerSetting.CREATE_HOST_PATH.label(), missingDirectories(project, service));
     labels.values().removeIf(String::isEmpty);

@@ -141,7 +141,7 @@ final class StackSpecs {
       ByteString data = ByteString.copyFrom(project.content(kind, key, FileAccess.local()));
       if (data.isEmpty()) {
         // An update without data would keep the old data.
-        problems.add(project.problem("is empty, and a cluster keeps no empty " + kind + ": write at least a line end into it",
+        problems.add(project.problem("is empty, but a cluster cannot store an empty " + kind + ": add at least a newline",
             kind, key));
       }
       return Optional.of(data);

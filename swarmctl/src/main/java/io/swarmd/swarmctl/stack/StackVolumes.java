@@ -110,7 +110,7 @@ final class StackVolumes {
       if (old.getUsersList().stream().allMatch(user -> stored.containsKey(user.getServiceName()))
           && wanted.values().stream().noneMatch(spec -> VolumeNames.of(spec).contains(name))) {
         warn(List.of("the stack no longer mounts " + what + ", whose data stays there: \"swarmctl volume forget " + name
-            + "\" ends this warning"));
+            + "\" dismisses this warning"));
       }
     }
   }
@@ -172,7 +172,7 @@ final class StackVolumes {
       warn(mounts(spec).stream().filter(mount -> SlotVolumes.isAnonymous(mount) && !VolumeNames.hasOptedOut(mount)
               && storedMount(spec, mount.getTarget()).isPresent())
           .map(mount -> "each new task of " + spec.getAnnotations().getName() + " has an empty volume at " + mount.getTarget()
-              + ": save what is there, and give the volume a name").toList());
+              + ": back up its contents, and give the volume a name").toList());
     }
   }
 
@@ -181,7 +181,7 @@ final class StackVolumes {
     for (Mount mount : mounts(spec)) {
       if (isInProject(mount) && !mount.getReadonly() && !(homes && VolumeNames.followsHome(mount, spec))) {
         warn(List.of(spec.getAnnotations().getName() + " mounts " + mount.getSource()
-            + " of the node that runs the task: each node has its own data there"));
+            + " from the node that runs the task: each node has its own data there"));
       }
     }
   }

@@ -201,7 +201,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
       });
     } catch (StatusRuntimeException rejected) {
       // The stack is deployed, and the next deploy tries again.
-      in.warn(List.of("files that the stack no longer mounts stay: " + FailureReason.of(rejected.getStatus())));
+      in.warn(List.of("cannot remove files that the stack no longer mounts: " + FailureReason.of(rejected.getStatus())));
     }
   }
 }

@@ -28,7 +28,7 @@ final class UnsupportedAttributes {
       "external_links", "does not work on a cluster: put both services into one external network",
       "mac_address", "does not work on a cluster: each container gets an address of its own; remove it",
       "use_api_socket", "does not work on a cluster: mount the socket of the node instead",
-      "credential_spec", "does not work here yet: use docker stack deploy for services of Windows");
+      "credential_spec", "is not supported yet: use docker stack deploy for Windows services");
 
   private UnsupportedAttributes() {}
 
@@ -48,7 +48,7 @@ final class UnsupportedAttributes {
         .forEach(attribute -> problems.add(
             project.problem(ADVICE.getOrDefault(attribute, NOT_YET), "services", name, attribute)));
     if (service.image().isEmpty() && service.build().isEmpty()) {
-      problems.add(project.problem("has no image: name one", "services", name));
+      problems.add(project.problem("has no image: specify one", "services", name));
     }
     if (service.build().isEmpty() && service.pullPolicy().filter("build"::equals).isPresent()) {
       problems.add(project.problem("is build, but the service has no build context: add build: DIRECTORY", "services", name,

@@ -60,12 +60,12 @@ public final class DrainedSlots {
     while (poll() && !in.on(DETACH.name())) {
       in.sleep(POLL_INTERVAL);
       if (!NodeFitness.drained(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(nodeId).build()).getNode())) {
-        throw new CommandException("the node is not drained any more");
+        throw new CommandException("the node is no longer drained");
       }
     }
     if (!left.isEmpty() && !in.on(DETACH.name())) {
       throw new CommandException("the node is drained, but still has the data of " + String.join(", ", left)
-          + ": keep it up, so that the data can move later");
+          + ": keep it running so that the data can be moved later");
     }
   }
 
@@ -103,7 +103,7 @@ public final class DrainedSlots {
       return !stuck;
     }
     stuckPolls.remove(name);
-    report(name, shown.use() == Use.MOVING ? shown.text() : "stops, so that its data can move");
+    report(name, shown.use() == Use.MOVING ? shown.text() : "is stopping so that its data can be moved");
     return true;
   }
 

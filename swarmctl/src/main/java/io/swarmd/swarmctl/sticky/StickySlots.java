@@ -76,7 +76,7 @@ public final class StickySlots {
   private static Released released(Invocation in, String typed) {
     Matcher parts = SLOT.matcher(typed);
     if (!parts.matches()) {
-      throw new UsageException("'" + typed + "' names no slot: write the service and a number, such as web.2");
+      throw new UsageException("'" + typed + "' is not a valid slot: use the service name and a number, such as web.2");
     }
     Service service = Objects.service(in.control(), parts.group(1));
     ServiceSpec spec = service.getSpec();
@@ -87,7 +87,7 @@ public final class StickySlots {
     List<Resource> stored = stored(in, service).stream()
         .filter(resource -> resource.getId().equals(SlotHome.id(service.getId(), slot))).toList();
     ShownHome shown = of(in, service, stored).stream().findFirst()
-        .orElseThrow(() -> new CommandException(typed + " has no node to forget"));
+        .orElseThrow(() -> new CommandException(typed + " is not pinned to a node"));
     shown.forgetRejection(typed).ifPresent(why -> {
       throw new CommandException(why);
     });
@@ -114,7 +114,7 @@ public final class StickySlots {
         + " with the volumes that are there, or with empty ones.", "nothing was changed");
     SlotHome old = slot.shown().home();
     change(in, slot, SlotHome.on(node, old.serviceId(), old.slot()).pinnedByUser(slot.stored()), node.getId());
-    in.out().println(typed + " has its home on " + NodeName.of(node));
+    in.out().println(typed + " is now pinned to " + NodeName.of(node));
   }
 
   private static void change(Invocation in, Released slot, Resource home, String nodeId) {

@@ -181,7 +181,7 @@ public final class TopCommands {
   private static <T> void explainGaps(Invocation in, List<Row<T>> rows) {
     long missing = rows.stream().mapToLong(row -> Math.max(0, row.tasks - row.usage.getTasks())).sum();
     if (rows.stream().noneMatch(row -> row.usage.getTasks() > 0)) {
-      in.err().println("no usage data: " + (missing == 0 ? "no task runs" : NO_USAGE_HINT));
+      in.err().println("no usage data: " + (missing == 0 ? "no tasks are running" : NO_USAGE_HINT));
     } else if (missing > 0) {
       in.err().println((missing == 1 ? "1 task has" : missing + " tasks have") + " no usage data: " + NO_USAGE_HINT);
     }
@@ -224,7 +224,7 @@ public final class TopCommands {
       return in.usage().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listUsage(request.build());
     } catch (StatusRuntimeException unanswered) {
       if (unanswered.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        throw new CommandException("no usage data: this manager or the leader is of an earlier release, or a Docker Engine");
+        throw new CommandException("no usage data: this manager or the leader runs an earlier release or is a Docker Engine");
       }
       throw unanswered;
     }

@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 public final class DrainedVolumes {
 
   public static final Flag MOVE =
-      Flag.toggle("--move-data", "stop the tasks that use the node's volumes, and copy these elsewhere");
-  public static final Flag TO = Flag.text("--to", "with --move-data, the node that gets the volumes");
+      Flag.toggle("--move-data", "stop the tasks that use the node's volumes, and copy the volumes to another node");
+  public static final Flag TO = Flag.text("--to", "destination node for --move-data");
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   /** A volume is without a task, or its task has an outdated error, for a moment while that is replaced. */
@@ -138,13 +138,13 @@ public final class DrainedVolumes {
         return;
       }
       if (!NodeFitness.drained(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(node.getId()).build()).getNode())) {
-        throw new CommandException("the node is not drained any more");
+        throw new CommandException("the node is no longer drained");
       }
       stuck = left.stream().anyMatch(LocalVolume::getMoving) ? 0 : stuck + 1;
       if (stuck >= POLLS_UNTIL_STUCK) {
         throw new CommandException("the node is drained, but still has " + left.stream().map(volume ->
             VolumeNames.describe(volume.getName()) + " (" + volume.getState() + ")").collect(Collectors.joining(", "))
-            + ": keep it up, so that the data can move later");
+            + ": keep it running so that the data can be moved later");
       }
     }
   }

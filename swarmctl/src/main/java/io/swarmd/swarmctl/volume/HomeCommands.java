@@ -83,7 +83,7 @@ public final class HomeCommands {
     List<LocalVolumeRow> rows = response.getVolumesList().stream().filter(volume -> names.test(volume.getName()))
         .flatMap(volume -> LocalVolumeRow.of(volume).stream()).toList();
     if (!rows.isEmpty() || in.on(LOCAL.name())) {
-      response.getUnaskedList().forEach(node -> in.err().println("Volumes of " + node.getNodeName() + " are missing: "
+      response.getUnaskedList().forEach(node -> in.err().println("Cannot list volumes on " + node.getNodeName() + ": "
           + node.getReason()));
     }
     return rows;
@@ -101,7 +101,7 @@ public final class HomeCommands {
           + (volume.getCopiesCount() == 0 ? "" : " It is on " + LocalVolumes.copies(volume) + "."), "nothing was changed");
     }
     in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(node.getId()).build());
-    in.out().println(VolumeNames.describe(name) + " has its home on " + NodeName.of(node));
+    in.out().println(VolumeNames.describe(name) + " is now pinned to " + NodeName.of(node));
   }
 
   /** A node that has left and joined again is listed twice. The name then stands for the one that is up. */
@@ -134,7 +134,7 @@ public final class HomeCommands {
       in.confirm(YES, "This deletes volume " + volume.getName() + " with all its data"
           + (going.getCopiesCount() == 0 ? "" : " on " + LocalVolumes.copies(going)) + "."
           + (nodeId.isEmpty() || volume.getNodeId().isEmpty() ? "" : nodeId.equals(volume.getNodeId()) ? " That node is its home."
-              : " Its home on " + volume.getNodeName() + " stays."), "nothing was removed");
+              : " Its home on " + volume.getNodeName() + " is kept."), "nothing was removed");
     }
     in.volumeHomes().removeLocalVolume(RemoveLocalVolumeRequest.newBuilder().setName(volume.getName()).setNodeId(nodeId).build());
     in.out().println(volume.getName());

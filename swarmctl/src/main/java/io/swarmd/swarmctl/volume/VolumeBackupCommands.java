@@ -36,7 +36,7 @@ final class VolumeBackupCommands {
       "backup target; defaults to the one in the volume's labels, or the only one");
   private static final Flag AT = Flag.text("--at",
       "use the last backup up to this time, such as 2027-01-31T03:00:00Z or 2027-01-31 (UTC), or the one with this ID");
-  private static final Flag NODE = Flag.text("--node", "restore on this node, and make it the home");
+  private static final Flag NODE = Flag.text("--node", "restore on this node and pin the volume to it");
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   private static final ArgumentRule ONE = ArgumentRule.one("volume name missing", "the command takes exactly 1 argument");
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
@@ -127,7 +127,7 @@ final class VolumeBackupCommands {
     in.out().println("volume " + in.argument() + " on " + new Names(in).node(run.getNodeId())
         + " was restored from the backup of " + time(snapshot));
     if (replaces) {
-      in.err().println("The files from before stay for a day: see \"swarmctl volume ls\".");
+      in.err().println("The previous files are kept for a day: see \"swarmctl volume ls\".");
     }
   }
 
@@ -140,10 +140,10 @@ final class VolumeBackupCommands {
 
   private static void printDump(Invocation in, VolumeBackupRequest request, Instant time) {
     if (in.given(NODE.name()) || in.drawsOutput()) {
-      throw new CommandException("the backup of " + time + " is a dump, which goes to standard output: send that to a file or to "
-          + "the database's client, without " + NODE.name());
+      throw new CommandException("the backup of " + time + " is a dump, which is written to standard output: redirect it to a "
+          + "file or a database client, and omit " + NODE.name());
     }
-    in.err().println("This is the dump of " + time + ". The volume stays as it is.");
+    in.err().println("This is the dump from " + time + ". The volume is not modified.");
     in.volumeBackups().readDump(request).forEachRemaining(part -> {
       in.out().writeBytes(part.getData().toByteArray());
       if (in.out().checkError()) {
@@ -171,7 +171,7 @@ final class VolumeBackupCommands {
         VolumeRun ended = VolumeBackup.isRestore(begun) ? state.getLastRestore() : state.getLastBackup();
         if (!ended.getId().equals(begun.getId()) || !ended.getError().isEmpty()) {
           throw new CommandException(ended.getId().equals(begun.getId()) ? VolumeBackup.failure(ended)
-              : "another backup or restore has taken its place: see 'swarmctl volume backups " + in.argument() + "'");
+              : "superseded by another backup or restore: see 'swarmctl volume backups " + in.argument() + "'");
         }
         return ended;
       }

@@ -220,7 +220,7 @@ public final class VolumeCommands {
       in.control().removeVolume(RemoveVolumeRequest.newBuilder().setVolumeId(volume.getId()).setForce(force).build());
       in.out().println(volume.getId());
       if (force && volume.hasVolumeInfo()) {
-        in.err().println("The storage of volume " + name(volume) + " stays: delete " + volume.getVolumeInfo().getVolumeId()
+        in.err().println("The storage of volume " + name(volume) + " is kept: delete " + volume.getVolumeInfo().getVolumeId()
             + " with the tools of the driver " + volume.getSpec().getDriver().getName());
       }
     });

@@ -92,7 +92,7 @@ final class VolumeCreation {
 
   private static long bytes(Invocation in, Flag flag) {
     String size = in.text(flag.name());
-    return size.isEmpty() ? 0 : Sizes.parseBytes(size).orElseThrow(() -> flag.refusal(size, "must be a size as 1G or 500M"));
+    return size.isEmpty() ? 0 : Sizes.parseBytes(size).orElseThrow(() -> flag.refusal(size, "must be a size such as 1G or 500M"));
   }
 
   private static List<Topology> topologies(Invocation in, Flag flag) {

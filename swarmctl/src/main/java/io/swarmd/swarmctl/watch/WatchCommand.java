@@ -38,8 +38,8 @@ public final class WatchCommand {
 
   private static void check(List<String> kinds) {
     kinds.stream().filter(kind -> !KINDS.contains(kind)).findFirst().ifPresent(unknown -> {
-      throw new UsageException("unknown kind " + unknown + ": there are " + String.join(", ", KINDS)
-          + "; kinds of resources follow on " + RESOURCES.name());
+      throw new UsageException("unknown kind " + unknown + ": valid kinds are " + String.join(", ", KINDS)
+          + "; specify resource kinds with " + RESOURCES.name());
     });
   }
 

@@ -266,9 +266,9 @@ class SocketConnectionTest {
 
     assertThatThrownBy(() -> SocketConnection.connect(path))
         .isInstanceOf(StatusRuntimeException.class)
-        .hasMessage("UNAVAILABLE: no manager answers at " + path + " (no such file or directory): run this on a manager, or "
-            + "name the path that its --listen-control-api has with --socket; workers have none. On another machine, give "
-            + "--context or --host");
+        .hasMessage("UNAVAILABLE: cannot connect to a manager at " + path + " (no such file or directory): run this on a "
+            + "manager, or set --socket to its --listen-control-api path; workers have no control socket. From another machine, "
+            + "use --context or --host");
   }
 
   @Test

@@ -85,12 +85,12 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
   }
 
   private static WebhookSettings checked(WebhookSettings requested) {
-    require(requested.getUrl().length() <= MAX_URL_LENGTH, "url may have " + MAX_URL_LENGTH + " characters");
+    require(requested.getUrl().length() <= MAX_URL_LENGTH, "url may have at most " + MAX_URL_LENGTH + " characters");
     require(receiver(requested.getUrl()).isPresent(),
         "url must be one address that begins with https:// or http://, without spaces");
     require(requested.getName().length() <= MAX_NAME_LENGTH && requested.getName().equals(VisibleText.value(requested.getName())),
         "name must be one line of at most " + MAX_NAME_LENGTH + " characters");
-    require(requested.getCaBytes().size() <= MAX_CA_BYTES, "ca may have 256 KiB");
+    require(requested.getCaBytes().size() <= MAX_CA_BYTES, "ca must not exceed 256 KiB");
     try {
       WebhookSettings checked = requested.toBuilder().setCaBytes(CertificateText.require(requested.getCaBytes())).build();
       require(requested.getCa().isEmpty() || !checked.getCa().isEmpty(), "ca holds no certificate in PEM form");

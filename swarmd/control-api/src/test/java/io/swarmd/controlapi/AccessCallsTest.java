@@ -111,7 +111,7 @@ class AccessCallsTest {
     assertThat(apply()).satisfiesExactly(
         warning -> assertThat(warning).startsWith("admins has \"*\""),
         warning -> assertThat(warning).startsWith("operators has \"*\""),
-        warning -> assertThat(warning).startsWith("stack shop_pay of team pay begins like a stack of team shop"),
+        warning -> assertThat(warning).startsWith("stack shop_pay of team pay shares a prefix with a stack of team shop"),
         warning -> assertThat(warning).startsWith("team pay may use /, /run, cap_sys_admin:"),
         warning -> assertThat(warning).startsWith("service shop_old keeps running").contains("team shop may not mount /"));
   }
@@ -214,7 +214,7 @@ class AccessCallsTest {
     List<String> own = test(request);
     assertThat(own).satisfiesExactly(
         line -> assertThat(line).isEqualTo("CREATE shop_default"),
-        line -> assertThat(line).startsWith("CREATE pay_default ").contains("it is in no stack of team shop"),
+        line -> assertThat(line).startsWith("CREATE pay_default ").contains("it does not belong to a stack of team shop"),
         line -> assertThat(line).isEqualTo("CREATE shop_pw"),
         line -> assertThat(line).isEqualTo("CREATE shop_web"),
         line -> assertThat(line).isEqualTo("CREATE shop_lost not found, or not for this user: network pay_default"),

@@ -143,7 +143,7 @@ class AttachmentCallsTest {
     refused(Code.NOT_FOUND, "network nowhere not found", () -> attach("nowhere"));
     refused(Code.PERMISSION_DENIED, "network back not manually attachable", () -> attach("back"));
     refused(Code.INVALID_ARGUMENT, "invalid argument", () -> attach(""));
-    refused(Code.INVALID_ARGUMENT, "invalid address ten: give one as 10.0.1.7 or 10.0.1.7/24",
+    refused(Code.INVALID_ARGUMENT, "invalid address ten: use the form 10.0.1.7 or 10.0.1.7/24",
         () -> attach("front", "10.0.0.7/24", "ten"));
     callerId = "gone";
     refused(Code.NOT_FOUND, "node gone not found", () -> attach("front"));

@@ -139,7 +139,7 @@ class ClusterCallsTest {
     refusedExternal("invalid external CA URL 'https:///sign': expected https://host[:port]/path",
         external -> external.setUrl("https:///sign"));
     refusedExternal("unrecognized external CA protocol 7", external -> external.setProtocolValue(7));
-    refusedExternal("the CA certificate of external CA https://ca.example/sign is no PEM text",
+    refusedExternal("the CA certificate of external CA https://ca.example/sign is not in PEM format",
         external -> external.setUrl("https://ca.example/sign").setCaCert(ByteString.copyFromUtf8("x")));
   }
 

@@ -89,7 +89,7 @@ class NetworkCallsTest {
       "10.0.0.0; ; ; invalid subnet 10.0.0.0", "''; ; ; 'invalid subnet '",
       "10.1.0.0/16; 10.1; ; invalid range 10.1",
       "10.1.0.0/16; 10.2.0.0/24; ; subnet 10.1.0.0/16 does not contain range 10.2.0.0/24",
-      "fd00:9::/64; ; ; 'subnet fd00:9::/64 is IPv6, which the network has only with ipv6_enabled (--ipv6)'",
+      "fd00:9::/64; ; ; 'subnet fd00:9::/64 is IPv6, which requires ipv6_enabled (--ipv6)'",
       "224.1.0.0/16; ; ; 'subnet 224.1.0.0/16 has addresses of 224.0.0.0/4, which no task can have'",
       "10.1.0.0/16; ; gate; invalid gateway gate",
       "10.1.0.0/16; ; 10.2.0.1; subnet 10.1.0.0/16 does not contain gateway 10.2.0.1"})

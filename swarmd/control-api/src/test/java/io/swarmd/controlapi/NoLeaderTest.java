@@ -106,9 +106,9 @@ class NoLeaderTest {
     control.managers.leaderless(control.environment.monotonicNanos());
     control.environment.runFor(Duration.ofMillis(1101));
 
-    control.refused(Status.Code.UNKNOWN, TEXT + " Of 3 managers 2 must answer, and these do not: 10.0.0.2:4242 (node "
-        + "node2), 10.0.0.3:4242 (node node3). Start them; where they are lost for good, stop one that is left and start "
-        + "it once with --force-new-cluster (docs/operate/recovery.md).",
+    control.refused(Status.Code.UNKNOWN, TEXT + " Of 3 managers 2 must answer, and these do not: 10.0.0.2:4242 (node node2), "
+        + "10.0.0.3:4242 (node node3). Start them; if they are permanently lost, stop a remaining manager and start it once "
+        + "with --force-new-cluster (docs/operate/recovery.md).",
         stub -> stub.listNodes(ListNodesRequest.getDefaultInstance()));
   }
 

@@ -104,7 +104,7 @@ class NodeCallsTest {
   void unknownRoleIsRefused() {
     Node node = node("w1", NodeRole.WORKER);
     NodeSpec odd = node.getSpec().toBuilder().setDesiredRoleValue(7).build();
-    control.refused(Code.INVALID_ARGUMENT, "desired_role: 7 is none of 0 (WORKER), 1 (MANAGER)",
+    control.refused(Code.INVALID_ARGUMENT, "desired_role: 7 is not one of 0 (WORKER), 1 (MANAGER)",
         stub -> stub.updateNode(update(node, odd)));
   }
 

@@ -89,7 +89,7 @@ class SecretCallsTest {
   void aLoginForARegistryHasToBeOne() {
     SecretSpec.Builder login = spec("hub");
     login.getAnnotationsBuilder().putLabels("swarmd.registry", "docker.io");
-    String wrong = "secret hub has the label swarmd.registry and no login: it has to hold "
+    String wrong = "secret hub has the label swarmd.registry but contains no credentials: expected "
         + "{\"username\":\"...\",\"password\":\"...\"}";
     refused(Code.INVALID_ARGUMENT, wrong, login);
     Secret plain = create(spec("hub"));

@@ -65,7 +65,7 @@ class ServiceSpecTest {
           s.getTaskBuilder().getContainerBuilder().addSecretsBuilder().setSecretId("2").setSecretName("b")
               .getFileBuilder().setName("f");
         }),
-        fault(Code.INVALID_ARGUMENT, "task.restart.condition: 9 is none of 0 (NONE), 1 (ON_FAILURE), 2 (ANY)",
+        fault(Code.INVALID_ARGUMENT, "task.restart.condition: 9 is not one of 0 (NONE), 1 (ON_FAILURE), 2 (ANY)",
             s -> s.getTaskBuilder().getRestartBuilder().setConditionValue(9)),
         fault(Code.INVALID_ARGUMENT, "TaskSpec: missing runtime", s -> s.getTaskBuilder().clearContainer()),
         fault(Code.INVALID_ARGUMENT, "Generic runtime: Invalid name \"ab\"",
@@ -114,7 +114,7 @@ class ServiceSpecTest {
             s -> s.getReplicatedJobBuilder().setMaxConcurrent(-1)),
         fault(Code.INVALID_ARGUMENT, "Total completed jobs must not be negative",
             s -> s.getReplicatedJobBuilder().setTotalCompletions(-1)),
-        fault(Code.INVALID_ARGUMENT, "Total completed jobs must be at most 1000000, and 1000001 are asked for",
+        fault(Code.INVALID_ARGUMENT, "Total completed jobs must be at most 1000000, and 1000001 were requested",
             s -> s.getReplicatedJobBuilder().setTotalCompletions(1_000_001)),
         fault(Code.INVALID_ARGUMENT, "expanding env failed: expanding env \"A={{.Foo}}\": template: expansion:1:2: "
                 + "can't evaluate field Foo: there are only Service, Node, Task",
@@ -232,7 +232,7 @@ class ServiceSpecTest {
     spec.getReplicatedBuilder().setReplicas(1L << 62);
 
     control.refused(Code.INVALID_ARGUMENT,
-        "Number of replicas must be at most 1000000, and 4611686018427387904 are asked for",
+        "Number of replicas must be at most 1000000, and 4611686018427387904 were requested",
         stub -> stub.createService(CreateServiceRequest.newBuilder().setSpec(spec).build()));
   }
 

@@ -60,9 +60,9 @@ class ServiceVersionsTest {
   void rejectsUnknownAndCurrentVersions() {
     Service service = update(control.create(image("web:1")), image("web:2"));
 
-    control.refused(Code.FAILED_PRECONDITION, "service web has no version 7: there are 1 to 2",
+    control.refused(Code.FAILED_PRECONDITION, "service web has no version 7: available versions are 1 to 2",
         stub -> stub.updateService(request(service, image("web:2")).setRollbackTo(7).build()));
-    control.refused(Code.FAILED_PRECONDITION, "service web runs version 2 already",
+    control.refused(Code.FAILED_PRECONDITION, "service web is already at version 2",
         stub -> stub.updateService(request(service, image("web:2")).setRollbackTo(2).build()));
     control.refused(Code.INVALID_ARGUMENT, "a rollback goes either to the previous spec or to a version, not to both",
         stub -> stub.updateService(

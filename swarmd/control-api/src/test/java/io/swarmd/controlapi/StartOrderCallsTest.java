@@ -50,8 +50,8 @@ class StartOrderCallsTest {
 
   @Test
   void rejectsInvalidLabel() {
-    control.refused(Code.INVALID_ARGUMENT, "label swarmd.depends-on: 'healthy' of db is none of service_started, "
-            + "service_healthy, service_completed_successfully, restart and optional",
+    control.refused(Code.INVALID_ARGUMENT, "label swarmd.depends-on: 'healthy' of db is not one of service_started, "
+        + "service_healthy, service_completed_successfully, restart or optional",
         stub -> stub.createService(CreateServiceRequest.newBuilder().setSpec(spec("web", "db:healthy")).build()));
   }
 

@@ -236,7 +236,8 @@ class TeamCallsTest {
   @Tag("teams-5")
   void foreignServicesAreHiddenOrDenied() {
     assertThatThrownBy(() -> remove("alice", pay)).hasMessage("NOT_FOUND: service " + pay.getId() + " not found");
-    assertRejected("user val may not remove service pay_web: it is in no stack of team shop (shop)", () -> remove("val", pay));
+    assertRejected("user val may not remove service pay_web: it does not belong to a stack of team shop (shop)",
+        () -> remove("val", pay));
     assertRejected("user val may not change service pay_web", () -> update("val", change(pay, image("other"))));
     assertRejected("user vera may not call RemoveService: that is for members of teams", () -> remove("vera", pay));
     assertRejected("may not remove task",
@@ -252,8 +253,10 @@ class TeamCallsTest {
   @Tag("teams-7")
   @Tag("teams-9")
   void namesAreRejectedWhetherTakenOrNot() {
-    assertRejected("user alice may not create service pay_web: it is in", () -> as("alice").create(spec("pay_web", "pay")));
-    assertRejected("user alice may not create service pay_new: it is in", () -> as("alice").create(spec("pay_new", "shop")));
+    assertRejected("user alice may not create service pay_web: it does not belong",
+        () -> as("alice").create(spec("pay_web", "pay")));
+    assertRejected("user alice may not create service pay_new: it does not belong",
+        () -> as("alice").create(spec("pay_new", "shop")));
     as("alice").create(spec("Shop_db", "Shop"));
     secret("alice", "shop_x", Map.of());
     assertRejected("may not create secret x", () -> secret("alice", "x", Map.of()));

@@ -85,14 +85,14 @@ class VolumeCallsTest {
     return Stream.of(
         fault("driver must be specified", s -> s.clearDriver().clearAnnotations()),
         fault("meta: name must be provided", s -> s.clearAnnotations().clearAccessMode()),
-        fault("name must not begin with group:, as mounts name groups of volumes so",
+        fault("name must not begin with group:, which is reserved for volume groups in mounts",
             s -> s.getAnnotationsBuilder().setName("group:fast")),
         fault("AccessMode must not be nil", VolumeSpec.Builder::clearAccessMode),
         fault("Volume AccessMode must specify either Mount or Block access type", s -> s.getAccessModeBuilder().clearMount()),
         fault("the size of a volume cannot be negative", s -> s.getCapacityRangeBuilder().setRequiredBytes(-1)),
         fault("limit bytes (1), the maximum size, are less than required bytes (2), the minimum",
             s -> s.getCapacityRangeBuilder().setRequiredBytes(2).setLimitBytes(1)),
-        fault("availability: 9 is none of 0 (ACTIVE), 1 (PAUSE), 2 (DRAIN)", s -> s.setAvailabilityValue(9)),
+        fault("availability: 9 is not one of 0 (ACTIVE), 1 (PAUSE), 2 (DRAIN)", s -> s.setAvailabilityValue(9)),
         fault("secret not found: a", s -> s.addSecretsBuilder().setKey("k").setSecret("a")),
         fault("secrets not found: a, b", s -> {
           s.addSecretsBuilder().setKey("k").setSecret("a");

@@ -73,7 +73,7 @@ public final class RouteHealth {
         && view.byIdPrefix(Table.SECRET, ProxySecrets.HOST_PREFIX).stream()
             .allMatch(stored -> ProxySecrets.certificate(Optional.of(stored)).getIssued().getAcmeUrl().isEmpty());
     return Stream.concat(noNodeForProxies(view).stream(), !isFirstOrder ? Stream.empty() : Stream.of(
-        "certificates are ordered from Let's Encrypt, whose terms you accept by this: https://letsencrypt.org/repository/"));
+        "certificates are ordered from Let's Encrypt; by using it you accept its terms: https://letsencrypt.org/repository/"));
   }
 
   private static Optional<String> noNodeForProxies(StoreView view) {

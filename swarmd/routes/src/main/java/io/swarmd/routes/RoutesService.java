@@ -116,7 +116,8 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     HostCertificate stored = ProxySecrets.certificate(secret);
     Instant now = environment.now();
     if (stored.getRateLimited() && now.isBefore(WireTime.instant(stored.getNextTry()))) {
-      throw Refusal.failedPrecondition("the CA takes no order for " + host + " before " + WireTime.instant(stored.getNextTry()));
+      throw Refusal.failedPrecondition("the CA will not accept an order for " + host + " before "
+          + WireTime.instant(stored.getNextTry()));
     }
     if (stored.hasNextTry() || !stored.getError().isEmpty()) {
       all.update(Table.SECRET,
@@ -151,7 +152,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
   }
 
   private static DoorSettings checked(DoorSettings requested) {
-    require(requested.getSerializedSize() <= MAX_SETTINGS_BYTES, "the settings", "may have 256 KiB");
+    require(requested.getSerializedSize() <= MAX_SETTINGS_BYTES, "the settings", "must not exceed 256 KiB");
     checkAddress("acme-url", requested.getAcmeUrl());
     require(requested.getAcmeUrl().isEmpty() || URI.create(requested.getAcmeUrl()).getUserInfo() == null, "acme-url",
         "cannot have a password");
@@ -161,7 +162,8 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     List<Integer> ports = requested.getRoutePortsList();
     require(ports.isEmpty() || (ports.size() == 2 && ports.stream().filter(port -> port >= 1 && port <= MAX_PORT).distinct()
         .count() == 2), "route-ports", "needs two ports, for HTTP and for HTTPS, as in 8080,8443");
-    require(requested.getTrustedProxiesCount() <= MAX_TRUSTED_PROXIES, "trusted-proxies", "may have " + MAX_TRUSTED_PROXIES
+    require(requested.getTrustedProxiesCount() <= MAX_TRUSTED_PROXIES, "trusted-proxies", "may have at most "
+        + MAX_TRUSTED_PROXIES
         + " entries");
     DoorSettings.Builder checked = requested.toBuilder().clearTrustedProxies();
     for (String proxy : requested.getTrustedProxiesList()) {

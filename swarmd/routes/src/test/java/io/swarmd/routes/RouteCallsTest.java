@@ -88,7 +88,7 @@ class RouteCallsTest {
       a.test/x/../y | is not a path
       a.testBREAKb.test | put commas between routes
       a.test b.test | put commas between routes
-      LONG.test | may have 253 characters
+      LONG.test | may have at most 253 characters
       https://a.test | without http:// or https://
       192.0.2.1 | a route needs a host name
       a.test:0 | is not a port
@@ -142,7 +142,7 @@ class RouteCallsTest {
     String id = secret("good", "\ufeff" + good.replace("\n", "\r\n"));
     secret("mixed", good.replaceFirst("(?s)-----BEGIN [A-Z ]*KEY.*", "") + keys.getLocalCaKey());
 
-    assertThatThrownBy(() -> create("web", "a.test cert=mixed")).hasMessageContaining("has a key that does not fit");
+    assertThatThrownBy(() -> create("web", "a.test cert=mixed")).hasMessageContaining("has a key that does not match");
     assertThatThrownBy(() -> create("web", "b.test cert=good")).hasMessageContaining("not valid for b.test");
     create("web", "a.test cert=good");
     assertThatThrownBy(() -> control.call(stub -> stub.removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build())))
@@ -178,7 +178,7 @@ class RouteCallsTest {
 
     assertThat(table().served()).extracting(entry -> entry.route().toString())
         .containsExactly("a.test:3000/api", "b.test:3000/api");
-    assertThat(table().unreadable().values()).singleElement().asString().contains("the middleware auth is not understood");
+    assertThat(table().unreadable().values()).singleElement().asString().contains("the middleware auth is not supported");
   }
 
   @Test

@@ -64,7 +64,7 @@ public final class AuditService extends AuditGrpc.AuditImplBase {
           + " may not read the audit log: it is for admins, and for members of teams"));
     } else if (!free.tryAcquire()) {
       observer.onError(Refusal.of(Status.RESOURCE_EXHAUSTED,
-          MAX_READERS + " others are reading the audit log, try again later"));
+          MAX_READERS + " clients are already reading the audit log, try again later"));
     } else {
       ReadCall reading = new ReadCall(request, rights, (ServerCallStreamObserver<ReadAuditResponse>) observer);
       Thread.startVirtualThread(() -> {

@@ -135,7 +135,7 @@ final class LocalChecks {
           "keep 2 GiB free: a manager stops when its disk is full");
     }
     if (Set.of("tmpfs", "ramfs").contains(type)) {
-      return Finding.warn("disk", directory + " is in memory: a reboot loses this node", "put --state-dir on a disk");
+      return Finding.warn("disk", directory + " is in memory: this node's state is lost on reboot", "put --state-dir on a disk");
     }
     return sync.compareTo(SLOW_SYNC) < 0 ? Finding.ok("disk", text)
         : Finding.warn("disk", text, "on a manager, put --state-dir on a faster disk: each change waits for such a write");

@@ -157,7 +157,7 @@ final class RemoteChecks {
           "unless that node is down or a stock Docker Engine, open " + dataPath + " on both nodes and between them");
     }
     return Ping.isAnswered(inner, peer.mtu()) ? Finding.ok("nodes", "overlay traffic gets to " + peer.machine() + " and back")
-        : Finding.fail("MTU", "only small packets of tasks get to " + peer.machine() + " and back",
+        : Finding.fail("MTU", "only small overlay packets get to " + peer.machine() + " and back",
             "set an MTU on both nodes that the network between them supports");
   }
 }

@@ -55,7 +55,7 @@ public enum ExecutorChoice {
         return choice;
       }
     }
-    throw new IllegalArgumentException("executor \"" + text + "\" is none of auto, process, docker and hollow");
+    throw new IllegalArgumentException("executor \"" + text + "\" is not one of auto, process, docker or hollow");
   }
 
   /**

@@ -110,7 +110,7 @@ public record NetworkAdmission(Agent agent, String nodeId) {
       return work.orTimeout(SECONDS, TimeUnit.SECONDS).join();
     } catch (CompletionException failure) {
       throw FailureCause.of(failure) instanceof StatusRuntimeException refused ? refused
-          : Status.UNAVAILABLE.withDescription("the managers do not answer").asRuntimeException();
+          : Status.UNAVAILABLE.withDescription("the managers are not responding").asRuntimeException();
     }
   }
 
@@ -128,7 +128,7 @@ public record NetworkAdmission(Agent agent, String nodeId) {
       awaited = task.isEmpty() ? "its address from the managers" : "the Engine of this node to create it";
       pause(POLL_MILLIS);
     }
-    throw new Failure(503, errorPrefix(network) + "it waited for " + awaited + " for " + SECONDS + " s");
+    throw new Failure(503, errorPrefix(network) + "timed out waiting for " + awaited + " after " + SECONDS + " s");
   }
 
   private static void pause(int millis) {

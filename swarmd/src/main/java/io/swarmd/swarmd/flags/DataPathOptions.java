@@ -10,7 +10,7 @@ public final class DataPathOptions {
 
   @Option(names = "--data-path-addr", paramLabel = "HOST|INTERFACE",
       description = "Address or interface for traffic between tasks, or '" + DataPath.OFF
-      + "' to disable overlay networks (default: the address that other nodes know this node by)")
+      + "' to disable overlay networks (default: this node's address as seen by other nodes)")
   public String address = "";
 
   /** @throws InvalidOption when the machine has no such address */

@@ -84,7 +84,7 @@ public final class EngineApiOptions {
             + "listen at another address, or give the Engine's with --engine-addr");
       }
       if (!address.startsWith(UNIX) && !address.startsWith(TCP)) {
-        throw new InvalidOption("--listen-engine-api: " + address + " is none of unix:///PATH, fd:// and tcp://HOST:PORT");
+        throw new InvalidOption("--listen-engine-api: " + address + " is not one of unix:///PATH, fd:// or tcp://HOST:PORT");
       }
       if (address.startsWith(TCP) && (!tlsVerify || caFile == null || certificate == null || key == null)) {
         throw new InvalidOption("--listen-engine-api: " + address + " needs --tlsverify with --tlscacert, --tlscert and "

@@ -56,7 +56,7 @@ public final class ListenAddress {
       if (!isWorker) {
         throw unusable;
       }
-      log.warn("this worker could not become a manager: {}", unusable.getMessage());
+      log.warn("this worker will not be able to become a manager: {}", unusable.getMessage());
       return wanted;
     }
   }

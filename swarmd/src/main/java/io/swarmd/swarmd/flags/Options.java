@@ -349,8 +349,8 @@ public final class Options {
   /** Other machines would resolve a wildcard to themselves (docs/reference/identity/members.md, 13.9). */
   private static void checkAdvertised(HostAndPort address) {
     if (ListenAddress.isWildcard(address.host()) || address.port() == 0) {
-      throw new InvalidOption("--advertise-remote-api: others cannot connect to " + address
-          + ": give this machine's own address and its port");
+      throw new InvalidOption("--advertise-remote-api: other nodes cannot connect to " + address
+          + ": specify this machine's address and port");
     }
   }
 

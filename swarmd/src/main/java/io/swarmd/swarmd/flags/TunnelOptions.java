@@ -44,7 +44,7 @@ public final class TunnelOptions {
       HostAndPort external = HostAndPort.parse(withoutPort ? host + ":" + port : address);
       if (ListenAddress.isWildcard(external.host()) || external.port() == 0) {
         throw new InvalidOption(
-            ADDRESS + ": others cannot send to " + external + ": give the address and port of this node's router");
+            ADDRESS + ": other nodes cannot send to " + external + ": specify the address and port of this node's router");
       }
       return Optional.of(external);
     } catch (IdentityException malformed) {

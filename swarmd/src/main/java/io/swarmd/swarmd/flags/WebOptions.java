@@ -79,7 +79,7 @@ public final class WebOptions {
         missing.add("--web-password-file (or --tlsverify with --tlscacert)");
       }
       if (!missing.isEmpty()) {
-        throw new InvalidOption("--listen-web: others can reach " + address + ": add " + String.join(", and ", missing));
+        throw new InvalidOption("--listen-web: other machines can reach " + address + ": add " + String.join(", and ", missing));
       }
     }
     password();

@@ -32,6 +32,6 @@ record EngineNewsListener(BiConsumer<String, Map<IpAddress, IpAddress>> onLocati
 
   @Override
   public void unreadable(IpAddress from) {
-    log.warn("the Docker Engine at {} uses other keys for its networks than the swarm: restart it, or let it join again", from);
+    log.warn("the Docker Engine at {} uses different network keys than the swarm: restart it, or rejoin it to the swarm", from);
   }
 }

@@ -77,13 +77,14 @@ public final class LeaveCommand {
     try (StateDirectory directory = StateDirectory.open(stateDirectory)) {
       if (!force) {
         throw new IdentityException(node.isLocked() ? SwarmRefusal.LEAVES_LOCKED.text()
-            : "no swarmd runs on " + stateDirectory + ": start it, so that it can inform the managers, or use `--force` to only "
+            : "swarmd is not running on " + stateDirectory
+            + ": start it, so that it can inform the managers, or use `--force` to only "
                 + "erase its state");
       }
       Leftovers.eraseNode(directory);
     }
-    warnings.println("Warning: the managers were not informed, and this node stays listed: have one of them remove it, see "
-        + "'swarmctl node ls', for a manager 'swarmctl node demote', then 'swarmctl node rm'");
+    warnings.println("Warning: the managers were not informed, and this node is still listed in 'swarmctl node ls': on a "
+        + "manager, run 'swarmctl node demote' if it was a manager, then 'swarmctl node rm'");
     out.println("Node left the swarm.");
   }
 }

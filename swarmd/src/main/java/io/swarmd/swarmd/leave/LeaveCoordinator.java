@@ -78,7 +78,7 @@ public final class LeaveCoordinator {
 
   private void leave(boolean force, Consumer<Progress> listener, Consumer<Reporter> notifyManagers) {
     if (!leaving.compareAndSet(false, true)) {
-      throw new Refused("this node is leaving already");
+      throw new Refused("this node is already leaving");
     }
     try {
       leave(force, new Reporter(listener), notifyManagers);
@@ -106,7 +106,7 @@ public final class LeaveCoordinator {
       stepDown(manager, report);
     }
     if (!node.beginEnd()) {
-      throw new Refused("this node is stopping already");
+      throw new Refused("this node is already stopping");
     }
     report.info("stopping the tasks of this node");
     long seconds = STOP_TASKS_SECONDS + node.longestGrace().toSeconds();
@@ -122,7 +122,7 @@ public final class LeaveCoordinator {
 
   private void stepDown(OwnManager manager, Reporter report) {
     if (manager.counts().filter(ManagerCounts::isLastManager).isPresent()) {
-      report.info("this is the last manager: the swarm ends with it");
+      report.info("this is the last manager: the swarm will be deleted");
       return;
     }
     report.info("leaving the managers");
@@ -133,8 +133,8 @@ public final class LeaveCoordinator {
   }
 
   private void removeNode(Reporter report) {
-    notifier.removeNode(node.nodeId()).ifPresent(reason -> report.warn("this node stays listed ("
-        + reason + "): have a manager remove it by 'swarmctl node rm --force " + node.nodeId() + "'"));
+    notifier.removeNode(node.nodeId()).ifPresent(reason -> report.warn("this node is still listed ("
+        + reason + "): remove it on a manager with 'swarmctl node rm --force " + node.nodeId() + "'"));
   }
 
   /** Waits for the work; returns the reason if it failed. */

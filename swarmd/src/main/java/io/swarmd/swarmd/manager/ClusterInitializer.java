@@ -51,9 +51,9 @@ public final class ClusterInitializer implements Supplier<CompletableFuture<?>> 
     return store.update(this::writeMissing).thenAccept(repaired -> {
       files.endFounding();
       if (repaired) {
-        log.warn("the swarm's root certificates were stored with something else among them, most likely the root CA's "
-            + "private key, and every node and client was shown it: it is deleted there, and join tokens may be new; "
-            + "rotate the root CA with 'docker swarm ca --rotate' or 'swarmctl cluster update default --rotate-ca'");
+        log.warn("the swarm's root certificates contained extra data, most likely the root CA's private key, which was exposed "
+            + "to every node and client: it has been removed, and join tokens may have changed; rotate the root CA with 'docker "
+            + "swarm ca --rotate' or 'swarmctl cluster update default --rotate-ca'");
       }
     });
   }

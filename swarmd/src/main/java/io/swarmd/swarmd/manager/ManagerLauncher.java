@@ -139,7 +139,7 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
       remembered.stream().filter(manager -> manager.nodeId().equals(self)).map(KnownManager::address)
           .forEach(addresses::add);
       addresses.stream().filter(address -> responds(self, address)).findFirst().ifPresent(taken -> {
-        throw new IdentityException("node " + self + " runs already, at " + taken + ": two managers with one identity, "
+        throw new IdentityException("node " + self + " is already running at " + taken + ": two managers with one identity, "
             + "perhaps a copied state directory, would harm the quorum; stop that one, or empty this state directory and "
             + "join again");
       });

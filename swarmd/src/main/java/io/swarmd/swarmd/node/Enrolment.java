@@ -92,8 +92,8 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
     if (!joining && isUnused()) {
       files.takeRoots();
     } else if (files.clearRoots()) {
-      log.warn("a private key was among the root certificates in {}, for everybody on this machine to read: it is "
-          + "deleted there; rotate the swarm's root CA", directory.path().resolve("certificates"));
+      log.warn("a private key was among the root certificates in {}, readable by all users of this machine: it has been "
+          + "removed; rotate the swarm's root CA", directory.path().resolve("certificates"));
     }
   }
 

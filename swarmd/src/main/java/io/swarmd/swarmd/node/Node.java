@@ -281,7 +281,7 @@ public final class Node implements AutoCloseable {
   /** A problem that makes the node unusable, as a text for users; empty when there is none. */
   public String problem() {
     if (executor instanceof DeferredExecutor late && late.isMissing()) {
-      return "this node takes no tasks until its Docker Engine is there";
+      return "this node accepts no tasks until its Docker Engine is available";
     }
     return agentEvents.isRemoved() ? "this node was removed from its swarm: use \"docker swarm leave\", then join again" : "";
   }

@@ -76,7 +76,7 @@ final class Recovery {
   void prepare(HostAndPort remote, Instant now) {
     if (options.forcesNewCluster() && !ManagerData.in(directory).holdsMember()) {
       throw new InvalidOption("--force-new-cluster: there is no manager's data in " + directory.path()
-          + ": give the state directory of a manager that is left, or leave the flag out to start a new swarm");
+          + ": specify the state directory of a surviving manager, or omit the flag to start a new swarm");
     }
     origin.ifPresent(cluster -> {
       String address = ListenAddress.advertised(HostAndPort.parse(options.listenRemoteApi), options.advertiseRemoteApi,

@@ -83,7 +83,7 @@ public final class ReplicaService extends ReplicaGrpc.ReplicaImplBase {
     Optional<String> unknown = request.getKindsList().stream().filter(kind -> !ShownObjects.KINDS.containsKey(kind)).findFirst();
     if (unknown.isPresent()) {
       observer.onError(Status.INVALID_ARGUMENT.withDescription("kinds: " + VisibleText.value(unknown.get())
-          + " is none of " + String.join(", ", ShownObjects.KINDS.keySet())).asRuntimeException());
+          + " is not one of " + String.join(", ", ShownObjects.KINDS.keySet())).asRuntimeException());
       return;
     }
     ServerCallStreamObserver<ReadObjectsPart> client = (ServerCallStreamObserver<ReadObjectsPart>) observer;

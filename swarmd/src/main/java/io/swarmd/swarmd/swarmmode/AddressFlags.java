@@ -135,7 +135,7 @@ final class AddressFlags {
           .min(Comparator.comparing(address -> !(address instanceof Inet4Address)))
           .map(address -> address.getHostAddress().replaceAll("%.*", ""))
           .map(address -> port.isEmpty() ? address : withPort(address, port))
-          .orElseThrow(() -> Failure.invalid("interface " + name + " has no address by which others reach it"));
+          .orElseThrow(() -> Failure.invalid("interface " + name + " has no address that other nodes can reach"));
     } catch (SocketException none) {
       return given;
     }

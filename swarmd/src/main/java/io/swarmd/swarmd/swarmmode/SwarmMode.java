@@ -148,7 +148,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         restorationFailure.complete(reason.getMessage());
         throw reason;
       }
-      log.warn("the node does not start, next try in {} s: {}", pause.toSeconds(), reason.getMessage());
+      log.warn("the node failed to start, retrying in {} s: {}", pause.toSeconds(), reason.getMessage());
       state = new Starting(start, files, reason.getMessage());
       flags = files.exists() ? DaemonArguments.forRetry(flags) : flags;
     }

@@ -70,7 +70,7 @@ record Report(Path directory, EngineSwarm swarm) {
     long here = all(Task.class).stream().filter(Report::runs)
         .filter(task -> task.getNodeId().equals(swarm.self().nodeId())).count();
     if (here > 0) {
-      lines.add(count(here, "task") + " of this machine end with its Engine, and start again elsewhere: to move them before, "
+      lines.add(count(here, "task") + " on this machine will stop with its Engine and restart elsewhere: to move them first, "
           + "drain it with 'docker node update --availability drain " + swarm.self().nodeId() + "'");
     }
     if (isLocked()) {

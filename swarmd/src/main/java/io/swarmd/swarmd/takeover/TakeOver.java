@@ -173,7 +173,7 @@ public record TakeOver(Path directory, EngineSwarm swarm) implements ImportedClu
     }
 
     private static Optional<String> running(EngineSwarm swarm) {
-      return swarm.state().running().map(engine -> "its Engine still runs: stop it first, with '" + engine.stop() + "'");
+      return swarm.state().running().map(engine -> "its Engine is still running: stop it first, with '" + engine.stop() + "'");
     }
 
     /** Workers connect only to the managers that they already know. */

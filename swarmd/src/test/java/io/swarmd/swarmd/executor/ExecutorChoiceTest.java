@@ -68,6 +68,6 @@ class ExecutorChoiceTest {
   @Test
   void unknownExecutorIsRejected() {
     assertThatThrownBy(() -> ExecutorChoice.parse("podman"))
-        .hasMessage("executor \"podman\" is none of auto, process, docker and hollow");
+        .hasMessage("executor \"podman\" is not one of auto, process, docker or hollow");
   }
 }

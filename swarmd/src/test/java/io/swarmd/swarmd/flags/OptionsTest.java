@@ -51,12 +51,13 @@ class OptionsTest {
       "--advertise-remote-api=a:b         | --advertise-remote-api: invalid address a:b: expected host:port",
       "--engine-api-group=nosuchgroup     | --engine-api-group: there is no group nosuchgroup on this machine",
       "--late-renewal=-1                  | --late-renewal: -1 is not a valid number of days",
-      "--advertise-remote-api=0.0.0.0:42  | --advertise-remote-api: others cannot connect to 0.0.0.0:42: "
-          + "give this machine's own address and its port",
-      "--advertise-remote-api=10.0.0.1:0  | --advertise-remote-api: others cannot connect to 10.0.0.1:0: "
-          + "give this machine's own address and its port",
+      "--advertise-remote-api=0.0.0.0:42  | --advertise-remote-api: other nodes cannot connect to 0.0.0.0:42: specify this "
+          + "machine's address and port",
+      "--advertise-remote-api=10.0.0.1:0  | --advertise-remote-api: other nodes cannot connect to 10.0.0.1:0: specify this "
+          + "machine's address and port",
       "--join-addr=host:99999             | --join-addr: invalid address host:99999: a port is between 0 and 65535",
-      "--unlock-key=SWMKEY-1-x            | --unlock-key: invalid key string: it has 10 characters instead of 52, copy it whole",
+      "--unlock-key=SWMKEY-1-x            | --unlock-key: invalid key string: it has 10 characters instead of 52, copy the "
+          + "entire key",
       "--external-ca=url=https://a/b       | --external-ca: the external-ca option needs a protocol= parameter",
       "--external-ca=protocol=cfssl,url=x  | --external-ca: invalid external CA URL 'x': "
           + "expected https://host[:port]/path",
@@ -69,10 +70,10 @@ class OptionsTest {
       "--executor=podman                  | --executor: 'podman' is not one of auto, process, docker, hollow",
       "--data-path-addr=eth-none           | --data-path-addr: eth-none is neither an address nor an interface of this machine",
       "--tunnel-addr=:7000                 | --tunnel-addr: invalid address :7000: expected host:port, or only a host",
-      "--tunnel-addr=example.com:0         | --tunnel-addr: others cannot send to example.com:0: "
-          + "give the address and port of this node's router",
-      "--tunnel-addr=0.0.0.0               | --tunnel-addr: others cannot send to 0.0.0.0:51820: "
-          + "give the address and port of this node's router",
+      "--tunnel-addr=example.com:0         | --tunnel-addr: other nodes cannot send to example.com:0: specify the address and "
+          + "port of this node's router",
+      "--tunnel-addr=0.0.0.0               | --tunnel-addr: other nodes cannot send to 0.0.0.0:51820: specify the address and "
+          + "port of this node's router",
       "--tunnel-port=70000                 | --tunnel-port must be from 1 to 65535",
       "--published-port-range=40-30       | --published-port-range: '40-30' is not a port range such as 30000-32767",
       "--published-port-range=0-70000     | --published-port-range: '0-70000' is not a port range such as 30000-32767",

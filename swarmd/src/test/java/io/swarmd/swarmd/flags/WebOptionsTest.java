@@ -44,7 +44,8 @@ class WebOptionsTest {
   @Test
   void theProviderStandsInForAPassword() {
     assertThat(settings("--listen-web", "8080", "--web-login").access()).isEqualTo(new Access.Provider());
-    assertRejected("--listen-web: others can reach 0.0.0.0:8443: add --tlscert and --tlskey", "--listen-web", "0.0.0.0:8443",
+    assertRejected("--listen-web: other machines can reach 0.0.0.0:8443: add --tlscert and --tlskey", "--listen-web",
+        "0.0.0.0:8443",
         "--web-login");
     assertRejected("--web-login needs --listen-web, which enables the web UI", "--web-login");
     assertRejected("--web-login and --web-password-file cannot be combined", "--listen-web", "8080",
@@ -54,7 +55,7 @@ class WebOptionsTest {
   @Test
   void publicAddressNeedsTlsAndAuthentication() throws IOException {
     Path password = Files.writeString(directory.resolve("password"), "long enough");
-    String others = "--listen-web: others can reach 0.0.0.0:8443: add ";
+    String others = "--listen-web: other machines can reach 0.0.0.0:8443: add ";
     assertRejected(others + "--tlscert and --tlskey, and --web-password-file (or --tlsverify with --tlscacert)",
         "--listen-web", "0.0.0.0:8443");
     assertRejected(others + "--tlscert and --tlskey", "--listen-web", "0.0.0.0:8443", "--web-password-file", password.toString());

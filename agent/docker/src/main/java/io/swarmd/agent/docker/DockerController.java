@@ -286,7 +286,7 @@ final class DockerController implements TaskController {
       }
       if (waitsForHealth() && container.isUnhealthy() && !container.hasEnded()) {
         // The Engine goes on checking, and reports the first success.
-        progress.accept(ReasonCode.NOT_HEALTHY_YET, "its health check fails" + container.lastProbeSuffix());
+        progress.accept(ReasonCode.NOT_HEALTHY_YET, "its health check is failing" + container.lastProbeSuffix());
         return false;
       }
       if (container.isChecked() || health.isPresent()) {
@@ -537,7 +537,7 @@ final class DockerController implements TaskController {
           .isPresent()) {
         context.remove(made.id());
         pull.repeat();
-        throw new TemporaryFailure("another image was given the name " + image.name() + " meanwhile");
+        throw new TemporaryFailure("the name " + image.name() + " was reassigned to a different image");
       }
       return made;
     }

@@ -295,12 +295,12 @@ public final class DockerExecutor implements TaskExecutor {
 
   private void requireFiles() {
     if (!engine.isOnThisMachine()) {
-      throw new IllegalArgumentException("secrets and configs cannot be given to containers of another machine, and the"
-          + " Engine of this node is at " + engine.address() + ": use nodes with an Engine of their own");
+      throw new IllegalArgumentException("secrets and configs require a local Engine, but this node's Engine is at "
+          + engine.address() + ": use nodes with a local Engine");
     }
     if (context.files().isEmpty()) {
-      throw new IllegalArgumentException("secrets and configs need a file system in memory, and neither /run nor"
-          + " /dev/shm of this node is one that the agent may write to");
+      throw new IllegalArgumentException(
+          "secrets and configs require an in-memory file system, but neither /run nor /dev/shm is a writable tmpfs on this node");
     }
   }
 

@@ -56,8 +56,8 @@ final class LocalNetworks {
     for (NetworkRequest network : networks) {
       if (network.isOverlay()) {
         throw new IllegalArgumentException("no overlay networks on this node, as its Engine is not in the swarm "
-            + "itself: for " + network.name() + ", use nodes whose Engine is, a network of a driver such as bridge, or ports "
-            + "published in host mode");
+            + "itself: for " + network.name()
+            + ", use nodes whose Engine has joined, a local driver such as bridge, or ports published in host mode");
       }
       if (!network.predefined() && !hasCopy(network)) {
         synchronized (lock) {
@@ -124,7 +124,7 @@ final class LocalNetworks {
     }
     if (!found.getDriver().equals(network.driver())) {
       throw new IllegalStateException("this node's Engine has another network named " + network.name() + ", of the driver "
-          + found.getDriver() + ", so that no container can be in the cluster's: remove it or rename one of them");
+          + found.getDriver() + ", which conflicts with the cluster network: remove it or rename one of them");
     }
     try {
       engine.ask(client -> client.removeNetworkCmd(found.getId()).exec());

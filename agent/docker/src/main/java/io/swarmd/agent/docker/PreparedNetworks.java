@@ -30,7 +30,7 @@ record PreparedNetworks(TaskNetworks networks, TaskFiles files) {
       return networks.isNeededBy(task);
     }
     if (own.size() < task.getNetworksCount()) {
-      throw new IllegalArgumentException("Podman cannot have a container in networks of the swarm and of the node: leave out "
+      throw new IllegalArgumentException("Podman cannot attach a container to both swarm and local networks: omit "
           + own.getFirst().getNetwork().getSpec().getAnnotations().getName() + ", or use nodes with a Docker Engine");
     }
     return false;

@@ -77,7 +77,7 @@ final class ForwardChain {
     }
     String first = refused.stream().findFirst().orElse("");
     if (!first.isEmpty() && !first.equals(problem)) {
-      log.warn("published ports may not answer on this node: {}", first);
+      log.warn("published ports may be unreachable on this node: {}", first);
     }
     problem = first;
     return added;

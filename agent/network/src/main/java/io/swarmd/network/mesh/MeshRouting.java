@@ -131,7 +131,7 @@ final class MeshRouting {
         }
       }
       if (!refused.isEmpty() && !refused.equals(rejection)) {
-        log.warn("published ports may not answer on this node: Docker's table {} drops their traffic and rejects swarmd's "
+        log.warn("published ports may be unreachable on this node: Docker's table {} drops their traffic and rejects swarmd's "
             + "rules: {}", TABLE, refused);
       }
       rejection = refused;

@@ -194,7 +194,7 @@ final class ProxyFeeder {
   private static String closedPort(List<Map<String, String>> tasks, int port) {
     return tasks.stream().anyMatch(row -> number(row, "econ") + number(row, "wredis") + number(row, "wretr") > 0)
         ? ReasonCode.ROUTE_PORT_CLOSED.toString() + port
-            + ": write the right one as HOST:PORT, and let the program listen on 0.0.0.0" : "";
+            + ": specify the correct port as HOST:PORT, and make sure the program listens on 0.0.0.0" : "";
   }
 
   private static List<Long> responseCounts(Map<String, String> row) {

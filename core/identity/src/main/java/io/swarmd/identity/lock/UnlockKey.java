@@ -47,7 +47,7 @@ public final class UnlockKey {
     }
     if (key.length() != PREFIX.length() + DIGITS) {
       throw invalid("it has " + key.length() + " characters instead of " + (PREFIX.length() + DIGITS)
-          + ", copy it whole");
+          + ", copy the entire key");
     }
     try {
       return of(Base64.getDecoder().decode(key.substring(PREFIX.length())));

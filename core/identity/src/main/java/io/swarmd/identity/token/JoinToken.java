@@ -44,14 +44,14 @@ public record JoinToken(boolean fips, String rootDigestHex, String secret) {
     boolean first = parts.length == 4 && parts[1].equals("1");
     boolean second = parts.length == 5 && parts[1].equals("2") && (parts[2].equals("0") || parts[2].equals("1"));
     if (!parts[0].equals(PREFIX) || !(first || second)) {
-      throw invalid(token.startsWith(PREFIX + "-") ? "its parts are not those of a token, copy it whole"
+      throw invalid(token.startsWith(PREFIX + "-") ? "it is malformed, copy the entire token"
           : "a token begins with " + PREFIX + "-1-");
     }
     String digest = parts[parts.length - 2];
     String secret = parts[parts.length - 1];
     if (digest.length() != DIGEST_DIGITS || secret.length() != SECRET_DIGITS) {
       throw invalid("it has " + token.length() + " characters instead of "
-          + (token.length() - digest.length() - secret.length() + DIGEST_DIGITS + SECRET_DIGITS) + ", copy it whole");
+          + (token.length() - digest.length() - secret.length() + DIGEST_DIGITS + SECRET_DIGITS) + ", copy the entire token");
     }
     return new JoinToken(second && parts[2].equals("1"), digestHex(digest), secret);
   }
@@ -60,7 +60,7 @@ public record JoinToken(boolean fips, String rootDigestHex, String secret) {
     try {
       String hex = new BigInteger(digits, BASE).toString(16);
       if (hex.length() > DIGEST_HEX_DIGITS) {
-        throw invalid("its third part is not a digest, copy it whole");
+        throw invalid("its third part is not a digest, copy the entire token");
       }
       return "0".repeat(DIGEST_HEX_DIGITS - hex.length()) + hex;
     } catch (NumberFormatException notBase36) {

@@ -79,7 +79,7 @@ class JoinTokenTest {
   void theMessageHasTheCauseButNotTheToken() {
     String whole = "SWMTKN-1-" + DIGEST + "-" + SECRET;
     assertThatThrownBy(() -> JoinToken.parse(whole.substring(0, 80)))
-        .hasMessage("invalid join token: it has 80 characters instead of 85, copy it whole");
+        .hasMessage("invalid join token: it has 80 characters instead of 85, copy the entire token");
     assertThatThrownBy(() -> JoinToken.parse("SWMKEY-1-AAEC"))
         .hasMessage("invalid join token: a token begins with SWMTKN-1-");
   }

@@ -47,7 +47,7 @@ class ConnectionFailureTest {
 
   @Test
   void whatWasAnsweredStaysAsItIs() {
-    assertThat(named(Status.UNAVAILABLE.withDescription("another manager leads now"))).isEqualTo("another manager leads now");
+    assertThat(named(Status.UNAVAILABLE.withDescription("the leader has changed"))).isEqualTo("the leader has changed");
     assertThat(named(Status.NOT_FOUND.withDescription("deadline x not found"))).isEqualTo("deadline x not found");
   }
 

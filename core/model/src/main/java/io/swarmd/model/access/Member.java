@@ -80,7 +80,8 @@ record Member(Policy policy, Team team, ReferredObjects objects, ServiceSpec ser
 
   /** The suffix of a name's rejection message. */
   String namePrefixHint() {
-    return "its names begin with " + team.getStacksList().stream().map(stack -> stack + "_").collect(Collectors.joining(" or "));
+    return "its names must begin with " + team.getStacksList().stream().map(stack -> stack + "_")
+        .collect(Collectors.joining(" or "));
   }
 
   /** The first rejection among the values. */

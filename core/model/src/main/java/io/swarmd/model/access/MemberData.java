@@ -23,7 +23,7 @@ final class MemberData {
       "(?:[\\[\\]\", =%]|(?:no)?exec|null|[ug]id|nr_inodes|noatime|size|\\d[kmg]?){0,128}");
   /** A driver passes the type to {@code mount}, where other types give access to host or remote file systems. */
   private static final Set<String> FILE_SYSTEMS = Set.of("", "ext3", "ext4", "xfs", "btrfs");
-  private static final String NOT_ITS_OWN = ": it is neither its own nor allowed";
+  private static final String NOT_ITS_OWN = ": it is neither owned by the team nor allowed by the policy";
 
   private MemberData() {}
 
@@ -77,7 +77,7 @@ final class MemberData {
   static Optional<String> subpath(Member member, Mount.VolumeOptions options) {
     String path = options.getSubpath();
     return path.startsWith("/") || ("/" + path + "/").contains("/../")
-        ? Optional.of("use the subpath " + path + ": it leads out of the volume") : Optional.empty();
+        ? Optional.of("use the subpath " + path + ": it points outside the volume") : Optional.empty();
   }
 
   static Optional<String> tmpfs(Member member, Mount.TmpfsOptions options) {

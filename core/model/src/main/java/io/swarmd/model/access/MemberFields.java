@@ -202,7 +202,7 @@ final class MemberFields {
   /** A team that claimed a name listed in {@code allow} would control what other teams' tasks get. */
   private static List<Row> payload(String kind, Function<TeamAllowances, List<String>> allowed) {
     return annotated(kind, (member, name) -> member.ownsName(name) || !member.isAllowedToAny(allowed, name) ? Optional.empty()
-            : Optional.of("take the name " + name + ": the policy reserves it for a shared " + kind),
+            : Optional.of("use the name " + name + ": the policy reserves it for a shared " + kind),
         free(kind, "annotations data templating"),
         checked(kind + ".templating", "name", Driver.class, only("template driver", "golang")),
         forbidden(kind + ".templating", "options"));
@@ -219,7 +219,7 @@ final class MemberFields {
 
   /** Nodes find networks and volumes by name, so another name could mean one that the machine has already. */
   private static Optional<String> ownName(Member member, String name) {
-    return member.ownsName(name) ? Optional.empty() : Optional.of("take the name " + name + ": " + member.namePrefixHint());
+    return member.ownsName(name) ? Optional.empty() : Optional.of("use the name " + name + ": " + member.namePrefixHint());
   }
 
   private static Check<Driver> only(String kind, String defaultDriver) {

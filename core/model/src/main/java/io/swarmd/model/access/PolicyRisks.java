@@ -24,7 +24,7 @@ public final class PolicyRisks {
     AccessPolicy message = policy.message();
     List<String> warnings = new ArrayList<>();
     if (message.getAdminsCount() == 0) {
-      warnings.add("there is no admin: only root on a manager can change the policy, or what belongs to no team");
+      warnings.add("there is no admin: only root on a manager can change the policy, or objects that belong to no team");
     }
     if (message.getAdminsList().contains("*")) {
       warnings.add("admins has \"*\": every authenticated user may do everything");
@@ -38,8 +38,9 @@ public final class PolicyRisks {
     for (Team team : message.getTeamsList()) {
       for (String stack : team.getStacksList()) {
         policy.ownerOfName(stack).filter(other -> !other.getName().equals(team.getName())).ifPresent(other ->
-            warnings.add("stack " + stack + " of team " + team.getName() + " begins like a stack of team " + other.getName()
-                + ", which can then use no names that begin with " + stack + "_"));
+            warnings.add("stack " + stack + " of team " + team.getName() + " shares a prefix with a stack of team "
+                + other.getName()
+                + ", which then cannot use names that begin with " + stack + "_"));
       }
       List<String> risky = machineAllowances(team);
       if (!risky.isEmpty()) {

@@ -65,7 +65,7 @@ public final class PolicyRules {
   /** Returns why the policy cannot be stored; empty if it can. */
   public static List<Finding> errors(AccessPolicy policy) {
     if (policy.getSerializedSize() > MAX_BYTES) {
-      return List.of(new Finding("policy", "has " + policy.getSerializedSize() + " bytes, and may have " + MAX_BYTES
+      return List.of(new Finding("policy", "has " + policy.getSerializedSize() + " bytes, but the maximum is " + MAX_BYTES
           + ": list groups instead of their members"));
     }
     PolicyRules rules = new PolicyRules(policy);
@@ -141,7 +141,7 @@ public final class PolicyRules {
     int colon = entry.indexOf(':');
     String name = entry.substring(colon + 1);
     if (!entry.equals("*") && name.contains("*")) {
-      add(field, "is " + entry + ", but there are no patterns: write a name, or \"*\" alone for everybody");
+      add(field, "is " + entry + ", but patterns are not supported: use a name, or \"*\" alone for all users");
     } else if (colon >= 0 && !Set.of("ou", "group", "oidc", "token").contains(entry.substring(0, colon))) {
       add(field, "is " + entry + ": write a name, or begin with ou:, group:, oidc: or token:");
     } else if (name.isEmpty() || name.startsWith(" ")) {
@@ -172,7 +172,7 @@ public final class PolicyRules {
     }
     each("oidc.scopes", provider.getScopesList(), (at, scope) -> {
       if (scope.contains(" ")) {
-        add(at, "has a blank: write a list, as [email, groups]");
+        add(at, "contains a space: use a list, such as [email, groups]");
       }
     });
     byte[] certificates = provider.getCaCertificates().getBytes(StandardCharsets.UTF_8);
@@ -238,14 +238,14 @@ public final class PolicyRules {
     each(field + ".devices", allow.getDevicesList(), (_, _) -> {});
     each(field + ".capabilities", allow.getCapabilitiesList(), (at, capability) -> {
       if (!CAPABILITY.matcher(capability).matches()) {
-        add(at, "must be the name of a capability, as NET_ADMIN");
+        add(at, "must be a capability name, such as NET_ADMIN");
       }
     });
   }
 
   private void checkNoPattern(String field, String name) {
     if (name.contains("*")) {
-      add(field, "is " + name + ", but there are no patterns: list each one");
+      add(field, "is " + name + ", but patterns are not supported: list each one");
     }
   }
 
@@ -275,7 +275,7 @@ public final class PolicyRules {
 
   private <T> List<T> limited(String field, List<T> entries) {
     if (entries.size() > MAX_ENTRIES) {
-      add(field, "has " + entries.size() + " entries, and may have " + MAX_ENTRIES);
+      add(field, "has " + entries.size() + " entries, but the maximum is " + MAX_ENTRIES);
       return List.of();
     }
     return entries;

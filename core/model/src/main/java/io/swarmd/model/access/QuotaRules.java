@@ -88,7 +88,7 @@ public final class QuotaRules {
     long atOnce = concurrent > 0 && concurrent < completions ? concurrent : completions;
     long maximum = Math.min(ceiling - MAX_PENDING, fitting) + MAX_PENDING;
     String why = fitting >= maximum ? maximum + " is the maximum"
-        : "its quota holds " + fitting + " such tasks, and " + (maximum - fitting) + " more may wait";
+        : "its quota allows " + fitting + " such tasks, and " + (maximum - fitting) + " more may be pending";
     return above(spec.getReplicated().getReplicas(), maximum, "replicas")
         .or(() -> above(atOnce, maximum, "tasks of a job at once"))
         .or(() -> above(Scaling.of(spec).map(Scaling::max).orElse(0L), maximum, "replicas by scaling"))

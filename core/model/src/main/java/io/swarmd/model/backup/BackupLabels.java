@@ -91,7 +91,8 @@ public final class BackupLabels {
     }
     if (mount.getType() != Mount.Type.VOLUME || !VolumeNames.followsHome(mount, service)
         || VolumeNames.mounted(mount, service.getAnnotations(), 1).isEmpty()) {
-      return Optional.of(SCHEDULE + ": only a named local volume with a home is backed up, and this one can have none");
+      return Optional.of(SCHEDULE
+          + ": only named local volumes with a home can be backed up, and this volume cannot have a home");
     }
     return !isDump(plan) && mount.getVolumeOptions().getDriverConfig().containsOptions("device")
         ? Optional.of(HOW + ": a volume with the option device needs a dump command") : Optional.empty();

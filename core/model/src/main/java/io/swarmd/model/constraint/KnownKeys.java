@@ -33,7 +33,7 @@ public final class KnownKeys {
   public static List<String> spreadWarnings(Placement placement) {
     return placement.getPreferencesList().stream().filter(PlacementPreference::hasSpread)
         .map(preference -> preference.getSpread().getSpreadDescriptor()).filter(key -> NodeLabel.named(key).isEmpty())
-        .map(key -> "placement preference 'spread=" + key + "' names no label of nodes and spreads nothing, did you mean '"
+        .map(key -> "placement preference 'spread=" + key + "' is not a node label and has no effect, did you mean '"
             + nearestLabel(key).orElseGet(() -> LABELS.getFirst() + (key.isEmpty() ? "NAME" : lastWord(key))) + "'?").toList();
   }
 

@@ -26,7 +26,7 @@ public record BlockIoLimit(Kind kind, String device, long amount) {
     int equals = text.indexOf('=');
     String name = text.substring(0, Math.max(0, equals)).strip();
     Kind kind = Arrays.stream(Kind.values()).filter(known -> known.toString().equals(name)).findFirst().orElseThrow(() ->
-        ContainerSetting.invalid(text, "begins with none of "
+        ContainerSetting.invalid(text, "must begin with one of "
             + Arrays.stream(Kind.values()).map(known -> known + "=").collect(Collectors.joining(", "))));
     String value = text.substring(equals + 1).strip();
     int colon = value.lastIndexOf(':');

@@ -175,7 +175,7 @@ public final class ContainerSetting<T> {
   private static ContainerSetting<String> namespace(String label, int api, String... modes) {
     return new ContainerSetting<String>(label, api, text -> {
       if (text.startsWith("service:") || text.startsWith("container:")) {
-        throw invalid(text, "is impossible on a cluster: that container may run on another node");
+        throw invalid(text, "is not supported on a cluster: that container may run on another node");
       }
       if (!List.of(modes).contains(text)) {
         throw invalid(text, "is not " + String.join(", ", modes).replaceFirst(", (\\w+)$", " or $1"));

@@ -106,7 +106,7 @@ public record Need(Release release, String feature) {
             && differs(label, before.getPreviousSpec().getAnnotations(), requested))
         .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + requested.getName()))
         .map(need -> hasZoneForHelper(requested) && need.release().isBefore(Release.FOURTH)
-            ? new Need(Release.FOURTH, "label " + Schedule.ZONE + " beside those of swarm-cronjob") : need)
+            ? new Need(Release.FOURTH, "label " + Schedule.ZONE + " combined with swarm-cronjob labels") : need)
         .filter(_ -> !addsBackups(before, spec))
         .or(() -> Optional.of(new Need(Release.FOURTH, "label " + BackupLabels.SCHEDULE + " of a volume of service "
             + requested.getName())).filter(_ -> addsBackups(before, spec)));

@@ -120,6 +120,6 @@ public final class RegistryLogin {
 
   private static IllegalArgumentException invalid(SecretSpec secret) {
     return new IllegalArgumentException("secret " + secret.getAnnotations().getName() + " has the label " + LABEL
-        + " and no login: it has to hold {\"username\":\"...\",\"password\":\"...\"}");
+        + " but contains no credentials: expected {\"username\":\"...\",\"password\":\"...\"}");
   }
 }

@@ -26,8 +26,8 @@ public final class HostNetwork {
     boolean everywhere = task.getEndpoint().getPortsList().stream()
         .anyMatch(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS);
     return everywhere && task.getNetworksList().stream().map(NetworkAttachment::getNetwork).anyMatch(HostNetwork::is)
-        ? Optional.of("network host and ports published on every node exclude each other: leave the ports out, as the task has"
-            + " those of its machine, or the network")
+        ? Optional.of("network host cannot be combined with ingress ports: remove the ports, as the task uses the host's ports "
+            + "directly, or remove the network")
         : Optional.empty();
   }
 }

@@ -92,7 +92,7 @@ public record RequestedNetworks(List<RequestedNetwork> networks, boolean attachm
   private static String overlayProblem(Map<String, String> labels) {
     return labels.containsKey(NetworkLabels.CARRIES)
         ? reported(labels, NetworkLabels.MISSING, "swarmd there does not support networks")
-        : "swarmd there is of a release without networks";
+        : "its swarmd is too old to support networks";
   }
 
   private static String reported(Map<String, String> labels, String label, String otherwise) {

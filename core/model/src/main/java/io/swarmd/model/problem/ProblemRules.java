@@ -68,7 +68,8 @@ public final class ProblemRules {
     int spare = (managers - 1) / 2 - unreachable.size();
     return unreachable.isEmpty() ? Optional.empty() : Optional.of(of(MANAGERS, MANAGERS, names(unreachable),
         (unreachable.size() == 1 ? "manager is" : "managers are") + " unreachable from the leader; "
-            + (spare > 0 ? spare + " more may fail" : "no other manager may fail")).setGrave(true).build());
+            + (spare > 0 ? spare + " more can fail without losing quorum" : "one more failure would lose quorum")).setGrave(true)
+            .build());
   }
 
   /** Names the nodes that an upgrade has not reached yet, managers first. */

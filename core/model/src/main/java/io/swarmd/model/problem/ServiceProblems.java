@@ -79,7 +79,7 @@ public final class ServiceProblems {
     boolean waitsForPromotion = service.getRollout().hasTrial() && service.getRollout().getTrial().getFailure().isEmpty()
         && update.getState() == UpdateState.PAUSED;
     if (waitsForPromotion && !lacksTasks()) {
-      return Optional.of(problem("waits for a promotion: " + update.getMessage()));
+      return Optional.of(problem("is awaiting promotion: " + update.getMessage()));
     }
     if (!waitsForPromotion && (update.getState() == UpdateState.PAUSED || update.getState() == UpdateState.ROLLBACK_PAUSED)) {
       return Optional.of(problem((update.getState() == UpdateState.PAUSED ? "update" : "rollback") + " is paused: "

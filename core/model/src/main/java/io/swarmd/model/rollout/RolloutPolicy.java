@@ -103,7 +103,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   private static void checkCompatible(RolloutPolicy policy, ServiceSpec spec) {
     if (Schedule.isJobOrScheduled(spec)) {
       throw new InvalidLabelException(policy.blueGreen() ? UPDATE : CANARY,
-          "jobs and services with a schedule have no updates: their next run has the new version");
+          "jobs and scheduled services have no rolling updates: their next run uses the new version");
     }
     if (policy.blueGreen()) {
       blueGreenConflict(spec).ifPresent(reason -> {
@@ -143,7 +143,7 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   private static Share share(Annotations service) {
     String text = value(service, CANARY, "");
     if (!text.matches("[1-9]\\d{0,6}|([1-9]\\d?|100) ?%")) {
-      throw invalid(service, CANARY, "is neither a number of tasks from 1 nor a share from 1% to 100%");
+      throw invalid(service, CANARY, "must be a task count of at least 1 or a percentage from 1% to 100%");
     }
     return new Share(Integer.parseInt(text.replace("%", "").strip()), text.endsWith("%"));
   }

@@ -22,7 +22,8 @@ public final class HostNames {
    */
   public static String parse(String text) {
     if (text.length() > MAX_LENGTH) {
-      throw new IllegalArgumentException("a host name may have " + MAX_LENGTH + " characters, and this one has " + text.length());
+      throw new IllegalArgumentException("a host name may have at most " + MAX_LENGTH + " characters, but this one has "
+          + text.length());
     }
     String domain = ascii(domain(text).replaceFirst("\\.$", ""));
     if (domain.length() > MAX_LENGTH || !Stream.of(domain.split("\\.", -1)).allMatch(PART.asMatchPredicate())) {

@@ -76,7 +76,7 @@ public record Route(String host, int port, String path, boolean strip, boolean p
   /** @throws IllegalArgumentException with a sentence for users */
   public static List<Route> parseAll(String label) {
     List<String> texts = Stream.of(label.split(",", -1)).map(PastedText::trimmed).filter(text -> !text.isEmpty()).toList();
-    require(texts.size() <= MAX_ROUTES_PER_SERVICE, "a service may have " + MAX_ROUTES_PER_SERVICE + " routes, not "
+    require(texts.size() <= MAX_ROUTES_PER_SERVICE, "a service may have at most " + MAX_ROUTES_PER_SERVICE + " routes, not "
         + texts.size());
     List<Route> routes = new ArrayList<>();
     for (String text : texts) {
@@ -106,8 +106,8 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     Map<String, String> options = new HashMap<>();
     for (String word : words) {
       String key = word.contains("=") ? word.substring(0, word.indexOf('=') + 1) : word;
-      require(List.of(STRIP, PLAIN, H2C, REDIRECT, CERT, USERS).contains(key), "'" + VisibleText.value(word) + "' is none of "
-          + "strip, plain, h2c, redirect=HOST, cert=SECRET and users=SECRET; put commas between routes");
+      require(List.of(STRIP, PLAIN, H2C, REDIRECT, CERT, USERS).contains(key), "'" + VisibleText.value(word)
+          + "' is not one of strip, plain, h2c, redirect=HOST, cert=SECRET or users=SECRET; put commas between routes");
       require(options.put(key, word.substring(key.length())) == null, key + " is listed twice");
     }
     return options;
@@ -120,7 +120,7 @@ public record Route(String host, int port, String path, boolean strip, boolean p
   }
 
   static String path(String text) {
-    require(text.length() <= MAX_PATH_LENGTH, "a path may have " + MAX_PATH_LENGTH + " characters, and this one has "
+    require(text.length() <= MAX_PATH_LENGTH, "a path may have at most " + MAX_PATH_LENGTH + " characters, but this one has "
         + text.length());
     String path = text.replaceFirst("/$", "");
     require(text.startsWith("/") && Stream.of(path.split("/", -1)).skip(1).allMatch(PATH_PART.asMatchPredicate()),

@@ -62,7 +62,7 @@ public final class RouteSecrets {
         throw new IllegalArgumentException("is not name:password in line " + (at + 1));
       }
       if (line.matches("[^:]+:(\\$(apr1|2[aby]?|[156])\\$|\\{SHA}).*")) {
-        throw new IllegalArgumentException("has a hash of htpasswd in line " + (at + 1) + ": write the password itself");
+        throw new IllegalArgumentException("has an htpasswd hash in line " + (at + 1) + ": use the plain password");
       }
       logins.add(Sha256.hex("Basic " + Base64.getEncoder().encodeToString(line.getBytes(StandardCharsets.UTF_8)))
           .toUpperCase(Locale.ROOT));

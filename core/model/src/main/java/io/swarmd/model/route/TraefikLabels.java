@@ -55,7 +55,7 @@ public final class TraefikLabels {
       }
     }
     if (routes.size() > Route.MAX_ROUTES_PER_SERVICE) {
-      throw new IllegalArgumentException("a service may have " + Route.MAX_ROUTES_PER_SERVICE + " routes");
+      throw new IllegalArgumentException("a service may have at most " + Route.MAX_ROUTES_PER_SERVICE + " routes");
     }
     return List.copyOf(routes.values());
   }
@@ -98,7 +98,7 @@ public final class TraefikLabels {
     List<String> own = names(SERVICES);
     Optional<String> named = items(router + "service").stream().findFirst();
     if (named.isPresent() ? !own.contains(named.get()) : own.size() > 1) {
-      reject(named.map(name -> "the service " + name + " of somebody else").orElse("a choice among several services"));
+      reject(named.map(name -> "the service " + name + " defined elsewhere").orElse("a choice among several services"));
     }
     return named.orElse(own.isEmpty() ? "" : own.getFirst());
   }
@@ -120,7 +120,7 @@ public final class TraefikLabels {
   }
 
   private static void reject(String what) {
-    throw new IllegalArgumentException(VisibleText.value(what) + " is not understood");
+    throw new IllegalArgumentException(VisibleText.value(what) + " is not supported");
   }
 
   /** An empty part is unconstrained. */

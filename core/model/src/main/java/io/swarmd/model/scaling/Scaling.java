@@ -127,14 +127,14 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean f
         }
         if (kind.baseline(resources) == 0) {
           throw new InvalidLabelException(kind.label(),
-              "the service has no reservation or limit of memory that this is a share of");
+              "the service needs a memory reservation or limit to calculate the percentage from");
         }
         double limit = kind.amount(resources.getLimits());
         long highest = (long) Math.ceil(100 * limit / kind.baseline(resources) / (1 + ScalingRule.TOLERANCE)) - 1;
         if (limit > 0 && percent > highest) {
           throw new InvalidLabelException(kind.label(),
-              "the service would never grow, as the limit keeps a task from using a tenth more"
-              + " than " + percent + "%: set " + highest + " at most, or raise the limit");
+              "the service would never scale up, as its limit keeps a task from using a tenth more than " + percent + "%: set "
+              + highest + " at most, or raise the limit");
         }
         targets.add(new ScalingTarget(kind, percent));
       }

@@ -63,7 +63,7 @@ public final class Cron {
     }
     if (text.startsWith("@") && !NAMED.containsKey(text.toLowerCase(Locale.ROOT))) {
       throw new InvalidScheduleException(
-          "'" + text + "' is none of @yearly, @monthly, @weekly, @daily, @hourly and @every 1h30m");
+          "'" + text + "' is not one of @yearly, @monthly, @weekly, @daily, @hourly or @every 1h30m");
     }
     return new Cron(new Times.Calendar(CronFields.parse(NAMED.getOrDefault(text.toLowerCase(Locale.ROOT), text)), zone));
   }

@@ -107,8 +107,9 @@ public final class StartOrder {
     Optional<String> unknown = options.stream()
         .filter(word -> !conditions.contains(word) && !word.equals(RESTART) && !word.equals(OPTIONAL)).findFirst();
     if (unknown.isPresent()) {
-      return Optional.of("'" + unknown.get() + "' of " + service + " is none of " + String.join(", ", conditions) + ", " + RESTART
-          + " and " + OPTIONAL);
+      return Optional.of("'" + unknown.get() + "' of " + service + " is not one of " + String.join(", ", conditions) + ", "
+          + RESTART
+          + " or " + OPTIONAL);
     }
     return options.stream().filter(conditions::contains).count() > 1
         ? Optional.of("service " + service + " has more than one condition") : Optional.empty();

@@ -67,6 +67,6 @@ public record ShownHome(SlotHome home, String node, Use use, String text) {
   /** Why the slot cannot be forgotten now; empty if it can. */
   public Optional<String> forgetRejection(String slotName) {
     return use == Use.IN_USE ? Optional.of(slotName + " has a task on " + node
-        + ", which would become its node again: drain that node or stop the service first") : Optional.empty();
+        + ", which would pin it there again: drain that node or stop the service first") : Optional.empty();
   }
 }

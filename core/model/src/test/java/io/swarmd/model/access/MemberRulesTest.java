@@ -158,7 +158,7 @@ class MemberRulesTest {
       source: '' |
       source: 'media' |
       source: 'Media' | use the volume Media
-      source: 'pay_data' | use the volume pay_data: its names begin with shop_ or shop-test_
+      source: 'pay_data' | use the volume pay_data: its names must begin with shop_ or shop-test_
       source: 'shop_/../pay_data' | use the volume
       source: 'shop-test_x_data' | use the volume
       source: 'shop_data' volume_options { driver_config { options { key: 'device' value: '/' } } } | set service.task.
@@ -247,8 +247,8 @@ class MemberRulesTest {
       labels { key: 'ofelia.job-exec.a.privileged' value: 'true' } | set the label ofelia.job-exec.a.privileged
       labels { key: 'ofelia.job-local.a.command' value: 'ls' } | set the label ofelia.job-local.a.command
       secrets { secret_id: 'own' } secrets { secret_id: 'tls' } configs { config_id: 'own' } configs { config_id: 'ca' } |
-      secrets { secret_id: 'foreign' secret_name: 'shop_pw' } | use the secret shop_pw: it is neither its own nor allowed
-      secrets { secret_id: 'missing' secret_name: 'shop_pw' } | use the secret shop_pw: it is neither its own nor allowed
+      secrets { secret_id: 'foreign' secret_name: 'shop_pw' } | use the secret shop_pw: it is neither owned by the team nor allowed by the policy
+      secrets { secret_id: 'missing' secret_name: 'shop_pw' } | use the secret shop_pw: it is neither owned by the team nor allowed by the policy
       secrets { secret_id: 'ca' secret_name: 'ca' } | use the secret ca
       configs { config_id: 'foreign' config_name: 'ca' } | use the config ca
       """)
@@ -339,7 +339,7 @@ class MemberRulesTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       attachable: true driver_config { name: 'overlay' options { key: 'encrypted' } } ipam { driver { name: 'default' } } |
-      annotations { name: 'public' } | take the name public: its names begin with shop_
+      annotations { name: 'public' } | use the name public: its names must begin with shop_
       driver_config { name: 'host' } | use the network driver host
       driver_config { options { key: 'com.docker.network.driver.overlay.vxlanid_list' } } | set the network option
       ipam { driver { name: 'other' } } | use the IPAM driver other
@@ -359,7 +359,7 @@ class MemberRulesTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       group: 'shop_all' secrets { key: 'a' secret: 'own' } access_mode { mount { fs_type: 'xfs' } } |
-      annotations { name: 'media' } | take the name media
+      annotations { name: 'media' } | use the name media
       group: 'fast' | add a volume to the group fast
       secrets { key: 'a' secret: 'foreign' } | use the secret for the key a
       access_mode { mount { fs_type: 'proc' } } | use the file system proc
@@ -374,7 +374,7 @@ class MemberRulesTest {
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       annotations { name: 'shop_key' } templating { name: 'golang' } driver {} |
       annotations { name: 'ca' } |
-      annotations { name: 'Bank' } | take the name Bank: the policy reserves it for a shared secret
+      annotations { name: 'Bank' } | use the name Bank: the policy reserves it for a shared secret
       annotations { name: 'shop_a' labels { key: 'swarmd.registry' value: 'example.com' } } | set the label swarmd.registry
       """)
   void secretsTakeNoSharedNamesAndAreNoLogins(String fields, String mayNot) {
@@ -383,7 +383,7 @@ class MemberRulesTest {
 
   @Test
   void configsTakeNoSharedNames() {
-    expect(parse(ConfigSpec.newBuilder(), "annotations { name: 'ca' }").build(), "take the name ca");
+    expect(parse(ConfigSpec.newBuilder(), "annotations { name: 'ca' }").build(), "use the name ca");
   }
 
   @Test

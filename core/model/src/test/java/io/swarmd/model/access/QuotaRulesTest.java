@@ -43,7 +43,7 @@ class QuotaRulesTest {
   void taskCountsAreBounded() {
     assertThat(rejection(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(108))).isEmpty();
     assertThat(rejection(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(109)))
-        .isEqualTo("have 109 replicas: its quota holds 8 such tasks, and 100 more may wait");
+        .isEqualTo("have 109 replicas: its quota allows 8 such tasks, and 100 more may be pending");
     assertThat(rejection(SHOP, spec -> spec.getReplicatedBuilder().setReplicas(-1))).startsWith("have 18446744073709551615");
     assertThat(rejection(Team.getDefaultInstance(), spec -> spec.getReplicatedBuilder().setReplicas(10_001)))
         .isEqualTo("have 10001 replicas: 10000 is the maximum");

@@ -29,7 +29,7 @@ class BackupLabelsTest {
       swarmd.backup.keep | 7d,3d   | swarmd.backup.keep:
       swarmd.backup.keep | ''      | swarmd.backup.keep:
       swarmd.backup.how  | ' '     | swarmd.backup.how:
-      swarmd.home        | false   | swarmd.backup: only a named local volume with a home
+      swarmd.home        | false   | swarmd.backup: only named local volumes with a home
       """)
   void reportsInvalidLabel(String label, String value, String problem) {
     assertThat(BackupLabels.validate(with(label, value)).orElseThrow()).startsWith("volume db: label " + problem);

@@ -177,6 +177,6 @@ class ConstraintTest {
     assertThat(KnownKeys.spreadWarnings(placement.build())).isEmpty();
     placement.addPreferencesBuilder().getSpreadBuilder().setSpreadDescriptor(key);
     assertThat(KnownKeys.spreadWarnings(placement.build())).containsExactly("placement preference 'spread=" + key
-        + "' names no label of nodes and spreads nothing, did you mean '" + meant + "'?");
+        + "' is not a node label and has no effect, did you mean '" + meant + "'?");
   }
 }

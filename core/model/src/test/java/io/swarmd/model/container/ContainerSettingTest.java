@@ -57,7 +57,7 @@ class ContainerSettingTest {
       "gpus                | none           | \"none\" requests no GPUs: write all, 2 or device=0,1",
       "gpus                | 2,device=0     | \"2,device=0\" requests no GPUs: write all, 2 or device=0,1",
       "gpus                | 1,divers=x     | \"1,divers=x\" requests no GPUs: write all, 2 or device=0,1",
-      "ipc                 | service:db     | \"service:db\" is impossible on a cluster: that container may run on another node",
+      "ipc                 | service:db     | \"service:db\" is not supported on a cluster: that container may run on another node",
       "ipc                 | mine           | \"mine\" is not host, private, shareable or none",
       "pid                 | mine           | \"mine\" is not host",
       "annotations         | a              | \"a\" has no name and value: write com.example.team=blue",

@@ -59,9 +59,9 @@ class RolloutPolicyTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-      canary=0                                   | swarmd.canary: '0' is neither a number
-      canary=101%                                | swarmd.canary: '101%' is neither
-      canary=99999999999                         | swarmd.canary: '99999999999' is neither
+      canary=0                                   | swarmd.canary: '0' must be a task count
+      canary=101%                                | swarmd.canary: '101%' must be a task count
+      canary=99999999999                         | swarmd.canary: '99999999999' must be a task count
       canary=1;canary.for=soon                   | swarmd.canary.for: 'soon' is not a duration
       canary=1;canary.on-failure=continue        | swarmd.canary.on-failure: 'continue' is neither rollback nor pause
       canary=1;canary.errors=80/m bad            | swarmd.canary.errors: '80/m bad' is not PORT/PATH BAD ALL
@@ -73,7 +73,7 @@ class RolloutPolicyTest {
       promote=yes                                | swarmd.promote: 'yes' is neither true nor false
       update=green                               | swarmd.update: 'green' is not blue-green
       update=blue-green;canary=1                 | swarmd.canary: a service has either canaries or
-      canary=1;schedule=@daily                   | swarmd.canary: jobs and services with a schedule have no updates
+      canary=1;schedule=@daily                   | swarmd.canary: jobs and scheduled services have no rolling updates
       """)
   void rejectsLabelsWithReason(String labels, String reason) {
     assertThat(RolloutPolicy.validate(spec(labels).build()).orElseThrow()).startsWith("label " + reason);

@@ -46,7 +46,7 @@ class ScalingTest {
       .cpu=70 .max=99999999999 | swarmd.scale.max: '99999999999' is not a whole number
       .cpu=70 .min=0 .max=5    | swarmd.scale.min: '0' is not a whole number from 1
       .cpu=70 .min=6 .max=5    | swarmd.scale.min: 6 is more than swarmd.scale.max, which is 5
-      .memory=70 .max=5        | swarmd.scale.memory: the service has no reservation or limit of memory
+      .memory=70 .max=5        | swarmd.scale.memory: the service needs a memory reservation or limit
       .cpus=70 .max=5          | swarmd.scale.cpus: there is no such label, only swarmd.scale.cpu,
       swarmd.scale=true        | swarmd.scale: there is no such label
       .cpu=70 .max=5 swarmd.schedule=@daily | swarmd.scale.cpu: a scheduled service cannot be autoscaled
@@ -64,7 +64,7 @@ class ScalingTest {
 
     ServiceSpec.Builder limited = spec(".cpu=91% .max=5", 1);
     limited.getTaskBuilder().getResourcesBuilder().getLimitsBuilder().setNanoCpus(500_000_000);
-    assertThat(Scaling.validate(limited.build()).orElseThrow()).contains("would never grow", "set 90 at most");
+    assertThat(Scaling.validate(limited.build()).orElseThrow()).contains("would never scale up", "set 90 at most");
     limited.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setNanoCpus(250_000_000);
     assertThat(Scaling.of(limited.build()))
         .contains(new Scaling(List.of(new ScalingTarget(ScalingTarget.Kind.CPU, 91)), 1, 5, false));

@@ -75,7 +75,7 @@ class CronTest {
       */0 * * * *   | '*/0' in the minutes has the step 0
       0 3 * *       | '0 3 * *' does not have 5 fields: write minute, hour, day, month and weekday, such as '0 3 * * *'
       1,,2 * * * *  | '' is not in the minutes, 0 to 59
-      @often        | '@often' is none of @yearly, @monthly, @weekly, @daily, @hourly and @every 1h30m
+      @often        | '@often' is not one of @yearly, @monthly, @weekly, @daily, @hourly or @every 1h30m
       @every soon   | 'soon' is not a duration: write one such as 90s, 10m or 1h30m
       @every 0s     | '0s' is not a duration: write one such as 90s, 10m or 1h30m
       TZ=Moon 0 3 * * * | 'Moon' is not a time zone: write one such as Europe/Berlin or UTC

@@ -36,8 +36,8 @@ class StartOrderTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "db:healthy | 'healthy' of db is none of service_started, service_healthy, service_completed_successfully, "
-          + "restart and optional",
+      "db:healthy | 'healthy' of db is not one of service_started, service_healthy, service_completed_successfully, restart or "
+          + "optional",
       "db,,cache | '' names no service: write db or db:service_healthy",
       "db=healthy | 'db=healthy' names no service: write db or db:service_healthy",
       "db,db:restart | service db is named twice",

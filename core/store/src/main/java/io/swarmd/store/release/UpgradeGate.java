@@ -125,7 +125,7 @@ public final class UpgradeGate {
   public static Optional<String> rejectionAsManager(StoreView view, Release release) {
     Need used = used(view);
     return rejectionUnderPolicy(view, release).or(() -> !release.isBefore(used.release()) ? Optional.empty()
-        : Optional.of("its swarmd is of an older release, and this swarm has used what managers know since release "
+        : Optional.of("its swarmd is of an older release, and this swarm uses features introduced in release "
             + used.release() + " (" + used.feature() + "); upgrade it first"));
   }
 

@@ -175,11 +175,11 @@ public final class RouteTable {
 
   private Optional<String> limit(Optional<String> team) {
     if (served >= RouteProxy.MAX_ROUTES) {
-      return Optional.of("a swarm may have " + RouteProxy.MAX_ROUTES + " routes: remove some, or use a wildcard");
+      return Optional.of("a swarm may have at most " + RouteProxy.MAX_ROUTES + " routes: remove some, or use a wildcard");
     }
     return team.filter(name -> servedByTeam.getOrDefault(name, 0) >= MAX_ROUTES_PER_TEAM
             && Teams.policy(view).orElseThrow().message().getTeamsCount() > 1)
-        .map(name -> "team " + name + " may have " + MAX_ROUTES_PER_TEAM + " routes: remove some, or use a wildcard");
+        .map(name -> "team " + name + " may have at most " + MAX_ROUTES_PER_TEAM + " routes: remove some, or use a wildcard");
   }
 
   /** The first overlay network of the spec, or its first encrypted one. */

@@ -183,8 +183,8 @@ class UpgradeGateTest {
   void removedFeatureInLogStillExcludesOlderManagers() {
     store.commit(manager("m1", Release.CURRENT), service("swarmd.stopped"));
     store.delete(Table.SERVICE, "s");
-    assertThat(rejectionAsManager(Release.SECOND)).contains("its swarmd is of an older release, and this swarm has used what "
-        + "managers know since release 0.3 (label swarmd.stopped of service nightly); upgrade it first");
+    assertThat(rejectionAsManager(Release.SECOND)).contains("its swarmd is of an older release, and this swarm uses features "
+        + "introduced in release 0.3 (label swarmd.stopped of service nightly); upgrade it first");
   }
 
   @Test

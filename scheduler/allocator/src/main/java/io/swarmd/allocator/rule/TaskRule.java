@@ -109,7 +109,7 @@ public final class TaskRule {
         asked.stream().filter(address -> !network.families().contains(address.family())).findFirst();
     if (!network.nodeLocal() && foreign.isPresent()) {
       throw new UnavailableException(Lack.NOTHING, "network " + name(network) + " has no " + foreign.get().family()
-          + " addresses, but " + foreign.get() + " is asked for");
+          + " addresses, but " + foreign.get() + " was requested");
     }
     return asked;
   }

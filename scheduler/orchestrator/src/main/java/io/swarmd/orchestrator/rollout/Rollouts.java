@@ -201,7 +201,7 @@ public final class Rollouts extends Reconciler<String> {
     }
     boolean waits = state == UpdateState.PAUSED || slots.areUp();
     return withStatus(next, waits ? UpdateState.PAUSED : UpdateState.UPDATING, waits ? slots.text(policy)
-        : policy.blueGreen() ? "the next set of tasks starts" : "the canaries start", now);
+        : policy.blueGreen() ? "starting the new set of tasks" : "starting the canaries", now);
   }
 
   private void readErrors(Service service, RolloutSlots slots, Watch watch, Instant now) {

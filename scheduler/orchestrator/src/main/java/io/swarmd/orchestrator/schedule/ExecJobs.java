@@ -165,7 +165,7 @@ public final class ExecJobs extends Reconciler<String> {
             .thenComparingLong(Task::getSlot).thenComparing(Task::getNodeId).thenComparing(Task::getId));
     if (chosen.isEmpty()) {
       command.setEnd(error(up.isEmpty() ? "not run: no task was running"
-          : "not run: its tasks are on stock Docker Engines, which managers cannot reach into"));
+          : "not run: its tasks are on stock Docker Engines, where managers cannot run commands"));
       return;
     }
     // The command comes from the current spec, but the task may have an older spec that is forbidden to its team.

@@ -82,8 +82,8 @@ record SchedulePlan(Service service, Optional<Instant> next) {
         || !planned.isAfter(WireTime.instant(service.getScheduledRuns().getSince()))) {
       return "";
     }
-    return "; skipped " + planned.atOffset(ZoneOffset.UTC) + ", as the run of "
-        + began.truncatedTo(ChronoUnit.SECONDS).atOffset(ZoneOffset.UTC) + " had not ended"
+    return "; skipped " + planned.atOffset(ZoneOffset.UTC) + ", as the run started at "
+        + began.truncatedTo(ChronoUnit.SECONDS).atOffset(ZoneOffset.UTC) + " had not finished"
         + (last == LastRun.FAILING ? ": its tasks fail or cannot start" : "");
   }
 

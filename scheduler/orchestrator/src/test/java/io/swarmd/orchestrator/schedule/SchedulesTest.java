@@ -253,8 +253,8 @@ class SchedulesTest {
     rig.update(Table.TASK, live().findFirst().orElseThrow().getId(), task -> task.toBuilder()
         .setStatus(task.getStatus().toBuilder().setState(TaskState.PENDING).setErr("no suitable node")).build());
     rig.pass(Duration.ofHours(1));
-    assertThat(rig.service(JOB).getUpdateStatus().getMessage()).isEqualTo("next run 2026-03-01T15:00Z; skipped"
-        + " 2026-03-01T14:00Z, as the run of 2026-03-01T13:00Z had not ended: its tasks fail or cannot start");
+    assertThat(rig.service(JOB).getUpdateStatus().getMessage()).isEqualTo("next run 2026-03-01T15:00Z; skipped "
+        + "2026-03-01T14:00Z, as the run started at 2026-03-01T13:00Z had not finished: its tasks fail or cannot start");
 
     fix();
     rig.pass(Duration.ofHours(1));

@@ -31,7 +31,7 @@ final class AttributeHints {
       return ": write " + LEGACY_NAMES.get(name);
     }
     String close = closest(name, schema.attributes().keySet());
-    return close == null ? ": remove it, or begin its name with x- if it is your own" : ": did you mean " + close + "?";
+    return close == null ? ": remove it, or prefix it with x- if it is a custom attribute" : ": did you mean " + close + "?";
   }
 
   private static String closest(String name, Collection<String> names) {

@@ -52,7 +52,7 @@ final class BuildSchema {
         })
         .rule((build, at) -> {
           if (build.get("dockerfile") != null && build.get("dockerfile_inline") != null) {
-            at.error(build.get("dockerfile_inline").place(), "has dockerfile and dockerfile_inline: write one of them");
+            at.error(build.get("dockerfile_inline").place(), "has both dockerfile and dockerfile_inline: use only one");
           }
           return build.get("dockerfile") != null || build.get("dockerfile_inline") != null ? build
               : build.with("dockerfile", new Scalar("Dockerfile", build.place()));

@@ -17,7 +17,8 @@ public record ByteSize(long bytes) {
     }
     Optional<BigDecimal> bytes = Amounts.parseExactBytes(text.strip());
     if (bytes.isEmpty() || Character.isDigit(text.charAt(text.length() - 1))) {
-      throw new IllegalArgumentException("must be a size, not \"" + text + "\": write bytes, or a number with k, m or g, as 64m");
+      throw new IllegalArgumentException("must be a size, not \"" + text
+          + "\": use bytes, or a number with k, m or g, such as 64m");
     }
     return new ByteSize((long) bytes.get().doubleValue()); // Compose calculates in floating point
   }

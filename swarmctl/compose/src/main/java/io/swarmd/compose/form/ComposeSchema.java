@@ -131,7 +131,7 @@ public final class ComposeSchema {
           String choice = String.join(", ", List.of(sources).subList(0, sources.length - 1)) + " or "
               + sources[sources.length - 1];
           if (given > 1) {
-            at.error(file.place(), "has more than one of " + choice + ": write one of them");
+            at.error(file.place(), "has more than one of " + choice + ": use only one");
           } else if (given == 0 && file.get("driver") == null && !isExternal(file)) {
             at.error(file.place(), "lacks " + choice + ": write one of them, or external: true");
           }

@@ -49,7 +49,7 @@ final class HostsSchema extends Schema {
 
   private static void add(List<Value> hosts, String host, String address, Place place, Attribute at) {
     if (host.isEmpty() || host.indexOf(':') >= 0 || host.indexOf('=') >= 0) {
-      at.error(place, "has \"" + host + "\" where the name of a host belongs" + EXAMPLE);
+      at.error(place, "has \"" + host + "\" where a host name is expected" + EXAMPLE);
     }
     boolean inBrackets = address.length() > 2 && address.startsWith("[") && address.endsWith("]");
     hosts.add(Value.text(host + "=" + (inBrackets ? address.substring(1, address.length() - 1) : address), place));

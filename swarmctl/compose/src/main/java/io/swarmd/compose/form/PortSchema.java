@@ -61,11 +61,11 @@ final class PortSchema {
       try {
         Range range = new Range(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]));
         if (range.first < 0 || range.last > 65535 || range.last < range.first) {
-          throw new IllegalArgumentException("has the ports " + text + ", which are not within 0 and 65535" + EXAMPLE);
+          throw new IllegalArgumentException("has the ports " + text + ", which are not between 0 and 65535" + EXAMPLE);
         }
         return range;
       } catch (NumberFormatException failure) {
-        throw new IllegalArgumentException("has \"" + text + "\" where a port belongs" + EXAMPLE, failure);
+        throw new IllegalArgumentException("has \"" + text + "\" where a port is expected" + EXAMPLE, failure);
       }
     }
 
@@ -102,7 +102,7 @@ final class PortSchema {
       ip = ip.substring(1, ip.length() - 1);
     }
     if (!ip.isEmpty() && !IP.matcher(ip).matches()) {
-      throw new IllegalArgumentException("has \"" + ip + "\" where an IP address belongs: write it as \"127.0.0.1:8080:80\"");
+      throw new IllegalArgumentException("has \"" + ip + "\" where an IP address is expected: write it as \"127.0.0.1:8080:80\"");
     }
     Range inside = Range.parse(addresses.substring(target + 1));
     String outsideText = target < 0 ? "" : addresses.substring(published + 1, target);

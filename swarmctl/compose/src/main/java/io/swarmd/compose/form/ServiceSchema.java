@@ -238,7 +238,7 @@ final class ServiceSchema {
         .with("options", LABELS)
         .rule((request, at) -> {
           if (request.get("count") != null && request.get("device_ids") != null) {
-            at.error(request.get("count").place(), "has count and device_ids: write one of them");
+            at.error(request.get("count").place(), "has both count and device_ids: use only one");
           }
           return request.get("count") != null || request.get("device_ids") != null ? request
               : request.with("count", new Scalar(-1L, request.place()));

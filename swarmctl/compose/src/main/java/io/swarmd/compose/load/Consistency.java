@@ -54,7 +54,7 @@ final class Consistency {
       at.error(service.place(), "has neither image nor build: write image: NAME");
     }
     if (service.get("network_mode") != null && service.get("networks") instanceof Fields) {
-      at.error(service.get("network_mode").place(), "has network_mode and networks: write one of them");
+      at.error(service.get("network_mode").place(), "has both network_mode and networks: use only one");
     }
     names(service, "networks").forEach((name, place) -> checkDeclared("networks", name, place, at));
     names(service, "models").forEach((name, place) -> checkDeclared("models", name, place, at));
@@ -114,7 +114,7 @@ final class Consistency {
     if (isRequired) {
       at.error(place, cause + (inactive.contains(name) ? ", or write required: false" : ": check the name"));
     } else if (!inactive.contains(name)) {
-      at.warn(place, cause + ": nothing waits for it");
+      at.warn(place, cause + ": the dependency is ignored");
     }
   }
 
@@ -127,7 +127,7 @@ final class Consistency {
       Value own = service.get(name);
       if (own != null && below != null && !Objects.equals(Value.plain(own), Value.plain(below))) {
         at.child(name).error(own.place(), "is " + Value.plain(own) + ", but deploy." + String.join(".", path) + " is "
-            + Value.plain(below) + ": write one of them");
+            + Value.plain(below) + ": use only one");
       }
       if (own != null && name.equals("scale") && Value.plain(own) instanceof Long scale && scale < 0) {
         at.child(name).error(own.place(), "must not be negative");

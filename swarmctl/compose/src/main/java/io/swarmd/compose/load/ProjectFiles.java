@@ -44,7 +44,7 @@ record ProjectFiles(List<Path> files, Path directory, Variables variables) {
         : split(variables.get("COMPOSE_FILE"), separator == null || separator.isEmpty() ? ":" : separator));
     if (files.isEmpty()) {
       files = search(sources, start).orElseThrow(() -> new ComposeException(new Problem(new Place(caller.toString(), 0), "",
-          "there is no " + String.join(", ", NAMES) + " here or in a parent directory: write one, or name yours with -c")));
+          "there is no " + String.join(", ", NAMES) + " here or in a parent directory: create one, or specify a file with -c")));
     }
     Path directory = request.directory().isPresent() ? start : directory(files, caller);
     if (explicit.isEmpty() && !isOff && !directory.equals(start)) {

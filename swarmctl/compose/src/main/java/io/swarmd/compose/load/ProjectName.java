@@ -23,8 +23,8 @@ final class ProjectName {
       throw new ComposeException(new Problem(place, "name", "is \"" + written + "\", but needs Latin letters or digits"));
     }
     if (!name.equals(written.toLowerCase(Locale.ROOT))) {
-      report.warn(new Problem(place, "name", "is \"" + written + "\", and becomes " + name + ": only Latin letters, digits, "
-          + "\"_\" and \"-\" stay"));
+      report.warn(new Problem(place, "name", "is \"" + written + "\", and becomes " + name
+          + ": only Latin letters, digits, \"_\" and \"-\" are kept"));
     }
     return name;
   }

@@ -103,7 +103,7 @@ public final class Sources {
   static Path local(String path, Place place, String attribute) {
     if (path.contains("://") || path.startsWith("git@")) {
       throw new ComposeException(new Problem(place, attribute,
-          "names " + path + ", but only files of this machine are read: download it, and name the copy"));
+          "names " + path + ", but only local files are supported: download it and use the local path"));
     }
     return Path.of(path);
   }

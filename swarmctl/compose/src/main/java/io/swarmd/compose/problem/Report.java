@@ -36,7 +36,7 @@ public final class Report {
     size += characters;
     if (size > MAX_MEBIBYTES << 20) {
       throw new ComposeException(new Problem(place, "",
-          "aliases, variables and included files make more than " + MAX_MEBIBYTES + " MiB of this project"));
+          "aliases, variables and included files expand to more than " + MAX_MEBIBYTES + " MiB in this project"));
     }
   }
 

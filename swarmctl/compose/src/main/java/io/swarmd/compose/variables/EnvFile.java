@@ -80,7 +80,7 @@ public final class EnvFile {
       values.put(name, value);
       size += value.length();
       if (size > MAX_MEBIBYTES << 20) {
-        throw failed("the values of this file make more than " + MAX_MEBIBYTES + " MiB");
+        throw failed("the values in this file expand to more than " + MAX_MEBIBYTES + " MiB");
       }
     }
   }

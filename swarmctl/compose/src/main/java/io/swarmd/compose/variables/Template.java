@@ -59,7 +59,7 @@ public final class Template {
         filled.append(at == dollar + 1 ? "$" : value(text.substring(dollar + 1, at)));
       }
       if (filled.length() > MAX_MEBIBYTES << 20) {
-        throw new Failure("variables make more than " + MAX_MEBIBYTES + " MiB of this text");
+        throw new Failure("variables expand to more than " + MAX_MEBIBYTES + " MiB");
       }
     }
     depth--;
@@ -78,7 +78,7 @@ public final class Template {
     }
     int last = text.lastIndexOf('}');
     if (last < brace) {
-      throw new Failure("${ lacks its }; a dollar sign alone is written $$");
+      throw new Failure("${ has no closing }; use $$ for a literal dollar sign");
     }
     return last;
   }

@@ -195,7 +195,7 @@ final class YamlParser {
       return "this line is indented with a tab: use spaces";
     }
     if (problem.startsWith("mapping values are not allowed")) {
-      return "this line is indented wrongly, or has a text with \": \" in it that needs quotes";
+      return "this line is indented incorrectly, or has a value containing \": \" that needs quotes";
     }
     String context = failure.getContext() == null || failure.getContext().isEmpty() ? "" : failure.getContext() + ", ";
     for (int kind = 0; kind < ANCHOR_PUNCTUATION.length(); kind++) {

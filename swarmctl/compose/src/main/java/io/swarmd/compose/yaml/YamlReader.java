@@ -57,7 +57,7 @@ public final class YamlReader {
 
   private Value value(Node node, Place place, Attribute at) {
     if (++nodes > MAX_NODES) {
-      throw failed(place.line(), "the aliases of this file make more than " + MAX_NODES + " values of it");
+      throw failed(place.line(), "the aliases in this file expand to more than " + MAX_NODES + " values");
     }
     String tag = node.getTag().getValue();
     if (tag.equals("!reset")) {

@@ -89,7 +89,7 @@ class EnvFileTest {
       "=c     | x.env:3: there is no name in front of '=': write NAME=value",
       "A=\"b  | x.env:3: the quote \" is not closed",
       "A='b\\'| x.env:3: the quote ' is not closed",
-      "A=${B  | x.env:3: ${ lacks its }; a dollar sign alone is written $$",
+      "A=${B  | x.env:3: ${ has no closing }; use $$ for a literal dollar sign",
       "A=${B:?no} | x.env:3: required variable B is missing a value: no"})
   void errorsNameTheLine(String line, String message) {
     assertThatThrownBy(() -> read("# one\nX=1\n" + line)).isInstanceOf(ComposeException.class).hasMessage(message);

@@ -76,7 +76,7 @@ class TemplateTest {
 
   @Test
   void aBraceIsMissing() {
-    assertThatThrownBy(() -> fill("a ${SET")).hasMessage("${ lacks its }; a dollar sign alone is written $$");
+    assertThatThrownBy(() -> fill("a ${SET")).hasMessage("${ has no closing }; use $$ for a literal dollar sign");
   }
 
   @ParameterizedTest

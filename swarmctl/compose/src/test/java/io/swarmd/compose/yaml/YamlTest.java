@@ -75,7 +75,7 @@ class YamlTest {
     assertThat(error("services:\n\ta: x")).isEqualTo("compose.yaml:2: this line is indented with a tab: use spaces");
     assertThat(error("services:\n  a:\n    image: x\n   ports: []")).startsWith("compose.yaml:4: invalid YAML: ");
     assertThat(error("services:\n  a:\n    command: echo a: b"))
-        .isEqualTo("compose.yaml:3: this line is indented wrongly, or has a text with \": \" in it that needs quotes");
+        .isEqualTo("compose.yaml:3: this line is indented incorrectly, or has a value containing \": \" that needs quotes");
     assertThat(error("services: {a: {image: 'x}}")).startsWith("compose.yaml:1: invalid YAML: while scanning a quoted scalar");
     assertThat(error("```yaml\nservices: {}\n```"))
         .isEqualTo("compose.yaml:1: this line is Markdown, as pasted from a web page: remove it");
@@ -97,7 +97,7 @@ class YamlTest {
     for (int i = 1; i < 9; i++) {
       lines.add("x-" + i + ": &a" + i + " [" + String.join(", ", java.util.Collections.nCopies(10, "*a" + (i - 1))) + "]");
     }
-    assertThat(error(String.join("\n", lines))).endsWith("the aliases of this file make more than 500000 values of it");
+    assertThat(error(String.join("\n", lines))).endsWith("the aliases in this file expand to more than 500000 values");
   }
 
   @Test

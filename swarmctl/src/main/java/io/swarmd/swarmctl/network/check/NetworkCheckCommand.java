@@ -43,7 +43,7 @@ public final class NetworkCheckCommand {
   private NetworkCheckCommand() {}
 
   public static Command command() {
-    return Command.of("check", "Test whether packets pass between all nodes of a network", "<network ID>",
+    return Command.of("check", "Test connectivity between all nodes of a network", "<network ID>",
         ArgumentRule.one("network ID missing", "check command takes exactly 1 argument"), List.of(Output.FORMAT),
         NetworkCheckCommand::run);
   }
@@ -52,7 +52,7 @@ public final class NetworkCheckCommand {
     OutputFormat.of(in); // rejects an invalid format before the test
     Network network = Objects.network(in.control(), in.argument());
     if (!NetworkTraits.overlay(network) || NetworkTraits.ingress(network)) {
-      throw new CommandException("network " + in.argument() + " connects no tasks on different nodes: name another one");
+      throw new CommandException("network " + in.argument() + " does not connect tasks across nodes: specify another network");
     }
     Map<String, NodeAddresses> nodes = nodes(in);
     TestedTasks tasks = TestedTasks.of(network, in.listTasks(ListTasksRequest.Filters.newBuilder()
@@ -90,7 +90,7 @@ public final class NetworkCheckCommand {
       table.print(in.out());
     }
     if (shown.size() < check.getWaysCount()) {
-      in.out().println(check.getWaysCount() - shown.size() + " paths carry packets: --format json shows them all");
+      in.out().println(check.getWaysCount() - shown.size() + " paths are working: --format json shows them all");
     }
     section(in, "Likely causes", check.getFaultsList().stream().map(WayFault::getText).toList());
     section(in, "Not tested", untested(check).toList());

@@ -73,8 +73,8 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
                 ", although packets pass in the other direction and back: "
             + "change the firewall of the second node or its task, which drops new connections"),
         fault(Kind.FIREWALL, "tasks do not reach each other within ", within.get(true).stream()
-            .filter(path -> path.getState() == State.NO_ANSWER).map(CheckedWay::getToNode), ": change the firewall there, which "
-            + "drops what passes its bridges"),
+            .filter(path -> path.getState() == State.NO_ANSWER).map(CheckedWay::getToNode),
+            ": change the firewall there, which drops bridged traffic"),
         fault(Kind.PACKET_SIZE, "only small packets pass ", paths.stream().filter(path -> path.getState() == State.ONLY_SMALL)
             .map(PathDiagnosis::text), ": " + sizeAdvice())).flatMap(faults -> faults).toList();
   }
@@ -100,7 +100,7 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
     int needed = mtu + (tunnelled ? TUNNEL_BYTES : VXLAN_BYTES);
     int smaller = needed > DEFAULT_MTU ? DEFAULT_MTU : needed - TYPICAL_OVERHEAD;
     return "let packets of " + needed + " bytes pass between the machines, or recreate the network with \"--opt "
-        + "com.docker.network.driver.mtu=" + smaller + "\", as an existing one keeps its size";
+        + "com.docker.network.driver.mtu=" + smaller + "\", as the MTU of an existing network cannot be changed";
   }
 
   /** Groups pairs of nodes without any connection by the cause. */

@@ -78,7 +78,7 @@ final class Probes {
     return switch (status.getCode()) {
       // An earlier release does not know this connection type, and reports a missing target.
       case INVALID_ARGUMENT -> throw new CommandException(
-          "this manager is of an earlier release of swarmd, which cannot test networks: upgrade it, or ask another one");
+          "this manager runs an earlier release of swarmd, which cannot test networks: upgrade it, or use another manager");
       case DEADLINE_EXCEEDED -> "no answer within " + TIMEOUT.toSeconds() + " s";
       default -> FailureReason.of(status);
     };

@@ -26,7 +26,7 @@ final class DependencyOptions {
   private static final String FORM = " (NAME[:FILE] or source=NAME,target=FILE,uid=0,gid=0,mode=0444)";
 
   static final List<Option> SHARED = List.of(Option.ofContainer(Flag.text("--credential-spec",
-      "a managed service account of Windows (config://NAME, file://NAME or registry://KEY)"),
+      "credential spec for a Windows managed service account (config://NAME, file://NAME or registry://KEY)"),
       DependencyOptions::credentials));
   static final List<Option> CREATE = List.of(
       Option.ofContainer(Flag.text("--secret", "secrets to expose to the service" + FORM), DependencyOptions::addSecrets),
@@ -173,7 +173,7 @@ final class DependencyOptions {
 
     private static int mode(String text) {
       if (!text.matches("[0-7]{1,5}")) {
-        throw new IllegalArgumentException("invalid mode specified: " + text + " (must be an octal number as 0444)");
+        throw new IllegalArgumentException("invalid mode specified: " + text + " (must be an octal number such as 0444)");
       }
       return Integer.parseInt(text, 8);
     }

@@ -23,9 +23,9 @@ final class MountOptions {
       (spec, mounts) -> spec.getTaskBuilder().getContainerBuilder().clearMounts().addAllMounts(mounts));
 
   static final List<Option> SHARED = List.of(
-      added(Flag.list("--bind", "paths of the node to mount (source:target)"),
+      added(Flag.list("--bind", "host paths to bind mount (source:target)"),
           text -> pair("bind", Mount.Type.BIND, text)),
-      added(Flag.list("--npipe", "named pipes of the node to mount (source:target)"),
+      added(Flag.list("--npipe", "host named pipes to mount (source:target)"),
           text -> pair("npipe", Mount.Type.NPIPE, text)),
       added(Flag.list("--volume", "paths at which to mount a new volume"), MountOptions::volume),
       added(Flag.list("--tmpfs",
@@ -172,10 +172,10 @@ final class MountOptions {
       Mount.TmpfsOptions.Builder memory = mount.getTmpfsOptionsBuilder();
       switch (name) {
         case "tmpfs-size" -> memory.setSizeBytes(
-            Sizes.parseBytes(value).orElseThrow(() -> invalid(name, value, "a size as 64m")));
+            Sizes.parseBytes(value).orElseThrow(() -> invalid(name, value, "a size such as 64m")));
         case "tmpfs-mode" -> {
           if (!value.matches("[0-7]{1,5}")) {
-            throw invalid(name, value, "an octal number as 1777");
+            throw invalid(name, value, "an octal number such as 1777");
           }
           memory.setMode(Integer.parseInt(value, 8));
         }

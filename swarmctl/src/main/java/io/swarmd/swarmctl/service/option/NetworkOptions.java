@@ -27,8 +27,8 @@ final class NetworkOptions {
           .oneOf("vip", "dnsrr"),
           (given, spec) -> spec.getEndpointBuilder().setMode(given.read(NetworkOptions::mode))));
   static final List<Option> UPDATE = List.of(
-      new Option(Flag.text("--network-rm", "a network to leave"), NetworkOptions::leave),
-      new Option(Flag.text("--network-add", "a network to join, as --network"), NetworkOptions::join));
+      new Option(Flag.text("--network-rm", "remove a network"), NetworkOptions::leave),
+      new Option(Flag.text("--network-add", "add a network (same format as --network)"), NetworkOptions::join));
 
   private NetworkOptions() {}
 
@@ -70,7 +70,7 @@ final class NetworkOptions {
     for (NetworkAttachmentConfig attachment : attachments(given)) {
       if (spec.getTask().getNetworksList().stream().anyMatch(n -> n.getTarget().equals(attachment.getTarget()))) {
         throw new UsageException("service is already attached to network " + attachment.getTarget()
-            + ": give --network-rm too, to change how");
+            + ": also pass --network-rm to change the attachment");
       }
       spec.getTaskBuilder().addNetworks(attachment);
     }

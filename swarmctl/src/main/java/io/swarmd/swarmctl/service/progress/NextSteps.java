@@ -15,6 +15,6 @@ public final class NextSteps {
           "To roll it back:             swarmctl service rollback " + name);
     }
     return service.getRollout().hasKept()
-        ? List.of("To give the traffic back to the kept tasks:  swarmctl service rollback " + name) : List.of();
+        ? List.of("To switch traffic back to the previous tasks:  swarmctl service rollback " + name) : List.of();
   }
 }

@@ -47,7 +47,7 @@ public final class Progress {
   static final String VERIFYING = "verify: waiting ";
 
   private static final Flag WAIT =
-      Flag.toggle("--wait", "wait until all tasks run, showing progress; fail once they never will");
+      Flag.toggle("--wait", "wait until all tasks are running, showing progress; fail if they cannot converge");
   private static final Flag DETACH =
       Flag.toggle("--detach", "-d", "exit immediately (the default without --wait); --detach=false waits");
   static final Flag TIMEOUT =
@@ -156,7 +156,7 @@ public final class Progress {
       if (FINAL.contains(unanswered.getStatus().getCode()) || in.nanos() - answered > RECONNECT_TIMEOUT.toNanos()) {
         throw unanswered;
       }
-      lastLine = "the managers do not answer for now: " + FailureReason.of(unanswered.getStatus());
+      lastLine = "the managers are not responding: " + FailureReason.of(unanswered.getStatus());
       display.show(lastLine, List.of());
       return false;
     }
@@ -181,7 +181,7 @@ public final class Progress {
       return true;
     }
     if (scheduled && stored.getScheduledRuns().getForced() < forced) {
-      lastLine = "the run has not begun";
+      lastLine = "the run has not started";
       return false;
     }
     if (waitsForPromotion(stored)) {
@@ -217,13 +217,13 @@ public final class Progress {
   private boolean haveCanariesHeld(Service service) {
     if (pausedSince.isEmpty()) {
       pausedSince = Optional.of(in.nanos());
-      lastLine = "its canaries are being watched";
+      lastLine = "monitoring canaries";
       display.printLine(VERIFYING + Durations.format(steady(service)) + " to verify that tasks are stable");
     }
     if (in.nanos() - pausedSince.orElseThrow() < steady(service).toNanos()) {
       return false;
     }
-    display.printLine("service " + name + " waits: " + VisibleText.value(service.getUpdateStatus().getMessage()));
+    display.printLine("service " + name + " is waiting: " + VisibleText.value(service.getUpdateStatus().getMessage()));
     NextSteps.of(service).forEach(display::printLine);
     return true;
   }
@@ -403,7 +403,7 @@ public final class Progress {
     }
 
     static String text(String kind, String name) {
-      return "No longer waiting: " + kind + " " + name + " is still being changed; see '" + kind + " ps " + name + "'";
+      return "No longer waiting: " + kind + " " + name + " is still being updated; see '" + kind + " ps " + name + "'";
     }
 
     @Override

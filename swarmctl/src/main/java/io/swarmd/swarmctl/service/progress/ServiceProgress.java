@@ -41,7 +41,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   static ServiceProgress of(Service requested, Service service, ServiceStatus status, List<Task> current,
       Function<Task, Optional<WaitingTask>> waiting) {
     String obstacle = current.isEmpty() && service.getSpec().hasGlobal()
-        ? "no node takes a task yet" : obstacle(current, waiting);
+        ? "no node can run a task yet" : obstacle(current, waiting);
     return service.hasJobStatus() ? ofJob(service, status, current, obstacle)
         : ofService(requested, service, status, current, obstacle, waiting);
   }
@@ -140,7 +140,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     return switch (service.getUpdateStatus().getState()) {
       case PAUSED, ROLLBACK_PAUSED -> Optional.of(name + " is not converging: " + message);
       case ROLLBACK_COMPLETED -> ResolvedImages.storedSpec(service).equals(ResolvedImages.storedSpec(requested))
-          ? Optional.empty() : Optional.of(name + " runs as it did before, its update failed: " + message);
+          ? Optional.empty() : Optional.of(name + " was rolled back after its update failed: " + message);
       default -> Optional.empty();
     };
   }
@@ -159,7 +159,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
         .filter(place -> place.stream().filter(TaskStates::completed).count() >= EXIT_THRESHOLD).findFirst()
         .map(_ -> "service " + service.getSpec().getAnnotations().getName() + " does not stay up: its task ended "
             + EXIT_THRESHOLD
-            + " times without an error, and starts again; if it is to run once, forbid restarts (restart: \"no\" in a Compose "
+            + " times without an error and keeps restarting; to run it once, disable restarts (restart: \"no\" in a Compose "
             + "file, or --restart-condition none)");
   }
 
@@ -170,7 +170,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
         + service.getSpec().getAnnotations().getName() + " is not converging: a task ended as "
         + task.getStatus().getState() + (task.getStatus().getErr().isEmpty() ? "" : ", "
             + VisibleText.value(task.getStatus().getErr()))
-        + ", and its restart policy starts it no more");
+        + ", and its restart policy allows no more restarts");
   }
 
   /** Returns why the newest task that should run does not. */

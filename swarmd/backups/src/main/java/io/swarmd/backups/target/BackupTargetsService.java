@@ -173,7 +173,8 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
       return new Restic(target, RESTIC_TIMEOUT, directories).openOrCreate();
     } catch (Restic.Failure failure) {
       throw failure.reason() != Restic.Reason.WRONG_PASSWORD ? failure
-          : new IOException("there is a repository already, with another password: give that as RESTIC_PASSWORD", failure);
+          : new IOException("a repository with a different password already exists: provide its password as RESTIC_PASSWORD",
+              failure);
     }
   }
 

@@ -59,7 +59,7 @@ public final class TargetDirectoriesService extends TargetFoldersGrpc.TargetFold
           } else {
             Status status = Status.fromThrowable(failure);
             observer.onError((status.getCode() != Status.Code.UNKNOWN ? status
-                : Status.UNAVAILABLE.withDescription("no leader confirms this manager's state")).asRuntimeException());
+                : Status.UNAVAILABLE.withDescription("cannot confirm this manager's state with a leader")).asRuntimeException());
           }
         });
   }

@@ -90,7 +90,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     }
     Optional<User> user = CallingUser.current();
     if (!policy.rightsOf(user, store.view()).owns(VolumeNames.owner(volume))) {
-      throw Refusal.denied(user.orElseThrow(), "use the backups of volume " + volume + ": it is in no stack of their teams");
+      throw Refusal.denied(user.orElseThrow(), "use the backups of volume " + volume
+          + ": it does not belong to any of their teams' stacks");
     }
   }
 
@@ -112,7 +113,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
         VolumeBackupPlan plan = BackedUpVolumes.plan(request.getVolume(), all).map(VolumeBackupPlan::toBuilder)
             .orElse(VolumeBackupPlan.newBuilder().setHow(BackupLabels.STOP)).setTarget(target(request, all).getName()).build();
         BackedUpVolumes.obstacle(request.getVolume(), plan, all).ifPresent(why -> {
-          throw Refusal.failedPrecondition("no backup of volume " + request.getVolume() + " can be made: " + why);
+          throw Refusal.failedPrecondition("cannot back up volume " + request.getVolume() + ": " + why);
         });
         return begin(all, request.getVolume(), run.setPlan(plan).build());
       };
@@ -174,7 +175,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     });
     if (Teams.policy(view).flatMap(rules -> rules.ownerOfName(volume))
         .filter(team -> !TeamNodes.constraints(team).stream().allMatch(constraint -> constraint.matches(node))).isPresent()) {
-      throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is not one of team " + Targets.team(volume, view));
+      throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is not available to team " + Targets.team(volume, view));
     }
     if (home.filter(its -> its.nodeId().equals(node.getId())).isEmpty()) {
       if (NodeFitness.paused(node) || NodeFitness.drained(node)) {

@@ -153,7 +153,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       int objects = request.getNetworksCount() + request.getSecretsCount() + request.getConfigsCount()
           + request.getVolumesCount() + request.getServicesCount();
       if (objects > MAX_TESTED) {
-        throw Refusal.invalidArgument("a test may have " + MAX_TESTED + " objects, and this one has " + objects);
+        throw Refusal.invalidArgument("a test may have at most " + MAX_TESTED + " objects, but this one has " + objects);
       }
       return _ -> {
         StoreView state = store.view();
@@ -170,7 +170,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
           .orElseThrow(() -> Refusal.denied(caller.orElseThrow(), "test as somebody else: that is for admins"));
     }
     if (policies.in(state).isEmpty()) {
-      throw Refusal.failedPrecondition("there is no policy, so every user may do everything: apply one first");
+      throw Refusal.failedPrecondition("there is no policy, so every user has full access: apply one first");
     }
     return named;
   }

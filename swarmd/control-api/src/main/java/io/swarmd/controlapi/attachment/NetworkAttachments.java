@@ -80,7 +80,7 @@ public final class NetworkAttachments {
 
   private static void checkAddress(String address) {
     if (IpAddress.parse(address).or(() -> Subnet.parseAddress(address)).isEmpty()) {
-      throw Refusal.invalidArgument("invalid address " + address + ": give one as 10.0.1.7 or 10.0.1.7/24");
+      throw Refusal.invalidArgument("invalid address " + address + ": use the form 10.0.1.7 or 10.0.1.7/24");
     }
   }
 

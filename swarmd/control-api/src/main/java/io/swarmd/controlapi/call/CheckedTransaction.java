@@ -155,7 +155,7 @@ final class CheckedTransaction implements Transaction {
     boolean ofStacks = !(object instanceof Resource) && !(object instanceof Task && verb.equals("create"));
     return visible.teamOf(object).filter(team -> ofStacks).orElseThrow(() ->
         Refusal.denied(user, verb + " " + table + " " + table.objectName(object) + ": "
-            + (ofStacks && !rights.teams().isEmpty() ? "it is in no stack of " + teams() : "that is for admins")));
+            + (ofStacks && !rights.teams().isEmpty() ? "it does not belong to a stack of " + teams() : "that is for admins")));
   }
 
   private String teams() {
@@ -297,7 +297,8 @@ final class CheckedTransaction implements Transaction {
 
   private void checkRemoval(Node node) {
     if (!rights.operator() || node.getRole() == NodeRole.MANAGER || node.getSpec().getDesiredRole() == NodeRole.MANAGER) {
-      throw Refusal.denied(user, "remove node " + ObjectNames.of(node) + ": operators remove workers, and admins managers");
+      throw Refusal.denied(user, "remove node " + ObjectNames.of(node)
+          + ": operators can remove workers, but only admins can remove managers");
     }
   }
 

@@ -47,7 +47,7 @@ public final class KnownValues {
       case Message part -> fault(part).map(fault -> field.getName() + "." + fault);
       case EnumValueDescriptor known when known.getIndex() >= 0 -> Optional.empty();
       case EnumValueDescriptor unknown -> Optional.of(field.getName() + ": " + unknown.getNumber()
-          + " is none of " + field.getEnumType().getValues().stream()
+          + " is not one of " + field.getEnumType().getValues().stream()
               .map(each -> each.getNumber() + " (" + each.getName() + ")").collect(Collectors.joining(", ")));
       default -> Optional.empty();
     };

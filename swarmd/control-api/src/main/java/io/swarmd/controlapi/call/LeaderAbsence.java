@@ -53,7 +53,7 @@ public final class LeaderAbsence {
     String missing = members.stream().filter(member -> !member.reachable())
         .map(member -> member.address() + " (node " + member.nodeId() + ")").collect(Collectors.joining(", "));
     return missing.isEmpty() ? refusal() : Refusal.of(Status.UNKNOWN, TEXT + " Of " + members.size() + " managers "
-        + (members.size() / 2 + 1) + " must answer, and these do not: " + missing + ". Start them; where they are lost "
-        + "for good, stop one that is left and start it once with --force-new-cluster (docs/operate/recovery.md).");
+        + (members.size() / 2 + 1) + " must answer, and these do not: " + missing + ". Start them; if they are permanently "
+        + "lost, stop a remaining manager and start it once with --force-new-cluster (docs/operate/recovery.md).");
   }
 }

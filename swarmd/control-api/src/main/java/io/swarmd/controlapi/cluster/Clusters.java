@@ -241,7 +241,7 @@ public final class Clusters {
         String name = "the CA certificate of external CA " + external.getUrl();
         ByteString certificates = certificates(name, external.getCaCert());
         if (certificates.isEmpty() && !external.getCaCert().isEmpty()) {
-          throw Refusal.invalidArgument(name + " is no PEM text");
+          throw Refusal.invalidArgument(name + " is not in PEM format");
         }
         external.setCaCert(certificates);
       }

@@ -84,7 +84,7 @@ final class LeaderSearch {
   private void start(PendingSearch seeker, Optional<Member> unreachable) {
     if (waiting.incrementAndGet() > MAX_WAITING) {
       waiting.decrementAndGet();
-      seeker.onFailure.accept(Status.RESOURCE_EXHAUSTED.withDescription("too many calls wait for a leader"));
+      seeker.onFailure.accept(Status.RESOURCE_EXHAUSTED.withDescription("too many requests are waiting for a leader"));
       return;
     }
     long since = environment.monotonicNanos();

@@ -12,7 +12,7 @@ import io.swarmd.store.group.ManagerGroup.Member;
  */
 final class StreamRelay<Q, R> extends ServerCall.Listener<Q> implements PendingRelays.Relay {
 
-  static final Status OVERTAKEN = Status.UNAVAILABLE.withDescription("another manager leads now");
+  static final Status OVERTAKEN = Status.UNAVAILABLE.withDescription("the leader has changed");
 
   private final ServerCall<Q, R> inbound;
   private final ClientCall<Q, R> outbound;

@@ -76,7 +76,8 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     Optional<User> user = CallingUser.current();
     Rights rights = policy.rightsOf(user, store.view());
     names.stream().filter(name -> !rights.owns(VolumeNames.owner(name))).findFirst().ifPresent(name -> {
-      throw Refusal.denied(user.orElseThrow(), "change " + VolumeNames.describe(name) + ": it is in no stack of their teams");
+      throw Refusal.denied(user.orElseThrow(), "change " + VolumeNames.describe(name)
+          + ": it does not belong to any of their teams' stacks");
     });
   }
 
@@ -240,7 +241,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     List<String> errors = asked.stream().filter(node -> !responses.get(node.getId()).getError().isEmpty())
         .map(node -> NodeName.of(node) + ": " + responses.get(node.getId()).getError()).toList();
     if (!errors.isEmpty()) {
-      throw Refusal.failedPrecondition("the volume may be left on " + String.join("; ", errors));
+      throw Refusal.failedPrecondition("the volume may still exist on " + String.join("; ", errors));
     }
     return asked.stream().filter(node -> responses.get(node.getId()).getVolumesCount() > 0).map(NodeName::of).toList();
   }

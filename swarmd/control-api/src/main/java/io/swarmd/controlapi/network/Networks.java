@@ -207,7 +207,7 @@ public final class Networks {
           .orElseThrow(() -> Refusal.invalidArgument(PREFIX + "invalid subnet " + config.getSubnet()));
       if (subnet.family() == AddressFamily.IPV6 && !ipv6) {
         throw Refusal.invalidArgument(PREFIX + "subnet " + config.getSubnet()
-            + " is IPv6, which the network has only with ipv6_enabled (--ipv6)");
+            + " is IPv6, which requires ipv6_enabled (--ipv6)");
       }
       OF_NO_TASK.stream().filter(subnet::overlaps).findFirst().ifPresent(other -> {
         throw Refusal.invalidArgument(PREFIX + "subnet " + config.getSubnet() + " has addresses of " + other

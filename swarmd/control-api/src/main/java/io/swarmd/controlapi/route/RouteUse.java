@@ -160,7 +160,7 @@ public final class RouteUse {
     var _ = RouteSecrets.pem(data);
     X509Certificate leaf = RouteSecrets.leaf(data);
     if (!PrivateKeys.matches(PrivateKeys.parse(data), leaf.getPublicKey())) {
-      throw new IllegalArgumentException("has a key that does not fit its first certificate");
+      throw new IllegalArgumentException("has a key that does not match its first certificate");
     }
     if (Stream.ofNullable(leaf.getSubjectAlternativeNames()).flatMap(Collection::stream)
         .noneMatch(name -> name.getFirst().equals(DNS_NAME) && HostNames.certifies((String) name.get(1), host))) {

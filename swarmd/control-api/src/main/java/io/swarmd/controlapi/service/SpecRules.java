@@ -140,7 +140,7 @@ final class SpecRules {
 
     private static void checkNotTooMany(String what, long count) {
       if (count > MAX_TASKS) {
-        throw Refusal.invalidArgument(what + " must be at most " + MAX_TASKS + ", and " + count + " are asked for");
+        throw Refusal.invalidArgument(what + " must be at most " + MAX_TASKS + ", and " + count + " were requested");
       }
     }
 

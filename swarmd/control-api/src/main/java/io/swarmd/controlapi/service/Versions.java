@@ -46,11 +46,11 @@ final class Versions {
     ServiceVersion present = versions.getLast();
     if (present.getNumber() == request.getRollbackTo()) {
       throw Refusal.failedPrecondition(
-          "service " + ObjectNames.of(service) + " runs version " + present.getNumber() + " already");
+          "service " + ObjectNames.of(service) + " is already at version " + present.getNumber() + "");
     }
     ServiceSpec wanted = versions.stream().filter(version -> version.getNumber() == request.getRollbackTo()).findFirst()
         .map(ServiceVersion::getSpec).orElseThrow(() -> Refusal.failedPrecondition("service " + ObjectNames.of(service)
-            + " has no version " + Long.toUnsignedString(request.getRollbackTo()) + ": there are "
+            + " has no version " + Long.toUnsignedString(request.getRollbackTo()) + ": available versions are "
             + versions.getFirst().getNumber() + " to " + present.getNumber()));
     ServiceSpec.Builder back = ServiceHistory.rollbackSpec(service.getSpec(), wanted).toBuilder();
     if (back.getTask().hasContainer()) {

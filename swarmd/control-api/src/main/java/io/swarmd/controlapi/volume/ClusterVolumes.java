@@ -85,7 +85,7 @@ public final class ClusterVolumes {
     refuseIf(spec.getDriver().getName().isEmpty(), "driver must be specified");
     String name = spec.getAnnotations().getName();
     refuseIf(name.isEmpty(), "meta: name must be provided");
-    refuseIf(VolumeSource.of(name).isGroup(), "name must not begin with group:, as mounts name groups of volumes so");
+    refuseIf(VolumeSource.of(name).isGroup(), "name must not begin with group:, which is reserved for volume groups in mounts");
     refuseIf(!spec.hasAccessMode(), "AccessMode must not be nil");
     VolumeAccessMode mode = spec.getAccessMode();
     refuseIf(mode.getAccessTypeCase() == VolumeAccessMode.AccessTypeCase.ACCESSTYPE_NOT_SET,

@@ -365,7 +365,7 @@ class LeaderProxyTest {
     managers.put(new Member(2, "leader", "leader:4242", false, false))
         .put(new Member(3, "next", "next:4242", true, true));
 
-    assertThatThrownBy(session::hasNext).hasMessage("UNAVAILABLE: another manager leads now");
+    assertThatThrownBy(session::hasNext).hasMessage("UNAVAILABLE: the leader has changed");
   }
 
   @Test

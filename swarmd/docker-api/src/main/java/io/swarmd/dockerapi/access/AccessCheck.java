@@ -124,8 +124,8 @@ public final class AccessCheck extends Handler.Abstract {
     String who = describe(caller.user());
     if (!rights.isKnown()) {
       throw new Failure(403, rights.policy().filter(policy -> policy == KnownPolicy.UNREADABLE).isPresent()
-          ? "the cluster has an access policy, which only a running manager can read: "
-              + "on this node only root may use the Docker API now; if it is a manager that starts, try again"
+          ? "the cluster has an access policy, which only a running manager can read: on this node only root may use the Docker "
+              + "API now; if this manager is still starting, try again"
           : who + " has no role in the access policy of this cluster");
     }
     Role needed = AllowedCalls.roleFor(method, path);

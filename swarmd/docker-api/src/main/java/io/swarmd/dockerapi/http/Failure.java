@@ -36,8 +36,7 @@ public final class Failure extends RuntimeException {
     String reason = ReasonTrailer.read(refusal);
     boolean exceedsGrpcLimit = reason.isEmpty() && text.contains("message exceeds maximum size");
     if (ReasonCode.TOO_LARGE.matches(reason, text) || exceedsGrpcLimit) {
-      return new Failure(413, "this is larger than 1.5 MiB, the most that managers store of one object: put large data into the "
-          + "image or a volume");
+      return new Failure(413, "the object is larger than 1.5 MiB, the maximum size: put large data into the image or a volume");
     }
     if (status.getCode() == Status.Code.PERMISSION_DENIED && !ReasonCode.NODE_UNAUTHORIZED.matches(reason, text)
         && !ReasonCode.NODE_REMOVED.name().equals(reason)) {

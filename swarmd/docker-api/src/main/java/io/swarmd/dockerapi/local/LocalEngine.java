@@ -102,7 +102,7 @@ public final class LocalEngine {
   /** Explains why containers are unavailable while the Engine does not answer, and what to do. */
   public String absence() {
     return address.get().map(place -> "no Docker Engine answers at " + written(place)
-        + ": start it, name another with swarmd --engine-addr").orElse("this node has no container engine for that");
+        + ": start it, specify another with swarmd --engine-addr").orElse("this node has no container engine for that");
   }
 
   private static String written(SocketAddress address) {

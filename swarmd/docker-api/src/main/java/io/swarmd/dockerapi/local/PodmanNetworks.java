@@ -51,8 +51,8 @@ final class PodmanNetworks {
     String network = others.getFirst();
     boolean hasPorts = !request.path("HostConfig").path("PortBindings").isEmpty();
     if (references.size() > 1 || hasPorts) {
-      throw new Failure(NOT_IMPLEMENTED, "Podman cannot have a container in network " + network + " of the swarm and "
-          + (hasPorts ? "publish its ports: leave out --publish" : "in another one: name one network") + ", or create a service");
+      throw new Failure(NOT_IMPLEMENTED, "Podman cannot attach a container to swarm network " + network + " and "
+          + (hasPorts ? "publish its ports: omit --publish" : "another network: name one network") + ", or create a service");
     }
     ObjectNode endpoint = request.path("NetworkingConfig").path("EndpointsConfig").path(network) instanceof ObjectNode given
         ? given.deepCopy() : JSON.createObjectNode();

@@ -69,6 +69,6 @@ public final class WithoutEngine {
   /** @deprecated does not say which Engine is missing: use {@link #routes(Routes, LocalEngine)} */
   @Deprecated
   public static void routes(Routes routes) {
-    routes(routes, new Refusal(() -> "this node has no Docker Engine: start swarmd with --engine-addr beside one"));
+    routes(routes, new Refusal(() -> "this node has no Docker Engine: start swarmd with --engine-addr pointing to one"));
   }
 }

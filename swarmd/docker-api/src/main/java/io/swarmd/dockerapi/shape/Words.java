@@ -85,7 +85,7 @@ public final class Words implements Values.Located {
 
   private BodyFault unknown(String word, FieldLocation place) {
     return new BodyFault(refusal.map(text -> text.replace("%s", word)).orElseGet(() -> "invalid " + place + ": \"" + word
-        + "\" is none of " + String.join(", ", words.values())));
+        + "\" is not one of " + String.join(", ", words.values())));
   }
 
   @Override

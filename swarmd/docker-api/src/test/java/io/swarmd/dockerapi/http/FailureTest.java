@@ -19,7 +19,7 @@ class FailureTest {
   void tooLargeRequestIsABadRequest(Status.Code code, String text) {
     Failure failure = Failure.of(code.toStatus().withDescription(text).asRuntimeException());
     assertThat(failure.status()).isEqualTo(413);
-    assertThat(failure).hasMessageStartingWith("this is larger than 1.5 MiB");
+    assertThat(failure).hasMessageStartingWith("the object is larger than 1.5 MiB");
   }
 
   @Test

@@ -72,8 +72,8 @@ class PodmanNetworksTest {
   @Test
   void unsupportedRequestsAreRejectedClearly() {
     assertThatThrownBy(() -> body("/containers/create", "{'HostConfig':{'NetworkMode':'far','PortBindings':{'80/tcp':[{}]}}}"))
-        .isInstanceOf(Failure.class).hasMessage("Podman cannot have a container in network far of the swarm and publish its "
-            + "ports: leave out --publish, or create a service");
+        .isInstanceOf(Failure.class).hasMessage(
+            "Podman cannot attach a container to swarm network far and publish its ports: omit --publish, or create a service");
     assertThatThrownBy(() -> body("/containers/create",
         "{'HostConfig':{'NetworkMode':'far'},'NetworkingConfig':{'EndpointsConfig':{'far':{},'near':{}}}}"))
         .hasMessageContaining("name one network");

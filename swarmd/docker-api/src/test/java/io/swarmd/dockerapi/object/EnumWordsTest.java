@@ -93,16 +93,16 @@ class EnumWordsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '~', value = {
-      "'EndpointSpec':{'Ports':[{},{'Protocol':'quic'}]} "
-          + "| invalid EndpointSpec.Ports[1].Protocol: \"quic\" is none of tcp, udp, sctp",
-      "'EndpointSpec':{'Ports':[{'PublishMode':'all'}]} "
-          + "| invalid EndpointSpec.Ports[0].PublishMode: \"all\" is none of ingress, host",
+      "'EndpointSpec':{'Ports':[{},{'Protocol':'quic'}]} | invalid EndpointSpec.Ports[1].Protocol: \"quic\" is not one of tcp, "
+          + "udp, sctp",
+      "'EndpointSpec':{'Ports':[{'PublishMode':'all'}]} | invalid EndpointSpec.Ports[0].PublishMode: \"all\" is not one of "
+          + "ingress, host",
       "'EndpointSpec':{'Mode':'VIP'} | invalid resolution mode: \"VIP\"",
       "'UpdateConfig':{'FailureAction':'Pause'} | unrecognized update failure action Pause",
       "'UpdateConfig':{'Order':'stop_first'} | unrecognized update order stop_first",
       "'TaskTemplate':{'RestartPolicy':{'Condition':'Any'}} | invalid RestartCondition: \"Any\"",
-      "'TaskTemplate':{'ContainerSpec':{'Isolation':'full'}} "
-          + "| invalid TaskTemplate.ContainerSpec.Isolation: \"full\" is none of default, process, hyperv",
+      "'TaskTemplate':{'ContainerSpec':{'Isolation':'full'}} | invalid TaskTemplate.ContainerSpec.Isolation: \"full\" is not "
+          + "one of default, process, hyperv",
       "'TaskTemplate':{'ContainerSpec':{'Mounts':[{'Type':'disk'}]}} | invalid MountType: \"disk\"",
       "'TaskTemplate':{'ContainerSpec':{'Mounts':[{'BindOptions':{'Propagation':'x'}}]}} "
           + "| invalid MountPropagation: \"x\"",

@@ -136,7 +136,7 @@ class VolumesTest {
     assertThat(node.engine).containsExactly("near");
 
     assertThat(node.request("POST /volumes/create", body.replace("'drain'", "'sleep'"))).startsWith("400")
-        .contains("ClusterVolumeSpec.Availability: \\'sleep\\' is none of active, pause, drain");
+        .contains("ClusterVolumeSpec.Availability: \\'sleep\\' is not one of active, pause, drain");
     for (String driver : List.of("'local'", "''")) {
       assertThat(node.request("POST /volumes/create", body.replace("'folders'", driver))).startsWith("400")
           .contains("specify a CSI plugin with --driver");

@@ -217,7 +217,7 @@ public final class AcmeAuthorities implements HostAuthorities {
           + OutboundClient.shown(challenge.getJSON().get("issuer-domain-names").asArray().get(0).asString()) + "; accounturi="
           + login.getAccountLocation() + "; policy=wildcard\"; ";
       case Dns01Challenge.TYPE -> "check the DNS hook; ";
-      default -> "port 80 of " + domain + " has to lead to the swarm's nodes; ";
+      default -> "port 80 of " + domain + " must reach the swarm's nodes; ";
     }).orElse("");
     return advice + failed.flatMap(Challenge::getError).or(order::getError).map(AcmeAuthorities::describeProblem)
         .orElse("the CA has ended the order");

@@ -321,7 +321,7 @@ public final class CertificateLoop extends Reconciler<String> {
       call(stored, () -> authorities.finish(account, stored), (issued, at) -> {
         progress.pollLater(at);
         issued.ifPresent(chain -> {
-          log.info("{} has a new certificate until {}", name, WireTime.instant(chain.getNotAfter()));
+          log.info("{} has a new certificate, valid until {}", name, WireTime.instant(chain.getNotAfter()));
           // A CA that wants each new certificate renewed at once gets no more than one order an hour.
           progress.nextQueryAt = at.plus(MIN_QUERY_INTERVAL);
         });

@@ -92,7 +92,7 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
   @Override
   public TaskConnection connect(int port) throws IOException {
     if (!engine.isOnThisMachine()) {
-      throw new IllegalStateException("the task's Engine is on another machine than its node, at " + engine.address());
+      throw new IllegalStateException("the task's node uses a remote Engine, at " + engine.address());
     }
     return new NetworkNamespace(EngineNamespaces.of(container.get())).connection(port);
   }
@@ -277,7 +277,8 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
           && owner.apply(command.group(1)).equals(containerId)) {
         return call.getTarget();
       }
-      throw new IllegalStateException("this cannot be done to a task on another node: the swarm starts and stops its tasks");
+      throw new IllegalStateException(
+          "this operation is not supported for a task on another node: the swarm starts and stops its tasks");
     }
 
     private static boolean allows(Map<String, Set<String>> calls, EngineCall call, String action) {

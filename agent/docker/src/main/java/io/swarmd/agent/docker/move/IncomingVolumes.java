@@ -108,7 +108,8 @@ public final class IncomingVolumes {
     boolean isRemote = Status.fromThrowable(failure).getCode() == Status.Code.FAILED_PRECONDITION;
     // Omits the cause: the agent silently retries after a timeout or cancellation.
     lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device") && !isRemote
-        ? new TemporaryFailure("no space left on this node for volume " + name + ", after " + bytes / MEGABYTE + " MB: free some")
+        ? new TemporaryFailure("no space left on this node for volume " + name + ", after " + bytes / MEGABYTE
+            + " MB: free up disk space")
         : new TemporaryFailure("cannot copy volume " + name + ": " + reason));
     return lastFailure.get();
   }
@@ -177,14 +178,14 @@ public final class IncomingVolumes {
     try {
       Volume volume = moves.volumes().create(mount.getSource(), labels);
       if (!VolumeRecords.describes(partial, volume)) {
-        throw new IOException("another volume got its name meanwhile");
+        throw new IOException("another volume with the same name was created during the copy");
       }
       reportNanos = System.nanoTime() + FIRST_REPORT_NANOS;
       if (!begin.getAbsent()) {
         moves.volumes().write(volume, () -> counted(stream.next(), volume, begin), stream::listing);
       }
       moves.saveRecord(partial.toBuilder().setState(begin.getAbsent() ? State.EMPTY : State.RECEIVED).build());
-      log.info("volume {} came from node {}: {} bytes", volume.name(), begin.getNodeName(), bytes);
+      log.info("volume {} was copied from node {}: {} bytes", volume.name(), begin.getNodeName(), bytes);
     } catch (IOException | RuntimeException failure) {
       // The partial copy is useless and may have filled the disk.
       try {

@@ -172,7 +172,7 @@ public final class VolumeMoves implements AutoCloseable {
     if (records.isPresent()) {
       requireUnclaimed(name);
       if (partial(name).isPresent()) {
-        throw new IOException("this node has only a part of it");
+        throw new IOException("this node has only a partial copy");
       }
       sending.values().removeIf(name::equals);
       forget(name);
@@ -182,7 +182,7 @@ public final class VolumeMoves implements AutoCloseable {
   private void send(VolumeCall call, OutputStream parts) throws IOException {
     try {
       if (!sendPermits.tryAcquire(PERMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        throw new IOException("it sends other volumes first");
+        throw new IOException("it is busy sending other volumes");
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -225,7 +225,7 @@ public final class VolumeMoves implements AutoCloseable {
     String createdAt = volumes.find(volume.name()).orElseThrow(() -> new IOException("the volume was removed")).createdAt();
     synchronized (this) {
       if (!sending.containsKey(copy)) {
-        throw new IOException("a task has used the volume meanwhile");
+        throw new IOException("a task used the volume during the copy");
       }
       // Before the end mark: once the other node has that, the slot may come back and need the record.
       try {
@@ -277,7 +277,7 @@ public final class VolumeMoves implements AutoCloseable {
         });
       }
     } catch (IOException | RuntimeException failure) {
-      log.warn("the old copy of volume {} stays for now: {}", name, failure.getMessage());
+      log.warn("cannot remove the old copy of volume {} yet: {}", name, failure.getMessage());
     }
     deleteLater(record);
   }

@@ -191,7 +191,7 @@ public final class VolumeSteps {
   private void dump(VolumeStepCall call, Restic restic) throws IOException {
     String container = moves.volumes().users(call.getVolume()).stream().filter(user -> user.isRunning() && user.isTask()
             && user.labels().path("com.docker.swarm.task.id").asText().equals(call.getTaskId()))
-        .findFirst().orElseThrow(() -> new IOException("no task runs in which the dump command can run")).id();
+        .findFirst().orElseThrow(() -> new IOException("there is no running task to run the dump command in")).id();
     List<String> words = ExecJob.words(call.getRun().getPlan().getHow());
     try (TaskConnection command = new ContainerAccess(engine,
         () -> engine.ask(client -> client.inspectContainerCmd(container).exec()))
@@ -278,6 +278,6 @@ public final class VolumeSteps {
       throw new IOException("the fetched files are gone");
     }
     SystemCalls.syncFileSystem(own.toString());
-    log.info("volume {} is restored; volume {} has what it held before", name, spareName);
+    log.info("volume {} is restored; its previous contents are in volume {}", name, spareName);
   }
 }

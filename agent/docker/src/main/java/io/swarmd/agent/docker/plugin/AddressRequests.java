@@ -65,7 +65,7 @@ final class AddressRequests {
     } catch (CompletionException failure) {
       Status rejection = Status.fromThrowable(failure);
       String reason = rejection.getDescription() == null
-          ? "it waited for " + awaited + " for " + REQUEST_TIMEOUT.toSeconds() + " s"
+          ? "timed out waiting for " + awaited + " after " + REQUEST_TIMEOUT.toSeconds() + " s"
           : "rpc error: code = " + name(rejection.getCode()) + " desc = "
               + rejection.getDescription().replace(network.id(), network.name());
       throw new IllegalStateException("Could not attach to network " + network.name() + ": " + reason, failure);

@@ -112,7 +112,7 @@ final class LabelSettings {
     boolean fits = !spec.getSource().contains(":") && !spec.getTarget().contains(":") && !options.getNonrecursive()
         && !options.getReadonlynonrecursive() && !options.getReadonlyforcerecursive();
     if (selinux.isPresent() && !fits) {
-      throw new IllegalArgumentException("label " + ContainerSetting.SELINUX + " is impossible for the mount at "
+      throw new IllegalArgumentException("label " + ContainerSetting.SELINUX + " cannot be applied to the mount at "
           + spec.getTarget() + ": its path has a colon, or it has the option bind-recursive");
     }
     return selinux.isEmpty() && !(fits && shouldCreateSource(spec, service)) ? Optional.empty()

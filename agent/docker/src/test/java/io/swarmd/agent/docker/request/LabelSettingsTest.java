@@ -146,6 +146,6 @@ class LabelSettingsTest {
     assertThat(sent(task).at("/HostConfig/Mounts/0/BindOptions"))
         .isEqualTo(SentJson.parse("{'NonRecursive':true,'CreateMountpoint':true}"));
     task.getServiceAnnotationsBuilder().putLabels("swarmd.selinux", "z");
-    assertThatThrownBy(() -> sent(task)).hasMessageContaining("swarmd.selinux is impossible for the mount at /data");
+    assertThatThrownBy(() -> sent(task)).hasMessageContaining("swarmd.selinux cannot be applied to the mount at /data");
   }
 }
