@@ -1,0 +1,34 @@
+"""The application. It answers at once, or after a call of the URL in its argument, with a new look-up and connection each time."""
+import os
+import signal
+import socketserver
+import sys
+import urllib.request
+from http.server import BaseHTTPRequestHandler
+
+TIMEOUT_SECONDS = 1
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        status, body = 200, b"ok"
+        try:
+            for url in sys.argv[1:]:
+                with urllib.request.urlopen(url, timeout=TIMEOUT_SECONDS) as response:
+                    response.read()
+        except OSError as failure:
+            status, body = 502, f"backend: {failure}".encode()
+        self.send_response_only(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+
+class Server(socketserver.ThreadingTCPServer):
+    allow_reuse_address = True
+    daemon_threads = True
+    request_queue_size = 128
+
+
+signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+Server(("", 80), Handler).serve_forever()

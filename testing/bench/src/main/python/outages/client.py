@@ -1,0 +1,66 @@
+"""A client that sends requests at a steady rate, whether or not earlier ones were answered."""
+import http.client
+import itertools
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
+
+INTERVAL_SECONDS = 0.1
+TIMEOUT_SECONDS = 3
+HOST = "shop.test"
+
+
+class Request(NamedTuple):
+    sent: float
+    address: str
+    error: str
+
+
+def request(address, port):
+    sent = time.monotonic()
+    connection = http.client.HTTPConnection(address, port, timeout=TIMEOUT_SECONDS)
+    try:
+        connection.request("GET", "/", headers={"Host": HOST})
+        response = connection.getresponse()
+        body = response.read()
+        error = "" if response.status == 200 else f"{response.status} {body[:80]!r}"
+    except (OSError, http.client.HTTPException) as failure:
+        error = repr(failure)
+    finally:
+        connection.close()
+    late = time.monotonic() - sent > TIMEOUT_SECONDS
+    return Request(sent, address, error or ("answered too late" if late else ""))
+
+
+class Client:
+    def __init__(self, addresses, port):
+        self._stopped = threading.Event()
+        self._requests = []
+        self._thread = threading.Thread(target=self._send, args=(addresses, port), daemon=True)
+        self._thread.start()
+
+    def _send(self, addresses, port):
+        with ThreadPoolExecutor(64) as pool:
+            for address in itertools.cycle(addresses):
+                if self._stopped.wait(INTERVAL_SECONDS):
+                    return
+                self._requests.append(pool.submit(request, address, port))
+
+    def stop(self):
+        self._stopped.set()
+
+    def requests(self):
+        self._thread.join()
+        return [future.result() for future in self._requests]
+
+
+def summary(requests):
+    """How many requests failed, and the time from sending the first of them to the request after the last."""
+    failed = [one for one in requests if one.error]
+    count = f"{len(failed)} of {len(requests)}"
+    if not failed:
+        return count
+    if requests[-1].sent - failed[-1].sent < TIMEOUT_SECONDS:
+        return f"{count}, no recovery"
+    return f"{count}, for {failed[-1].sent - failed[0].sent + INTERVAL_SECONDS:.1f} s"
