@@ -158,11 +158,17 @@ public final class Agent implements AutoCloseable {
     require(Phase.NEW, "the agent was started before");
     phase = Phase.STARTED;
     return describe().thenCompose(description -> CompletableFuture
-        .runAsync(worker::recover, workerLoop)
+        .runAsync(this::recover, workerLoop)
         .thenCombineAsync(ready, (recovered, done) -> {
           session.start(description);
           return null;
         }, sessionLoop));
+  }
+
+  private void recover() {
+    worker.keepTasksAlive(() -> CompletableFuture.supplyAsync(session::reportsSent, sessionLoop).thenCompose(sent -> sent),
+        () -> features.networks().ifPresent(NetworkListener::restoreNetworks));
+    worker.recover();
   }
 
   /** Completes when the node has registered with a manager for the first time. */
@@ -290,7 +296,7 @@ public final class Agent implements AutoCloseable {
 
     @Override
     public void registered() {
-      workerLoop.execute(worker::reportAll);
+      workerLoop.execute(worker::sessionOpened);
       listener.registered();
       ready.complete(null);
     }
@@ -348,11 +354,15 @@ public final class Agent implements AutoCloseable {
     @Override
     public void subscriptionsOver() {
       logs.sessionEnded();
+      workerLoop.execute(worker::sessionClosed);
     }
 
     @Override
     public Optional<RuntimeException> sessionFailed(Status failure, boolean everRegistered) {
       listener.sessionLost(failure);
+      if (listener.isRemoved()) {
+        workerLoop.execute(worker::nodeRemoved);
+      }
       if (settings.joining() && !everRegistered && isHandshakeFailure(failure)) {
         return Optional.of(failure.asRuntimeException());
       }

@@ -31,6 +31,11 @@ public interface AgentListener {
   /** The session was lost or could not be opened. The agent tries again by itself. */
   default void sessionLost(Status failure) {}
 
+  /** Whether the managers have removed this node; asked after {@link #sessionLost}. */
+  default boolean isRemoved() {
+    return false;
+  }
+
   /** A session was lost. Returning a failure ends the agent. */
   default Optional<RuntimeException> sessionClosed(Status failure) {
     return Optional.empty();

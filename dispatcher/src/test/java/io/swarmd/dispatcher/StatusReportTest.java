@@ -96,6 +96,17 @@ class StatusReportTest {
     assertThat(fixture.store.view().version()).as("repeated").isEqualTo(version);
   }
 
+  @Test
+  void anExitThatIsReportedInTwoStepsIsMarked() {
+    fixture.report("n1", session, Map.of("own", Samples.status(TaskState.RUNNING)));
+    fixture.environment.runFor(Duration.ofSeconds(9));
+    String next = fixture.sessionId("n1");
+    fixture.report("n1", next,
+        Map.of("own", Samples.status(TaskState.RUNNING).toBuilder().setMessage("not serving: exited").build()));
+    fixture.report("n1", next, Map.of("own", Samples.status(TaskState.FAILED)));
+    assertThat(fixture.task("own").getStatus().getNodeWasAway()).isTrue();
+  }
+
   /** The clock of the next leader may be behind as well. */
   @Test
   void aTaskThatIsFoundEndedIsMarkedAlthoughTheClockWasSetBack() {

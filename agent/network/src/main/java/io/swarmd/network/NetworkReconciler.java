@@ -65,9 +65,13 @@ final class NetworkReconciler {
   private final NetworkServices helpers;
   private final Withdrawals withdrawals;
   private final Adoption adoption;
+  private final DownTasks down = new DownTasks();
+  private Optional<SavedNetworks> saved = Optional.empty();
   private final CompletableFuture<Void> published = new CompletableFuture<>();
   /** Includes messages that are incomplete: more parts follow. */
   private ClusterNetworks incomplete = ClusterNetworks.NOTHING;
+  /** As the managers sent it. */
+  private ClusterNetworks received = ClusterNetworks.NOTHING;
   private ClusterNetworks state = ClusterNetworks.NOTHING;
   /** The state that the name service uses. */
   private ClusterNetworks namesState = ClusterNetworks.NOTHING;
@@ -105,15 +109,51 @@ final class NetworkReconciler {
   void update(NetworksMessage message) {
     incomplete = incomplete.after(message);
     if (!message.getMore()) {
-      boolean sameNodes = state.nodes().equals(incomplete.nodes());
-      state = incomplete;
-      withdrawals.update(state);
-      adoption.begin();
-      if (!sameNodes) {
-        checkForFirstAddress();
-      }
+      receive(incomplete);
+      save();
+    }
+  }
+
+  private void receive(ClusterNetworks latest) {
+    boolean sameNodes = state.nodes().equals(latest.nodes());
+    received = latest;
+    down.retainListed(received);
+    state = down.withdrawFrom(received);
+    withdrawals.update(state);
+    adoption.begin();
+    if (!sameNodes) {
+      checkForFirstAddress();
+    }
+    scheduleWrite();
+  }
+
+  void setDown(String taskId, boolean isDown) {
+    if (down.set(taskId, isDown) && state != ClusterNetworks.NOTHING) {
+      state = down.withdrawFrom(received);
       scheduleWrite();
     }
+  }
+
+  void saveIn(SavedNetworks file) {
+    saved = Optional.of(file);
+  }
+
+  private void save() {
+    if (state != ClusterNetworks.NOTHING) {
+      saved.ifPresent(file -> file.saveSoon(new SavedNetworks.Snapshot(node, received)));
+    }
+  }
+
+  /** Applies the saved state, unless a manager has sent one. */
+  void restoreSaved() {
+    saved.filter(_ -> received == ClusterNetworks.NOTHING).flatMap(SavedNetworks::load).ifPresent(snapshot -> {
+      log.info("no manager responds, using the saved network state");
+      configure(snapshot.node());
+      down.addStopped(snapshot.state(), node.getId(), id -> tasks.get(id).isPresent() || adoption.isMissing(id));
+      receive(snapshot.state());
+      // At once, because tasks start next.
+      write();
+    });
   }
 
   /** Passes the state to a proxy, now and after each change. */
@@ -128,6 +168,7 @@ final class NetworkReconciler {
 
   void configure(Node known) {
     node = known;
+    save();
     overlays.dataPort(known.getVXLANUDPPort());
     attempt("set the address in the tunnels", () -> tunnel.configure(known));
     updateIngress();
@@ -358,6 +399,7 @@ final class NetworkReconciler {
   /** Stops writing until the next message of a manager, and drops the pre-created namespaces. */
   void reset() {
     tasks.dropPool();
+    saved.ifPresent(SavedNetworks::flush);
     state = ClusterNetworks.NOTHING;
   }
 

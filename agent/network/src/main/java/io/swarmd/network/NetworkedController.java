@@ -2,6 +2,7 @@ package io.swarmd.network;
 
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.access.TaskConnection;
+import io.swarmd.agent.exec.CallOrder;
 import io.swarmd.agent.exec.ForwardingController;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TemporaryFailure;
@@ -17,6 +18,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -38,6 +40,14 @@ final class NetworkedController extends ForwardingController {
   }
 
   @Override
+  public void onServing(Consumer<Boolean> listener) {
+    controller.onServing(serving -> {
+      networks.setDown(taskId, !serving);
+      listener.accept(serving);
+    });
+  }
+
+  @Override
   public CompletableFuture<Void> prepare() {
     return releaseAfter(controller.prepare(), false);
   }
@@ -45,6 +55,22 @@ final class NetworkedController extends ForwardingController {
   @Override
   public CompletableFuture<Void> start() {
     return releaseAfter(controller.start(), false);
+  }
+
+  @Override
+  public boolean canRestart() {
+    return controller.canRestart();
+  }
+
+  /** The addresses are still the task's own, because its end was not reported. */
+  @Override
+  public CompletableFuture<Void> restart() {
+    released = false;
+    networks.setDown(taskId, true);
+    return CallOrder.then(releaseAfter(controller.restart(), false), () -> {
+      networks.setDown(taskId, false);
+      return CompletableFuture.completedFuture(null);
+    });
   }
 
   @Override
@@ -109,6 +135,7 @@ final class NetworkedController extends ForwardingController {
   private CompletableFuture<Void> release() {
     return CompletableFuture.runAsync(() -> BestEffort.of("release the network of task " + taskId, () -> {
       if (!released) {
+        networks.setDown(taskId, true);
         networks.release(taskId);
         released = true;
       }

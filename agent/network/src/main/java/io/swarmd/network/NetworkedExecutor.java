@@ -70,6 +70,11 @@ public final class NetworkedExecutor implements TaskExecutor, NetworkListener {
   }
 
   @Override
+  public void restoreNetworks() {
+    networks.restore();
+  }
+
+  @Override
   public void sweep(Set<String> knownTaskIds) {
     networks.sweep(knownTaskIds);
     executor.sweep(knownTaskIds);

@@ -185,6 +185,21 @@ public final class NodeNetworks implements TaskNetworks {
     loop.execute(() -> reconciler.update(message));
   }
 
+  /** Keeps the managers' state in a file, for {@link #restore}. */
+  public void saveIn(Path file) {
+    loop.execute(() -> reconciler.saveIn(new SavedNetworks(file, loop)));
+  }
+
+  @Override
+  public void restore() {
+    loop.execute(reconciler::restoreSaved);
+  }
+
+  @Override
+  public void setDown(String taskId, boolean down) {
+    loop.execute(() -> reconciler.setDown(taskId, down));
+  }
+
   @Override
   public void configure(Node known) {
     loop.execute(() -> reconciler.configure(known));

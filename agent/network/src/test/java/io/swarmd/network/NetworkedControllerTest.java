@@ -27,7 +27,7 @@ class NetworkedControllerTest {
   private TaskNetworks networks() {
     return (TaskNetworks) Proxy.newProxyInstance(
         getClass().getClassLoader(), new Class<?>[] {TaskNetworks.class}, (proxy, method, arguments) -> {
-          calls.add(method.getName() + " " + arguments[0]);
+          calls.add(method.getName() + " " + arguments[0] + (arguments.length > 1 ? " " + arguments[1] : ""));
           return method.getName().equals("withdraw") ? withdrawn : null;
         });
   }
@@ -42,6 +42,11 @@ class NetworkedControllerTest {
 
     @Override
     public CompletableFuture<Void> start() {
+      return started;
+    }
+
+    @Override
+    public CompletableFuture<Void> restart() {
       return started;
     }
 
@@ -72,7 +77,7 @@ class NetworkedControllerTest {
     withdrawn.complete(null);
 
     assertThat(shutdown).isCompleted();
-    assertThat(calls).containsExactly("withdraw t", "shutdown", "release t");
+    assertThat(calls).containsExactly("withdraw t", "shutdown", "setDown t true", "release t");
   }
 
   @Test
@@ -82,10 +87,10 @@ class NetworkedControllerTest {
 
     ended.completeExceptionally(new ExitFailure(ContainerStatus.newBuilder().setExitCode(1).build()));
 
-    assertThat(calls).containsExactly("expect t", "release t", "told");
+    assertThat(calls).containsExactly("expect t", "setDown t true", "release t", "told");
     assertThatThrownBy(end::join).hasRootCauseInstanceOf(ExitFailure.class);
     assertThat(controller.remove()).isCompleted();
-    assertThat(calls).containsExactly("expect t", "release t", "told", "remove");
+    assertThat(calls).containsExactly("expect t", "setDown t true", "release t", "told", "remove");
   }
 
   @Test
@@ -96,6 +101,20 @@ class NetworkedControllerTest {
 
     assertThat(start).isCompletedExceptionally();
     assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void restartedTaskGetsTrafficOnceHealthyAndIsReleasedAgain() {
+    ended.complete(null);
+    controller.awaitEnd().join();
+    calls.clear();
+    CompletableFuture<Void> restart = controller.restart();
+    assertThat(calls).containsExactly("setDown t true");
+    started.complete(null);
+    assertThat(restart).isCompleted();
+    assertThat(calls).endsWith("setDown t false");
+    controller.awaitEnd().join();
+    assertThat(calls).endsWith("release t");
   }
 
   @Test

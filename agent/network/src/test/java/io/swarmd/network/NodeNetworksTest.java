@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NodeNetworksTest {
 
@@ -128,6 +129,29 @@ class NodeNetworksTest {
     assertThat(notified).isCompleted();
     assertThat(alone.describe(NodeDescription.getDefaultInstance()).getEngine().getLabelsMap())
         .containsEntry("swarmd.network.address", "192.0.2.1");
+  }
+
+  @Test
+  void taskInRestoredStateServesOnlyWhileItIsUp(@TempDir Path directory) {
+    networks.saveIn(directory.resolve("networks"));
+    networks.configure(Node.newBuilder().setId("nodeid123").setVXLANUDPPort(4789).build());
+    networks.update(cluster().task(7, "web", "nodeid123", 5, true).message());
+    networks.close();
+
+    networks = another();
+    networks.saveIn(directory.resolve("networks"));
+    networks.restore();
+    networks.open(task(5, Cluster.network(7)));
+    awaitServing(false);
+    networks.setDown("task5", false);
+    awaitServing(true);
+    networks.setDown("task5", true);
+    networks.update(cluster().task(7, "web", "nodeid123", 5, true).message());
+    awaitServing(false);
+  }
+
+  private void awaitServing(boolean serving) {
+    await().untilAsserted(() -> assertThat(recorder.applied()).extracting(LocalTask::serving).containsExactly(serving));
   }
 
   @Test

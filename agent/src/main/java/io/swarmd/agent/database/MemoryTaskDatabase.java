@@ -1,8 +1,10 @@
 package io.swarmd.agent.database;
 
+import io.swarmd.api.Config;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.VolumeAssignment;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,8 @@ public final class MemoryTaskDatabase implements TaskDatabase {
   private final TreeMap<String, Task> tasks = new TreeMap<>();
   private final TreeMap<String, TaskStatus> statuses = new TreeMap<>();
   private final TreeMap<String, VolumeAssignment> volumes = new TreeMap<>();
+  private final TreeMap<String, Config> configs = new TreeMap<>();
+  private Optional<Instant> lastContact = Optional.empty();
 
   @Override
   public List<Entry> entries() {
@@ -55,6 +59,31 @@ public final class MemoryTaskDatabase implements TaskDatabase {
   @Override
   public void removeVolume(String id) {
     volumes.remove(id);
+  }
+
+  @Override
+  public List<Config> configs() {
+    return List.copyOf(configs.values());
+  }
+
+  @Override
+  public void putConfig(Config config) {
+    configs.put(config.getId(), config);
+  }
+
+  @Override
+  public void removeConfig(String id) {
+    configs.remove(id);
+  }
+
+  @Override
+  public Optional<Instant> lastContact() {
+    return lastContact;
+  }
+
+  @Override
+  public void putLastContact(Optional<Instant> time) {
+    lastContact = time;
   }
 
   @Override

@@ -3,12 +3,17 @@ package io.swarmd.agent.database;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import com.google.protobuf.Timestamp;
+import io.swarmd.api.Config;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.VolumeAssignment;
+import io.swarmd.model.time.WireTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,8 +29,8 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Stores the tasks in a RocksDB directory. Keys are {@code tasks/<id>/data}, {@code /status} and {@code /assigned}, and
- * {@code csi-volumes/<id>}. Writes go to
- * the write-ahead log without a flush: they survive the end of the process, and when the machine fails, its tasks end as well.
+ * {@code csi-volumes/<id>}, {@code configs/<id>} and {@code last-contact}. Writes go to the write-ahead log: they survive the end
+ * of the process, but a power loss only after {@link #sync}.
  */
 public final class RocksTaskDatabase implements TaskDatabase {
 
@@ -33,8 +38,10 @@ public final class RocksTaskDatabase implements TaskDatabase {
   private static final String DATA = "/data";
   private static final String STATUS = "/status";
   private static final String ASSIGNED = "/assigned";
-  /** Earlier releases read all keys from that of the first task on, so volumes come before them. */
+  /** Earlier releases read all keys from that of the first task on, so all other keys come before them. */
   private static final String VOLUMES = "csi-volumes/";
+  private static final String CONFIGS = "configs/";
+  private static final String LAST_CONTACT = "last-contact";
   private static final byte[] MARK = {(byte) 0xFF};
   private static final long WRITE_BUFFER_BYTES = 4L << 20;
   private static final long LOG_BYTES_MAX = 16L << 20;
@@ -130,11 +137,15 @@ public final class RocksTaskDatabase implements TaskDatabase {
 
   @Override
   public List<VolumeAssignment> volumes() {
-    List<VolumeAssignment> found = new ArrayList<>();
+    return read(VOLUMES, VolumeAssignment.parser());
+  }
+
+  private <T> List<T> read(String prefix, Parser<T> parser) {
+    List<T> found = new ArrayList<>();
     try (RocksIterator cursor = rocks.newIterator()) {
-      for (cursor.seek(VOLUMES.getBytes(UTF_8));
-          cursor.isValid() && new String(cursor.key(), UTF_8).startsWith(VOLUMES); cursor.next()) {
-        found.add(VolumeAssignment.parseFrom(cursor.value()));
+      for (cursor.seek(prefix.getBytes(UTF_8));
+          cursor.isValid() && new String(cursor.key(), UTF_8).startsWith(prefix); cursor.next()) {
+        found.add(parser.parseFrom(cursor.value()));
       }
       cursor.status();
     } catch (RocksDBException | InvalidProtocolBufferException failure) {
@@ -151,6 +162,41 @@ public final class RocksTaskDatabase implements TaskDatabase {
   @Override
   public void removeVolume(String id) {
     write(batch -> batch.delete((VOLUMES + id).getBytes(UTF_8)));
+  }
+
+  @Override
+  public List<Config> configs() {
+    return read(CONFIGS, Config.parser());
+  }
+
+  @Override
+  public void putConfig(Config config) {
+    write(batch -> batch.put((CONFIGS + config.getId()).getBytes(UTF_8), config.toByteArray()));
+  }
+
+  @Override
+  public void removeConfig(String id) {
+    write(batch -> batch.delete((CONFIGS + id).getBytes(UTF_8)));
+  }
+
+  @Override
+  public Optional<Instant> lastContact() {
+    return read(LAST_CONTACT, Timestamp.parser()).stream().findFirst().map(WireTime::instant);
+  }
+
+  @Override
+  public void putLastContact(Optional<Instant> time) {
+    byte[] key = LAST_CONTACT.getBytes(UTF_8);
+    write(time.isEmpty() ? batch -> batch.delete(key) : batch -> batch.put(key, WireTime.timestamp(time.get()).toByteArray()));
+  }
+
+  @Override
+  public void sync() {
+    try {
+      rocks.syncWal();
+    } catch (RocksDBException failure) {
+      throw new DatabaseFailure("task database cannot be written: " + failure.getMessage(), failure);
+    }
   }
 
   /** Removes the assigned mark of a task. The next start then deletes the task. */

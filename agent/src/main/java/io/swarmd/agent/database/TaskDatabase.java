@@ -1,8 +1,10 @@
 package io.swarmd.agent.database;
 
+import io.swarmd.api.Config;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.VolumeAssignment;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,25 @@ public interface TaskDatabase extends AutoCloseable {
   default void putVolume(VolumeAssignment volume) {}
 
   default void removeVolume(String id) {}
+
+  /** The configs that tasks need to start without a manager. */
+  default List<Config> configs() {
+    return List.of();
+  }
+
+  default void putConfig(Config config) {}
+
+  default void removeConfig(String id) {}
+
+  /** A time at which the node had a session; empty if it never had one, or was removed from its swarm. */
+  default Optional<Instant> lastContact() {
+    return Optional.empty();
+  }
+
+  default void putLastContact(Optional<Instant> time) {}
+
+  /** Makes all writes so far survive a power loss. */
+  default void sync() {}
 
   @Override
   void close();

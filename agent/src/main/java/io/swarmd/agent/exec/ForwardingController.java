@@ -9,6 +9,7 @@ import io.swarmd.model.reason.ReasonCode;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** A controller that decorates another one's steps and delegates all queries about the task. */
 public abstract class ForwardingController implements TaskController {
@@ -27,6 +28,11 @@ public abstract class ForwardingController implements TaskController {
   @Override
   public void onProgress(BiConsumer<ReasonCode, String> listener) {
     controller.onProgress(listener);
+  }
+
+  @Override
+  public void onServing(Consumer<Boolean> listener) {
+    controller.onServing(listener);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Controls one task (dispatch sheet, 4.1). Every call is idempotent: if its work is done already, it completes at once. The
@@ -30,6 +31,12 @@ public interface TaskController {
   /** Sets what to call from any thread with the progress of the preparation or the start, in a few words for users. */
   default void onProgress(BiConsumer<ReasonCode, String> listener) {}
 
+  /**
+   * Sets what to call from any thread while {@link #awaitEnd} waits: with false as soon as the task is known to be dead or
+   * unhealthy, and with true if it runs again after all.
+   */
+  default void onServing(Consumer<Boolean> listener) {}
+
   /** Prepares everything that the start needs, such as images. */
   CompletableFuture<Void> prepare();
 
@@ -38,6 +45,19 @@ public interface TaskController {
 
   /** Completes when the task has ended with exit code 0; fails when it ended otherwise. */
   CompletableFuture<Void> awaitEnd();
+
+  /** Whether {@link #restart} is supported. */
+  default boolean canRestart() {
+    return false;
+  }
+
+  /**
+   * Starts a task again that has exited, or that an earlier agent has stopped, with the same addresses and volumes. Completes
+   * like {@link #start}.
+   */
+  default CompletableFuture<Void> restart() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("restart"));
+  }
 
   /** Stops the task with its stop signal and grace period. Completes when none of its processes run. */
   CompletableFuture<Void> shutdown();

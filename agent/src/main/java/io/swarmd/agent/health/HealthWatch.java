@@ -23,12 +23,13 @@ public final class HealthWatch {
   private final CompletableFuture<Void> healthy = new CompletableFuture<>();
   private final CompletableFuture<String> unhealthy = new CompletableFuture<>();
   private Optional<Consumer<String>> waiting = Optional.empty();
+  private volatile boolean cancelled;
 
   /** @param finished whether the task no longer needs to be probed */
   public HealthWatch(HealthCheck check, HealthProbe probe, BooleanSupplier finished) {
     this.check = check;
     this.probe = probe;
-    this.finished = finished;
+    this.finished = () -> cancelled || finished.getAsBoolean();
   }
 
   /**
@@ -55,6 +56,11 @@ public final class HealthWatch {
     return unhealthy.isDone() ? Optional.of(unhealthy.join()) : Optional.empty();
   }
 
+  /** Stops probing without a verdict, because the run that it watched is over. */
+  public void cancel() {
+    cancelled = true;
+  }
+
   /** Runs the probes; returns when no more are needed. */
   public void run() {
     long start = System.nanoTime();
@@ -71,7 +77,9 @@ public final class HealthWatch {
           waiting.orElseThrow().accept(health.failedProbes());
         }
       }
-      unhealthy.complete(health.unhealthyReason());
+      if (!cancelled) {
+        unhealthy.complete(health.unhealthyReason());
+      }
     } catch (InterruptedException stopped) {
       log.debug("a health check was interrupted", stopped);
     }

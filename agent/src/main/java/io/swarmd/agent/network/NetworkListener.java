@@ -10,4 +10,7 @@ public interface NetworkListener {
 
   /** Called when no manager has ever sent network updates and this one does not either, as in a cluster of Docker Engines. */
   default void networksUnsupported() {}
+
+  /** Called when no manager has responded since the start: the state that an earlier daemon saved applies until one does. */
+  default void restoreNetworks() {}
 }

@@ -25,6 +25,12 @@ public interface TaskNetworks extends AutoCloseable {
   /** Receives network updates from a manager: the complete state at the beginning of each session, then changes. */
   void update(NetworksMessage message);
 
+  /** Applies the state that an earlier daemon saved, unless a manager has sent one. */
+  default void restore() {}
+
+  /** Keeps this node from sending connections to a task of its own that is down, whatever the managers said last. */
+  default void setDown(String taskId, boolean down) {}
+
   /** Receives the node object, with the node's own addresses in the networks. */
   void configure(Node node);
 

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Controls a task that runs as a process. Long operations run on the executor's threads. A lock keeps start and shutdown apart,
@@ -50,6 +51,7 @@ final class ProcessController implements TaskController {
   private volatile Optional<Process> supervisor = Optional.empty();
   private volatile Optional<ContainerStatus> status = Optional.empty();
   private volatile BiConsumer<ReasonCode, String> progress = (_, _) -> { };
+  private volatile Consumer<Boolean> serving = _ -> { };
   private volatile boolean ending;
   private volatile boolean ended;
   private volatile boolean closed;
@@ -95,6 +97,11 @@ final class ProcessController implements TaskController {
   }
 
   @Override
+  public void onServing(Consumer<Boolean> listener) {
+    serving = listener;
+  }
+
+  @Override
   public CompletableFuture<Void> prepare() {
     return runLocked(() -> {
       if (!directory.isStarted()) {
@@ -106,6 +113,32 @@ final class ProcessController implements TaskController {
   @Override
   public CompletableFuture<Void> start() {
     return runLocked(this::begin).thenCompose(begun -> untilHealthy());
+  }
+
+  @Override
+  public boolean canRestart() {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<Void> restart() {
+    return runLocked(() -> {
+      if (!ending && (isOver() || directory.process().isEmpty())) {
+        forgetRun();
+      }
+      begin();
+    }).thenCompose(_ -> untilHealthy());
+  }
+
+  /** Keeps only the output. The network was released when the process exited. */
+  private void forgetRun() throws IOException {
+    health.ifPresent(HealthWatch::cancel);
+    health = Optional.empty();
+    context.cgroups().delete(task.getId());
+    directory.forgetRun();
+    network = Optional.empty();
+    meter = Optional.empty();
+    ended = false;
   }
 
   private void begin() throws IOException, InterruptedException {
@@ -206,7 +239,10 @@ final class ProcessController implements TaskController {
   }
 
   private void await(CompletableFuture<Void> end) {
-    health.ifPresent(watch -> watch.unhealthy().thenCompose(verdict -> endProcess(spec.grace())));
+    health.ifPresent(watch -> watch.unhealthy().thenCompose(verdict -> {
+      serving.accept(false);
+      return endProcess(spec.grace());
+    }));
     new ProcessWatch().until(end);
   }
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -21,7 +22,7 @@ import java.util.OptionalInt;
  * any moment:
  *
  * <ul>
- * <li>{@code started}: the boot id; written before anything starts, and only once, so that a task never runs twice;
+ * <li>{@code started}: the boot id; written before anything starts, so that a repeated start does not run the task twice;
  * <li>{@code claim}: a directory created by the process when it starts, or by the agent to prevent the start;
  * <li>{@code pid}: pid and start time, written by the process before it becomes the command;
  * <li>{@code exit}: the exit code, written by the shell that waits for the process;
@@ -124,6 +125,13 @@ record TaskDirectory(Path path) {
     return true;
   }
 
+  /** Lets a task that has exited start again. Until the last two files are deleted, it still counts as exited. */
+  void forgetRun() throws IOException {
+    for (Path file : List.of(commandEnded(), claim(), path.resolve("exit"), pid(), started())) {
+      Files.deleteIfExists(file);
+    }
+  }
+
   boolean isStarted() {
     return Files.exists(started());
   }
@@ -160,7 +168,7 @@ record TaskDirectory(Path path) {
 
   private static Optional<String> read(Path file) {
     try {
-      return Optional.of(Files.readString(file).strip());
+      return Optional.of(Files.readString(file).strip()).filter(text -> !text.isEmpty());
     } catch (IOException absent) {
       return Optional.empty();
     }

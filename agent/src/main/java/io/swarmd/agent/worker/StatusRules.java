@@ -9,6 +9,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.task.RunningMessage.Phase;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.Optional;
@@ -54,6 +55,10 @@ final class StatusRules {
       // The daemon was killed before it stopped the task, which must get connections again.
       return before.toBuilder().setMessage(TaskRunner.Operation.START.message()).build();
     }
+    if (LocalRestarts.isIn(Phase.STOPPING, before) || LocalRestarts.isIn(Phase.RESTARTING, before)) {
+      // It may be running. If not, its controller says so at once.
+      return LocalRestarts.in(Phase.SERVING, before).toBuilder().clearErr().build();
+    }
     return before.getState().getNumber() < TaskState.ACCEPTED.getNumber()
         ? moved(before, TaskState.ACCEPTED, "accepted")
         : before;
@@ -97,7 +102,7 @@ final class StatusRules {
   /** The message of a failure, without the exceptions that futures wrap around it. */
   static String text(Throwable failure) {
     Throwable cause = FailureCause.of(failure);
-    return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+    return cause.getMessage() == null || cause.getMessage().isEmpty() ? cause.getClass().getSimpleName() : cause.getMessage();
   }
 
   private static Optional<ExitFailure> exit(Throwable failure) {

@@ -8,6 +8,8 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.restart.RestartHistory;
+import io.swarmd.model.task.RunningMessage.Phase;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import java.time.Duration;
@@ -32,8 +34,13 @@ final class TaskRunner {
 
   private static final Duration REMOVAL_PAUSE_MAX = Duration.ofMinutes(1);
 
-  /** The parts of the worker that a runner uses. */
-  record WorkerContext(EventLoop loop, Supplier<Instant> clock, Duration retryPause, StatusSink statuses) {}
+  /**
+   * The parts of the worker that a runner uses.
+   *
+   * @param missingDependency names a secret or config of a task that the node does not have
+   */
+  record WorkerContext(EventLoop loop, Supplier<Instant> clock, Duration retryPause, StatusSink statuses,
+      ManagerContact managers, Function<Task, Optional<String>> missingDependency) {}
 
   /** Receives each new status of a task. */
   interface StatusSink {
@@ -45,6 +52,7 @@ final class TaskRunner {
   private Task task;
   private Optional<CompletableFuture<Void>> call = Optional.empty();
   private Timer retry = () -> {};
+  private RestartHistory restarts;
   private boolean closed;
 
   /** @param task includes the status to continue from */
@@ -52,7 +60,19 @@ final class TaskRunner {
     this.task = task;
     this.controller = controller;
     this.context = context;
+    this.restarts = LocalRestarts.history(task);
     controller.onProgress((reason, text) -> context.loop().execute(() -> progress(reason, text)));
+    controller.onServing(serving -> context.loop().execute(() -> setServing(serving)));
+  }
+
+  private void setServing(boolean serving) {
+    if (!closed && isIn(serving ? Phase.STOPPING : Phase.SERVING)) {
+      settle(LocalRestarts.in(serving ? Phase.SERVING : Phase.STOPPING, task.getStatus()), Optional.empty());
+    }
+  }
+
+  private boolean isIn(Phase phase) {
+    return LocalRestarts.isIn(phase, task.getStatus());
   }
 
   /** Shows how far the preparation is, or why the start takes long. */
@@ -81,9 +101,56 @@ final class TaskRunner {
           settle(StatusRules.moved(task.getStatus(), state, message), Optional.empty());
           yield true;
         }
-        case TaskStep.Call(Operation operation) -> begin(operation);
+        case TaskStep.Call _ when isIn(Phase.EXITED) -> {
+          awaitManagers();
+          yield false;
+        }
+        case TaskStep.Call(Operation operation) ->
+            begin(operation == Operation.AWAIT_END && isIn(Phase.RESTARTING) ? Operation.RESTART : operation);
       };
     }
+  }
+
+  /** Whether this node would restart a task of this kind without managers. */
+  boolean isRestartable() {
+    return controller.canRestart() && LocalRestarts.applyTo(task);
+  }
+
+  private boolean mayRestart() {
+    return isRestartable() && TaskStates.wanted(task) && context.managers().allowsRestarts();
+  }
+
+  /**
+   * Withholds the final status of a task that has exited until a manager responds. Once that status is sent, the task must never
+   * run again, even if no acknowledgement comes: its addresses may be free.
+   */
+  private void awaitManagers() {
+    TaskStatus end = LocalRestarts.finalStatus(task.getStatus());
+    if (mayRestart() && LocalRestarts.policyAllows(task, end, restarts, context.clock().get())) {
+      retry = context.managers().await(LocalRestarts.delay(task), () -> setStatus(end), this::restart);
+      return;
+    }
+    if (mayRestart() && !context.managers().isResponding()) {
+      log.info("task {} stays down by its restart policy: {}", TaskName.of(task), LocalRestarts.cause(task.getStatus()));
+    }
+    setStatus(end);
+  }
+
+  private void restart() {
+    if (closed) {
+      return;
+    }
+    Optional<String> missing = context.missingDependency().apply(task);
+    if (missing.isPresent()) {
+      log.warn("task {} waits for a manager: {} is not stored on this node", TaskName.of(task), missing.get());
+      return;
+    }
+    retry.cancel();
+    log.warn("no manager responds, restarting task {}: {}", TaskName.of(task), LocalRestarts.cause(task.getStatus()));
+    restarts = restarts.restarted(task, context.clock().get().minus(LocalRestarts.delay(task)));
+    setStatus(LocalRestarts.restarting(task.getStatus()));
+    // After the status is written, so that the next agent never takes a running task for an exited one.
+    context.loop().execute(this::advance);
   }
 
   /** Makes a controller call. Returns true if it has already completed, so that the next step can follow. */
@@ -119,15 +186,20 @@ final class TaskRunner {
     try {
       finished.join();
     } catch (CompletionException | CancellationException failure) {
-      return failed(failure);
+      return failed(operation, failure);
     }
-    settle(StatusRules.moved(task.getStatus(), operation.success(), operation.message()), Optional.empty());
+    settle(switch (operation) {
+      case AWAIT_END -> LocalRestarts.exited(task.getStatus(), "");
+      case RESTART -> LocalRestarts.in(Phase.SERVING, task.getStatus()).toBuilder().clearErr().build();
+      default -> StatusRules.moved(task.getStatus(), operation.success(), operation.message());
+    }, Optional.empty());
     return true;
   }
 
-  private boolean failed(Throwable failure) {
+  private boolean failed(Operation operation, Throwable failure) {
     StatusRules.Failed outcome = StatusRules.failed(task.getStatus(), failure);
-    settle(outcome.status(), Optional.of(failure));
+    boolean exited = !outcome.retry() && (operation == Operation.AWAIT_END || operation == Operation.RESTART);
+    settle(exited ? LocalRestarts.exited(task.getStatus(), outcome.status().getErr()) : outcome.status(), Optional.of(failure));
     if (outcome.retry()) {
       retry = context.loop().schedule(context.retryPause(), this::advance);
     }
@@ -135,8 +207,11 @@ final class TaskRunner {
   }
 
   private void settle(TaskStatus next, Optional<Throwable> failure) {
+    setStatus(StatusRules.withRuntime(next, controller, failure));
+  }
+
+  private void setStatus(TaskStatus full) {
     TaskStatus before = task.getStatus();
-    TaskStatus full = StatusRules.withRuntime(next, controller, failure);
     TaskStatus stamped = StatusRules.stamped(before, full, context.clock().get());
     if (!stamped.equals(before)) {
       task = task.toBuilder().setStatus(stamped).build();
@@ -227,7 +302,7 @@ final class TaskRunner {
 
   /**
    * Stops the task because its node stops, and marks it as failed, so that it is replaced elsewhere. Completes even if stopping
-   * fails.
+   * fails. If no manager hears of it, the next agent may start the task again.
    */
   CompletableFuture<Void> stopWithNode() {
     cancelCall();
@@ -236,15 +311,32 @@ final class TaskRunner {
       return CompletableFuture.completedFuture(null);
     }
     TaskStatus before = task.getStatus();
-    if (before.getState() == TaskState.RUNNING) {
+    boolean exited = isIn(Phase.EXITED);
+    if (before.getState() == TaskState.RUNNING && !exited) {
       // The managers then take it out of its networks, and a task in networks waits for that.
       settle(before.toBuilder().setMessage(ReasonCode.STOPPING_WITH_NODE.toString()).build(), Optional.empty());
     }
-    return callSafely(Operation.SHUTDOWN).handleAsync((nothing, failure) -> {
-      String error = failure == null ? "the node was stopped" : "the node was stopped: " + StatusRules.text(failure);
+    CompletableFuture<Boolean> isFinal = before.getState() == TaskState.RUNNING && mayRestart() ? context.managers().confirm()
+        : CompletableFuture.completedFuture(true);
+    CompletableFuture<String> stopped = exited ? CompletableFuture.completedFuture(before.getErr())
+        : callSafely(Operation.SHUTDOWN).handle(
+            (_, failure) -> failure == null ? "the node was stopped" : "the node was stopped: " + StatusRules.text(failure));
+    return stopped.thenAcceptBothAsync(isFinal, (error, heard) -> stoppedWithNode(before, error, heard), context.loop());
+  }
+
+  private void stoppedWithNode(TaskStatus before, String error, boolean isFinal) {
+    if (before.getState() != TaskState.RUNNING) {
       settle(StatusRules.ended(before, error), Optional.empty());
-      return null;
-    }, context.loop());
+      return;
+    }
+    if (!isIn(Phase.EXITED)) {
+      settle(LocalRestarts.exited(before, error), Optional.empty());
+    }
+    if (isFinal || context.managers().isResponding()) {
+      setStatus(LocalRestarts.finalStatus(task.getStatus()));
+    } else {
+      awaitManagers();
+    }
   }
 
   Task task() {
@@ -299,6 +391,7 @@ final class TaskRunner {
   enum Operation {
     PREPARE(TaskController::prepare, TaskState.READY, "prepared"),
     START(TaskController::start, TaskState.RUNNING, "started"),
+    RESTART(TaskController::restart, TaskState.RUNNING, "started"),
     AWAIT_END(TaskController::awaitEnd, TaskState.COMPLETE, "finished"),
     SHUTDOWN(TaskController::shutdown, TaskState.SHUTDOWN, "shutdown");
 

@@ -9,6 +9,7 @@ import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.agent.volume.NodeVolumes;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
@@ -19,6 +20,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.task.TaskName;
+import io.swarmd.model.task.TaskStates;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +35,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +56,7 @@ public final class Worker {
   private final TaskDatabase database;
   private final Consumer<Map<String, TaskStatus>> reports;
   private final Consumer<RuntimeException> fatal;
+  private final ManagerContact managers;
   private final TaskRunner.WorkerContext context;
   private final Map<String, TaskRunner> runners = new HashMap<>();
   private final Dependencies dependencies = new Dependencies();
@@ -84,7 +89,9 @@ public final class Worker {
     this.database = database;
     this.reports = reports;
     this.fatal = fatal;
-    this.context = new TaskRunner.WorkerContext(loop, environment::now, retryPause, this::changed);
+    this.managers = new ManagerContact(loop, environment::now, time -> guarded(() -> database.putLastContact(time)));
+    this.context =
+        new TaskRunner.WorkerContext(loop, environment::now, retryPause, this::changed, managers, dependencies::missing);
     useStorage(NodeStorage.NONE, volume -> CompletableFuture.completedFuture(null));
   }
 
@@ -114,6 +121,31 @@ public final class Worker {
   }
 
   /**
+   * Has tasks restart while no manager responds; call this just before {@link #recover}.
+   *
+   * @param reportsDelivered completes when a manager has acknowledged all reports so far
+   * @param restoreNetworks called before the first restart, if no manager has responded since this call
+   */
+  public void keepTasksAlive(Supplier<CompletableFuture<Void>> reportsDelivered, Runnable restoreNetworks) {
+    managers.start(database.lastContact(), reportsDelivered, restoreNetworks);
+  }
+
+  /** Leaves exited tasks to the managers, and reports all statuses. */
+  public void sessionOpened() {
+    managers.connected();
+    reportAll();
+  }
+
+  public void sessionClosed() {
+    managers.disconnected();
+  }
+
+  /** The node was removed from its swarm, so its tasks no longer restart. */
+  public void nodeRemoved() {
+    managers.removed();
+  }
+
+  /**
    * Restores the tasks from the database, before a manager is reached. Running tasks are adopted; the results of ended ones are
    * collected.
    */
@@ -127,6 +159,7 @@ public final class Worker {
     known.forEach(entry -> ids.add(entry.task().getId()));
     executor.sweep(ids);
     volumes.recover();
+    database.configs().forEach(dependencies::put);
     known.forEach(entry -> start(entry.task(), entry.status().orElse(TaskStatus.getDefaultInstance())));
   }
 
@@ -141,12 +174,30 @@ public final class Worker {
     applyDependencies(assigned);
     List<String> removed = assigned.complete() ? missingFrom(assigned.tasks()) : assigned.removedTasks();
     database.apply(assigned.tasks(), firstStatuses(assigned.tasks()), removed);
+    syncIfAny(removed, task -> !TaskStates.terminal(task));
     assigned.tasks().forEach(this::applyTask);
     removed.forEach(this::remove);
     volumes.apply(assigned.attachedVolumes(), assigned.removedVolumes(), assigned.complete() && assigned.withDependencies());
   }
 
+  private void saveConfigs(Assigned assigned) {
+    Set<String> removed = new HashSet<>(assigned.removedConfigs());
+    if (assigned.complete() && assigned.withDependencies()) {
+      removed.addAll(dependencies.configs.keySet());
+      assigned.configs().forEach(config -> removed.remove(config.getId()));
+    }
+    for (Config config : assigned.configs()) {
+      if (!LocalRestarts.maySave(config)) {
+        removed.add(config.getId());
+      } else if (!config.equals(dependencies.configs.get(config.getId()))) {
+        database.putConfig(config);
+      }
+    }
+    removed.forEach(database::removeConfig);
+  }
+
   private void applyDependencies(Assigned assigned) {
+    saveConfigs(assigned);
     if (assigned.complete() && assigned.withDependencies()) {
       dependencies.clear();
     }
@@ -253,8 +304,17 @@ public final class Worker {
       Map<String, TaskStatus> statuses = new LinkedHashMap<>(unwritten);
       unwritten.clear();
       database.putStatuses(statuses);
+      syncIfAny(statuses.keySet(), TaskStates::terminal);
       reports.accept(statuses);
     });
+  }
+
+  /** A power loss must not bring back a task whose addresses the managers have freed. */
+  private void syncIfAny(Collection<String> taskIds, Predicate<Task> condition) {
+    if (taskIds.stream().map(runners::get)
+        .anyMatch(runner -> runner != null && condition.test(runner.task()) && runner.isRestartable())) {
+      database.sync();
+    }
   }
 
   /** Reports the status of every task again, as each new session requires (3.7.4); also if there are no tasks. */
@@ -315,8 +375,8 @@ public final class Worker {
   }
 
   /**
-   * The secrets and configs received with the assignments; kept in memory only. Written on the worker's loop, read by the threads
-   * of executors (dispatch sheet, 3.10).
+   * The secrets and configs received with the assignments; secrets are kept in memory only. Written on the worker's loop, read
+   * by the threads of executors (dispatch sheet, 3.10).
    */
   private static final class Dependencies {
 
@@ -346,6 +406,16 @@ public final class Worker {
 
     Optional<Secret> findSecret(String id) {
       return Optional.ofNullable(secrets.get(id));
+    }
+
+    Optional<String> missing(Task task) {
+      ContainerSpec spec = task.getSpec().getContainer();
+      return spec.getSecretsList().stream()
+          .filter(secret -> !secrets.containsKey(secret.getSecretId())
+              && !secrets.containsKey(secret.getSecretId() + "." + task.getId()))
+          .map(secret -> "secret " + secret.getSecretName()).findFirst()
+          .or(() -> spec.getConfigsList().stream().filter(config -> !configs.containsKey(config.getConfigId()))
+              .map(config -> "config " + config.getConfigName()).findFirst());
     }
 
     /** Limits a task to the secrets and configs that its container spec references, and to its own volumes. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.agent.database.TaskDatabase.Entry;
+import io.swarmd.api.Config;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.VolumeAssignment;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +37,25 @@ class RocksTaskDatabaseTest {
       assertThat(database.entries()).containsExactly(
           new Entry(assigned("a").toBuilder().clearStatus().build(), Optional.empty(), true),
           new Entry(assigned("b").toBuilder().clearStatus().build(), Optional.of(RUNNING), true));
+    }
+  }
+
+  @Test
+  void configsAndLastContactComeBack() {
+    Config config = Config.newBuilder().setId("c").build();
+    try (RocksTaskDatabase database = RocksTaskDatabase.open(directory)) {
+      database.apply(List.of(assigned("a")), Map.of(), List.of());
+      database.putConfig(config);
+      database.putLastContact(Optional.of(Instant.ofEpochSecond(7)));
+      database.sync();
+    }
+    try (RocksTaskDatabase database = RocksTaskDatabase.open(directory)) {
+      assertThat(database.configs()).containsExactly(config);
+      assertThat(database.lastContact()).contains(Instant.ofEpochSecond(7));
+      database.removeConfig("c");
+      database.putLastContact(Optional.empty());
+      assertThat(database.configs()).isEmpty();
+      assertThat(database.lastContact()).isEmpty();
     }
   }
 

@@ -87,6 +87,21 @@ class ProcessExecutorTest {
   }
 
   @Test
+  void restartRunsAnExitedProcessAgainButNotARunningOne() {
+    TaskController task = start(shellTask("a", "echo run; exec sleep 600"));
+    await().until(() -> output("a").equals("run\n"));
+    ProcessTable.Identity first = process("a");
+    task.restart().join();
+    assertThat(process("a")).isEqualTo(first);
+
+    Signals.sendToGroup(first.pid(), Signals.KILL);
+    assertThatThrownBy(task.awaitEnd()::join).hasCauseInstanceOf(ExitFailure.class);
+    task.restart().join();
+    assertThat(process("a").isAlive()).isTrue();
+    await().until(() -> output("a").equals("run\nrun\n"));
+  }
+
+  @Test
   void whatAProcessWritesIsReadWithItsTimesAndStreamsApart() throws Exception {
     Instant before = Instant.now().minusSeconds(1);
     TaskController task = start(shellTask("a", "echo one; echo two >&2; sleep 0.4; printf three"));

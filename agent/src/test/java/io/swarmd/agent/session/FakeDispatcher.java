@@ -20,8 +20,8 @@ import io.swarmd.api.SessionRequest;
 import io.swarmd.api.SubscriptionMessage;
 import io.swarmd.api.TasksMessage;
 import io.swarmd.api.TasksRequest;
-import io.swarmd.api.UpdateTaskStatusRequest.TaskStatusUpdate;
 import io.swarmd.api.UpdateTaskStatusRequest;
+import io.swarmd.api.UpdateTaskStatusRequest.TaskStatusUpdate;
 import io.swarmd.api.UpdateTaskStatusResponse;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.WatchNetworksRequest;
@@ -51,6 +51,8 @@ public final class FakeDispatcher implements DispatcherConnections {
   public final List<String> detached = new ArrayList<>();
   public Status failure = Status.UNAVAILABLE.withDescription("away");
   public Function<UpdateTaskStatusRequest, Status> reportAnswer = request -> Status.OK;
+  /** Whether reports are stored, but never acknowledged. */
+  public boolean losesAcknowledgements;
   public boolean knowsAssignments = true;
   public boolean knowsLogs = true;
   public boolean knowsNetworks = true;
@@ -208,6 +210,9 @@ public final class FakeDispatcher implements DispatcherConnections {
         if (status.isOk()) {
           reported.addAll(request.getUpdatesList());
           batches.add(request.getUpdatesCount());
+          if (losesAcknowledgements) {
+            return;
+          }
           to.onNext(UpdateTaskStatusResponse.getDefaultInstance());
           to.onCompleted();
         } else {

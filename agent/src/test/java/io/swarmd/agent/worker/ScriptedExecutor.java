@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Records all calls and answers them as the test specifies. Other calls succeed. */
 public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
@@ -37,6 +38,8 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
   public final Map<String, ScriptedLogs> logs = new HashMap<>();
   /** Who hears of the progress of each task. */
   public final Map<String, BiConsumer<ReasonCode, String>> progress = new HashMap<>();
+  public final Map<String, Consumer<Boolean>> serving = new HashMap<>();
+  public boolean canRestart;
   public Optional<ContainerStatus> container = Optional.empty();
   public Optional<RuntimeException> refusal = Optional.empty();
   private final Map<String, CompletableFuture<Void>> answers = new HashMap<>();
@@ -77,6 +80,11 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
   @Override
   public void setNetworks(NetworksMessage message) {
     networks.add(message);
+  }
+
+  @Override
+  public void restoreNetworks() {
+    calls.add("restoreNetworks");
   }
 
   @Override
@@ -130,6 +138,21 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
     @Override
     public CompletableFuture<Void> start() {
       return called("start");
+    }
+
+    @Override
+    public void onServing(Consumer<Boolean> listener) {
+      serving.put(id, listener);
+    }
+
+    @Override
+    public boolean canRestart() {
+      return canRestart;
+    }
+
+    @Override
+    public CompletableFuture<Void> restart() {
+      return called("restart");
     }
 
     @Override

@@ -52,6 +52,7 @@ record AttachedTask(
       return Optional.empty();
     }
     boolean runs = task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)
+        && !ReasonCode.NOT_SERVING.isIn(task.getStatus().getMessage())
         && !ReasonCode.STOPPING_WITH_NODE.isIn(task.getStatus().getMessage());
     Standby standby = runs ? sets.standby(task) : Standby.NONE;
     boolean serving = runs && standby == Standby.NONE;

@@ -18,6 +18,7 @@ import io.swarmd.api.v1.TunnelEnd;
 import io.swarmd.dispatcher.network.PublishedServices.ServiceItems;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.task.RunningMessage;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +78,15 @@ class ItemsTest {
     Task.Builder task = task(TaskState.RUNNING);
     task.getStatusBuilder().setMessage(ReasonCode.STOPPING_WITH_NODE.toString());
     assertThat(endpoint(task).getServing()).isFalse();
+  }
+
+  @Test
+  void aTaskThatItsNodeReportsAsDownDoesNotServe() {
+    for (RunningMessage.Phase phase : RunningMessage.Phase.values()) {
+      Task.Builder task = task(TaskState.RUNNING);
+      task.getStatusBuilder().setMessage(new RunningMessage(phase, 1, "exit code 0").text());
+      assertThat(endpoint(task).getServing()).as("%s", phase).isEqualTo(phase == RunningMessage.Phase.SERVING);
+    }
   }
 
   @Test

@@ -117,8 +117,8 @@ final class AgentEventHandler implements AgentListener {
     }
   }
 
-  /** Whether the managers have removed this node. */
-  boolean isRemoved() {
+  @Override
+  public boolean isRemoved() {
     return removed;
   }
 

@@ -31,6 +31,7 @@ import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.service.ServiceOption;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +73,10 @@ final class DockerController implements TaskController {
   /** Whether this process started the container, and not an earlier one. */
   private volatile boolean startedHere;
   private volatile BiConsumer<ReasonCode, String> progress = (_, _) -> { };
+  private volatile Consumer<Boolean> serving = _ -> { };
+  private final ContainerExitWatch exitWatch = new ContainerExitWatch(alive -> serving.accept(alive));
+  /** How often the Engine had been lost when the container was last seen running. */
+  private volatile int engineLosses;
   /** Whether the started container has a health check. */
   private volatile boolean checked;
   private volatile boolean ending;
@@ -88,6 +94,7 @@ final class DockerController implements TaskController {
     this.payloads = payloads;
     this.volumes = volumes;
     this.context = context;
+    this.engineLosses = context.events().losses();
     this.pull = new ImagePull(wanted, context);
     this.incoming = new IncomingVolumes(wanted.task(), context.moves());
     context.networks().use(taskId(), wanted.networks());
@@ -131,6 +138,11 @@ final class DockerController implements TaskController {
   }
 
   @Override
+  public void onServing(Consumer<Boolean> listener) {
+    serving = listener;
+  }
+
+  @Override
   public CompletableFuture<Void> prepare() {
     return runLocked(() -> {
       requireWanted();
@@ -153,10 +165,68 @@ final class DockerController implements TaskController {
 
   @Override
   public CompletableFuture<Void> start() {
-    return CallOrder.then(runLocked(this::startNow), () -> checked ? awaitHealth() : CompletableFuture.completedFuture(null));
+    return untilHealthy(() -> startNow(false));
   }
 
-  private void startNow() {
+  private CompletableFuture<Void> untilHealthy(Runnable start) {
+    return CallOrder.then(runLocked(start), () -> checked ? awaitHealth() : CompletableFuture.completedFuture(null));
+  }
+
+  @Override
+  public boolean canRestart() {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<Void> restart() {
+    return untilHealthy(() -> {
+      requireWanted();
+      Optional<Container> found = find();
+      boolean down = found.map(container -> container.hasEnded() || container.isNew()).orElse(true);
+      if (down) {
+        prepareRestart();
+      }
+      if (found.map(Container::isNew).orElse(true)) {
+        new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run();
+      }
+      startNow(down);
+    });
+  }
+
+  /** Restores what the exit or a reboot has removed. */
+  private void prepareRestart() {
+    requireVolumes();
+    exitWatch.cancel();
+    health.ifPresent(HealthWatch::cancel);
+    health = Optional.empty();
+    meter = Optional.empty();
+    over = false;
+    context.plugin().ifPresent(plugin -> {
+      // An Engine that was killed has not deleted the endpoints of the last run.
+      plugin.forget(taskId());
+      plugin.add(wanted.task());
+    });
+    context.files().ifPresent(files -> files.make(taskId(), wanted.mountedFiles()));
+    context.preparedFor(wanted).ifPresent(networks -> networks.prepare(wanted.task()));
+  }
+
+  /** The Engine would create a missing volume, and the task would start without its data. */
+  private void requireVolumes() {
+    for (var mount : wanted.task().getSpec().getContainer().getMountsList()) {
+      String name = mount.getSource();
+      if (mount.getType() == io.swarmd.api.Mount.Type.VOLUME && !name.isEmpty()
+          && EngineRefusal.ifFound(() -> inspectVolume(name)).isEmpty()) {
+        throw new IllegalStateException("volume " + name + " no longer exists on this node");
+      }
+    }
+  }
+
+  private JsonNode inspectVolume(String name) {
+    return context.engine().json("/volumes/" + URLEncoder.encode(name, StandardCharsets.UTF_8));
+  }
+
+  /** @param again whether to start a container that has exited */
+  private void startNow(boolean again) {
     requireWanted();
     Container container = require();
     if (status.isEmpty()) {
@@ -164,7 +234,8 @@ final class DockerController implements TaskController {
       status = Optional.of(container.status());
       progress.accept(ReasonCode.OTHER, "starting");
     }
-    if (container.isNew()) {
+    if (container.isNew() || again) {
+      engineLosses = context.events().losses();
       incoming.beforeStart();
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
@@ -194,7 +265,7 @@ final class DockerController implements TaskController {
   private void fill(TaskFiles files) {
     files.fill(taskId(), wanted.mountedFiles(), PackedFiles.targets(wanted.task().getServiceAnnotations()), payloads);
     wanted.files().forEach(file -> wanted.volumeFilledBy(file).ifPresent(name -> {
-      JsonNode volume = context.engine().json("/volumes/" + URLEncoder.encode(name, StandardCharsets.UTF_8));
+      JsonNode volume = inspectVolume(name);
       if (!volume.path("Driver").asText().equals("local") || volume.path("Options").has("device")) {
         throw new IllegalArgumentException("volume " + name + " cannot be filled, as it is not on this node's own disk");
       }
@@ -229,7 +300,7 @@ final class DockerController implements TaskController {
     if (container.hasEnded()) {
       over = true;
       meter = Optional.empty();
-      // A container is never started twice, so its secrets and configs are no longer needed.
+      // A restart writes the secrets and configs again.
       context.files().ifPresent(files -> files.delete(taskId()));
     } else {
       measure(container);
@@ -299,17 +370,39 @@ final class DockerController implements TaskController {
   @Override
   public CompletableFuture<Void> awaitEnd() {
     return context.events().until(taskId(), () -> {
+      int losses = context.events().losses();
       Container container = require();
       if (!container.hasEnded() && !isUnhealthy(container)) {
+        engineLosses = losses;
+        watchExit(container);
         watchHealth(container, false);
         recordStatus(container);
         requireSocket(container);
         reconnect(container);
         return false;
       }
+      if (!container.hasEnded()) {
+        exitWatch.unhealthy();
+      }
       requireHealthy(container);
+      requireOwnExit(container);
       return true;
     });
+  }
+
+  /** Jobs and one-off tasks are expected to exit, so an early report would only add a write. */
+  private void watchExit(Container running) {
+    if (!over && !wanted.task().hasJobIteration() && !OneOff.is(wanted.task())) {
+      exitWatch.watch(running);
+    }
+  }
+
+  /** Podman's containers do not depend on its API service. */
+  private void requireOwnExit(Container exited) {
+    if (!context.probing()
+        && EngineShutdown.hasStopped(exited, context.engine(), () -> context.events().losses() != engineLosses)) {
+      throw new IllegalStateException("the Engine was stopped");
+    }
   }
 
   /** Fails a task whose mounted Docker socket no longer answers and never will, so that it is replaced. */
@@ -350,6 +443,7 @@ final class DockerController implements TaskController {
   @Override
   public CompletableFuture<Void> shutdown() {
     ending = true;
+    exitWatch.cancel();
     over = true;
     pull.cancel();
     incoming.cancel();
@@ -428,6 +522,7 @@ final class DockerController implements TaskController {
   @Override
   public void close() {
     over = true;
+    exitWatch.cancel();
     pull.cancel();
     incoming.cancel();
   }

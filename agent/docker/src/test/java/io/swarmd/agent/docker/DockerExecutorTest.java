@@ -12,11 +12,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Int64Value;
+import io.swarmd.agent.database.MemoryTaskDatabase;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.FileTarget;
 import io.swarmd.api.Mount;
-import io.swarmd.api.Network;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.PluginDescription;
 import io.swarmd.api.Secret;
@@ -27,7 +27,6 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.testtools.Needs;
-import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -263,6 +262,7 @@ class DockerExecutorTest extends RealEngine {
     await().atMost(TIMEOUT).until(() -> engine.docker("ps", "-aq").orFail().lines().count() == 1);
     assertThat(node.await(stays, TaskState.RUNNING).getContainer()).isEqualTo(before.getContainer());
 
+    await("adoption").atMost(TIMEOUT).until(() -> node.controller(stays).containerStatus().isPresent());
     engine.kill();
     Task.Builder meanwhile = shell("sleep 600", spec -> spec.setStopGracePeriod(seconds(0)));
     node.assign(meanwhile);
@@ -270,10 +270,46 @@ class DockerExecutorTest extends RealEngine {
         .startsWith("the Engine at " + engine.address() + " does not respond: "));
     assertThat(node.status(meanwhile).getState()).isEqualTo(TaskState.PREPARING);
     assertThat(node.status(stays).getState()).isEqualTo(TaskState.RUNNING);
+    ProcessHandle.of(before.getContainer().getPid()).orElseThrow().destroyForcibly();
+    await("its exit is noticed without the Engine").atMost(TIMEOUT)
+        .until(() -> node.status(stays).getMessage().equals("not serving: stopping"));
     engine.start();
     assertThat(node.await(meanwhile, TaskState.RUNNING).getErr()).isEmpty();
-    // A restarted Engine ends the containers it finds. The task must be reported as ended, not as still running.
+    // Only the Engine has the exit code.
     assertThat(node.await(stays, TaskState.FAILED).getErr()).startsWith("task: non-zero exit (");
+  }
+
+  @Test
+  void restartKeepsContainerAndSecretsButNeedsItsVolumes() {
+    Task.Builder task = shell("cat /run/secrets/key; echo", spec -> spec.addMounts(mount(Mount.Type.VOLUME, "kept", "/data"))
+        .addSecretsBuilder().setSecretId("s1").getFileBuilder().setName("key").setMode(0444));
+    node.assign(List.of(secret("s1", "word")), List.of(), task);
+    node.await(task, TaskState.COMPLETE);
+    node.controller(task).restart().join();
+    node.controller(task).awaitEnd().join();
+    assertThat(output(task)).containsExactly("word", "word");
+
+    engine.docker("rm", name(task)).orFail();
+    engine.docker("volume", "rm", "kept").orFail();
+    assertThatThrownBy(node.controller(task).restart()::join).hasRootCauseMessage("volume kept no longer exists on this node");
+  }
+
+  @Test
+  void containerThatItsEngineStopsHasFailedEvenWithExitCodeZero() {
+    Task.Builder task = shell("trap 'exit 0' TERM; echo ready; sleep 600 & wait", spec -> {});
+    node.assign(task);
+    node.await(task, TaskState.RUNNING);
+    await().atMost(TIMEOUT).until(() -> output(task).contains("ready"));
+    MemoryTaskDatabase unaware = new MemoryTaskDatabase();
+    unaware.apply(List.of(task.build()), Map.of(task.getId(), node.status(task)), List.of());
+
+    engine.stop();
+    engine.start();
+    assertThat(node.await(task, TaskState.FAILED).getErr()).isEqualTo("the Engine was stopped");
+
+    node.close();
+    node = newNode(unaware);
+    assertThat(node.await(task, TaskState.FAILED).getErr()).as("while no agent ran").isEqualTo("the Engine was stopped");
   }
 
   @Test

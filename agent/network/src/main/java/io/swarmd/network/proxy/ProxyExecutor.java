@@ -29,12 +29,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs proxies as processes, even on nodes with an Engine, and delegates all other tasks. Like any process, a proxy outlives the
  * daemon.
  */
 public final class ProxyExecutor implements TaskExecutor {
+
+  private static final Logger log = LoggerFactory.getLogger(ProxyExecutor.class);
 
   private static final Path RUNTIME_DIR = Path.of("/run/swarmd/doors");
   private static final Pattern VERSION = Pattern.compile("version (\\d{1,3})\\.(\\d{1,3})");
@@ -122,7 +126,7 @@ public final class ProxyExecutor implements TaskExecutor {
   private final class ProxyController extends ForwardingController {
     private final Supplier<TaskController> fastStop;
     private final ProxyFiles files;
-    private final ProxyFeeder feeder;
+    private volatile ProxyFeeder feeder;
     private volatile Task task;
 
     /** @param fastStop controls the same process with a short grace period */
@@ -163,7 +167,33 @@ public final class ProxyExecutor implements TaskExecutor {
 
     @Override
     public CompletableFuture<Void> start() {
-      return writeConfig().thenCompose(_ -> controller.start()).thenCompose(_ -> {
+      return startAndFeed(controller::start);
+    }
+
+    @Override
+    public boolean canRestart() {
+      return controller.canRestart();
+    }
+
+    @Override
+    public CompletableFuture<Void> restart() {
+      feeder.close();
+      feeder = new ProxyFeeder(task, networks, files.directory());
+      warnWithoutRoutes();
+      return startAndFeed(controller::restart);
+    }
+
+    private void warnWithoutRoutes() {
+      Runnable unsubscribe = networks.subscribe(state -> {
+        if (state.proxy().config().isEmpty()) {
+          log.warn("the proxy waits for a manager: private keys and passwords of routes are not stored on this node");
+        }
+      });
+      unsubscribe.run();
+    }
+
+    private CompletableFuture<Void> startAndFeed(Supplier<CompletableFuture<Void>> start) {
+      return writeConfig().thenCompose(_ -> start.get()).thenCompose(_ -> {
         CompletableFuture<Void> ended = watched();
         return feeder.start().acceptEither(ended, _ -> { }).whenComplete((_, _) -> ended.cancel(false));
       });

@@ -27,6 +27,7 @@ public enum ReasonCode {
   HELD_BY_RESTORE("waits for the restore of volume ", String::startsWith),
   NOT_HEALTHY_YET("not healthy yet: ", String::startsWith),
   STOPPING_WITH_NODE("stopping with its node", String::equals),
+  NOT_SERVING("not serving: ", String::startsWith),
   REJECTED_BY_MANAGER("task rejected by ", String::startsWith),
   TASK_EXITED("task: ", String::startsWith),
   // Statuses of updates.

@@ -54,6 +54,9 @@ public final class ShownTask {
     if (task.getStatus().getErr().isEmpty() && task.getStatus().getState() == TaskState.PREPARING && TaskStates.wanted(task)) {
       return task.getStatus().getMessage().equals(PREPARING) ? "" : task.getStatus().getMessage();
     }
+    if (task.getStatus().getErr().isEmpty() && task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)) {
+      return RunningMessage.of(task.getStatus()).note();
+    }
     if (!task.getStatus().getErr().isEmpty() || TaskStates.wanted(task) || !TaskStates.onAgent(task)) {
       return task.getStatus().getErr();
     }

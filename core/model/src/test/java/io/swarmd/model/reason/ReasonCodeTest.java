@@ -26,6 +26,7 @@ class ReasonCodeTest {
         HELD_BY_RESTORE [waits for the restore of volume ]
         NOT_HEALTHY_YET [not healthy yet: ]
         STOPPING_WITH_NODE [stopping with its node]
+        NOT_SERVING [not serving: ]
         REJECTED_BY_MANAGER [task rejected by ]
         TASK_EXITED [task: ]
         UPDATE_FAILED [ due to ]

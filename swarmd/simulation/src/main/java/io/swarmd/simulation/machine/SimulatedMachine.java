@@ -105,10 +105,14 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener {
     loop.schedule(Duration.ofNanos(environment.random().nextLong(1 + maxDelay.toNanos())), step);
   }
 
-  void started(Task task) {
+  void started(Task task, boolean again) {
     disks.started(task);
     data.write(task, true);
-    observer.taskStarts(task, nodeId);
+    if (again) {
+      observer.taskRestarts(task, nodeId);
+    } else {
+      observer.taskStarts(task, nodeId);
+    }
   }
 
   void ended(Task task) {
@@ -130,6 +134,11 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener {
       }
     });
     return running;
+  }
+
+  /** Has a running task exit with an error. */
+  public void crash(String taskId) {
+    tasks.get(taskId).end(1);
   }
 
   /** Ends all tasks without a report, as a power failure does. */

@@ -28,8 +28,9 @@ public final class SimulatedTask implements TaskController {
   private final Task task;
   private final boolean broken;
   private final boolean ofJob;
-  private final CompletableFuture<Integer> end = new CompletableFuture<>();
+  private CompletableFuture<Integer> end = new CompletableFuture<>();
   private Phase phase = Phase.NEW;
+  private boolean restarted;
   /** Operations in progress. A repeated call waits for them and does not start a new one. */
   private Optional<CompletableFuture<Void>> preparing = Optional.empty();
   private Optional<CompletableFuture<Void>> starting = Optional.empty();
@@ -112,6 +113,21 @@ public final class SimulatedTask implements TaskController {
     if (phase == Phase.RUNNING || phase == Phase.ENDED) {
       return done();
     }
+    return beginStart();
+  }
+
+  @Override
+  public boolean canRestart() {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<Void> restart() {
+    restarted = true;
+    return phase == Phase.RUNNING ? done() : beginStart();
+  }
+
+  private CompletableFuture<Void> beginStart() {
     if (starting.isEmpty()) {
       CompletableFuture<Void> started = new CompletableFuture<>();
       starting = Optional.of(started);
@@ -126,7 +142,8 @@ public final class SimulatedTask implements TaskController {
     }
     starting = Optional.empty();
     phase = Phase.RUNNING;
-    machine.started(task);
+    end = new CompletableFuture<>();
+    machine.started(task, restarted);
     if (machine.chance(broken ? machine.behavior().failBroken() : machine.behavior().failToStart())) {
       end(1);
       started.completeExceptionally(new IllegalStateException("exec format error"));
@@ -143,11 +160,16 @@ public final class SimulatedTask implements TaskController {
       machine.runLater(behavior.work(), () -> end(code));
     } else if (machine.chance(behavior.end())) {
       int code = machine.chance(0.5) ? 1 : 0;
-      machine.runLater(behavior.lifetime(), () -> end(code));
+      CompletableFuture<Integer> ofThisRun = end;
+      machine.runLater(behavior.lifetime(), () -> {
+        if (end.equals(ofThisRun)) {
+          end(code);
+        }
+      });
     }
   }
 
-  private void end(int code) {
+  void end(int code) {
     if (phase != Phase.ENDED) {
       boolean ran = phase == Phase.RUNNING;
       phase = Phase.ENDED;
@@ -160,6 +182,10 @@ public final class SimulatedTask implements TaskController {
 
   @Override
   public CompletableFuture<Void> awaitEnd() {
+    if (starting.isPresent()) {
+      // An earlier agent began a restart.
+      return starting.get().thenCompose(_ -> awaitEnd());
+    }
     if (phase == Phase.ENDED && !end.isDone()) {
       return CompletableFuture.failedFuture(new IllegalStateException(ENDED_WITH_MACHINE));
     }

@@ -28,6 +28,11 @@ public interface Observer {
   /** A task has started on a machine. */
   default void taskStarts(Task task, String nodeId) {}
 
+  /** A node has started a task again, without a manager. */
+  default void taskRestarts(Task task, String nodeId) {
+    taskStarts(task, nodeId);
+  }
+
   /** A running task has ended: by itself, because it was stopped, or with its machine. */
   default void taskEnds(Task task, String nodeId) {}
 

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Store;
+import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,6 +40,11 @@ public final class Checks implements Observer {
   public void taskStarts(Task task, String nodeId) {
     ledger.started(task.getId(), nodeId);
     volumes.started(task, nodeId);
+  }
+
+  @Override
+  public void taskRestarts(Task task, String nodeId) {
+    ledger.restarted(task, nodeId, commits.latest().flatMap(view -> view.get(Table.TASK, task.getId())));
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ public final class ContainerEvents implements AutoCloseable {
   private final Executor threads;
   private final Runnable opened;
   private final Map<String, Set<Watch>> watches = new ConcurrentHashMap<>();
+  private final AtomicInteger losses = new AtomicInteger();
   private volatile Stream current = new Stream();
   private volatile Runnable lost = () -> { };
   private volatile boolean connected;
@@ -64,6 +66,11 @@ public final class ContainerEvents implements AutoCloseable {
     lost = action;
   }
 
+  /** How often an open stream has ended. */
+  public int losses() {
+    return losses.get();
+  }
+
   /** Reads events until closed. */
   public void listen() {
     threads.execute(this::listenUntilClosed);
@@ -86,6 +93,7 @@ public final class ContainerEvents implements AutoCloseable {
       }
       String end = stream.untilItEnds();
       if (stream.wasOpen && !closed) {
+        losses.incrementAndGet();
         lost.run();
         pause = FIRST_PAUSE;
         log.warn("{}: its tasks keep their states until it is back", end);
