@@ -21,6 +21,10 @@ final class DownTasks {
     return down ? ids.add(taskId) : ids.remove(taskId);
   }
 
+  boolean has(String taskId) {
+    return ids.contains(taskId);
+  }
+
   /** Adds the service tasks of a node that served when the state was saved, and no longer run. */
   void addStopped(ClusterNetworks saved, String nodeId, Predicate<String> isRunning) {
     saved.networks().values().stream().flatMap(members -> members.endpoints().values().stream())

@@ -16,6 +16,9 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * This node's own interface in the ingress network, through which published ports reach tasks on other nodes. It has the MAC
@@ -70,6 +73,21 @@ final class IngressLeg {
       close();
     }
     joined = now;
+  }
+
+  /** Returns this node's addresses in the ingress network; none unless it has joined. */
+  List<String> addresses() {
+    return joined.map(Joined::addresses).orElse(List.of());
+  }
+
+  /**
+   * Lets other nodes see which tasks and ports are live here.
+   *
+   * @param keepOthers whether tasks of an earlier daemon may be missing from the set
+   */
+  void setBeacons(Set<IpAddress> live, boolean keepOthers) {
+    joined.map(Joined::overlay).ifPresent(overlay -> overlay.setBeacons(
+        keepOthers ? Stream.concat(overlay.beacons().stream(), live.stream()).collect(Collectors.toSet()) : live));
   }
 
   private InetSocketAddress inner() {

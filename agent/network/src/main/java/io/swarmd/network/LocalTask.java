@@ -1,6 +1,9 @@
 package io.swarmd.network;
 
+import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
+import io.swarmd.network.state.PortKey;
+import java.util.stream.Stream;
 
 /**
  * A task of this node whose network is open.
@@ -9,4 +12,11 @@ import io.swarmd.api.Task;
  * @param outside the destination of published ports
  * @param serving whether the task takes new connections; open connections continue in any case
  */
-public record LocalTask(Task task, OutsideLink outside, boolean serving) {}
+public record LocalTask(Task task, OutsideLink outside, boolean serving) {
+
+  /** Returns the ports that every node publishes for it. */
+  Stream<PortKey> ingressPorts() {
+    return task.getEndpoint().getPortsList().stream().filter(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS)
+        .map(port -> new PortKey(port.getProtocol(), port.getPublishedPort()));
+  }
+}

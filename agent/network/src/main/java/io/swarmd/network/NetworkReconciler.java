@@ -4,14 +4,19 @@ import io.swarmd.api.Node;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.image.LruCache;
 import io.swarmd.network.kernel.Deletion;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.liveness.PeerMonitor;
+import io.swarmd.network.overlay.Beacons;
 import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.state.PortKey;
 import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,13 +73,17 @@ final class NetworkReconciler {
   private final Adoption adoption;
   private final DownTasks down = new DownTasks();
   private Optional<SavedNetworks> saved = Optional.empty();
+  private final PeerMonitor peers;
   private final CompletableFuture<Void> published = new CompletableFuture<>();
   /** Includes messages that are incomplete: more parts follow. */
   private ClusterNetworks incomplete = ClusterNetworks.NOTHING;
   /** As the managers sent it. */
   private ClusterNetworks received = ClusterNetworks.NOTHING;
   private ClusterNetworks state = ClusterNetworks.NOTHING;
-  /** The state that the name service uses. */
+  /** The nodes that each published port avoids. */
+  private Map<PortKey, Set<String>> avoidedShares = Map.of();
+
+  /** The state that the name service and proxies use: without the targets to avoid. */
   private ClusterNetworks namesState = ClusterNetworks.NOTHING;
   /** Image transfer peers, least recently used evicted first. Messages list only the nodes that local tasks need. */
   private final Map<String, NetworkNode> imageNodes = new LruCache<>(MAX_IMAGE_NODES);
@@ -89,7 +99,7 @@ final class NetworkReconciler {
   private Duration retryDelay = INITIAL_RETRY_DELAY;
 
   NetworkReconciler(EventLoop loop, NetworkNamespace own, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays,
-      VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, NetworkServices helpers) {
+      VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, NetworkServices helpers, PeerMonitor peers) {
     this.loop = loop;
     this.own = own;
     this.underlay = underlay;
@@ -100,6 +110,8 @@ final class NetworkReconciler {
     this.ingress = ingress;
     this.unclaimedLinks = new UnclaimedLinks(own);
     this.helpers = helpers;
+    this.peers = peers;
+    peers.onVerdictChange(this::scheduleWrite);
     this.withdrawals = new Withdrawals(loop);
     this.adoption = new Adoption(loop, this::scheduleWrite);
     loop.schedule(COMPARE_INTERVAL, this::compare);
@@ -208,20 +220,46 @@ final class NetworkReconciler {
     writeScheduled = false;
     if (state != ClusterNetworks.NOTHING) {
       writeNodes();
-      virtualIps.update(state);
-      if (state != namesState) {
-        helpers.names().update(state);
+      ClusterNetworks view = updateLiveness();
+      virtualIps.update(view);
+      if (view != namesState) {
+        helpers.names().update(view);
         helpers.listener().ifPresent(listener -> listener.update(state));
-        proxies.forEach(proxy -> proxy.accept(state));
-        namesState = state;
+        proxies.forEach(proxy -> proxy.accept(view));
+        namesState = view;
       }
       tasks.update(state);
       attempt("let Docker Engines reach published ports", () -> ingress.updateEngines(state));
       if (adoption.isOver()) {
-        attempt("update published ports", () -> helpers.ports().apply(state, node, localTasks()));
+        attempt("update published ports", () -> writePorts(view));
         published.complete(null);
       }
     }
+  }
+
+  /** Shows other nodes what is live here. Returns the state without the targets to avoid. */
+  private ClusterNetworks updateLiveness() {
+    Set<IpAddress> live = new HashSet<>();
+    // Also before it is serving, because other nodes may learn of that first.
+    tasks.all().stream().map(open -> open.task().getId()).filter(id -> !withdrawals.has(id) && !down.has(id))
+        .map(Beacons::ofTask).forEach(live::add);
+    Set<PortKey> served =
+        localTasks().stream().filter(LocalTask::serving).flatMap(LocalTask::ingressPorts).collect(Collectors.toSet());
+    served.forEach(port -> live.add(Beacons.ofPort(port)));
+    attempt("answer probes for live tasks", () -> ingress.setBeacons(live, !adoption.isOver()));
+    peers.update(state, ingress.addresses());
+    return peers.view(served);
+  }
+
+  private void writePorts(ClusterNetworks view) {
+    helpers.ports().apply(view, node, localTasks());
+    Map<PortKey, Set<String>> avoided = new HashMap<>();
+    state.shares().forEach((port, shares) -> shares.keySet().stream().filter(id -> !view.shares().get(port).containsKey(id))
+        .forEach(id -> avoided.computeIfAbsent(port, _ -> new HashSet<>()).add(id)));
+    if (!avoidedShares.entrySet().containsAll(avoided.entrySet())) {
+      helpers.ports().retryUnanswered(avoided);
+    }
+    avoidedShares = avoided;
   }
 
   private void writeNodes() {
@@ -400,6 +438,7 @@ final class NetworkReconciler {
   void reset() {
     tasks.dropPool();
     saved.ifPresent(SavedNetworks::flush);
+    peers.stop();
     state = ClusterNetworks.NOTHING;
   }
 

@@ -18,12 +18,14 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.node.PathFault;
 import io.swarmd.network.image.DirectImages;
 import io.swarmd.network.image.NodeSockets;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.liveness.PeerMonitor;
 import io.swarmd.network.overlay.Families;
 import io.swarmd.network.overlay.Leg;
 import io.swarmd.network.overlay.LocalOverlay;
@@ -77,6 +79,7 @@ public final class NodeNetworks implements TaskNetworks {
   private final NetworkReconciler reconciler;
   private final NetworkNamespace.Watch watch;
   private final NetworkProber prober;
+  private final PeerMonitor peers;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final IngressLeg ingress;
   private volatile Runnable changed = () -> { };
@@ -112,7 +115,8 @@ public final class NodeNetworks implements TaskNetworks {
     this.tasks = new OpenTasks(kernel, names, overlays, virtualIps, helpers,
         new NamespacePool(environment, loop, kernel, overlays, virtualIps, helpers));
     this.ingress = new IngressLeg(own, overlays);
-    this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers);
+    this.peers = new PeerMonitor(environment, loop, nodeId, new OverlayProbes(overlays), () -> changed.run());
+    this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers, peers);
     this.watch = own.watch(deletion -> loop.execute(() -> reconciler.deleted(deletion)));
   }
 
@@ -123,6 +127,8 @@ public final class NodeNetworks implements TaskNetworks {
     tunnel.report().ifPresent(carrying::setTunnel);
     helpers.ports().problem().lines().findFirst()
         .ifPresent(words -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_MISSING, words));
+    PathFault.toLabel(peers.brokenPaths())
+        .ifPresent(paths -> carrying.getEngineBuilder().putLabels(NetworkLabels.BROKEN_PATHS, paths));
     return carrying.build();
   }
 

@@ -72,6 +72,10 @@ final class Overlays {
     return byId.containsKey(networkId);
   }
 
+  Optional<LocalOverlay> get(String networkId) {
+    return Optional.ofNullable(byId.get(networkId));
+  }
+
   /** Returns the latest settings. The data port is the same for the whole cluster. */
   private OverlaySettings settings(Network network) {
     Optional<CarriedNetwork> latest = state.members(network.getId()).network();

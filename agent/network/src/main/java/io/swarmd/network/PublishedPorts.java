@@ -4,8 +4,11 @@ import io.swarmd.api.Node;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.state.PortKey;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Publishes ports on this node. Methods block. */
@@ -36,6 +39,13 @@ public interface PublishedPorts extends AutoCloseable {
    * @param node with its own addresses in the networks; the default instance until a manager has sent it
    */
   void apply(ClusterNetworks state, Node node, Collection<LocalTask> tasks);
+
+  /**
+   * Lets connections that still wait for a reply pick another target with their next SYN. Call this after {@link #apply}.
+   *
+   * @param avoided the ids of the nodes that each port avoids
+   */
+  default void retryUnanswered(Map<PortKey, Set<String>> avoided) {}
 
   /**
    * Repairs what other programs changed; firewall rules in the background. Completes with descriptions of the restored objects,

@@ -3,6 +3,7 @@ package io.swarmd.network;
 import io.swarmd.api.IPAMConfig;
 import io.swarmd.api.Network;
 import io.swarmd.api.v1.CarriedNetwork;
+import io.swarmd.api.v1.IngressShare;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
@@ -39,6 +40,12 @@ public final class Cluster {
     Network.Builder network = network(number).toBuilder();
     network.getSpecBuilder().getDriverConfigBuilder().putOptions("encrypted", "");
     network.getDriverStateBuilder().putOptions(NetworkTraits.ENCRYPTION, NetworkTraits.WIREGUARD);
+    return network.build();
+  }
+
+  public static Network ingress(int number) {
+    Network.Builder network = network(number).toBuilder();
+    network.getSpecBuilder().setIngress(true);
     return network.build();
   }
 
@@ -88,6 +95,13 @@ public final class Cluster {
     changes.add(NetworkChange.newBuilder().setEndpoint(NetworkEndpoint.newBuilder()
         .setTaskId(id).setNetworkId("net" + network).setServiceId(service).setNodeId(node)
         .addAllAddresses(addresses(network, host)).setServing(serving)).build());
+    return this;
+  }
+
+  /** Adds a node's task behind a published TCP port. */
+  public Cluster share(int port, String node) {
+    changes.add(NetworkChange.newBuilder().setShare(IngressShare.newBuilder().setPublishedPort(port).setNodeId(node).setTasks(1))
+        .build());
     return this;
   }
 

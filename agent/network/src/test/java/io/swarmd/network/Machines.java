@@ -90,6 +90,15 @@ final class Machines implements AutoCloseable {
         """.formatted(machine));
   }
 
+  /** Drops the packets that match an nftables expression. */
+  void drop(String match) {
+    wire.filter("""
+        add table bridge cut
+        add chain bridge cut passing { type filter hook prerouting priority 1; }
+        add rule bridge cut passing %s drop
+        """.formatted(match));
+  }
+
   /** Lets all packets pass again. */
   void heal() {
     wire.filter("add table bridge cut\ndelete table bridge cut\n");

@@ -14,6 +14,8 @@ import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,5 +145,20 @@ class TunnelTrafficTest extends TunnelMachines {
       back.awaitMore(10);
     }
     assertThat(machines.clearPackets()).isZero();
+  }
+
+  @Test
+  void tasksBehindABlockedTunnelAreAvoided() {
+    connect(ENCRYPTED);
+    AtomicReference<Set<String>> suspects = new AtomicReference<>(Set.of());
+    nodes.get(1).subscribe(view -> suspects.set(view.members(ENCRYPTED.getId()).suspects()));
+    // Only a task that has answered can be suspected.
+    other.filter("table ip probes { chain out { type filter hook output priority 0; icmp type echo-reply counter; }; }\n");
+    await().until(() -> other.listTable("ip", "probes").matches("(?s).*\"packets\": *\\d\\d.*"));
+
+    machines.drop("udp dport 51820");
+    await().until(() -> suspects.get().equals(Set.of("task6")));
+    machines.heal();
+    await().until(() -> suspects.get().isEmpty());
   }
 }

@@ -27,6 +27,7 @@ public final class SystemCalls {
   private static final int EINTR = 4;
   private static final int O_CLOEXEC = 0x80000;
   private static final int SOCK_RAW = 3;
+  private static final int SOCK_NONBLOCK = 0x800;
   private static final int SOCK_CLOEXEC = 0x80000;
   private static final int CLONE_NEWNET = 0x40000000;
 
@@ -64,6 +65,10 @@ public final class SystemCalls {
 
   public static int rawSocket(int family, int protocol) {
     return call(SOCKET, family, SOCK_RAW | SOCK_CLOEXEC, protocol);
+  }
+
+  public static int nonBlockingRawSocket(int family, int protocol) {
+    return call(SOCKET, family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol);
   }
 
   public static int bind(int socket, byte[] address) {

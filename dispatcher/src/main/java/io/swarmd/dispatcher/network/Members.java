@@ -89,9 +89,10 @@ final class Members {
     return Optional.ofNullable(nodes.get(nodeId)).map(NetworkNode::getEngine).orElse(true);
   }
 
-  /** Whether other nodes send new connections to the task. They do not if its node is lost. */
+  /** Whether other nodes may be sending new connections to the task. */
   private boolean receivesConnections(AttachedTask task) {
-    return task.serving() && Optional.ofNullable(nodes.get(task.nodeId())).filter(NetworkNode::getReady).isPresent();
+    return task.serving()
+        && Optional.ofNullable(nodes.get(task.nodeId())).filter(node -> node.getReady() || node.getSilent()).isPresent();
   }
 
   private void entered(String nodeId, String networkId) {

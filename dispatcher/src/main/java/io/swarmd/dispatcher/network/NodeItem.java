@@ -10,6 +10,7 @@ import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.NodeSite;
+import io.swarmd.model.release.Release;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public final class NodeItem {
     if (engine || NetworkLabels.OVERLAY.equals(labels.get(NetworkLabels.CARRIES))) {
       String given = labels.getOrDefault(NetworkLabels.ADDRESS, "");
       item.setDataAddress(given.isEmpty() ? node.getStatus().getAddr() : given).setReady(isReachable(node)).setEngine(engine);
+      item.setSilent(!isReachable(node)).setAnswersProbes(!engine && answersProbes(node));
       tunnelEnd(node, item.getDataAddress()).ifPresent(item::setTunnel);
     }
     return item.build();
@@ -45,6 +47,10 @@ public final class NodeItem {
       case READY, UNKNOWN -> true;
       case DOWN, DISCONNECTED, UNRECOGNIZED -> false;
     };
+  }
+
+  private static boolean answersProbes(Node node) {
+    return Release.of(node.getDescription()).filter(release -> !release.isBefore(Release.FIFTH)).isPresent();
   }
 
   private static List<String> ingressAddresses(Node node, Optional<String> ingressId) {

@@ -18,6 +18,7 @@ import io.swarmd.api.v1.TunnelEnd;
 import io.swarmd.dispatcher.network.PublishedServices.ServiceItems;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.task.RunningMessage;
 import java.util.List;
 import java.util.Optional;
@@ -131,6 +132,16 @@ class ItemsTest {
 
     node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "198.51.100.7");
     assertThat(itemOf(node.build()).getDataAddress()).isEqualTo("198.51.100.7");
+  }
+
+  @Test
+  void tellsWhetherANodeIsSilentAndAnswersProbes() {
+    Node.Builder node = NetworkSamples.node("n", NodeStatus.State.DOWN).toBuilder();
+    node.getDescriptionBuilder().setCanManage(true).setRelease(Release.FOURTH.number());
+    assertThat(itemOf(node.build())).matches(item -> !item.getReady() && item.getSilent() && !item.getAnswersProbes());
+
+    node.getDescriptionBuilder().setRelease(Release.FIFTH.number());
+    assertThat(itemOf(node.build()).getAnswersProbes()).isTrue();
   }
 
   @Test

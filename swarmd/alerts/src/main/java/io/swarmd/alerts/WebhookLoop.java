@@ -13,6 +13,7 @@ import io.swarmd.leader.ManagerFeature;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.problem.PathProblems;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
@@ -185,6 +186,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     ProblemRules.ofManagers(members.size(), members.stream().filter(member -> !member.reachable())
         .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList()).ifPresent(all::add);
     ProblemRules.ofUpgrade(view.all(Table.NODE)).ifPresent(all::add);
+    all.addAll(PathProblems.of(view.all(Table.NODE)));
     return all;
   }
 

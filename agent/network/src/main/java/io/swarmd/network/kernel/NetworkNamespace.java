@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * An open handle of a network namespace. Closing it deletes nothing. New interfaces are down. They come up when their
@@ -137,6 +138,17 @@ public interface NetworkNamespace extends AutoCloseable {
    * forever.
    */
   void forgetDatagrams(Collection<IpAddress> sentTo);
+
+  /**
+   * Deletes the conntrack entries of TCP connections to these addresses that have not been answered, so that the current rules
+   * apply to the client's next SYN.
+   *
+   * @param ports selects by the port that the client has called
+   */
+  void forgetUnanswered(Collection<IpAddress> sentTo, IntPredicate ports);
+
+  /** Opens a socket for probes on an interface. */
+  EchoSocket echoSocket(String link);
 
   /**
    * Resets datagram flows to ports of this machine, so that the current rules apply to them. The kernel keeps the target of a

@@ -41,6 +41,11 @@ record EngineTasks(Map<PortKey, List<Target>> byPort, Set<IpAddress> addresses) 
     return new EngineTasks(byPort, addresses);
   }
 
+  static List<IpAddress> addressesOn(Set<String> nodeIds, ClusterNetworks state) {
+    return state.ingress().stream().flatMap(ingress -> state.members(ingress.getId()).endpoints().values().stream())
+        .filter(task -> nodeIds.contains(task.getNodeId())).flatMap(task -> address(task).stream()).toList();
+  }
+
   private static Optional<IpAddress> address(NetworkEndpoint task) {
     return task.getAddressesList().stream().flatMap(text -> Subnet.parseAddress(text).stream()).filter(IpAddress::isIpv4)
         .findFirst().map(EngineAddresses::of);

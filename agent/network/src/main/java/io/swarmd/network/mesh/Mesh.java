@@ -133,6 +133,19 @@ public final class Mesh implements PublishedPorts {
   }
 
   @Override
+  public void retryUnanswered(Map<PortKey, Set<String>> avoided) {
+    Set<String> nodeIds = avoided.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+    Set<Integer> ports = avoided.keySet().stream().map(PortKey::number).collect(Collectors.toSet());
+    locked(() -> {
+      Set<IpAddress> addresses = new HashSet<>(EngineTasks.addressesOn(nodeIds, last.state));
+      topology.stream().flatMap(known -> known.peers().stream()).filter(peer -> nodeIds.contains(peer.nodeId()))
+          .forEach(peer -> Stream.of(Family.values()).map(peer::address).forEach(addresses::add));
+      reached.node.forgetUnanswered(addresses, ports::contains);
+      return null;
+    });
+  }
+
+  @Override
   public CompletableFuture<List<String>> repair() {
     return locked(() -> {
       if (topology.isEmpty()) {

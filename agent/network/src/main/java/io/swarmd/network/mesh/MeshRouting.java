@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -240,6 +241,8 @@ final class MeshRouting {
     private static final String IPV4 = "ipv4/ip_forward";
     private static final String IPV6 = "ipv6/conf/all/forwarding";
     private static final String LOOSE = "2";
+    private static final String CLOSE_WAIT = "netfilter/nf_conntrack_tcp_timeout_close_wait";
+    private static final int CLOSE_WAIT_SECONDS = 3600;
 
     private Forwarding() {}
 
@@ -258,6 +261,7 @@ final class MeshRouting {
       }
       boolean wasOff = node.setting(IPV4).equals("0");
       node.set(IPV4, "1");
+      keepHalfClosedConnections(node);
       if (node.setting(IPV6).equals("0")) {
         wasOff = true;
         present.stream().filter(Link.class::isInstance).forEach(link -> keepRouter(node, ((Link) link).name()));
@@ -271,6 +275,14 @@ final class MeshRouting {
         node.set("ipv4/conf/" + link + "/route_localnet", "1");
       }
       return wasOff;
+    }
+
+    /** By default the kernel forgets them after a minute, and a later response cannot be translated back. */
+    private static void keepHalfClosedConnections(NetworkNamespace node) {
+      String seconds = node.setting(CLOSE_WAIT);
+      if (!seconds.isEmpty() && Long.parseLong(seconds) < CLOSE_WAIT_SECONDS) {
+        node.setIfSupported(Map.of(CLOSE_WAIT, Integer.toString(CLOSE_WAIT_SECONDS)));
+      }
     }
 
     /** Keeps accepting router advertisements. By default, a machine that forwards IPv6 ignores them. */

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.network.LocalTask;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.PortKey;
@@ -39,10 +40,12 @@ record Publication(String ownId, ClusterNetworks state, Collection<LocalTask> ta
     Map<PortKey, List<Target>> here = localTargets(family, LocalTask::serving);
     Map<PortKey, List<Target>> kept = localTargets(family, this::isKept);
     Map<String, IngressPeer> sentTo = reachablePeers().stream().collect(Collectors.toMap(IngressPeer::nodeId, peer -> peer));
+    // A proxy balances over all tasks itself, so another node's proxy would only add a hop that can fail.
+    Set<PortKey> ofOwnProxy = localTargets(family, local -> local.serving() && RouteProxy.is(local.task())).keySet();
     Map<PortKey, PortTargets> targets = new HashMap<>();
     for (PortKey key : published) {
-      targets.put(key, new PortTargets(
-          here.getOrDefault(key, List.of()), remoteTargets(key, sentTo, family), kept.getOrDefault(key, List.of())));
+      List<Target> remote = ofOwnProxy.contains(key) ? List.of() : remoteTargets(key, sentTo, family);
+      targets.put(key, new PortTargets(here.getOrDefault(key, List.of()), remote, kept.getOrDefault(key, List.of())));
     }
     return targets;
   }

@@ -49,7 +49,8 @@ public final class LocalOverlay implements AutoCloseable {
   /** The members on other nodes; empty until managers have sent them. */
   private Optional<ReachedPeers> reachedPeers = Optional.empty();
   private Set<KernelObject> current = new HashSet<>();
-  private Optional<InnerAddress> ownAddress = Optional.empty();
+  private Optional<InnerAddress> ownAddress;
+  private Set<IpAddress> beacons;
 
   /**
    * Creates whatever is missing of a network.
@@ -61,7 +62,13 @@ public final class LocalOverlay implements AutoCloseable {
     this.families = families;
     this.settings = settings;
     this.uplinks = uplinks;
-    this.peers = ours(inside.read()).stream()
+    Set<KernelObject> left = ours(inside.read());
+    // Other nodes probe these addresses, also while this daemon starts.
+    this.ownAddress = InnerAddress.find(left);
+    this.beacons = left.stream().filter(LinkAddress.class::isInstance).map(LinkAddress.class::cast)
+        .filter(held -> held.prefixLength() == Integer.SIZE).map(LinkAddress::address).filter(Beacons::contains)
+        .collect(Collectors.toUnmodifiableSet());
+    this.peers = left.stream()
         .filter(object -> object instanceof Neighbour || object instanceof Forwarding).collect(Collectors.toSet());
     repair();
   }
@@ -214,6 +221,7 @@ public final class LocalOverlay implements AutoCloseable {
   private int change() {
     Set<KernelObject> wanted = OverlayState.wanted(settings, mtu(), ports, sites, ownAddress);
     wanted.addAll(peers);
+    wanted.addAll(Beacons.onBridge(beacons));
     wanted.removeIf(object -> !families.supports(object));
     Plan plan = Plan.between(current, wanted);
     applyPlan(plan);
@@ -286,6 +294,27 @@ public final class LocalOverlay implements AutoCloseable {
       change();
     }
     return wanted.map(InnerAddress::address);
+  }
+
+  /** Returns the {@link Beacons} that this node answers for, which may be those of an earlier daemon. */
+  public Set<IpAddress> beacons() {
+    return beacons;
+  }
+
+  public void setBeacons(Set<IpAddress> live) {
+    if (!live.equals(beacons)) {
+      Plan plan = Plan.between(Beacons.onBridge(beacons), Beacons.onBridge(live));
+      beacons = Set.copyOf(live);
+      applyPlan(plan);
+      plan.removed().forEach(current::remove);
+      current.addAll(plan.put());
+    }
+  }
+
+  /** Returns the VXLAN interface that leads to a member on another node; empty if this node cannot send there. */
+  public Optional<String> linkTo(String nodeId, IpAddress member) {
+    return reachedPeers.flatMap(reached ->
+        Optional.ofNullable(reached.state.nodes().get(nodeId)).flatMap(node -> reached.from.link(node, member)));
   }
 
   /** Deletes a bridge port and its peer. Missing ones are ignored. */

@@ -90,6 +90,11 @@ public record Peers(String nodeId, Optional<IpAddress> address, boolean ingress,
     return entries;
   }
 
+  /** Returns the interface that leads to a member on another node; empty if there is none. */
+  Optional<String> link(NetworkNode node, IpAddress member) {
+    return target(node).map(target -> link(node, member, target));
+  }
+
   private String link(NetworkNode node, IpAddress member, Target target) {
     if (node.getEngine()) {
       return Segment.towards(member, extraSegments);

@@ -1,6 +1,7 @@
 package io.swarmd.network.state;
 
 import io.swarmd.api.EncryptionKey;
+import io.swarmd.api.Network;
 import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.IngressShare;
@@ -9,11 +10,13 @@ import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkService;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.model.network.NetworkTraits;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The cluster's networks as of one version, as the managers sent them. Networks that a message does not change remain the same
@@ -49,6 +52,11 @@ public record ClusterNetworks(
   /** Returns the members of a network; empty if it is unknown. */
   public NetworkMembers members(String networkId) {
     return networks.getOrDefault(networkId, NetworkMembers.EMPTY);
+  }
+
+  public Optional<Network> ingress() {
+    return networks.values().stream().flatMap(members -> members.network().stream()).map(CarriedNetwork::getNetwork)
+        .filter(NetworkTraits::ingress).findFirst();
   }
 
   /** Returns whether the node's tasks may get new connections. */
@@ -165,7 +173,7 @@ public record ClusterNetworks(
     }
 
     NetworkMembers toMembers() {
-      return new NetworkMembers(network, Map.copyOf(endpoints), Map.copyOf(services));
+      return new NetworkMembers(network, Map.copyOf(endpoints), Map.copyOf(services), Set.of());
     }
   }
 }

@@ -154,6 +154,12 @@ final class Backends {
     return leaving;
   }
 
+  /** Returns those of the given addresses whose tasks this node cannot reach properly. */
+  Set<IpAddress> suspects(Set<IpAddress> among) {
+    return networkIds.stream().map(state::members).flatMap(members -> members.suspects().stream().map(members.endpoints()::get))
+        .flatMap(task -> addresses(task).stream()).filter(among::contains).collect(Collectors.toSet());
+  }
+
   /** Returns those of the given addresses that belonged to tasks and no longer do. */
   Set<IpAddress> gone(Collection<IpAddress> known) {
     List<Subnet> subnets = configs().flatMap(config -> Subnet.parse(config.getSubnet()).stream()).toList();

@@ -77,6 +77,10 @@ final class SharedRules {
         task.replaceEntries(wanted, maxBackends());
       }
     });
+    Set<IpAddress> suspects = backends.suspects(change.leaving());
+    if (!suspects.isEmpty()) {
+      each(task -> task.retryUnanswered(suspects));
+    }
     Set<IpAddress> spent = new HashSet<>(change.leaving());
     spent.addAll(firstServed(change));
     each(task -> task.resetConnections(spent, change.gone(), backends::gone));

@@ -129,4 +129,9 @@ final class TaskRules {
     }
     connectionsChecked = true;
   }
+
+  /** Lets connections that still wait for one of these backends pick another with their next SYN. */
+  void retryUnanswered(Set<IpAddress> backends) {
+    namespace.forgetUnanswered(backends, _ -> true);
+  }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -248,6 +249,14 @@ public final class FakeNamespace implements NetworkNamespace {
   @Override
   public synchronized void forgetDatagrams(Collection<IpAddress> sentTo) {
     forgottenDatagrams.addAll(sentTo);
+  }
+
+  @Override
+  public void forgetUnanswered(Collection<IpAddress> sentTo, IntPredicate ports) {}
+
+  @Override
+  public EchoSocket echoSocket(String link) {
+    throw new KernelException("this kernel carries no packets", 0);
   }
 
   @Override

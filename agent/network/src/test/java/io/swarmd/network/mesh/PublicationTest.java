@@ -1,9 +1,9 @@
 package io.swarmd.network.mesh;
 
 import static io.swarmd.network.mesh.Samples.address;
+import static io.swarmd.network.mesh.Samples.networks;
 import static io.swarmd.network.mesh.Samples.peers;
 import static io.swarmd.network.mesh.Samples.task;
-import static io.swarmd.network.mesh.Samples.networks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.PortConfig;
@@ -14,6 +14,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkEndpoint.Standby;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.network.LocalTask;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.PortKey;
@@ -112,5 +113,18 @@ class PublicationTest {
         .addChanges(NetworkChange.newBuilder().setNode(Samples.node(2, false))).build());
 
     assertThat(seenByFirst(silent, Family.IPV4).get(WEB).all()).isEmpty();
+  }
+
+  @Test
+  void usesOtherProxiesOnlyWhileItsOwnIsNotServing() {
+    LocalTask local = task("t1", true, PublishMode.INGRESS, 8080, "172.31.0.2");
+    Task.Builder proxy = local.task().toBuilder();
+    proxy.getServiceAnnotationsBuilder().setName(RouteProxy.NAME).putLabels(RouteProxy.LABEL, "");
+    ClusterNetworks state = networks(2, Map.of(1, 1, 2, 1));
+
+    assertThat(seenByFirst(state, Family.IPV4, new LocalTask(proxy.build(), local.outside(), true)).get(WEB).all())
+        .containsExactly(new Target(address("172.31.0.2"), 80, 1));
+    assertThat(seenByFirst(state, Family.IPV4, new LocalTask(proxy.build(), local.outside(), false)).get(WEB).all())
+        .containsExactly(new Target(address("198.18.0.2"), 8080, 1));
   }
 }

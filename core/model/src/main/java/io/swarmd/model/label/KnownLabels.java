@@ -172,6 +172,7 @@ public final class KnownLabels {
       reported(NetworkLabels.CARRIES, "`overlay` if the node supports overlay networks, else `none`"),
       reported(NetworkLabels.MISSING, "why it supports no overlay networks"),
       reported(NetworkLabels.PORTS_MISSING, "why published ports may be unreachable"),
+      reported(NetworkLabels.BROKEN_PATHS, "the ready nodes that its probes do not reach"),
       reported(NetworkLabels.ENCRYPTS, "`wireguard` if it can encrypt networks, else `none`"),
       reported(NetworkLabels.ENCRYPTS_MISSING, "why it cannot encrypt"),
       reported(NetworkLabels.IPV6, "`none` if its kernel lacks IPv6"),

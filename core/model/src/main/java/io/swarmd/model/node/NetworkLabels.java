@@ -12,6 +12,9 @@ public final class NetworkLabels {
   /** Why published ports may be unreachable on the node; absent otherwise. */
   public static final String PORTS_MISSING = "swarmd.network.ports.missing";
 
+  /** The ready nodes that its probes do not reach, as written by {@link PathFault#toLabel}; absent if there are none. */
+  public static final String BROKEN_PATHS = "swarmd.network.broken-paths";
+
   /** How it encrypts overlay networks on request: {@link #WIREGUARD} or {@link #NONE}. */
   public static final String ENCRYPTS = "swarmd.network.encrypted";
 

@@ -73,6 +73,7 @@ public final class Webhook {
     return switch (problem.getKind()) {
       case ProblemRules.MANAGERS -> problem.getName();
       case ProblemRules.UPGRADE, "backup" -> problem.getKind() + " of " + problem.getName();
+      case PathProblems.KIND -> "path between " + problem.getName();
       default -> problem.getKind() + " " + problem.getName();
     };
   }

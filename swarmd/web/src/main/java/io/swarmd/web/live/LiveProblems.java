@@ -6,6 +6,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.problem.PathProblems;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.web.entry.Entry;
@@ -75,6 +76,7 @@ final class LiveProblems {
     if (nodesChanged) {
       nodesChanged = false;
       replace(ProblemRules.UPGRADE, ProblemRules.ofUpgrade(nodes.values()).stream().toList());
+      replace(PathProblems.KIND, PathProblems.of(nodes.values()));
     }
   }
 

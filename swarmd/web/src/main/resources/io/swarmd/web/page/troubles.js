@@ -3,13 +3,16 @@ import {facts, tasksOn} from './facts.js';
 import {fact, swarm} from './swarm.js';
 import {ago, count} from './words.js';
 
-const ORDER = ['managers', 'upgrade', 'node', 'service', 'volume', 'route', 'backup', 'record'];
+const ORDER = ['managers', 'upgrade', 'node', 'path', 'service', 'volume', 'route', 'backup', 'record'];
+const PREFIXES = {backup: 'backup of ', path: 'path between '};
 
 function link(problem) {
   switch (problem.kind) {
     case 'node':
     case 'service':
       return `#/${problem.kind}/${problem.object}`;
+    case 'path':
+      return `#/node/${problem.object.split(' ')[1]}`;
     case 'record':
       return '#/';
     case 'managers':
@@ -37,5 +40,5 @@ export function troubles() {
     .sort((one, other) => Number(Boolean(other.grave)) - Number(Boolean(one.grave))
       || ORDER.indexOf(one.kind) - ORDER.indexOf(other.kind) || one.name.localeCompare(other.name, 'en', {numeric: true}))
     .map(problem => ({id: problem.id, grave: problem.grave, href: link(problem), text: text(problem),
-      what: problem.kind === 'backup' ? `backup of ${problem.name}` : problem.name}));
+      what: (PREFIXES[problem.kind] ?? '') + problem.name}));
 }

@@ -38,6 +38,7 @@ final class Connections {
   private static final int CTA_PROTO_DST_PORT = 3;
   private static final int CTA_PROTOINFO_TCP = 1;
   private static final int CTA_PROTOINFO_TCP_STATE = 1;
+  private static final int SYN_SENT = 1;
   private static final int ESTABLISHED = 3;
   private static final int CTA_IP_V4_SRC = 1;
   private static final int CTA_IP_V6_SRC = 3;
@@ -48,9 +49,10 @@ final class Connections {
    * @param original its addresses and ports as the client sees them, before translation
    * @param waiting whether it is an established TCP connection that did not enter through another node of the cluster. Its
    *     client may be waiting for an answer
+   * @param unanswered whether it is a TCP connection whose SYN has had no reply
    * @param deletion the request that deletes the entry
    */
-  record Tracked(int protocol, ConnectionTuple original, boolean waiting, Message deletion) {}
+  record Tracked(int protocol, ConnectionTuple original, boolean waiting, boolean unanswered, Message deletion) {}
 
   private Connections() {}
 
@@ -135,9 +137,9 @@ final class Connections {
     Attributes ports = asked.nested(CTA_TUPLE_PROTO);
     ConnectionTuple ends = new ConnectionTuple(addresses.address(source(family)).orElseThrow(), ports.port(CTA_PROTO_SRC_PORT),
         addresses.address(source(family) + 1).orElseThrow(), ports.port(CTA_PROTO_DST_PORT));
-    boolean open = connection.nested(CTA_PROTOINFO).nested(CTA_PROTOINFO_TCP).integer(CTA_PROTOINFO_TCP_STATE) == ESTABLISHED;
-    return new Tracked(
-        ports.integer(CTA_PROTO_NUM), ends, open && !asked.has(CTA_TUPLE_ZONE), deletion(connection, family));
+    int state = connection.nested(CTA_PROTOINFO).nested(CTA_PROTOINFO_TCP).integer(CTA_PROTOINFO_TCP_STATE);
+    boolean waiting = state == ESTABLISHED && !asked.has(CTA_TUPLE_ZONE);
+    return new Tracked(ports.integer(CTA_PROTO_NUM), ends, waiting, state == SYN_SENT, deletion(connection, family));
   }
 
   /** Includes the entry's id, because another connection may use the same ports by then. */

@@ -4,6 +4,7 @@ import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
 import io.swarmd.network.kernel.Deletion;
+import io.swarmd.network.kernel.EchoSocket;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.Link;
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -241,6 +243,21 @@ final class LinuxNamespace implements NetworkNamespace {
           .filter(connection -> connection.protocol() == Connections.UDP).toList());
       return null;
     });
+  }
+
+  @Override
+  public void forgetUnanswered(Collection<IpAddress> sentTo, IntPredicate ports) {
+    netfilter(tracking -> {
+      Connections.forget(tracking, Connections.sentTo(tracking, sentTo).stream()
+          .filter(connection -> connection.unanswered() && ports.test(connection.original().otherPort())).toList());
+      return null;
+    });
+  }
+
+  @Override
+  public EchoSocket echoSocket(String link) {
+    int index = use(() -> Links.index(route, link)).orElseThrow(() -> Errno.exception("find " + link, Errno.ENODEV, ""));
+    return inside(() -> new PacketEchoSocket(index));
   }
 
   @Override

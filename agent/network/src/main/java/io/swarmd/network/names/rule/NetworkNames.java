@@ -106,8 +106,9 @@ final class NetworkNames {
    * missing name for long.
    */
   private NameTarget addressesOf(List<NetworkService> named, Predicate<String> nodeIsReady) {
-    List<NetworkService> working = named.stream().filter(service -> tasks.containsKey(service.getServiceId())).toList();
-    List<NetworkService> alive = working.isEmpty() ? named : working;
+    List<NetworkService> working = preferred(named, service -> tasks.containsKey(service.getServiceId()));
+    List<NetworkService> alive = preferred(working, service -> tasks.getOrDefault(service.getServiceId(), List.of()).stream()
+        .anyMatch(task -> nodeIsReady.test(task.getNodeId()) && !members.suspects().contains(task.getTaskId())));
     return new NameTarget(
         alive.stream().flatMap(service -> service.getVirtualAddressesCount() == 0
             ? tasksOf(service, nodeIsReady)
@@ -128,11 +129,11 @@ final class NetworkNames {
   }
 
   /**
-   * Returns the preferred endpoints, or all when there are none. So a name still resolves when contact to its node is lost for a
+   * Returns the preferred elements, or all when there are none. So a name still resolves when contact to its node is lost for a
    * moment.
    */
-  private static List<NetworkEndpoint> preferred(List<NetworkEndpoint> all, Predicate<NetworkEndpoint> better) {
-    List<NetworkEndpoint> preferred = all.stream().filter(better).toList();
+  private static <T> List<T> preferred(List<T> all, Predicate<T> better) {
+    List<T> preferred = all.stream().filter(better).toList();
     return preferred.isEmpty() ? all : preferred;
   }
 

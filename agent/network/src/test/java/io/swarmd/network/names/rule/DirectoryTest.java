@@ -9,7 +9,11 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint.Standby;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.names.NetworkStateFixtures;
+import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.state.NetworkMembers;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,5 +68,19 @@ class DirectoryTest {
         .extracting(QueryContext.VisibleNetwork::name).containsExactly("back", "front");
     assertThat(directory.contextOfUnknownTask("", "front").networks())
         .extracting(QueryContext.VisibleNetwork::name).containsExactly("front");
+  }
+
+  @Test
+  void sharedAliasSkipsAServiceWhoseLastTaskIsSuspect() {
+    ClusterNetworks state = NetworkStateFixtures.of(network("front"), NetworkStateFixtures.node("n1", true),
+        NetworkStateFixtures.service("front", List.of("a", "etcd"), "10.0.1.2"), task("front", "a", List.of("a1")),
+        NetworkStateFixtures.service("front", List.of("b", "etcd"), "10.0.1.3"), task("front", "b", List.of("b1")));
+    NetworkMembers all = state.members("front");
+    NetworkMembers suspected = new NetworkMembers(all.network(), all.endpoints(), all.services(), Set.of("a1"));
+    Directory directory = Directory.of(
+        new ClusterNetworks(1, state.nodes(), Map.of("front", suspected), Map.of(), Map.of(), List.of(), state.proxy()));
+
+    assertThat(resolve("etcd", directory)).map(IpAddress::toString).containsExactly("10.0.1.3");
+    assertThat(resolve("a", directory)).map(IpAddress::toString).containsExactly("10.0.1.2");
   }
 }

@@ -1,0 +1,2 @@
+/** Tests of failure detection on simulated time. */
+package io.swarmd.network.liveness;
