@@ -64,7 +64,9 @@ final class ContainerSwarm implements Measured {
       machine.engine("load", "--input", saved.toString());
     } else {
       String files = saved + ".files";
-      Commands.run(List.of("sh", "-c", "tar -chf \"$0\" -C \"$(dirname \"$(command -v busybox)\")\" busybox", files));
+      // Unless busybox is linked statically, it needs its libraries.
+      Commands.run(List.of("sh", "-c",
+          "cd \"$(dirname \"$(command -v busybox)\")\" && tar -chf \"$0\" busybox $(ldd ./busybox | grep -o '/[^ ]*')", files));
       machine.engine("import", files, IMAGE);
       machine.engine("save", "--output", saved.toString(), IMAGE);
     }
