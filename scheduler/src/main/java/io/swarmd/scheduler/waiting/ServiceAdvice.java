@@ -5,6 +5,8 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeSpec;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Resources;
@@ -160,7 +162,7 @@ final class ServiceAdvice {
   /** Ignores what other tasks reserve. Empty when a node could run the service, and while no node is up. */
   static Optional<String> onNodes(Service service, StoreView view) {
     TaskSpec task = service.getSpec().getTask();
-    List<Node> up = view.all(Table.NODE).stream().filter(ReadyFilter::ready).toList();
+    List<Node> up = view.all(Table.NODE).stream().filter(node -> ReadyFilter.ready(node) || isReconnecting(node)).toList();
     if (up.isEmpty()) {
       return Optional.empty();
     }
@@ -185,6 +187,12 @@ final class ServiceAdvice {
     }
     List<Node> left = capable;
     return ofResources(Available.reservedBy(task), left).or(() -> ofDirectories(asking, left, view));
+  }
+
+  /** After a leader change, a node's state is unknown until it has found the new leader. */
+  private static boolean isReconnecting(Node node) {
+    return node.getStatus().getState() == NodeStatus.State.UNKNOWN && node.hasDescription()
+        && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE;
   }
 
   private static String ofRule(NodeRule rule, List<Node> failing) {

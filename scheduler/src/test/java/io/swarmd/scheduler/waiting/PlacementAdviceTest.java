@@ -141,6 +141,13 @@ class PlacementAdviceTest {
   }
 
   @Test
+  void aNodeThatHasNotFoundTheNewLeaderYetCounts() {
+    node("m1", "docker", State.READY);
+    node("w1", "docker", State.UNKNOWN);
+    assertThat(advice("nginx", task -> task.getPlacementBuilder().addConstraints("node.hostname==w1"))).isEmpty();
+  }
+
+  @Test
   void aConstraintThatNoNodeMeetsIsNamed() {
     node("w1", "docker", State.READY);
     String text = advice("nginx", task -> task.getPlacementBuilder().addConstraints("node.hostname==w1")
