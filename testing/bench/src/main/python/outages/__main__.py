@@ -64,7 +64,7 @@ def measure_side(side, managers, options):
         swarm.create(managers)
         if options.keep:
             swarm.repair()
-            print(f"Ready. Sockets and logs are in {directory}. Enter a machine with 'nsenter --all --target PID_OF_ITS_DOCKERD'.")
+            print(f"Ready. Sockets and logs are in {directory}. Enter a machine with 'nsenter --all --target DOCKERD_PID'.")
             signal.pause()
         for name in names:
             print("|", " | ".join([faults[name].text, side, *measure(swarm, name, faults[name], options.logs)]), "|")

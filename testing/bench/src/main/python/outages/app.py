@@ -1,4 +1,4 @@
-"""The application. It answers at once, or after a call of the URL in its argument, with a new look-up and connection each time."""
+"""Answers at once, or after a call of the URL in its argument, with a new look-up and connection each time."""
 import os
 import signal
 import socketserver
