@@ -6,6 +6,7 @@ import io.swarmd.agent.database.TaskDatabase;
 import io.swarmd.agent.dispatch.DispatcherClient;
 import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.agent.exec.TaskExecutor;
+import io.swarmd.agent.lease.TaskLease;
 import io.swarmd.agent.logs.LogPublishing;
 import io.swarmd.agent.logs.SavedLogs;
 import io.swarmd.agent.network.NetworkListener;
@@ -68,6 +69,7 @@ public final class Agent implements AutoCloseable {
   private final EventLoop workerLoop;
   private final SessionLoop session;
   private final Worker worker;
+  private final TaskLease lease;
   private final LogPublishing logs;
   private final TaskConnections connections;
   private final UsageReporter usage;
@@ -131,6 +133,8 @@ public final class Agent implements AutoCloseable {
         () -> session.<ReportUsageResponse>call((client, answer) -> client.reportUsage(report, answer)), sessionLoop)
         .thenCompose(answer -> answer));
     worker.watch(TaskWatcher.both(TaskWatcher.both(logs, this.connections), usage));
+    this.lease = new TaskLease(workerLoop, environment, features.watchdog());
+    worker.useLease(lease);
     saved.ifPresent(kept -> worker.saveLogs(kept::save));
     worker.useStorage(storage, volume ->
         CompletableFuture.supplyAsync(() -> session.report(volume), sessionLoop).thenCompose(heard -> heard));
@@ -314,6 +318,11 @@ public final class Agent implements AutoCloseable {
       if (!news.keys().isEmpty()) {
         executor.setNetworkKeys(news.keys());
       }
+    }
+
+    @Override
+    public void leaderAnswered(long sentNanos, Duration heartbeatPeriod) {
+      workerLoop.execute(() -> lease.renew(sentNanos, heartbeatPeriod));
     }
 
     @Override

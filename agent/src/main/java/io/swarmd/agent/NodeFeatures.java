@@ -3,6 +3,7 @@ package io.swarmd.agent;
 import io.swarmd.agent.connection.CallHandler;
 import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.agent.dispatch.ManagerRpc;
+import io.swarmd.agent.lease.Watchdog;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.api.v1.OpenConnection.ToCase;
@@ -30,6 +31,7 @@ public final class NodeFeatures {
   private final CompletableFuture<Attachments> attachments = new CompletableFuture<>();
   private volatile Optional<NetworkListener> networks = Optional.empty();
   private volatile Optional<Path> savedLogs = Optional.empty();
+  private volatile Watchdog watchdog = Watchdog.NONE;
 
   public NodeFeatures(DispatcherConnections managers) {
     this.managers = managers;
@@ -53,6 +55,15 @@ public final class NodeFeatures {
   /** Has the agent keep the logs of removed tasks in a directory. Call this before the agent is created. */
   public void saveLogsIn(Path directory) {
     savedLogs = Optional.of(directory);
+  }
+
+  /** For tasks that outlive the agent's process. Call this before the agent is created. */
+  public void useWatchdog(Watchdog forTasks) {
+    watchdog = forTasks;
+  }
+
+  Watchdog watchdog() {
+    return watchdog;
   }
 
   Optional<Path> savedLogs() {

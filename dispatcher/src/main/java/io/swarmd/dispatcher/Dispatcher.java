@@ -70,7 +70,6 @@ public final class Dispatcher implements AutoCloseable {
   private final WriteQueue<Orphaning.Lost> orphanWrites;
   private final WriteQueue<VolumeReports.Unpublished> volumeWrites;
   private final SessionUpdates sessionUpdates;
-  private final DownNodes downNodes;
   private final Presence presence;
   private final Registration registration;
   private final AtomicReference<Runnable> onMembersChange = new AtomicReference<>(() -> {});
@@ -106,9 +105,10 @@ public final class Dispatcher implements AutoCloseable {
     this.orphanWrites = new WriteQueue<>(store, term, loop, (earlier, later) -> later, new Orphaning());
     this.volumeWrites = new WriteQueue<>(store, term, loop, (earlier, later) -> later, new VolumeReports());
     this.sessionUpdates = new SessionUpdates(context, registry);
-    this.downNodes = new DownNodes(context, orphanWrites);
-    this.presence = new Presence(context, registry, sessionUpdates, downNodes, nodeWrites);
-    this.registration = new Registration(context, registry, presence, sessionUpdates, downNodes, nodeWrites);
+    DownNodes downNodes = new DownNodes(context, orphanWrites);
+    this.presence = new Presence(context, registry, sessionUpdates, downNodes, nodeWrites,
+        new MassLoss(context, registry, nodeId, term), new ExpiredTasks(context, term));
+    this.registration = new Registration(context, registry, presence, sessionUpdates, nodeWrites);
     this.driverSecrets = DriverSecrets.reporting(secrets, loop, this::reportMissingSecret);
     this.assignments = new Assignments(context, registry, driverSecrets);
     this.watch = new ClusterWatch(context, registry, presence, sessionUpdates, downNodes, assignments);
@@ -179,7 +179,7 @@ public final class Dispatcher implements AutoCloseable {
     ReconnectGrace grace = ReconnectGrace.at(environment.monotonicNanos(), group);
     start.all(Table.NODE).forEach(node -> {
       if (node.getStatus().getState() == NodeStatus.State.DOWN) {
-        downNodes.add(node.getId(), DownNodes.since(node));
+        presence.foundDown(node);
       } else {
         presence.expectReturn(node, grace);
       }
@@ -210,6 +210,7 @@ public final class Dispatcher implements AutoCloseable {
     onMembersChange.set(() -> {});
     subscription.ifPresent(Subscription::close);
     nodeWrites.close();
+    presence.close();
     driverSecrets.close();
     reportWrites.close();
     orphanWrites.close();

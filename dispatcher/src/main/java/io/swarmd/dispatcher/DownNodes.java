@@ -72,13 +72,14 @@ final class DownNodes {
     overdue.forEach(this::lookAgain);
   }
 
-  /** Forgets a node that returned or was removed. */
-  void remove(String nodeId) {
-    overdue.remove(nodeId);
+  /** Forgets a node that returned or was removed. Returns whether it was down. */
+  boolean remove(String nodeId) {
+    boolean wasOverdue = overdue.remove(nodeId);
     Timer timer = timers.remove(nodeId);
     if (timer != null) {
       timer.cancel();
     }
+    return wasOverdue || timer != null;
   }
 
   private void orphanTasks(String nodeId) {

@@ -4,6 +4,7 @@ import io.swarmd.dispatcher.assignment.TaskStream;
 import io.swarmd.dispatcher.session.Lease;
 import io.swarmd.dispatcher.session.RegistrationLimit;
 import io.swarmd.dispatcher.session.SessionStream;
+import io.swarmd.dispatcher.session.Silence;
 import io.swarmd.dispatcher.session.Takeovers;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.Timer;
@@ -31,12 +32,15 @@ final class NodeRecord {
   private final Lease lease;
   private final Set<SessionStream> sessionStreams = new LinkedHashSet<>();
   private final Set<TaskStream> taskStreams = new LinkedHashSet<>();
+  private final Silence silence;
   private RegistrationLimit limit;
   private Takeovers takeovers = Takeovers.NONE;
   private Timer leaseTimer = () -> {};
   private Optional<Boolean> gossipPortFree = Optional.empty();
 
-  NodeRecord(String nodeId, String sessionId, Instant since, long sinceVersion, Lease lease, RegistrationLimit limit) {
+  NodeRecord(String nodeId, String sessionId, Instant since, long sinceVersion, Lease lease, RegistrationLimit limit,
+      Silence silence) {
+    this.silence = silence;
     this.nodeId = nodeId;
     this.sessionId = sessionId;
     this.since = since;
@@ -73,6 +77,10 @@ final class NodeRecord {
 
   Lease lease() {
     return lease;
+  }
+
+  Silence silence() {
+    return silence;
   }
 
   RegistrationLimit limit() {

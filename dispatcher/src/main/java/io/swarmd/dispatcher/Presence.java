@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.dispatcher.session.HeartbeatPeriod;
 import io.swarmd.dispatcher.session.Lease;
 import io.swarmd.dispatcher.session.RegistrationLimit;
+import io.swarmd.dispatcher.session.Silence;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.dispatcher.write.NodeStatusChange;
 import io.swarmd.dispatcher.write.WriteQueue;
@@ -35,10 +36,14 @@ final class Presence {
   private final SessionUpdates sessionUpdates;
   private final DownNodes downNodes;
   private final WriteQueue<NodeStatusChange> nodeWrites;
+  private final MassLoss massLoss;
+  private final ExpiredTasks expiredTasks;
   private volatile Duration period;
 
   Presence(DispatcherContext context, NodeRegistry registry, SessionUpdates sessionUpdates, DownNodes downNodes,
-      WriteQueue<NodeStatusChange> nodeWrites) {
+      WriteQueue<NodeStatusChange> nodeWrites, MassLoss massLoss, ExpiredTasks expiredTasks) {
+    this.massLoss = massLoss;
+    this.expiredTasks = expiredTasks;
     this.context = context;
     this.registry = registry;
     this.sessionUpdates = sessionUpdates;
@@ -58,7 +63,22 @@ final class Presence {
     if (!record.lease().renew(deadline(next, context.settings().graceMultiplier()))) {
       throw new Refusal(Refusal.Reason.NODE_NOT_REGISTERED);
     }
+    record.silence().heard(context.environment().monotonicNanos(), period);
     return next;
+  }
+
+  /** Takes over a node that was down under the former leader. */
+  void foundDown(Node node) {
+    downNodes.add(node.getId(), DownNodes.since(node));
+    expiredTasks.nodeDown(node.getId(), period);
+    if (node.getStatus().getHeld()) {
+      massLoss.resume(node, period);
+    }
+  }
+
+  void close() {
+    massLoss.close();
+    expiredTasks.close();
   }
 
   /** Waits for a node that may have been connected to the former leader. */
@@ -69,7 +89,7 @@ final class Presence {
         picked.multipliedBy(context.settings().unknownGraceMultiplier()),
         picked.multipliedBy(context.settings().graceMultiplier()));
     begin(new NodeRecord(node.getId(), "", context.environment().now(), context.store().view().version(),
-        new Lease(now + timeout.toNanos()), new RegistrationLimit(0, now)));
+        new Lease(now + timeout.toNanos()), new RegistrationLimit(0, now), new Silence()));
     nodeWrites.submit(node.getId(), NodeStatusChange.leadershipChanged());
   }
 
@@ -100,15 +120,21 @@ final class Presence {
         registry.find(nodeId).map(NodeRecord::limit).orElseGet(() -> new RegistrationLimit(0, now));
     Lease lease = new Lease(deadline(pick(), context.settings().graceMultiplier()));
     NodeRecord record = new NodeRecord(nodeId, ObjectId.next(context.environment().random()), context.environment().now(),
-        context.store().view().version(), lease, limit);
+        context.store().view().version(), lease, limit, registry.find(nodeId).map(NodeRecord::silence).orElseGet(Silence::new));
+    record.silence().heard(now, period);
     registry.find(nodeId).map(NodeRecord::takeovers).ifPresent(record::takeovers);
-    return begin(record);
+    begin(record);
+    if (downNodes.remove(nodeId)) {
+      log.info("node {} is back", NodeName.of(context.store().view().get(Table.NODE, nodeId), nodeId));
+    }
+    expiredTasks.returned(nodeId);
+    massLoss.returned(nodeId, period);
+    return record;
   }
 
-  private NodeRecord begin(NodeRecord record) {
+  private void begin(NodeRecord record) {
     registry.put(record).ifPresent(earlier -> earlier.end(new Refusal(Refusal.Reason.SESSION_INVALID)));
     check(record);
-    return record;
   }
 
   private void check(NodeRecord record) {
@@ -129,7 +155,9 @@ final class Presence {
     log.info("node {} is down: {}", NodeName.of(context.store().view().get(Table.NODE, nodeId), nodeId), change.message());
     registry.remove(record);
     downNodes.add(nodeId, now);
-    nodeWrites.submit(nodeId, change).whenComplete((found, failure) ->
+    expiredTasks.nodeDown(nodeId, period);
+    boolean held = record.isRegistered() && massLoss.holds(nodeId, period);
+    nodeWrites.submit(nodeId, change.withHold(held)).whenComplete((found, failure) ->
         sessionUpdates.endStreams(record, new Refusal(Refusal.Reason.NODE_NOT_REGISTERED)));
   }
 

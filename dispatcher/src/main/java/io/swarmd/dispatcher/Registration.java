@@ -40,16 +40,14 @@ final class Registration {
   private final NodeRegistry registry;
   private final Presence presence;
   private final SessionUpdates sessionUpdates;
-  private final DownNodes downNodes;
   private final WriteQueue<NodeStatusChange> nodeWrites;
 
   Registration(DispatcherContext context, NodeRegistry registry, Presence presence, SessionUpdates sessionUpdates,
-      DownNodes downNodes, WriteQueue<NodeStatusChange> nodeWrites) {
+      WriteQueue<NodeStatusChange> nodeWrites) {
     this.context = context;
     this.registry = registry;
     this.presence = presence;
     this.sessionUpdates = sessionUpdates;
-    this.downNodes = downNodes;
     this.nodeWrites = nodeWrites;
   }
 
@@ -86,7 +84,6 @@ final class Registration {
       return registry.require(call.nodeId(), call.request().getSessionId());
     }
     requireNotDownMeanwhile(known);
-    downNodes.remove(call.nodeId());
     return presence.register(call.nodeId());
   }
 

@@ -71,11 +71,12 @@ public final class Scheduler implements ControlLoop {
   private PreassignedTasks preassigned;
   private StickyTasks sticky;
   private Quotas quotas;
+  private Successors successors;
   /** The state of the present call. */
   private StoreView current;
   /** The tasks that are being written, with the version that was decided on. */
   private final Map<String, Long> inFlight = new HashMap<>();
-  /** Tasks whose write failed although they have not changed. */
+  /** Tasks to decide again although they have not changed, as after a failed write. */
   private final Set<String> toRetry = new LinkedHashSet<>();
   private Optional<Instant> retryAt = Optional.empty();
   private List<Unit> units = new ArrayList<>();
@@ -149,6 +150,7 @@ public final class Scheduler implements ControlLoop {
     volumes = new Volumes(hosts);
     forgetTeams();
     sticky = new StickyTasks(hosts, volumes);
+    successors = new Successors();
     inFlight.clear();
     toRetry.clear();
     retryAt = Optional.empty();
@@ -176,8 +178,13 @@ public final class Scheduler implements ControlLoop {
     }
   }
 
-  /** Whether the task's team has room for it. If not, the task is held back with the reason. */
+  /** Whether the task's slot is free and its team has room for it. If not, the task is held back with the reason. */
   private boolean admit(Task task, Instant now) {
+    Optional<Predecessor> predecessor = Predecessor.of(task, current);
+    if (predecessor.isPresent()) {
+      await(predecessor.get(), task, now);
+      return false;
+    }
     Optional<String> refusal = quotas.rejectionReason(task);
     if (refusal.isEmpty()) {
       return true;
@@ -191,7 +198,17 @@ public final class Scheduler implements ControlLoop {
     return false;
   }
 
+  private void await(Predecessor predecessor, Task task, Instant now) {
+    forget(task.getId());
+    if (predecessor.lasting() && !task.getStatus().getErr().equals(predecessor.reason())) {
+      setError(task, predecessor.reason(), now);
+    } else {
+      successors.add(task.getId(), predecessor.task());
+    }
+  }
+
   private void take(Change<?> change, Instant now) {
+    toRetry.addAll(successors.dependingOn(change.id()));
     sticky.update(change);
     quotas.update(change);
     switch (change.object()) {
@@ -264,6 +281,7 @@ public final class Scheduler implements ControlLoop {
     preassigned.remove(taskId);
     sticky.remove(taskId);
     toRetry.remove(taskId);
+    successors.remove(taskId);
     hosts.release(taskId);
     volumes.release(taskId);
     quotas.remove(taskId);

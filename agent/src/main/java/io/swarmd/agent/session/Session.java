@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * One session with one manager, from its start to its first failure (dispatch sheet, 3.2). One connection carries session
@@ -43,6 +44,9 @@ final class Session {
     /** The manager opens or ends a log subscription. */
     void subscription(DispatcherClient client, SubscriptionMessage message);
 
+    /** The session is opened, or sends a heartbeat. The result receives the heartbeat period of the answer, or zero. */
+    Consumer<Duration> callingLeader();
+
     /** The session has ended, for whatever reason. */
     void over();
   }
@@ -57,6 +61,7 @@ final class Session {
   private String id;
   private boolean registered;
   private boolean ended;
+  private Consumer<Duration> onAnswer = _ -> {};
   private Timer answerTimer = () -> {};
   private Timer heartbeatTimer = () -> {};
 
@@ -83,6 +88,7 @@ final class Session {
     SessionRequest request =
         SessionRequest.newBuilder().setDescription(description).setSessionId(lastSessionId).build();
     answerTimer = failAfter(limit, "session initiation timed out");
+    onAnswer = listener.callingLeader();
     client.session(request, new AnswerObserver<>(loop, this::received, this::streamEnded));
   }
 
@@ -96,6 +102,7 @@ final class Session {
     listener.message(this, message);
     if (first && !ended) {
       answerTimer.cancel();
+      onAnswer.accept(Duration.ZERO);
       sendHeartbeat();
       assignments.open(id);
       networks.open(client);
@@ -120,6 +127,7 @@ final class Session {
 
   private void sendHeartbeat() {
     answerTimer = failAfter(times.answer(), "heartbeat timed out");
+    onAnswer = listener.callingLeader();
     client.heartbeat(
         HeartbeatRequest.newBuilder().setSessionId(id).build(),
         new AnswerObserver<HeartbeatResponse>(loop, this::heartbeatAnswered, this::callEnded));
@@ -129,6 +137,7 @@ final class Session {
     if (!ended) {
       answerTimer.cancel();
       Duration period = WireTime.duration(response.getPeriod());
+      onAnswer.accept(period);
       heartbeatTimer = loop.schedule(period, this::sendHeartbeat);
     }
   }

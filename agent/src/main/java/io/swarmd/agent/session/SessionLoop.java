@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,9 @@ public final class SessionLoop implements Session.Listener {
 
     /** Receives what is new in a session message. */
     void news(NodeNews news);
+
+    /** The leader has answered a heartbeat, or with a period of zero the start of a session, that was sent at this time. */
+    default void leaderAnswered(long sentNanos, Duration heartbeatPeriod) {}
 
     /** Receives with each session message whether the cluster has an access policy. */
     default void accessPolicy(boolean exists) {}
@@ -187,6 +191,12 @@ public final class SessionLoop implements Session.Listener {
   @Override
   public void subscription(DispatcherClient client, SubscriptionMessage message) {
     owner.subscription(client, message);
+  }
+
+  @Override
+  public Consumer<Duration> callingLeader() {
+    long sent = environment.monotonicNanos();
+    return period -> owner.leaderAnswered(sent, period);
   }
 
   @Override

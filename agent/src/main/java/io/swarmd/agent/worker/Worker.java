@@ -6,6 +6,7 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.exec.TaskLogs;
+import io.swarmd.agent.lease.TaskLease;
 import io.swarmd.agent.volume.NodeVolumes;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
@@ -13,6 +14,7 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateVolumeStatusRequest.VolumeStatusUpdate;
 import io.swarmd.csi.NodeStorage;
@@ -67,6 +69,7 @@ public final class Worker {
   private TaskWatcher watcher = TaskWatcher.NONE;
   private Optional<LogSaver> logSaver = Optional.empty();
   private NodeVolumes volumes;
+  private Optional<TaskLease> lease = Optional.empty();
   private boolean leaving;
   private boolean failed;
   private boolean closed;
@@ -108,6 +111,11 @@ public final class Worker {
   /** Saves the log of a task that has ended, before the task is removed. */
   public interface LogSaver {
     CompletableFuture<Void> save(Task task, TaskLogs logs);
+  }
+
+  /** Ties at-most-one tasks to the lease; call this before any task is added. */
+  public void useLease(TaskLease ofNode) {
+    lease = Optional.of(ofNode);
   }
 
   /** Has logs outlive their tasks. */
@@ -245,7 +253,8 @@ public final class Worker {
     TaskController controller;
     try {
       TaskController plain = volumes.control(task, executor.controller(task, dependencies.of(task, volumes)));
-      controller = OneOff.is(task) ? new OneOffController(plain, loop) : plain;
+      controller = OneOff.is(task) ? new OneOffController(plain, loop)
+          : lease.map(it -> it.control(task, status, plain)).orElse(plain);
     } catch (RuntimeException refusal) {
       refuse(task, status, refusal);
       return;
@@ -276,6 +285,7 @@ public final class Worker {
       return;
     }
     watcher.removed(taskId);
+    lease.ifPresent(it -> it.release(taskId));
     CompletableFuture<Void> removal = runner.remove(logSaver);
     if (removal.isDone()) {
       volumes.removed(taskId);
@@ -294,6 +304,9 @@ public final class Worker {
     }
     unwritten.put(taskId, status);
     volumes.changed(taskId, status.getState());
+    if (status.getStateValue() > TaskState.RUNNING_VALUE) {
+      lease.ifPresent(it -> it.release(taskId));
+    }
   }
 
   private void writeAndReport() {

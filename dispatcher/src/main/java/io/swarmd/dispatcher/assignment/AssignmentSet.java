@@ -9,6 +9,7 @@ import io.swarmd.api.ResourceReference;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAssignment;
 import io.swarmd.api.VolumePublishStatus.State;
@@ -18,6 +19,7 @@ import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.DockerSocketMount;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.ArrayList;
@@ -56,7 +58,7 @@ final class AssignmentSet {
 
   /** Adds or updates a task; its dependencies are read from the view. */
   void put(Task stored, StoreView view) {
-    Task task = Sticky.forNode(stored);
+    Task task = Sticky.forNode(TaskStates.withLoss(stored, TaskStatus.Loss.NOT_LOST));
     if (!TaskContent.atLeast(task, TaskState.ASSIGNED)) {
       return;
     }

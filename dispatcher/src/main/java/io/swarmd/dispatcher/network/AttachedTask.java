@@ -51,7 +51,7 @@ record AttachedTask(
     if (task.getNodeId().isEmpty() || !TaskStates.onAgent(task)) {
       return Optional.empty();
     }
-    boolean runs = task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)
+    boolean runs = task.getStatus().getState() == TaskState.RUNNING && (TaskStates.wanted(task) || TaskStates.lost(task))
         && !ReasonCode.NOT_SERVING.isIn(task.getStatus().getMessage())
         && !ReasonCode.STOPPING_WITH_NODE.isIn(task.getStatus().getMessage());
     Standby standby = runs ? sets.standby(task) : Standby.NONE;

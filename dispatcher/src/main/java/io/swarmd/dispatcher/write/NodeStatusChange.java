@@ -17,12 +17,22 @@ import java.util.Optional;
  * @param address the IP address from which the node called; empty keeps the stored one
  * @param description the node's description; empty keeps the stored one
  * @param downSince since when a node is down; a node that was down already keeps its earlier time and reason
+ * @param held whether the tasks of a node that goes down are not replaced yet
  */
 public record NodeStatusChange(NodeStatus.State state, String message, Optional<String> address,
-    Optional<NodeDescription> description, Optional<Instant> downSince) {
+    Optional<NodeDescription> description, Optional<Instant> downSince, boolean held) {
 
   /** Writes the change if the stored node differs. */
   public static final WriteRule<NodeStatusChange> RULE = NodeStatusChange::write;
+
+  public NodeStatusChange(NodeStatus.State state, String message, Optional<String> address,
+      Optional<NodeDescription> description, Optional<Instant> downSince) {
+    this(state, message, address, description, downSince, false);
+  }
+
+  public NodeStatusChange withHold(boolean hold) {
+    return new NodeStatusChange(state, message, address, description, downSince, hold);
+  }
 
   public static NodeStatusChange ready(Optional<String> address, Optional<NodeDescription> description) {
     return new NodeStatusChange(
@@ -49,7 +59,7 @@ public record NodeStatusChange(NodeStatus.State state, String message, Optional<
   /** Combines this change with a later one. A description and an address are kept if the later one has none. */
   public NodeStatusChange then(NodeStatusChange later) {
     return new NodeStatusChange(later.state, later.message, later.address.or(() -> address),
-        later.description.or(() -> description), later.downSince);
+        later.description.or(() -> description), later.downSince, later.held);
   }
 
   /** The node to store; empty if nothing has changed. */
@@ -58,6 +68,9 @@ public record NodeStatusChange(NodeStatus.State state, String message, Optional<
     NodeStatus.Builder status = stored.getStatus().toBuilder().setState(state);
     if (!wasDown || status.getMessage().isEmpty()) {
       status.setMessage(message);
+    }
+    if (!wasDown) {
+      status.setSilent(state == NodeStatus.State.DOWN).setHeld(held);
     }
     address.ifPresent(status::setAddr);
     if (downSince.isEmpty()) {

@@ -3,6 +3,7 @@ package io.swarmd.dispatcher.write;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -31,11 +32,16 @@ public final class Orphaning implements WriteRule<Orphaning.Lost> {
     Optional<Task> stored = transaction.get(Table.TASK, taskId);
     if (isDown(transaction, lost.nodeId())) {
       // The next task with its data goes to the same node, and has to know when this one has really ended there.
-      stored.filter(task -> TaskStates.onAgent(task) && !Homes.isAtHome(task, transaction))
+      stored.filter(task -> TaskStates.onAgent(task) && !Homes.isAtHome(task, transaction) && !isAwaited(task, transaction))
           .ifPresent(task -> transaction.update(Table.TASK,
               task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.ORPHANED)).build()));
     }
     return stored.isPresent();
+  }
+
+  private static boolean isAwaited(Task task, StoreView view) {
+    return view.get(Table.SERVICE, task.getServiceId())
+        .filter(service -> NodeLoss.of(service.getSpec().getAnnotations()) != NodeLoss.REPLACE).isPresent();
   }
 
   private static boolean isDown(StoreView view, String nodeId) {

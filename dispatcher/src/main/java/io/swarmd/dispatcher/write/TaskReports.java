@@ -5,6 +5,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
@@ -58,10 +59,12 @@ public final class TaskReports implements WriteRule<TaskStatus> {
    * @param now the leader's time, stored with its node id; the report keeps the timestamp of the node
    */
   static Optional<TaskStatus> next(TaskStatus stored, TaskStatus reported, String leaderNodeId, Instant now) {
-    if (reported.getStateValue() < stored.getStateValue() || says(stored).equals(says(reported))) {
+    boolean found = stored.getLoss() == TaskStatus.Loss.LOST && reported.getState() == TaskState.RUNNING
+        && !ReasonCode.NOT_SERVING.isIn(reported.getMessage());
+    if (reported.getStateValue() < stored.getStateValue() || !found && says(stored).equals(says(reported))) {
       return Optional.empty();
     }
-    return Optional.of(applied(reported.toBuilder()
+    return Optional.of(applied(reported.toBuilder().setLoss(found ? TaskStatus.Loss.FOUND : stored.getLoss())
         .setNodeWasAway(reported.getNodeWasAway() || stored.getNodeWasAway()).build(), leaderNodeId, now));
   }
 
@@ -71,7 +74,7 @@ public final class TaskReports implements WriteRule<TaskStatus> {
   }
 
   private static TaskStatus says(TaskStatus status) {
-    return status.toBuilder().clearAppliedBy().clearAppliedAt().clearNodeWasAway().build();
+    return status.toBuilder().clearAppliedBy().clearAppliedAt().clearNodeWasAway().clearLoss().build();
   }
 
   /** Measures the time from the creation of a task until it runs. It may be negative if the clocks of two leaders differ. */

@@ -29,11 +29,13 @@ final class ChangeRouter {
   private final OrchestratorState state;
   private final UpdateSupervisor updates;
   private final Rebalancer rebalancer;
+  private final LostSlots lost;
 
-  ChangeRouter(OrchestratorState state, UpdateSupervisor updates, Rebalancer rebalancer) {
+  ChangeRouter(OrchestratorState state, UpdateSupervisor updates, Rebalancer rebalancer, LostSlots lost) {
     this.state = state;
     this.updates = updates;
     this.rebalancer = rebalancer;
+    this.lost = lost;
   }
 
   void route(Change<?> change, StoreView after, Instant now) {
@@ -58,6 +60,13 @@ final class ChangeRouter {
       state.tallies().get(task.getServiceId()).change(task.getSlot());
     }
     rebalancer.taskChanged(task, now);
+    if (lost.concerns(task)) {
+      work().want(Slot.of(task), Reason.CHECK);
+    }
+    if (TaskStates.wanted(task) && change.wasOrIs(Task.class, TaskStates::lost)) {
+      // It got its slot back, and may have missed an update.
+      work().wantService(task.getServiceId());
+    }
     if (leftItsNode(task, change)) {
       rebalancer.roomFreed(task.getNodeId(), view, now);
     }
@@ -145,6 +154,10 @@ final class ChangeRouter {
     if (gone || !NodeFitness.holdsGlobalTasks(node)) {
       view.find(Index.TASK_BY_NODE, node.getId()).stream().filter(TaskStates::wanted)
           .forEach(task -> work().want(Slots.of(task, view), Reason.CHECK));
+    }
+    if (change.wasOrIs(Node.class, either -> !NodeFitness.holdsGlobalTasks(either))) {
+      view.find(Index.TASK_BY_NODE, node.getId()).stream().filter(TaskStates::lost)
+          .forEach(task -> work().want(Slot.of(task), Reason.CHECK));
     }
     state.globals().forEach(serviceId -> work().want(Slot.onNode(serviceId, node.getId()), Reason.NODE));
   }

@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
@@ -101,7 +102,9 @@ final class JobReconciler {
   }
 
   private JobSlotPlan plan(Service job, Collection<Task> tasks, StoreView view) {
-    JobSlotPlan plan = JobSlotPlan.of(tasks, Iteration.of(job), task -> Slots.lostItsNode(task, view), this::waiting);
+    JobSlotPlan plan = JobSlotPlan.of(tasks, Iteration.of(job),
+        task -> Slots.lostItsNode(task, view) && view.get(Table.NODE, task.getNodeId()).filter(NodeFitness::held).isEmpty(),
+        this::waiting);
     return !retriesDisabled(job) ? plan : new JobSlotPlan(plan.remove(),
         Stream.of(plan.shutDown(), plan.restart(), waitingRetries(job, tasks), overdue(job, tasks)).flatMap(List::stream)
             .distinct().toList(), List.of());

@@ -161,7 +161,7 @@ final class ServiceReconciler {
     GlobalPlan plan = TaskSetPlans.global(service, nodes, tasks, slot -> slots.updatable(service, slot));
     fill(service, 0, plan.create().stream().map(node -> Slot.onNode(id, node)).toList(), view, now);
     plan.shutDown().forEach((node, stopping) ->
-        launch(Slot.onNode(id, node), Writes.desire(stopping, TaskState.SHUTDOWN)));
+        launch(Slot.onNode(id, node), Writes.vacate(stopping, view)));
     LinkedHashMap<Slot, List<Task>> kept = new LinkedHashMap<>();
     plan.update().forEach((node, standing) -> kept.put(Slot.onNode(id, node), standing));
     updates.show(service, kept, drift(service, view), view, now);

@@ -47,9 +47,10 @@ final class SlotReconciler {
   private final JobReconciler jobs;
   private final SlotRestart restart;
   private final Rebalancer rebalancer;
+  private final LostSlots lost;
 
   SlotReconciler(OrchestratorState state, TaskMaker maker, UpdateSupervisor updates, JobReconciler jobs, SlotRestart restart,
-      Rebalancer rebalancer) {
+      Rebalancer rebalancer, LostSlots lost) {
     this.state = state;
     this.maker = maker;
     this.updates = updates;
@@ -57,6 +58,7 @@ final class SlotReconciler {
     this.jobs = jobs;
     this.restart = restart;
     this.rebalancer = rebalancer;
+    this.lost = lost;
   }
 
   /** Handles the reasons to check the slot in turn. Once a unit is in flight, the other reasons wait for its outcome. */
@@ -76,10 +78,16 @@ final class SlotReconciler {
     Collection<Task> tasks = Slots.tasks(slot, view);
     Optional<Service> found = view.get(Table.SERVICE, slot.serviceId());
     if (found.isEmpty()) {
+      lost.forget(slot);
       launch(slot, Writes.desire(tasks, TaskState.REMOVE), EnumSet.of(Reason.CHECK), Landing.NOTHING);
       return;
     }
     Service service = EffectiveService.of(found.get());
+    lost.reconcile(service, slot, tasks, view);
+    if (state.work().inFlight(slot)) {
+      state.work().want(slot, reason);
+      return;
+    }
     if (reason == Reason.MOVE && slot.equals(Worklist.whole(service.getId()))
         || (reason == Reason.MOVE || reason == Reason.CHECK) && rebalancer.owns(service, tasks, view)) {
       rebalancer.look(service, slot, view, now);
@@ -186,7 +194,7 @@ final class SlotReconciler {
     NodePlan plan = NodePlan.of(view.get(Table.NODE, slot.nodeId()), tasks,
         ServiceConstraints.of(version.getSpec().getTask()).and(Teams.constraints(service, view)),
         new TaskDrift(service, id -> view.get(Table.NODE, id)), service.getWaitsForOthers(), all -> updatable(service, all));
-    List<Unit.Write> writes = new ArrayList<>(Writes.desire(plan.shutDown(), TaskState.SHUTDOWN));
+    List<Unit.Write> writes = new ArrayList<>(Writes.vacate(plan.shutDown(), view));
     plan.delete().stream().map(Writes::delete).forEach(writes::add);
     if (plan.create()) {
       writes.addFirst(Writes.asksTheSame(service));

@@ -42,7 +42,7 @@ final class SlotRestart {
     RestartPlan plan = ServiceOption.REPLACE_AT_ONCE.isOn(service.getSpec())
         ? asUsual.withoutDelayAfterRemoval(id -> view.get(Table.NODE, id)) : asUsual;
     List<Unit.Write> writes = new ArrayList<>(besides);
-    writes.addAll(Writes.desire(plan.shutDown(), TaskState.SHUTDOWN));
+    writes.addAll(Writes.vacate(plan.shutDown(), view));
     Optional<Task> task = plan.replacement()
         .map(replacement -> maker.make(template(service, plan, view, now), slot, TaskState.READY))
         .map(made -> state.histories().telling(made, slot, now));

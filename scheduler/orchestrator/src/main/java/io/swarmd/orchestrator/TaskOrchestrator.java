@@ -59,10 +59,11 @@ public final class TaskOrchestrator implements ControlLoop {
     state = new OrchestratorState();
     updates = new UpdateSupervisor(state.work());
     rebalancer = new Rebalancer(state.work(), state.starts(), maker);
-    router = new ChangeRouter(state, updates, rebalancer);
+    LostSlots lost = new LostSlots(state);
+    router = new ChangeRouter(state, updates, rebalancer, lost);
     SlotRestart restart = new SlotRestart(state, maker);
     JobReconciler jobs = new JobReconciler(state, maker, restart);
-    slots = new SlotReconciler(state, maker, updates, jobs, restart, rebalancer);
+    slots = new SlotReconciler(state, maker, updates, jobs, restart, rebalancer, lost);
     services = new ServiceReconciler(state, maker, slots, updates, jobs, rebalancer);
   }
 
@@ -194,7 +195,7 @@ public final class TaskOrchestrator implements ControlLoop {
     private void takeUp(Task task, Optional<Service> service, Instant now) {
       ServiceMode mode = service.map(ServiceMode::of).orElse(ServiceMode.UNSET);
       Slot slot = Slot.of(task, mode);
-      if (service.isEmpty()) {
+      if (service.isEmpty() || TaskStates.lost(task)) {
         state.work().want(slot, Reason.CHECK);
         return;
       }

@@ -167,12 +167,10 @@ class RestartTest {
 
   @Test
   @Tag("orchestration-53")
-  void aLostNodesTaskIsNotAwaitedButTheDelayPasses() {
+  void aLostNodesTaskIsReplacedWithoutWaitOrDelay() {
     given(service(1, restart(RestartCondition.ANY, Duration.ofSeconds(5))));
     rig.update(Table.NODE, "n1", node ->
         node.toBuilder().setStatus(NodeStatus.newBuilder().setState(State.DOWN)).build());
-    rig.pass(Duration.ofMillis(4999));
-    assertThat(replacement("s", 1).getDesiredState()).isEqualTo(TaskState.READY);
     rig.pass(Duration.ofMillis(1));
     assertThat(replacement("s", 1).getDesiredState()).isEqualTo(TaskState.RUNNING);
   }

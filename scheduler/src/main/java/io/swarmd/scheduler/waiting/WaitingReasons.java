@@ -12,6 +12,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.scheduler.Predecessor;
 import io.swarmd.scheduler.Standing;
 import io.swarmd.scheduler.StartFirst;
 import io.swarmd.scheduler.filter.Filters;
@@ -141,6 +142,10 @@ final class WaitingReasons {
 
   /** A node suits, so only the quota of the task's team may keep it waiting. */
   private WaitingTask withNode(Task task) {
+    Optional<Predecessor> predecessor = Predecessor.of(task, view);
+    if (predecessor.isPresent()) {
+      return WaitingTask.newBuilder().setText(predecessor.get().reason()).build();
+    }
     return Teams.of(task, view).filter(QuotaUse::isLimited).flatMap(team -> {
       if (uses.isEmpty()) {
         uses = Teams.usageByTeam(view);

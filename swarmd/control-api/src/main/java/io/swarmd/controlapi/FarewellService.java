@@ -55,7 +55,7 @@ public final class FarewellService extends FarewellGrpc.FarewellImplBase {
     calls.write(observer, () -> tx -> {
       Node.Builder left = Nodes.find(tx, nodeId).toBuilder();
       left.getStatusBuilder().setState(NodeStatus.State.DOWN).setMessage("node has left the swarm")
-          .setDownSince(WireTime.timestamp(environment.now()));
+          .clearSilent().clearHeld().setDownSince(WireTime.timestamp(environment.now()));
       tx.update(Table.NODE, left.build());
       // The node never returns to release these, so the names of its containers would keep their old addresses.
       tx.find(Index.TASK_BY_NODE, nodeId).stream().filter(task -> task.getSpec().hasAttachment()).toList()

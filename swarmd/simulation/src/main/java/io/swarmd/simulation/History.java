@@ -5,6 +5,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -118,7 +119,7 @@ final class History implements Observer {
     return switch (service.getSpec().getModeCase()) {
       case REPLICATED -> service.getSpec().getReplicated().getReplicas();
       case GLOBAL -> view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
-          .filter(task -> task.getDesiredState() == TaskState.RUNNING).count();
+          .filter(task -> task.getDesiredState() == TaskState.RUNNING && !TaskStates.lost(task)).count();
       case REPLICATED_JOB, GLOBAL_JOB, MODE_NOT_SET -> 0;
     };
   }

@@ -12,6 +12,7 @@ import io.swarmd.agent.dispatch.ManagerConnections;
 import io.swarmd.agent.docker.DeferredExecutor;
 import io.swarmd.agent.docker.plugin.StandbyDriver;
 import io.swarmd.agent.exec.TaskExecutor;
+import io.swarmd.agent.lease.ShellWatchdog;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeTLSInfo;
 import io.swarmd.api.v1.OpenConnection.ToCase;
@@ -221,6 +222,7 @@ public final class Node implements AutoCloseable {
     features.handle(ToCase.FOLDER, (request, answer) ->
         answer.write(TargetDirectory.handle(request.getFolder(), environment.now()).toByteArray()));
     features.saveLogsIn(directory.path().resolve("worker").resolve("logs"));
+    features.useWatchdog(new ShellWatchdog(directory.path().resolve("worker").resolve("watchdog")));
     RocksTaskDatabase tasks = RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks"));
     try {
       return new Agent(environment, settings, features, executor, storage, tasks, agentEvents);

@@ -23,6 +23,7 @@ import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.log.PastTasks;
+import io.swarmd.model.loss.NodeLossLabel;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.oneoff.OneOff;
@@ -36,6 +37,7 @@ import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
+import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.sticky.Sticky;
@@ -123,6 +125,10 @@ public final class KnownLabels {
           .members(FREE).since(Release.FOURTH, MANAGERS).validatedBy(TimeLimit::validate),
       service(Sticky.LABEL, "`true`, `move`, `false`", "keeps each slot [with its data](../services/sticky.md)")
           .members(CHECKED).since(THIRD, MANAGERS).unversioned().validatedBy(Sticky::validate),
+      service(NodeLoss.LABEL, "`replace`, `wait`, `at-most-one`",
+          "what happens to its tasks when [their node is lost](../operate/outages.md#lost-nodes)")
+          .members(FREE).since(Release.FIFTH, MANAGERS).validatedBy(NodeLossLabel::validate)
+          .replacesTasksUnless(NodeLossLabel::isSameForNodes),
       scaling(ScalingTarget.Kind.CPU.label(), "`70%`", "[scales the service](../services/scaling.md) to this CPU usage")
           .validatedBy(Scaling::validate),
       scaling(ScalingTarget.Kind.MEMORY.label(), "`70%`", "scales the service to this memory usage"),

@@ -30,6 +30,16 @@ public final class NodeFitness {
     return node.getStatus().getState() == NodeStatus.State.DOWN;
   }
 
+  /** The node is down, but its tasks may still run, and it keeps them if it returns in time. */
+  public static boolean mayReturn(Node node) {
+    return down(node) && node.getStatus().getSilent() && !drained(node);
+  }
+
+  /** The leader lost most nodes together with this one, and does not replace its tasks yet. */
+  public static boolean held(Node node) {
+    return mayReturn(node) && node.getStatus().getHeld();
+  }
+
   public static boolean drained(Node node) {
     return node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN;
   }

@@ -12,6 +12,7 @@ import io.swarmd.api.Config;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -85,6 +86,9 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(Team.getDescriptor(), "hosts", FOURTH),
       write(TeamQuota.getDescriptor(), "store_bytes", FOURTH),
       write(TeamQuota.getDescriptor(), "addresses", FOURTH),
+      write(NodeStatus.getDescriptor(), "silent", Release.FIFTH),
+      write(NodeStatus.getDescriptor(), "held", Release.FIFTH),
+      write(TaskStatus.getDescriptor(), "loss", Release.FIFTH),
       write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),
       drop(Service.getDescriptor(), "resolved_image", Release.FIFTH, "a resolved tag"));
 

@@ -34,7 +34,11 @@ public enum NodeLoss {
     return of(task.getServiceAnnotations());
   }
 
-  private static Optional<NodeLoss> parse(String text) {
+  public String value() {
+    return value;
+  }
+
+  public static Optional<NodeLoss> parse(String text) {
     return Stream.of(values()).filter(policy -> policy.value.equalsIgnoreCase(text)).findFirst();
   }
 }

@@ -3,6 +3,7 @@ package io.swarmd.model.task;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +52,13 @@ public final class ShownTask {
   }
 
   private static String note(Task task, Instant now) {
+    if (TaskStates.lost(task) && TaskStates.onAgent(task)) {
+      return "its node was down";
+    }
+    if (task.getStatus().getLoss() != TaskStatus.Loss.NOT_LOST && TaskStates.terminal(task)
+        && task.getStatus().getErr().isEmpty()) {
+      return "replaced while its node was down";
+    }
     if (task.getStatus().getErr().isEmpty() && task.getStatus().getState() == TaskState.PREPARING && TaskStates.wanted(task)) {
       return task.getStatus().getMessage().equals(PREPARING) ? "" : task.getStatus().getMessage();
     }

@@ -2,6 +2,7 @@ package io.swarmd.model.task;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
 
 /**
  * Predicates on the observed and the desired state of a task. States are compared by number, so that states of later versions are
@@ -41,9 +42,19 @@ public final class TaskStates {
     return task.hasJobIteration() ? TaskState.COMPLETE : TaskState.RUNNING;
   }
 
-  /** The task should run, or have run to completion: its desired state is at most its goal. */
+  /** The task should run, or have run to completion: its desired state is at most its goal, and it is not lost. */
   public static boolean wanted(Task task) {
-    return desired(task) <= goal(task).getNumber();
+    return desired(task) <= goal(task).getNumber() && !lost(task);
+  }
+
+  /** The task's node went down while it ran, and it is not decided yet whether it or a replacement keeps the slot. */
+  public static boolean lost(Task task) {
+    return task.getStatus().getLoss() != TaskStatus.Loss.NOT_LOST && desired(task) == TaskState.RUNNING_VALUE;
+  }
+
+  public static Task withLoss(Task task, TaskStatus.Loss loss) {
+    return task.getStatus().getLoss() == loss ? task
+        : task.toBuilder().setStatus(task.getStatus().toBuilder().setLoss(loss)).build();
   }
 
   /** The task ran to completion successfully. */

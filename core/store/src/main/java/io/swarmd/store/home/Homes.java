@@ -4,6 +4,7 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeHome;
@@ -54,7 +55,15 @@ public final class Homes {
 
   /** Whether the next task has to know when this one has really ended, as both would write the same data. */
   public static boolean keepsData(Task task, StoreView view) {
-    return Sticky.isOn(view.get(Table.SERVICE, task.getServiceId())) || !of(task, view).isEmpty();
+    return Sticky.isOn(view.get(Table.SERVICE, task.getServiceId())) || !of(task, view).isEmpty()
+        || NodeLoss.of(task) == NodeLoss.AT_MOST_ONE;
+  }
+
+  /** Whether a home of the task's data was moved to another node, or removed, so that the task's copy is outdated. */
+  public static boolean hasLostItsData(Task task, StoreView view) {
+    return of(task, view).stream().anyMatch(home -> !home.nodeId().equals(task.getNodeId()))
+        || Sticky.isOn(view.get(Table.SERVICE, task.getServiceId()))
+            && slotsNode(task, view).filter(task.getNodeId()::equals).isEmpty();
   }
 
   /** Whether the task's node is the home of its slot or of one of its volumes. */

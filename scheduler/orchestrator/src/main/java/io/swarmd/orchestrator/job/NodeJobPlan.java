@@ -34,7 +34,7 @@ public record NodeJobPlan(boolean create, List<Task> remove, List<Task> shutDown
           false, tasks.stream().filter(task -> !TaskStates.leaving(task)).toList(), List.of(), List.of());
     }
     JobSlotPlan slot = JobSlotPlan.of(tasks, iteration, task -> false, waiting);
-    if (!NodeFitness.holdsGlobalTasks(node.get())) {
+    if (!NodeFitness.holdsGlobalTasks(node.get()) && !NodeFitness.held(node.get())) {
       return new NodeJobPlan(false, slot.remove(), tasks.stream().filter(iteration::live).toList(), List.of());
     }
     if (!NodeFitness.takesTasks(node.get()) || !constraints.met(node.get())) {

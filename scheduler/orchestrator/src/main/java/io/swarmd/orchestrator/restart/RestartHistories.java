@@ -39,6 +39,13 @@ public final class RestartHistories {
     }
   }
 
+  /** Discards the restarts after this task, which got its slot back. */
+  public void revertTo(Task kept, Slot slot) {
+    if (!of(slot).isEmpty()) {
+      put(slot, RestartRecord.read(kept).orElse(RestartHistory.NONE));
+    }
+  }
+
   public void forget(String serviceId) {
     services.remove(serviceId);
   }

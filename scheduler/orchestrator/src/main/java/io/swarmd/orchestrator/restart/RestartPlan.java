@@ -53,7 +53,7 @@ public record RestartPlan(List<Task> shutDown, Optional<Replacement> replacement
   }
 
   private static Replacement replacementOf(Task old, Optional<Node> node) {
-    Duration delay = node.filter(NodeFitness::drained).isPresent()
+    Duration delay = node.isPresent() && NodeFitness.losesTasks(node)
         ? Duration.ZERO : RestartRule.of(old.getSpec()).delay();
     boolean awaitsStop = !TaskStates.terminal(old) && node.filter(NodeFitness::down).isEmpty();
     return new Replacement(delay, awaitsStop ? Optional.of(old) : Optional.empty());

@@ -3,8 +3,11 @@ package io.swarmd.orchestrator.work;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -13,10 +16,13 @@ import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.release.UpgradeGate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Creates the writes of units, each with the versions and conditions it depends on. */
@@ -41,6 +47,23 @@ public final class Writes {
   public static List<Unit.Write> desire(Collection<Task> tasks, TaskState desired) {
     return tasks.stream().filter(task -> TaskStates.desired(task) < desired.getNumber())
         .<Unit.Write>map(task -> new Unit.Update<>(Table.TASK, TaskStates.desire(task, desired))).toList();
+  }
+
+  /** Takes tasks out of their slot. One that may still run on a silent node is only marked as lost; the others are shut down. */
+  public static List<Unit.Write> vacate(Collection<Task> tasks, StoreView view) {
+    List<Unit.Write> writes = new ArrayList<>();
+    for (Task task : tasks) {
+      boolean runs = task.getStatus().getState() == TaskState.RUNNING && task.getDesiredState() == TaskState.RUNNING;
+      Predicate<StoreView> silent = head -> head.get(Table.NODE, task.getNodeId()).filter(NodeFitness::mayReturn).isPresent();
+      // An older leader would take a lost task for a second one in its slot.
+      if (runs && silent.test(view) && UpgradeGate.isOpen(view, Release.FIFTH)) {
+        writes.add(new Unit.Require("node " + task.getNodeId() + " is still down", silent));
+        writes.add(new Unit.Update<>(Table.TASK, TaskStates.withLoss(task, TaskStatus.Loss.LOST)));
+      } else {
+        writes.addAll(desire(List.of(task), TaskState.SHUTDOWN));
+      }
+    }
+    return writes;
   }
 
   /** Stops tasks that were to replace an older one. The older task stays, and its result is final for the slot. */

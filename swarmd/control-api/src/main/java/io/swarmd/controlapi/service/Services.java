@@ -29,6 +29,7 @@ import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.store.Index;
@@ -186,7 +187,7 @@ public final class Services {
       return switch (globalJob ? ServiceSpec.ModeCase.GLOBAL_JOB : service.getSpec().getModeCase()) {
         case REPLICATED -> service.getSpec().getReplicated().getReplicas();
         case REPLICATED_JOB -> service.getSpec().getReplicatedJob().getMaxConcurrent();
-        case GLOBAL -> count(tasks, task -> task.getDesiredState() == TaskState.RUNNING);
+        case GLOBAL -> count(tasks, task -> task.getDesiredState() == TaskState.RUNNING && !TaskStates.lost(task));
         case GLOBAL_JOB -> count(tasks, counted.and(task -> task.getDesiredState() == TaskState.COMPLETE
             && task.getStatus().getState() != TaskState.COMPLETE));
         case MODE_NOT_SET -> 0;

@@ -43,10 +43,15 @@ public final class Tasks {
         .where(filters.getRuntimesList(), (task, runtime) -> Runtimes.name(task.getSpec()).equals(runtime))
         .where(filters.getNodeIdsList(), id -> view.find(Index.TASK_BY_NODE, id),
             (task, id) -> task.getNodeId().equals(id))
-        .where(filters.getDesiredStatesList(), (task, state) -> task.getDesiredState() == state)
+        .where(filters.getDesiredStatesList(), (task, state) -> desiredForFilter(task) == state)
         .labels(filters.getLabelsMap(), task -> task.getServiceAnnotations().getLabelsMap())
         .also(filters.getUpToDate(), new UpToDate(view))
         .result()).build();
+  }
+
+  /** Proxies such as Traefik find their backends by this filter, and cannot tell whether a lost task still answers. */
+  private static TaskState desiredForFilter(Task task) {
+    return TaskStates.lost(task) ? TaskState.SHUTDOWN : task.getDesiredState();
   }
 
   /** Deletes the task immediately, in any state. One that may still write data that has a home has to stop first. */

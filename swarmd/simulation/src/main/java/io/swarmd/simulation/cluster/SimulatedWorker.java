@@ -67,6 +67,7 @@ public final class SimulatedWorker {
     AgentSettings settings = AgentSettings.defaults().withTlsInfo(certificate::tlsInfo);
     NodeFeatures features = new NodeFeatures(connections);
     features.onNetworks(machine);
+    features.useWatchdog(machine);
     Agent agent = new Agent(process, settings, features, machine, disks, database, new AgentListener() {
       @Override
       public void changed(Optional<Node> node, Optional<ByteString> rootCa) {

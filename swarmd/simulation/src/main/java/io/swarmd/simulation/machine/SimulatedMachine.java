@@ -3,6 +3,7 @@ package io.swarmd.simulation.machine;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
+import io.swarmd.agent.lease.Watchdog;
 import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.NodeDescription;
@@ -12,10 +13,13 @@ import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.Timer;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.simulation.storage.MachineDisks;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,7 +31,7 @@ import java.util.function.Function;
  * A machine whose tasks take time to prepare, start and stop, and fail or end at random. When the agent is killed, tasks keep
  * running and the next agent takes them over.
  */
-public final class SimulatedMachine implements TaskExecutor, NetworkListener {
+public final class SimulatedMachine implements TaskExecutor, NetworkListener, Watchdog {
 
   /** The address of every machine, as the managers see it. */
   public static final String ADDRESS = "192.0.2.7";
@@ -40,6 +44,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener {
   private final SlotData data;
   private NodeDescription description;
   private final TreeMap<String, SimulatedTask> tasks = new TreeMap<>();
+  private final Map<String, Timer> watchdogs = new HashMap<>();
   private TaskBehavior behavior = TaskBehavior.ROUGH;
   private Optional<Function<Task, Optional<TaskCounters>>> meter = Optional.empty();
   private Function<Task, CountedRequests> pages = task -> CountedRequests.newBuilder().setProblem("it has no page").build();
@@ -150,6 +155,22 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener {
   @Override
   public CompletableFuture<NodeDescription> describe() {
     return CompletableFuture.completedFuture(description);
+  }
+
+  @Override
+  public void killAfter(String taskId, String containerId, Duration delay) {
+    Timer earlier = watchdogs.put(taskId, loop.schedule(delay, () -> {
+      watchdogs.remove(taskId);
+      kill(taskId);
+    }));
+    if (earlier != null) {
+      earlier.cancel();
+    }
+  }
+
+  /** Ends a task as SIGKILL does. */
+  public void kill(String taskId) {
+    Optional.ofNullable(tasks.get(taskId)).filter(SimulatedTask::isRunning).ifPresent(task -> task.end(137));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Checks the invariants of the cluster at all times. */
@@ -20,10 +21,17 @@ public final class Checks implements Observer {
   private final Map<String, ReceivedNetworks> networks = new TreeMap<>();
   private final CommitCheck commits;
   private final VolumeUsers volumes;
+  private Optional<RunningCopies> copies = Optional.empty();
 
   public Checks(SimulatedEnvironment environment) {
     commits = new CommitCheck(environment.newLoop("commit-check"), writers, violations, new Trace(environment));
     volumes = new VolumeUsers(violations, commits::latest);
+  }
+
+  /** Only for runs that remove no running node: a removal frees the addresses and slots of its tasks. */
+  public Checks withRunningCopies() {
+    copies = Optional.of(new RunningCopies(violations));
+    return this;
   }
 
   @Override
@@ -40,6 +48,7 @@ public final class Checks implements Observer {
   public void taskStarts(Task task, String nodeId) {
     ledger.started(task.getId(), nodeId);
     volumes.started(task, nodeId);
+    copies.ifPresent(running -> running.started(task));
   }
 
   @Override
@@ -50,6 +59,7 @@ public final class Checks implements Observer {
   @Override
   public void taskEnds(Task task, String nodeId) {
     volumes.ended(task);
+    copies.ifPresent(running -> running.ended(task));
   }
 
   @Override

@@ -132,7 +132,7 @@ public final class CommitCheck {
   }
 
   /** The state after the last checked change. */
-  Optional<StoreView> latest() {
+  public Optional<StoreView> latest() {
     return Optional.ofNullable(latest);
   }
 

@@ -42,7 +42,7 @@ public record Hardware(int cpus, long memoryBytes, List<GenericResource> generic
     return new Hardware(4 + 4 * random.nextInt(2), 8L << 30, List.copyOf(generic));
   }
 
-  NodeDescription describe() {
+  public NodeDescription describe() {
     NodeDescription.Builder description =
         MachineDescription.of("simulated", "simulated", cpus, memoryBytes).toBuilder();
     description.getResourcesBuilder().addAllGeneric(generic);

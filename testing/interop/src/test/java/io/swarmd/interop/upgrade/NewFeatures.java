@@ -37,7 +37,7 @@ final class NewFeatures {
           + TASK,
       "service update undoneROUND --args /no/such/program");
 
-  private static final List<Feature> NEW = Stream.concat(Stream.of(
+  private static final List<Feature> NEW = Stream.of(Stream.of(
       "service create --name nightlyROUND --mode replicated-job --schedule @daily --image host --args true",
       "service run nightlyROUND",
       "service create --name scaledROUND --scale-cpu 70 --scale-max 2" + TASK,
@@ -68,7 +68,10 @@ final class NewFeatures {
           "service run usedROUND -- true",
           "secret create drivenROUND --driver vault",
           "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
-          .map(command -> new Feature(Release.FOURTH, command))).toList();
+          .map(command -> new Feature(Release.FOURTH, command)),
+      Stream.of(new Feature(Release.FIFTH,
+          "service create --name singleROUND --replicas 0 --label swarmd.on-node-loss=at-most-one" + TASK)))
+      .flatMap(features -> features).toList();
 
   private final Path directory;
   /** What "cluster backup-keys" printed, for each round that could use the features of 0.4. */

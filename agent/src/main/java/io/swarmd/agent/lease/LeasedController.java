@@ -1,0 +1,96 @@
+package io.swarmd.agent.lease;
+
+import io.swarmd.agent.exec.ForwardingController;
+import io.swarmd.agent.exec.TaskController;
+import io.swarmd.api.Task;
+import io.swarmd.model.service.NodeLoss;
+import io.swarmd.model.task.TaskName;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a task only while its node has the {@link TaskLease}. An expiry is final, since a replacement may have started. */
+final class LeasedController extends ForwardingController {
+
+  private static final Logger log = LoggerFactory.getLogger(LeasedController.class);
+
+  private static final String REASON = "its node lost contact with the managers (" + NodeLoss.LABEL + "=at-most-one)";
+
+  private final Task task;
+  private final TaskLease lease;
+  private final boolean mayStart;
+  private boolean mayBeRunning;
+  private boolean expired;
+  private CompletableFuture<Void> call = CompletableFuture.completedFuture(null);
+
+  /** @param mayStart false for a task from the node's database: nobody knows for how long no agent ran */
+  LeasedController(Task task, TaskController controller, TaskLease lease, boolean mayStart) {
+    super(controller);
+    this.task = task;
+    this.lease = lease;
+    this.mayStart = mayStart;
+  }
+
+  Task task() {
+    return task;
+  }
+
+  boolean mayBeRunning() {
+    return mayBeRunning;
+  }
+
+  /** The Engine may not have answered since this agent started. */
+  String containerId() {
+    return containerStatus().orElse(task.getStatus().getContainer()).getContainerId();
+  }
+
+  void expire() {
+    expired = true;
+    if (mayBeRunning) {
+      log.warn("task {} is stopped because this node lost contact with the managers", TaskName.of(task));
+    }
+    // A cancelled call is repeated, and then stops the task.
+    call.cancel(false);
+  }
+
+  @Override
+  public CompletableFuture<Void> prepare() {
+    return controller.prepare();
+  }
+
+  @Override
+  public CompletableFuture<Void> start() {
+    lease.expireIfDue();
+    if (expired || !mayStart) {
+      return stopAndFail();
+    }
+    mayBeRunning = true;
+    lease.setWatchdog(this);
+    call = controller.start();
+    return call;
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitEnd() {
+    if (expired) {
+      return stopAndFail();
+    }
+    mayBeRunning = true;
+    call = controller.awaitEnd();
+    return call;
+  }
+
+  @Override
+  public CompletableFuture<Void> shutdown() {
+    return controller.shutdown();
+  }
+
+  @Override
+  public CompletableFuture<Void> remove() {
+    return controller.remove();
+  }
+
+  private CompletableFuture<Void> stopAndFail() {
+    return controller.shutdown().thenCompose(_ -> CompletableFuture.failedFuture(new IllegalStateException(REASON)));
+  }
+}

@@ -1,0 +1,82 @@
+package io.swarmd.agent.lease;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a shell beside each task, which outlives this process. It finds the task's processes by their cgroup, so it needs no
+ * Engine. The deadline is in a file, in seconds since the boot.
+ */
+public final class ShellWatchdog implements Watchdog {
+
+  private static final Logger log = LoggerFactory.getLogger(ShellWatchdog.class);
+
+  /** Sleeps briefly, because sleep does not count the time in which the machine is suspended. */
+  private static final String SCRIPT = """
+      while read -r owner deadline < "$1"; do
+        [ "$owner" = "$2" ] || exit
+        IFS=. read -r now _ < /proc/uptime
+        if [ "$now" -ge "$deadline" ]; then
+          for file in $(grep -lsE "(/|docker-|libpod-)$3" /proc/[0-9]*/cgroup); do
+            pid=${file#/proc/}
+            kill -KILL "${pid%/cgroup}"
+          done
+          rm -f "$1"
+          exit
+        fi
+        sleep 1
+      done
+      """;
+
+  private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern TASK_ID = Pattern.compile("[0-9a-z]{25}");
+
+  private record Shell(Process process, String cgroup, String owner) {}
+
+  private final Path directory;
+  private final Map<String, Shell> shells = new HashMap<>();
+
+  public ShellWatchdog(Path directory) {
+    this.directory = directory;
+  }
+
+  @Override
+  public void killAfter(String taskId, String containerId, Duration delay) {
+    // A shorter name would match the cgroups of other programs.
+    if (!TASK_ID.matcher(taskId).matches()) {
+      return;
+    }
+    String cgroup = CONTAINER_ID.matcher(containerId).matches() ? containerId : taskId;
+    shells.values().removeIf(shell -> !shell.process().isAlive());
+    try {
+      String uptime = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
+      Optional<Shell> running = Optional.ofNullable(shells.get(taskId)).filter(shell -> shell.cgroup().equals(cgroup));
+      String owner = running.map(Shell::owner).orElse(cgroup + "@" + uptime);
+      long deadline = (long) Math.ceil(Double.parseDouble(uptime)) + delay.toSeconds();
+      // Overwrites in place: the shell never sees an empty file, and a full disk does not matter.
+      Path file = Files.writeString(Files.createDirectories(directory).resolve(taskId), owner + " " + deadline + "\n",
+          StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      if (running.isEmpty()) {
+        shells.put(taskId, new Shell(start(file, owner, cgroup), cgroup, owner));
+      }
+    } catch (IOException failure) {
+      log.warn("the watchdog of task {} cannot be set: {}", taskId, failure.getMessage());
+    }
+  }
+
+  private static Process start(Path file, String owner, String cgroup) throws IOException {
+    return new ProcessBuilder("setsid", "sh", "-c", SCRIPT, "watchdog", file.toAbsolutePath().toString(), owner, cgroup)
+        .directory(new File("/")).redirectInput(new File("/dev/null"))
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+  }
+}

@@ -1,0 +1,17 @@
+package io.swarmd.agent.lease;
+
+import java.time.Duration;
+
+/** Kills a task at a deadline even if the agent has died or hangs. Called on the worker's loop. */
+public interface Watchdog {
+
+  /** For tasks that end with the agent's process. */
+  Watchdog NONE = (_, _, _) -> { };
+
+  /**
+   * Sets the task's deadline, replacing an earlier one, also that of an earlier agent.
+   *
+   * @param containerId empty if the task has no container
+   */
+  void killAfter(String taskId, String containerId, Duration delay);
+}

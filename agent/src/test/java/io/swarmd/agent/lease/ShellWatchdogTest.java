@@ -1,0 +1,61 @@
+package io.swarmd.agent.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.swarmd.testtools.Waits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("longer")
+class ShellWatchdogTest {
+
+  @TempDir
+  Path directory;
+
+  private final Map<Path, Process> tasks = new HashMap<>();
+
+  private Process startInCgroup(String name) throws IOException {
+    Path root = Path.of("/sys/fs/cgroup");
+    assumeTrue(Files.isWritable(root), "needs root");
+    Path cgroup = Files.createDirectories((Files.isDirectory(root.resolve("pids")) ? root.resolve("pids") : root).resolve(name));
+    Process process = new ProcessBuilder("cat").start();
+    tasks.put(cgroup, process);
+    Files.writeString(cgroup.resolve("cgroup.procs"), Long.toString(process.pid()));
+    return process;
+  }
+
+  @AfterEach
+  void removeTasks() throws Exception {
+    for (Map.Entry<Path, Process> task : tasks.entrySet()) {
+      task.getValue().destroyForcibly().waitFor();
+      Files.delete(task.getKey());
+    }
+  }
+
+  @Test
+  void theDeadlineOfTheLatestAgentKillsOnlyItsTask() throws Exception {
+    String containerId = "0123456789abcdef".repeat(4);
+    Process container = startInCgroup("docker-" + containerId + ".scope");
+    Process other = startInCgroup("b".repeat(25));
+    Watchdog first = new ShellWatchdog(directory);
+    first.killAfter("a".repeat(25), containerId, Duration.ofHours(1));
+    first.killAfter("b".repeat(25), "", Duration.ofHours(1));
+
+    new ShellWatchdog(directory).killAfter("a".repeat(25), containerId, Duration.ZERO);
+    Waits.await().until(() -> !container.isAlive());
+    assertThat(other.isAlive()).isTrue();
+
+    first.killAfter("b".repeat(25), "", Duration.ZERO);
+    Waits.await().until(() -> !other.isAlive() && Files.notExists(directory.resolve("b".repeat(25))));
+    assertThat(other.exitValue()).isEqualTo(137);
+  }
+}
