@@ -282,6 +282,7 @@ public final class Agent implements AutoCloseable {
       settings.hostname().ifPresent(full::setHostname);
       full.getResourcesBuilder().clearGeneric()
           .addAllGeneric(GenericResources.overridden(described.getResources().getGenericList(), settings.genericResources()));
+      features.addLabelsTo(full);
       space.addTo(full);
       return full.build();
     });

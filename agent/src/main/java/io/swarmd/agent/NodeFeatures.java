@@ -6,6 +6,7 @@ import io.swarmd.agent.dispatch.ManagerRpc;
 import io.swarmd.agent.lease.Watchdog;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.NetworkListener;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.v1.OpenConnection.ToCase;
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Connects the features of a node with its {@link Agent}. A feature may register before the agent exists, or long after it has
@@ -32,6 +34,7 @@ public final class NodeFeatures {
   private volatile Optional<NetworkListener> networks = Optional.empty();
   private volatile Optional<Path> savedLogs = Optional.empty();
   private volatile Watchdog watchdog = Watchdog.NONE;
+  private volatile Supplier<Map<String, String>> labels = Map::of;
 
   public NodeFeatures(DispatcherConnections managers) {
     this.managers = managers;
@@ -64,6 +67,16 @@ public final class NodeFeatures {
 
   Watchdog watchdog() {
     return watchdog;
+  }
+
+  /** Adds engine labels to each description of the node. The executor's own labels take precedence. */
+  public void reportLabels(Supplier<Map<String, String>> source) {
+    labels = source;
+  }
+
+  void addLabelsTo(NodeDescription.Builder node) {
+    labels.get().forEach((name, value) ->
+        node.getEngineBuilder().putLabels(name, node.getEngine().getLabelsOrDefault(name, value)));
   }
 
   Optional<Path> savedLogs() {

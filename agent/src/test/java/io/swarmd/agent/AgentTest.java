@@ -18,13 +18,13 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Peer;
-import io.swarmd.api.SessionMessage;
 import io.swarmd.api.SessionRequest;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TasksMessage;
 import io.swarmd.api.UpdateTaskStatusRequest.TaskStatusUpdate;
 import io.swarmd.api.WeightedPeer;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.ExecutorFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -212,17 +212,19 @@ class AgentTest {
     pass(Duration.ofSeconds(29));
     assertThat(dispatcher.closed).as("an answer or two may be missed").isEmpty();
     pass(Duration.ofSeconds(2));
-    assertThat(dispatcher.closed).hasSize(1);
+    assertThat(dispatcher.closed).hasSize(2);
+    assertThat(ExecutorFailure.of(dispatcher.sessions.getLast().getDescription())).isPresent();
     int beats = dispatcher.beats;
     pass(Duration.ofMinutes(10));
-    assertThat(dispatcher.sessions).hasSize(1);
+    assertThat(dispatcher.sessions).hasSize(2);
     assertThat(dispatcher.beats).isEqualTo(beats);
     executor.description = answer;
     pass(Duration.ofSeconds(6));
-    assertThat(dispatcher.sessions).hasSize(2);
+    assertThat(dispatcher.sessions).hasSize(3);
     assertThat(dispatcher.sessions.get(1).getSessionId()).isEqualTo("session-1");
+    assertThat(ExecutorFailure.of(dispatcher.sessions.getLast().getDescription())).isEmpty();
     pass(Duration.ofMinutes(1));
-    assertThat(dispatcher.sessions).hasSize(2);
+    assertThat(dispatcher.sessions).hasSize(3);
   }
 
   @Test

@@ -150,8 +150,8 @@ final class Presence {
   private void down(NodeRecord record) {
     String nodeId = record.nodeId();
     Instant now = context.environment().now();
-    NodeStatusChange change =
-        record.isRegistered() ? NodeStatusChange.silent(now) : NodeStatusChange.neverReturned(now);
+    NodeStatusChange change = (record.isRegistered() ? NodeStatusChange.silent(now) : NodeStatusChange.neverReturned(now))
+        .withReasonOf(context.store().view().get(Table.NODE, nodeId));
     log.info("node {} is down: {}", NodeName.of(context.store().view().get(Table.NODE, nodeId), nodeId), change.message());
     registry.remove(record);
     downNodes.add(nodeId, now);

@@ -484,7 +484,7 @@ public final class Scheduler implements ControlLoop {
       List<Unit.Write> writes = new ArrayList<>();
       writes.add(new Unit.Require("node is available for new tasks and as it was when it was chosen",
           view -> sameTeam.test(view) && view.get(Table.NODE, seen.getId())
-              .filter(node -> ReadyFilter.ready(node) && sameForFilters(seen, node)).isPresent()));
+              .filter(node -> new ReadyFilter(placed).allows(node) && sameForFilters(seen, node)).isPresent()));
       writes.add(new Unit.Update<>(Table.TASK, placed));
       placed.getVolumesList().stream().map(VolumeAttachment::getId).distinct().forEach(id ->
           writes.add(new Unit.Edit<>(Table.VOLUME, id, volume -> VolumePlacement.on(seen, volume))));

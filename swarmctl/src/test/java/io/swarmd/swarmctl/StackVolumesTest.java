@@ -277,7 +277,7 @@ class StackVolumesTest {
         + "shop_data +m1 +unused copy; its home is w1");
     assertThat(line.shows("volume", "ls", "-q")).isEmpty();
     assertThat(line.run("volume", "rm", "--force", "shop_data", "--node", "m1")).isNotZero();
-    assertThat(line.err).contains("This deletes volume shop_data with all its data on m1. Its home on w1 stays. Continue?",
+    assertThat(line.err).contains("This deletes volume shop_data with all its data on m1. Its home on w1 is kept. Continue?",
         "nothing was removed");
   }
 

@@ -3,6 +3,7 @@ package io.swarmd.swarmctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.HealthCheckRequest;
 import io.swarmd.api.HealthCheckResponse;
@@ -25,6 +26,7 @@ class WatchCommandTest {
   private final List<WatchMessage> messages = new ArrayList<>(List.of(WatchMessage.getDefaultInstance()));
   private WatchRequest asked;
   private ServingStatus status = ServingStatus.SERVING;
+  private Status quorumError = Status.NOT_FOUND;
   private final CommandLineFixture line = new CommandLineFixture(new WatchGrpc.WatchImplBase() {
     @Override
     public void watch(WatchRequest request, StreamObserver<WatchMessage> observer) {
@@ -35,6 +37,10 @@ class WatchCommandTest {
   }, new HealthGrpc.HealthImplBase() {
     @Override
     public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> observer) {
+      if (request.getService().equals("Quorum")) {
+        observer.onError(quorumError.asRuntimeException());
+        return;
+      }
       observer.onNext(HealthCheckResponse.newBuilder().setStatus(status).build());
       observer.onCompleted();
     }
@@ -107,6 +113,9 @@ class WatchCommandTest {
   @Test
   void healthReportsWhetherAManagerServes() {
     assertThat(line.shows("health")).isEqualTo("SERVING\n");
+    quorumError = Status.UNKNOWN.withDescription("no leader");
+    line.fails("no leader", "health");
+    assertThat(line.shows("health", "ControlAPI")).isEqualTo("SERVING\n");
     status = ServingStatus.NOT_SERVING;
     assertThat(line.fails("ControlAPI is not serving yet: see the manager's log", "health")).isEmpty();
     assertThat(line.out).isEqualTo("NOT_SERVING\n");

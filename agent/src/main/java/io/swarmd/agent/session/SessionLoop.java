@@ -17,6 +17,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.loop.Timer;
+import io.swarmd.model.node.ExecutorFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -148,9 +149,12 @@ public final class SessionLoop implements Session.Listener {
   }
 
   private void open() {
-    if (closed || session.isPresent() || describing.isOutOfWork()) {
-      return;
+    if (!closed && session.isEmpty() && !describing.isOutOfWork()) {
+      connect();
     }
+  }
+
+  private void connect() {
     announced = false;
     DispatcherClient client;
     try {
@@ -168,6 +172,11 @@ public final class SessionLoop implements Session.Listener {
   @Override
   public void message(Session from, SessionMessage message) {
     lastSessionId = message.getSessionId();
+    if (describing.isOutOfWork()) {
+      // This session only delivered the reason.
+      closeSession();
+      return;
+    }
     NodeNews news = known.news(message);
     known = known.with(news);
     owner.news(news);
@@ -293,7 +302,13 @@ public final class SessionLoop implements Session.Listener {
   private void descriptionFailed(Throwable failure) {
     if (describing.failed()) {
       log.warn("this node cannot run tasks and closes its session until it can: {}", FailureCause.of(failure).getMessage());
+      boolean wasRegistered = session.filter(Session::isRegistered).isPresent();
       closeSession();
+      // Without a session the node may be down already, and a new one would mark it as ready.
+      if (wasRegistered) {
+        description = ExecutorFailure.addTo(description, FailureCause.of(failure));
+        connect();
+      }
     }
   }
 

@@ -56,9 +56,11 @@ final class ProxyItems {
     }
   }
 
-  /** While the settings are unreadable, the published items stay as they are. */
+  /** While the settings are unreadable, the published items stay as they are. A manager that has none uses the defaults. */
   void replace(StoreView view) {
-    UnreadableRecordException.skipping(() -> RouteTable.of(view)).ifPresent(table -> replace(table, view));
+    UnreadableRecordException.skipping(() -> RouteTable.of(view))
+        .or(() -> topics.proxy().items().all().isEmpty() ? Optional.of(RouteTable.withDefaultSettings(view)) : Optional.empty())
+        .ifPresent(table -> replace(table, view));
   }
 
   private void replace(RouteTable table, StoreView view) {

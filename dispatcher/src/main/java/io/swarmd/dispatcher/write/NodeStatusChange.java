@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
@@ -54,6 +55,12 @@ public record NodeStatusChange(NodeStatus.State state, String message, Optional<
 
   private static NodeStatusChange notReady(NodeStatus.State state, String message, Optional<Instant> downSince) {
     return new NodeStatusChange(state, message, Optional.empty(), Optional.empty(), downSince);
+  }
+
+  /** A node that closed its session on purpose has reported a better reason than its missing heartbeats. */
+  public NodeStatusChange withReasonOf(Optional<Node> node) {
+    String reason = node.map(Node::getDescription).flatMap(ExecutorFailure::of).orElse(message);
+    return new NodeStatusChange(state, reason, address, description, downSince, held);
   }
 
   /** Combines this change with a later one. A description and an address are kept if the later one has none. */

@@ -7,6 +7,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -21,6 +22,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.route.LastProxy;
 import java.time.Instant;
 
 /** Finds the slots and services that a committed change affects. A changed task affects only its own slot. */
@@ -85,6 +87,9 @@ final class ChangeRouter {
     boolean prepared = isNew && TaskStates.desired(task) == TaskState.READY_VALUE;
     if (TaskStates.wanted(task) && (TaskStates.terminal(task) || prepared || Slots.lostItsNode(task, view))) {
       work().want(Slots.of(task, view), Reason.CHECK);
+    }
+    if (RouteProxy.isOpen(task)) {
+      checkDrainedProxies(view);
     }
     if (StickyPlan.empties(task, change, view)) {
       work().wantService(task.getServiceId());
@@ -160,6 +165,14 @@ final class ChangeRouter {
           .forEach(task -> work().want(Slot.of(task), Reason.CHECK));
     }
     state.globals().forEach(serviceId -> work().want(Slot.onNode(serviceId, node.getId()), Reason.NODE));
+    if (NodeFitness.holdsGlobalTasks(node) && change.wasOrIs(Node.class, either -> !NodeFitness.holdsGlobalTasks(either))) {
+      checkDrainedProxies(view);
+    }
+  }
+
+  /** Another proxy may serve now. */
+  private void checkDrainedProxies(StoreView view) {
+    LastProxy.onDrainedNodes(view).forEach(proxy -> work().want(Slot.of(proxy), Reason.NODE));
   }
 
   /** Whether nothing changed that decides which tasks the node may run. Certificate and manager status do not. */

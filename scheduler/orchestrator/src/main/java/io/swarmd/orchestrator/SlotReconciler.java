@@ -29,6 +29,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.route.LastProxy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -145,12 +146,12 @@ final class SlotReconciler {
     List<Task> younger = younger(failed, tasks).stream()
         .filter(task -> !(service.getWaitsForOthers() && task.getWaitsForOthers())).toList();
     RestartPlan plan = younger.stream().anyMatch(TaskStates::wanted) ? new RestartPlan(failed, Optional.empty())
-        : RestartPlan.of(failed, state.histories().of(slot), id -> view.get(Table.NODE, id));
+        : RestartPlan.of(failed, state.histories().of(slot), id -> node(id, service, view));
     if (!global) {
       restart(service, slot, plan, younger, view, now);
       return;
     }
-    Optional<Node> node = view.get(Table.NODE, slot.nodeId()).filter(NodeFitness::holdsGlobalTasks);
+    Optional<Node> node = node(slot.nodeId(), service, view).filter(NodeFitness::holdsGlobalTasks);
     if (node.isEmpty()) {
       return;
     }
@@ -191,7 +192,7 @@ final class SlotReconciler {
 
   private void followNode(Service service, Slot slot, Collection<Task> tasks, StoreView view, Instant now) {
     Service version = SlotVersions.of(service, slot, 0);
-    NodePlan plan = NodePlan.of(view.get(Table.NODE, slot.nodeId()), tasks,
+    NodePlan plan = NodePlan.of(node(slot.nodeId(), service, view), tasks,
         ServiceConstraints.of(version.getSpec().getTask()).and(Teams.constraints(service, view)),
         new TaskDrift(service, id -> view.get(Table.NODE, id)), service.getWaitsForOthers(), all -> updatable(service, all));
     List<Unit.Write> writes = new ArrayList<>(Writes.vacate(plan.shutDown(), view));
@@ -206,6 +207,10 @@ final class SlotReconciler {
       // Tasks that failed earlier waited for this write.
       state.work().want(slot, Reason.CHECK);
     });
+  }
+
+  private static Optional<Node> node(String id, Service service, StoreView view) {
+    return view.get(Table.NODE, id).map(node -> LastProxy.effectiveNode(node, service, view));
   }
 
   /** The tasks that decide the state of their slot, see {@link SlotTasks#updatable}. */

@@ -68,7 +68,7 @@ public final class Filters {
 
   public static Filters of(Task task, Volumes volumes, Optional<Team> team) {
     Optional<ClusterVolumeFilter> ofVolumes = ClusterVolumeFilter.of(task, volumes);
-    List<Filter> filters = new ArrayList<>(List.of(new ReadyFilter()));
+    List<Filter> filters = new ArrayList<>(List.of(new ReadyFilter(task)));
     for (NodeRules kind : NodeRules.values()) {
       Optional<NodeRule> rule = kind.of(task, team);
       // The rules that depend on a host's tasks go between the others, in SwarmKit's order.

@@ -2,12 +2,29 @@ package io.swarmd.scheduler.filter;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus.State;
+import io.swarmd.api.Task;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.scheduler.host.Host;
 import java.util.Locale;
 
 /** The node is up and active. */
 public final class ReadyFilter implements Filter {
+
+  private final boolean allowsDrained;
+
+  public ReadyFilter() {
+    this.allowsDrained = false;
+  }
+
+  /** The orchestrator creates a proxy for a drained node only to replace the last one. */
+  public ReadyFilter(Task task) {
+    this.allowsDrained = RouteProxy.is(task);
+  }
+
+  public boolean allows(Node node) {
+    return ready(node) || (allowsDrained && NodeFitness.drained(node) && node.getStatus().getState() == State.READY);
+  }
 
   public static boolean ready(Node node) {
     return NodeFitness.takesTasks(node);
@@ -15,7 +32,7 @@ public final class ReadyFilter implements Filter {
 
   @Override
   public boolean passes(Host host) {
-    return ready(host.node());
+    return allows(host.node());
   }
 
   @Override

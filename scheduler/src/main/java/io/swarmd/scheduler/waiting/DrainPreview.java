@@ -10,6 +10,7 @@ import io.swarmd.api.v1.MovedTask;
 import io.swarmd.api.v1.PreviewDrainResponse;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.Scheduler;
@@ -17,6 +18,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.route.LastProxy;
 import io.swarmd.store.state.StoreState;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,12 +44,16 @@ final class DrainPreview {
     if (node.isEmpty()) {
       return preview.build();
     }
+    boolean keepsProxy = LastProxy.isOn(nodeId, view);
+    if (keepsProxy) {
+      preview.addWarnings(LastProxy.drainWarning(node.get(), view));
+    }
     Map<String, Task> replaced = new LinkedHashMap<>();
     for (Task task : view.find(Index.TASK_BY_NODE, nodeId)) {
       if (!TaskStates.terminal(task) && TaskStates.wanted(task)) {
         if (isReplaced(task, view)) {
           replaced.put(task.getId(), waiting(task));
-        } else {
+        } else if (!keepsProxy || !RouteProxy.is(task)) {
           preview.addEndingTaskIds(task.getId());
         }
       }

@@ -1,5 +1,7 @@
 package io.swarmd.swarmctl.health;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.swarmd.api.HealthCheckRequest;
 import io.swarmd.api.HealthCheckResponse.ServingStatus;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -8,11 +10,12 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import java.util.List;
 
-/** Checks whether a manager serves. Fails if it does not, for scripts and supervisors. */
+/** Checks whether a manager serves and has a leader. Fails if it does not, for scripts and supervisors. */
 public final class HealthCommand {
 
   /** The name of the managers' Control service in health checks. */
   private static final String CONTROL = "ControlAPI";
+  private static final String QUORUM = "Quorum";
 
   private HealthCommand() {}
 
@@ -26,9 +29,23 @@ public final class HealthCommand {
     String service = in.arguments().isEmpty() ? CONTROL : in.argument();
     ServingStatus status =
         in.health().check(HealthCheckRequest.newBuilder().setService(service).build()).getStatus();
+    if (status == ServingStatus.SERVING && in.arguments().isEmpty()) {
+      requireQuorum(in);
+    }
     in.out().println(status);
     if (status != ServingStatus.SERVING) {
       throw new CommandException(service + " is not serving yet: see the manager's log");
+    }
+  }
+
+  private static void requireQuorum(Invocation in) {
+    try {
+      var _ = in.health().check(HealthCheckRequest.newBuilder().setService(QUORUM).build());
+    } catch (StatusRuntimeException failure) {
+      // SwarmKit and releases before 0.5 do not know the name.
+      if (failure.getStatus().getCode() != Status.Code.NOT_FOUND) {
+        throw failure;
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.node;
 
+import io.grpc.StatusRuntimeException;
 import io.swarmd.api.GenericResource;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListServicesRequest;
@@ -20,11 +21,13 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.v1.NodeCapacity;
+import io.swarmd.api.v1.PreviewDrainRequest;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Amounts;
+import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.Flag;
@@ -250,6 +253,19 @@ public final class NodeCommands {
       }
       in.control().updateNode(UpdateNodeRequest.newBuilder()
           .setNodeId(node.getId()).setNodeVersion(node.getMeta().getVersion()).setSpec(wanted).build());
+      if (wanted.getAvailability() == Availability.DRAIN && !NodeFitness.drained(node)) {
+        in.warn(drainWarnings(in, node.getId()));
+      }
+    }
+
+    /** The drain has succeeded, so a manager that lacks this call or fails it must not fail the command. */
+    private static List<String> drainWarnings(Invocation in, String nodeId) {
+      try {
+        return in.waiting().previewDrain(PreviewDrainRequest.newBuilder().setNodeId(nodeId).build()).getWarningsList().stream()
+            .map(VisibleText::value).toList();
+      } catch (StatusRuntimeException unavailable) {
+        return List.of();
+      }
     }
 
     private static NodeSpec edited(Invocation in, NodeSpec spec) {

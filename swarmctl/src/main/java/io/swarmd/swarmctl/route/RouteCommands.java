@@ -20,12 +20,14 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Group;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.command.OutputFormat;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.text.Columns;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The commands for routes. Routes themselves are labels of services. */
 public final class RouteCommands {
@@ -52,7 +54,7 @@ public final class RouteCommands {
   public static Group group() {
     return Group.of("route", "Manage routes from host names to services", () -> List.of(
         Command.of("ls", "List routes and their problems", "", ArgumentRule.none("ls command takes no arguments"),
-            ROUTES.flags(), in -> ROUTES.show(in, () -> list(in).getRoutesList(), routes -> explain(in, routes))),
+            ROUTES.flags(), RouteCommands::printRoutes),
         Command.of("retry", "Retry the certificate orders of hosts now", "<host>...",
             ArgumentRule.some("host missing"), List.of(), in -> in.forEachArgument(host -> retry(in, host))),
         Command.of("ca", "Print the certificate of the CA that signs local names", "",
@@ -63,6 +65,17 @@ public final class RouteCommands {
 
   private static ListRoutesResponse list(Invocation in) {
     return LeaderRelease.call(in, NEED, () -> in.routes().listRoutes(ListRoutesRequest.getDefaultInstance()));
+  }
+
+  private static void printRoutes(Invocation in) {
+    AtomicReference<ListRoutesResponse> response = new AtomicReference<>();
+    ROUTES.show(in, () -> {
+      response.set(list(in));
+      return response.get().getRoutesList();
+    }, routes -> explain(in, routes));
+    if (OutputFormat.of(in) instanceof OutputFormat.Table) {
+      in.warn(response.get().getWarningsList().stream().map(VisibleText::value).toList());
+    }
   }
 
   private static String formatTime(Timestamp time) {

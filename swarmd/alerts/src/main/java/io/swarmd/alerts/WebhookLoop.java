@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.Problem;
@@ -18,6 +19,7 @@ import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Change;
@@ -41,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -87,6 +90,8 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   /** By the id of the problem. */
   private final Map<String, Seen> seen = new TreeMap<>();
   private final Map<Key, Set<String>> found = new HashMap<>();
+  /** The nodes that lost tasks while they were down, until an alert about that outage is stored. */
+  private final Set<String> unreportedOutages = new TreeSet<>();
   private final AsyncCall<Void> delivery = newCall(MESSAGES, DELIVERY);
   /** The last response, until it is stored. */
   private Optional<Response> response = Optional.empty();
@@ -122,6 +127,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   protected void restart(StoreView view, Instant now) {
     seen.clear();
     found.clear();
+    unreportedOutages.clear();
     nextSend = Instant.MIN;
     delivery.resetBackoff();
     if (isEnabled(view)) {
@@ -143,12 +149,19 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     }
     Instant soon = now.plus(BATCH_DELAY);
     switch (change.object()) {
-      case Task task -> enqueueAt(new Key(Subject.SERVICE, task.getServiceId()), soon);
+      case Task task -> {
+        enqueueAt(new Key(Subject.SERVICE, task.getServiceId()), soon);
+        if (isReplacedAfterNodeLoss(task, change, after)) {
+          unreportedOutages.add(task.getNodeId());
+          enqueueAt(MESSAGES, soon);
+        }
+      }
       case Service service -> enqueueAt(new Key(Subject.SERVICE, service.getId()), soon);
       case Volume volume -> enqueueAt(new Key(Subject.VOLUME, volume.getId()), soon);
       case Node node -> {
         enqueueAt(new Key(Subject.NODE, node.getId()), soon);
         if (change.wasOrIs(Node.class, NodeFitness::down)) {
+          enqueueAt(MESSAGES, soon);
           after.find(Index.TASK_BY_NODE, node.getId())
               .forEach(task -> enqueueAt(new Key(Subject.SERVICE, task.getServiceId()), soon));
         }
@@ -156,6 +169,13 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       case Secret secret when secret.getId().equals(Webhook.SETTINGS) -> restart(after, now);
       default -> enqueue(MESSAGES);
     }
+  }
+
+  private static boolean isReplacedAfterNodeLoss(Task task, Change<?> change, StoreView view) {
+    return task.getDesiredState() == TaskState.SHUTDOWN
+        && change.wasOrIs(Task.class, before -> before.getDesiredState() == TaskState.RUNNING)
+        && (change.wasOrIs(Task.class, TaskStates::lost)
+            || view.get(Table.NODE, task.getNodeId()).filter(NodeFitness::down).isPresent());
   }
 
   @Override
@@ -204,12 +224,21 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     Set<String> before = found.getOrDefault(key, Set.of());
     before.stream().filter(id -> !present.containsKey(id))
         .forEach(id -> seen.computeIfPresent(id, (_, last) -> new Seen(last.problem(), last.first(), Optional.of(now))));
-    present.forEach((id, problem) ->
-        seen.put(id, new Seen(problem, seen.containsKey(id) ? seen.get(id).first() : now, Optional.empty())));
+    boolean changed = !before.equals(present.keySet());
+    for (Problem problem : present.values()) {
+      Optional<Seen> known = Optional.ofNullable(seen.get(problem.getId())).filter(last -> isSameAlert(last.problem(), problem));
+      seen.put(problem.getId(), new Seen(problem, known.map(Seen::first).orElse(now), Optional.empty()));
+      changed |= known.isEmpty();
+    }
     found.compute(key, (_, _) -> present.isEmpty() ? null : Set.copyOf(present.keySet()));
-    if (!before.equals(present.keySet())) {
+    if (changed) {
       enqueueAt(MESSAGES, now.plus(BATCH_DELAY));
     }
+  }
+
+  /** A node's problems share its id, and a disk that fills for weeks must not hide that the node goes down. */
+  private static boolean isSameAlert(Problem earlier, Problem later) {
+    return !later.getKind().equals(ProblemRules.NODE) || earlier.getText().equals(later.getText());
   }
 
   private void reconcileMessages(StoreView view, Instant now) {
@@ -220,7 +249,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     }
     Optional<Secret> stored = view.get(Table.SECRET, Webhook.STATE);
     WebhookState before = Webhook.state(stored);
-    WebhookState after = withNotices(withResponse(before, now), now);
+    WebhookState after = withNotices(withResponse(before, now), view, now);
     if (!after.equals(before)) {
       List<Unit.Write> writes = new ArrayList<>(List.of(new Unit.Require("a webhook is set", WebhookLoop::isEnabled)));
       writes.addAll(Records.putting(view, Table.SECRET, InternalSecrets.with(Webhook.STATE, after, stored)));
@@ -250,13 +279,14 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     return next;
   }
 
-  private WebhookState withNotices(WebhookState.Builder state, Instant now) {
+  private WebhookState withNotices(WebhookState.Builder state, StoreView view, Instant now) {
     Map<String, Problem> open = state.getOpenList().stream()
         .collect(Collectors.toMap(Problem::getId, problem -> problem, (first, _) -> first, TreeMap::new));
+    addShortOutages(state, open, view, now);
     for (Seen one : List.copyOf(seen.values())) {
       String id = one.problem().getId();
       boolean ends = one.gone().isPresent();
-      if (!ends && open.containsKey(id)) {
+      if (!ends && open.containsKey(id) && isSameAlert(open.get(id), one.problem())) {
         continue;
       }
       Instant due = one.gone().map(gone -> gone.plus(RESOLVE_DELAY)).orElse(one.first().plus(OPEN_DELAY));
@@ -264,13 +294,32 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
         enqueueAt(MESSAGES, due.plus(BATCH_DELAY));
       } else if (ends && !open.containsKey(id)) {
         seen.remove(id);
-      } else if (state.getPendingCount() < MAX_PENDING && (ends || open.size() < MAX_OPEN)) {
-        state.setLastNumber(state.getLastNumber() + 1).addPending(Notice.newBuilder().setNumber(state.getLastNumber())
-            .setProblem(one.problem()).setEnded(ends).setAt(WireTime.timestamp(now)));
+      } else if (state.getPendingCount() < MAX_PENDING && (open.containsKey(id) || open.size() < MAX_OPEN)) {
+        addNotice(state, one.problem(), ends, now);
         open.compute(id, (_, _) -> ends ? null : one.problem());
       }
     }
     return state.clearOpen().addAllOpen(open.values()).build();
+  }
+
+  private void addShortOutages(WebhookState.Builder state, Map<String, Problem> open, StoreView view, Instant now) {
+    unreportedOutages.removeIf(id -> view.get(Table.NODE, id).isEmpty() || (open.containsKey(id) && open.get(id).getGrave()));
+    for (String id : unreportedOutages) {
+      Node node = view.get(Table.NODE, id).orElseThrow();
+      if (!NodeFitness.down(node) && state.getPendingCount() < MAX_PENDING && open.size() < MAX_OPEN) {
+        Problem outage = ProblemRules.ofShortOutage(node);
+        addNotice(state, outage, false, now);
+        open.put(id, outage);
+        // It resolves as usual, unless the node has another problem.
+        seen.put(id, new Seen(outage, now, Optional.of(now)));
+        enqueueAt(new Key(Subject.NODE, id), now.plus(BATCH_DELAY));
+      }
+    }
+  }
+
+  private static void addNotice(WebhookState.Builder state, Problem problem, boolean ended, Instant now) {
+    state.setLastNumber(state.getLastNumber() + 1).addPending(Notice.newBuilder().setNumber(state.getLastNumber())
+        .setProblem(problem).setEnded(ended).setAt(WireTime.timestamp(now)));
   }
 
   private void send(WebhookSettings to, WebhookState state, Instant now) {

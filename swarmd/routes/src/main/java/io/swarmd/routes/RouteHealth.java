@@ -10,6 +10,7 @@ import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.feature.InternalRecord;
+import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.ReasonCode;
@@ -25,6 +26,7 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.route.LastProxy;
 import io.swarmd.store.route.RouteTable;
 import java.net.URI;
 import java.time.Duration;
@@ -72,7 +74,8 @@ public final class RouteHealth {
         && routes.stream().anyMatch(route -> !route.plain() && route.cert().isEmpty() && !HostNames.isLocal(route.host()))
         && view.byIdPrefix(Table.SECRET, ProxySecrets.HOST_PREFIX).stream()
             .allMatch(stored -> ProxySecrets.certificate(Optional.of(stored)).getIssued().getAcmeUrl().isEmpty());
-    return Stream.concat(noNodeForProxies(view).stream(), !isFirstOrder ? Stream.empty() : Stream.of(
+    Optional<String> noProxy = noNodeForProxies(view).filter(_ -> LastProxy.onDrainedNodes(view).findAny().isEmpty());
+    return Stream.concat(noProxy.stream(), !isFirstOrder ? Stream.empty() : Stream.of(
         "certificates are ordered from Let's Encrypt; by using it you accept its terms: https://letsencrypt.org/repository/"));
   }
 
@@ -102,6 +105,22 @@ public final class RouteHealth {
         all.add(withProblem(of(service).setName("-"), ReasonCode.ROUTE_NOT_SERVED, ReasonCode.ROUTE_NOT_SERVED + why)));
     all.sort(Comparator.comparing(RouteStatus::getName).thenComparing(RouteStatus::getServiceName));
     return all;
+  }
+
+  /** Warns if all routes depend on one node although the swarm has others. Stock Docker Engines cannot run a proxy. */
+  public Optional<String> singleProxyWarning() {
+    List<String> nodeIds = proxies.stream().filter(this::isOpen).map(Task::getNodeId).distinct().toList();
+    if (nodeIds.size() != 1) {
+      return Optional.empty();
+    }
+    Node node = view.get(Table.NODE, nodeIds.getFirst()).orElseThrow();
+    if (NodeFitness.drained(node)) {
+      return Optional.of(LastProxy.drainWarning(node, view));
+    }
+    boolean hasOtherNodes = view.all(Table.NODE).stream()
+        .anyMatch(other -> !other.getId().equals(node.getId()) && NetworkCarrier.of(other) != NetworkCarrier.DOCKER_ENGINE);
+    return !hasOtherNodes ? Optional.empty() : Optional.of(
+        "only node " + NodeName.of(node) + " runs a proxy, and all routes fail if it stops; " + LastProxy.advice(view));
   }
 
   private boolean isOpen(Task proxy) {

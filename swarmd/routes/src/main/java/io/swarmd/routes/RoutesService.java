@@ -81,12 +81,14 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     StoreView visible = VisibleObjects.of(all, rights);
     ListRoutesResponse.Builder response = ListRoutesResponse.newBuilder()
         .setLocalCa(ProxySecrets.keys(all.get(Table.SECRET, ProxySecrets.KEYS)).getLocalCa());
-    new RouteHealth(all, environment.now()).routes().stream()
+    RouteHealth health = new RouteHealth(all, environment.now());
+    health.routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
         // An unserved route may have the same name as another owner's route.
         .forEach(route -> response.addRoutes(ReasonCode.ROUTE_NOT_SERVED.name().equals(route.getReason()) ? route
             : reports.apply(route)));
     if (rights.admin()) {
+      health.singleProxyWarning().ifPresent(response::addWarnings);
       DoorSettings settings = RouteTable.settings(all);
       response.setSettings(settings.toBuilder().setAcmeEab(settings.getAcmeEab().isEmpty() ? "" : SET)
           .setAcmeDnsHook(settings.getAcmeDnsHook().isEmpty() ? "" : SET));

@@ -27,6 +27,8 @@ import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.image.PruneRecord;
+import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.problem.ServiceProblems;
@@ -39,6 +41,7 @@ import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.simulation.cluster.Cluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
+import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.simulation.machine.TaskBehavior;
 import io.swarmd.simulation.network.Conditions;
 import io.swarmd.simulation.observe.Observer;
@@ -47,6 +50,7 @@ import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,6 +139,36 @@ class ProblemsTest {
       electAnother(90);
     }
     assertThat(lines).containsExactly("Problem: node w1: is down", "Resolved: node w1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void shortOutageIsSentOnlyIfTasksWereReplaced(int replicas) {
+    create("web", spec -> spec.getReplicatedBuilder().setReplicas(replicas));
+    advance(10);
+    cluster.crash(cluster.workers().getFirst(), true);
+    advance(25);
+    cluster.start(cluster.workers().getFirst());
+    advance(300);
+    assertThat(lines).isEqualTo(replicas == 0 ? List.of()
+        : List.of("Problem: node w1: was down briefly, and its tasks were replaced", "Resolved: node w1"));
+  }
+
+  @Test
+  void fillingStateDiskDoesNotHideAHungEngine() {
+    SimulatedWorker worker = cluster.workers().getFirst();
+    NodeDescription.Builder filling = swarmd("w1").toBuilder();
+    filling.getEngineBuilder().putLabels(DiskLabels.STATE_USED, "90%").putLabels(DiskLabels.USED, "90%");
+    worker.changeHardware(filling.build());
+    advance(60);
+    electAnother(100);
+    worker.changeHardware(ExecutorFailure.addTo(filling.build(), new IOException("the Engine hangs")));
+    advance(30);
+    cluster.crash(worker, true);
+    advance(60);
+    assertThat(view().get(Table.NODE, "w1").orElseThrow().getStatus().getMessage()).isEqualTo("the Engine hangs");
+    assertThat(lines).containsExactly("Problem: node w1: is low on disk space: the disk of its state directory is 90% full",
+        "Problem: node w1: is down: the Engine hangs");
   }
 
   @Test

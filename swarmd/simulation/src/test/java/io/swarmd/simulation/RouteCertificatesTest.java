@@ -6,10 +6,14 @@ import io.swarmd.api.Cluster;
 import io.swarmd.api.CreateNetworkRequest;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.NetworkSpec;
+import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.NodeSpec;
 import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
 import io.swarmd.api.UpdateClusterRequest;
+import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.RouteStatus;
@@ -35,12 +39,13 @@ import io.swarmd.store.route.RouteTable;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The certificate of a route, from a CA whose certificates last 45 days. */
+/** The certificate of a route, from a CA whose certificates last 45 days, and the proxies that serve it. */
 @Tag("longer")
 class RouteCertificatesTest {
 
@@ -53,13 +58,7 @@ class RouteCertificatesTest {
 
   RouteCertificatesTest() {
     cluster.network().conditions(Conditions.GOOD);
-    for (SimulatedWorker worker : cluster.workers()) {
-      worker.machine().behavior(TaskBehavior.CALM);
-      NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
-      machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated").putLabels(RouteProxy.HAPROXY_LABEL, "true")
-          .putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
-      worker.changeHardware(machine.build());
-    }
+    cluster.workers().forEach(RouteCertificatesTest::allowProxies);
     cluster.start();
     advance(Duration.ofSeconds(10));
     // Heartbeats are most of the events of a year.
@@ -72,6 +71,14 @@ class RouteCertificatesTest {
     front.getAnnotationsBuilder().setName("front");
     control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(front).build(), answers.then(_ -> { }));
     advance(Duration.ofSeconds(1));
+  }
+
+  private static void allowProxies(SimulatedWorker worker) {
+    worker.machine().behavior(TaskBehavior.CALM);
+    NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
+    machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated").putLabels(RouteProxy.HAPROXY_LABEL, "true")
+        .putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
+    worker.changeHardware(machine.build());
   }
 
   @Test
@@ -163,6 +170,51 @@ class RouteCertificatesTest {
       assertThat(stored().hasIssued()).isEqualTo(days == 1);
     }
     assertThat(cluster.acme().orders()).hasSize(1);
+  }
+
+  @Test
+  void lastProxySurvivesADrainAndARebootUntilAnotherRuns() {
+    deploy();
+    advance(Duration.ofMinutes(1));
+    Task first = openProxies().getFirst();
+    setAvailability(first.getNodeId(), NodeSpec.Availability.DRAIN);
+    electAnother(Duration.ofMinutes(1));
+    assertThat(openProxies()).extracting(Task::getId).containsExactly(first.getId());
+    assertThat(proxyWarning().orElseThrow()).contains("keeps the last proxy");
+
+    SimulatedWorker drained = cluster.workers().getFirst();
+    cluster.crash(drained, true);
+    cluster.start(drained);
+    advance(Duration.ofMinutes(1));
+    assertThat(openProxies()).extracting(Task::getNodeId).containsExactly(first.getNodeId());
+
+    SimulatedWorker added = cluster.addWorker("added");
+    allowProxies(added);
+    cluster.admit(cluster.leader().orElseThrow());
+    cluster.start(added);
+    advance(Duration.ofMinutes(1));
+    assertThat(openProxies()).extracting(Task::getNodeId).containsExactly("added");
+    assertThat(proxyWarning().orElseThrow()).startsWith("only node ");
+
+    setAvailability(first.getNodeId(), NodeSpec.Availability.ACTIVE);
+    assertThat(proxyWarning()).isEmpty();
+    setAvailability("added", NodeSpec.Availability.DRAIN);
+    assertThat(openProxies()).extracting(Task::getNodeId).containsExactly(first.getNodeId());
+  }
+
+  private List<Task> openProxies() {
+    return view().all(Table.TASK).stream().filter(RouteProxy::isOpen).toList();
+  }
+
+  private Optional<String> proxyWarning() {
+    return new RouteHealth(view(), environment.now()).singleProxyWarning();
+  }
+
+  private void setAvailability(String nodeId, NodeSpec.Availability availability) {
+    Node node = view().get(Table.NODE, nodeId).orElseThrow();
+    control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(nodeId).setNodeVersion(node.getMeta().getVersion())
+        .setSpec(node.getSpec().toBuilder().setAvailability(availability)).build(), answers.then(_ -> { }));
+    advance(Duration.ofMinutes(1));
   }
 
   /** Simulated managers run no tasks, so the proxy may run anywhere. */

@@ -13,6 +13,7 @@ import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.backups.BackupsFeature;
+import io.swarmd.controlapi.call.LeaderAbsence;
 import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
 import io.swarmd.controlapi.forward.Port;
@@ -158,6 +159,7 @@ public final class Manager implements AutoCloseable {
               parts.leaderParts(connections::callDriver, connections.rpc::exec,
                   new ImagesOnNodes(connections.images::list, connections.images::remove)).stream()).toList()));
       Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved);
+      localHealth.reportQuorum(new LeaderAbsence(environment, raft.group()));
       remote = serveRemote(settings, gate);
       undo.keep(remote::shutdownNow);
       remoteHealth.set(HealthService.RAFT, true);
@@ -165,6 +167,7 @@ public final class Manager implements AutoCloseable {
           Authorization.controlSocket(() -> identity.current().asLocalCaller()), localServices()));
       localHealth.set(HealthService.CONTROL_API, true);
       progress = undo.keep(new ProgressWatch(environment, store, new StuckStoreHandler()));
+      parts.startQuorumAlert(ManagerData.in(settings.directory()).raft().resolve("quorum-alert"));
     } catch (IOException | RuntimeException | Error failed) {
       undo.all();
       throw failed;

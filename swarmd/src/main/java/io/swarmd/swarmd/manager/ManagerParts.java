@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.alerts.HttpWebhook;
+import io.swarmd.alerts.QuorumAlert;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
 import io.swarmd.backups.BackupsFeature;
@@ -62,6 +63,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.volumes.DriverControllers;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,6 +205,12 @@ final class ManagerParts implements AutoCloseable {
     parts.add(new Leadership.Part("dispatcher", this::startDispatcher));
     parts.add(new Leadership.Part("roles", this::startRoles));
     return parts;
+  }
+
+  /** Starts the alert that needs no leader. */
+  void startQuorumAlert(Path marker) {
+    new QuorumAlert(sharedThread, group, store::view, new HttpWebhook(workers), self.identity().current().nodeId(), marker)
+        .start();
   }
 
   /** The network updates for nodes. */

@@ -8,6 +8,7 @@ import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
+import io.swarmd.raftstore.state.WriteFailure;
 import io.swarmd.store.group.MemberRemovedException;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
@@ -17,20 +18,25 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node's manager while the node has a manager certificate. A manager that was removed from the members does not run again
- * before the node has a new certificate. When starting or joining fails, it retries after a pause (identity sheet, 15.7 to 15.9).
- * Any thread may call.
+ * before the node has a new certificate. When starting or joining fails, it retries after a pause
+ * (docs/reference/identity/members.md, 15.7 to 15.9).
+ * A manager whose store fails is stopped, and restarted once its disk has room. Any thread may call.
  */
 public final class ManagerSupervisor implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ManagerSupervisor.class);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
+  private static final Duration STORE_RETRY_DELAY = Duration.ofSeconds(5);
+  /** The log is replayed in the background, so damage may show only after the manager has started. */
+  private static final Duration START_PERIOD = Duration.ofSeconds(30);
   private static final int CLOSE_SECONDS = 60;
 
   /**
@@ -49,6 +55,8 @@ public final class ManagerSupervisor implements AutoCloseable {
   private final ManagerData data;
   private final RunningManager.Launch launch;
   private final Callbacks callbacks;
+  private final BooleanSupplier hasRoom;
+  private volatile Optional<String> storeFailure = Optional.empty();
   private volatile Optional<Running> running = Optional.empty();
   /** The certificate of a manager that was removed. */
   private volatile Optional<X509Certificate> removedCertificate = Optional.empty();
@@ -57,14 +65,17 @@ public final class ManagerSupervisor implements AutoCloseable {
   private Duration pause = FIRST_PAUSE;
   private int launches;
   private boolean vital;
+  private boolean nodeIsStarting;
 
+  /** @param hasRoom whether the disk has enough space to open a failed store again */
   public ManagerSupervisor(Environment environment, NodeIdentity identity, ManagerData data, RunningManager.Launch launch,
-      Callbacks callbacks) {
+      Callbacks callbacks, BooleanSupplier hasRoom) {
     this.loop = environment.newLoop("manager-supervisor");
     this.identity = identity;
     this.data = data;
     this.launch = launch;
     this.callbacks = callbacks;
+    this.hasRoom = hasRoom;
   }
 
   /**
@@ -79,6 +90,8 @@ public final class ManagerSupervisor implements AutoCloseable {
       vital = startVital;
       follow();
       vital = false;
+      nodeIsStarting = startVital && running.isPresent();
+      loop.schedule(START_PERIOD, () -> nodeIsStarting = false);
     }, loop);
     identity.onChange(renewed -> loop.execute(this::follow));
     return begun;
@@ -109,6 +122,11 @@ public final class ManagerSupervisor implements AutoCloseable {
     return running.map(now -> now.manager().state());
   }
 
+  /** Why the manager was stopped, until it runs again. */
+  public Optional<String> storeFailure() {
+    return storeFailure.filter(_ -> isWanted());
+  }
+
   private Optional<Running> member() {
     return running.filter(now -> now.manager().joined().isDone());
   }
@@ -120,6 +138,7 @@ public final class ManagerSupervisor implements AutoCloseable {
   /** Starts or stops the manager according to the certificate. */
   private void follow() {
     if (identity.current().role() == Role.WORKER) {
+      storeFailure = Optional.empty();
       stop();
       data.erase();
     } else if (running.isEmpty() && isWanted()) {
@@ -153,6 +172,7 @@ public final class ManagerSupervisor implements AutoCloseable {
     }
     if (failure == null) {
       pause = FIRST_PAUSE;
+      storeFailure = Optional.empty();
       log.info("this node is a manager");
     } else if (endsNode) {
       callbacks.failed().accept("can't initialize raft node: " + FailureMessage.of(failure));
@@ -167,7 +187,7 @@ public final class ManagerSupervisor implements AutoCloseable {
         FailureMessage.of(failure));
     retry = Optional.of(loop.schedule(pause, this::follow));
     Duration doubled = pause.multipliedBy(2);
-    pause = doubled.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : doubled;
+    pause = doubled.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : doubled;
   }
 
   private void cancelRetry() {
@@ -185,9 +205,24 @@ public final class ManagerSupervisor implements AutoCloseable {
       stop();
       data.erase();
       callbacks.removed().run();
-    } else {
+    } else if (nodeIsStarting && !WriteFailure.isNoSpace(cause)) {
       callbacks.failed().accept("the replicated log failed: " + FailureMessage.of(cause));
+    } else {
+      log.error("the manager stops until its store works again, and tasks keep running: {}", FailureMessage.of(cause));
+      storeFailure = Optional.of("the manager is stopped until its store works again: " + FailureMessage.of(cause));
+      stop();
+      restartWhenDiskHasRoom();
     }
+  }
+
+  private void restartWhenDiskHasRoom() {
+    retry = Optional.of(loop.schedule(STORE_RETRY_DELAY, () -> {
+      if (hasRoom.getAsBoolean()) {
+        follow();
+      } else {
+        restartWhenDiskHasRoom();
+      }
+    }));
   }
 
   /** Closes the node's own channel first: calls on it would delay the end of the control socket. */

@@ -5,7 +5,7 @@ import io.swarmd.store.StateDigest;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A replicated log whose failure also ends the node: a manager that cannot write must not appear to work. */
+/** A replicated log whose failure also stops the manager: a manager that cannot write must not appear to work. */
 final class WatchedLog implements ReplicatedLog {
 
   private final ReplicatedLog log;

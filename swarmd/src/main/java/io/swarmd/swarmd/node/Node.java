@@ -8,6 +8,7 @@ import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.backup.TargetDirectory;
 import io.swarmd.agent.database.RocksLibrary;
 import io.swarmd.agent.database.RocksTaskDatabase;
+import io.swarmd.agent.database.TaskDatabase;
 import io.swarmd.agent.dispatch.ManagerConnections;
 import io.swarmd.agent.docker.DeferredExecutor;
 import io.swarmd.agent.docker.plugin.StandbyDriver;
@@ -84,6 +85,7 @@ public final class Node implements AutoCloseable {
   private final EventLoop loop = environment.newLoop("node");
   private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
   private final StateDirectory directory;
+  private final StateDisk disk;
   /** Everything to close when the node ends or fails to start, except the agent, whose tasks may continue. */
   private final CleanupStack cleanup;
   private final NodeIdentity identity;
@@ -103,6 +105,7 @@ public final class Node implements AutoCloseable {
 
   private Node(Options options, StateDirectory directory, CleanupStack resources) throws IOException {
     this.directory = directory;
+    this.disk = new StateDisk(directory.path());
     this.cleanup = resources;
     resources.keep(loop);
     liveRestore = options.liveRestore;
@@ -142,7 +145,7 @@ public final class Node implements AutoCloseable {
     manager = resources.keep(new ManagerSupervisor(environment, identity, data,
         new ManagerLauncher(environment, measuring.metrics(), options, remote, directory, identity, managers, this::renew,
             new AtomicBoolean(alone)),
-        new ManagerSupervisor.Callbacks(this::renew, this::failed)));
+        new ManagerSupervisor.Callbacks(this::renew, this::failed), disk::hasRoom));
     measuring.exportSwarm(identity::current, manager::state);
     renewer = resources.keep(
         new Renewer(environment, loop, identity, directory.certificates(), managers, manager::controlSocket));
@@ -223,7 +226,9 @@ public final class Node implements AutoCloseable {
         answer.write(TargetDirectory.handle(request.getFolder(), environment.now()).toByteArray()));
     features.saveLogsIn(directory.path().resolve("worker").resolve("logs"));
     features.useWatchdog(new ShellWatchdog(directory.path().resolve("worker").resolve("watchdog")));
-    RocksTaskDatabase tasks = RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks"));
+    features.reportLabels(disk::labels);
+    TaskDatabase tasks = new BufferedTaskDatabase(loop, directory.path().resolve("worker").resolve("tasks-current"),
+        () -> RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks")), disk::hasRoom);
     try {
       return new Agent(environment, settings, features, executor, storage, tasks, agentEvents);
     } catch (RuntimeException | Error failed) {
@@ -285,7 +290,13 @@ public final class Node implements AutoCloseable {
     if (executor instanceof DeferredExecutor late && late.isMissing()) {
       return "this node accepts no tasks until its Docker Engine is available";
     }
-    return agentEvents.isRemoved() ? "this node was removed from its swarm: use \"docker swarm leave\", then join again" : "";
+    return agentEvents.isRemoved() ? "this node was removed from its swarm: use \"docker swarm leave\", then join again"
+        : managerFailure().orElse("");
+  }
+
+  /** Why the node's manager is stopped while its agent keeps running. */
+  public Optional<String> managerFailure() {
+    return manager.storeFailure();
   }
 
   /** The managers that this node could connect to. */
@@ -389,7 +400,16 @@ public final class Node implements AutoCloseable {
       ManagerListFile file = new ManagerListFile(directory.managerList());
       List<KnownManager> first = options.recovery.forceNewCluster ? List.of()
           : options.joinAddress.isEmpty() ? file.read() : List.of(new KnownManager("", options.joinAddress));
-      return new KnownManagers(environment.random(), first, file::write);
+      return new KnownManagers(environment.random(), first, managers -> save(file, managers));
+    }
+
+    /** A full disk must not end the session that reported the managers. */
+    private static void save(ManagerListFile file, List<KnownManager> managers) {
+      try {
+        file.write(managers);
+      } catch (IdentityException failure) {
+        log.warn("the list of managers is not saved: {}", failure.getMessage());
+      }
     }
   }
 

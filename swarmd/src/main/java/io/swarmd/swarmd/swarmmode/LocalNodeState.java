@@ -75,7 +75,7 @@ sealed interface LocalNodeState {
     /** A manager that loses its leader later is not starting. */
     @Override
     public boolean isManagerStarting() {
-      if (!node.isManager() || node.isLeaving()) {
+      if (!node.isManager() || node.isLeaving() || node.managerFailure().isPresent()) {
         return false;
       }
       if (node.ready().isDone()) {

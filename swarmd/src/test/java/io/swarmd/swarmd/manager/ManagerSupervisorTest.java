@@ -33,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ManagerSupervisorTest {
 
@@ -49,6 +51,7 @@ class ManagerSupervisorTest {
   private StoredKeyRing keyRing;
   private ManagerSupervisor supervisor;
   private boolean running;
+  private boolean hasRoom;
 
   /** A manager that does nothing. */
   private final class Fake implements RunningManager {
@@ -95,7 +98,7 @@ class ManagerSupervisorTest {
     files.writeNode(identity.current());
     keyRing = new StoredKeyRing(files);
     supervisor = new ManagerSupervisor(environment, identity, new ManagerData(directory, keyRing), this::launch,
-        new ManagerSupervisor.Callbacks(() -> seen.add("removed"), seen::add));
+        new ManagerSupervisor.Callbacks(() -> seen.add("removed"), seen::add), () -> hasRoom);
   }
 
   @AfterEach
@@ -183,13 +186,34 @@ class ManagerSupervisorTest {
     assertThat(launched).hasSize(2);
   }
 
-  @Test
-  void anyOtherFailureOfTheLogEndsTheNode() {
+  @ParameterizedTest
+  @CsvSource({"0, No space left on device", "60, Input/output error"})
+  void failedStoreStopsOnlyTheManagerUntilTheDiskHasRoom(int uptimeSeconds, String error) throws IOException {
     renewed(Role.MANAGER);
     begun(true);
-    launched.getFirst().failed.accept(new IOException("no space left"));
+    giveMembersData();
+    environment.runFor(Duration.ofSeconds(uptimeSeconds));
+    launched.getFirst().failed.accept(new IOException(error));
+    environment.runFor(Duration.ofMinutes(10));
+    assertThat(seen).containsExactly("start", "stop");
+    assertThat(supervisor.storeFailure().orElseThrow()).endsWith(error);
+    assertThat(directory).isNotEmptyDirectory();
+
+    hasRoom = true;
+    environment.runFor(Duration.ofSeconds(6));
+    launched.getLast().joined.complete(null);
     environment.runDue();
-    assertThat(seen).containsExactly("start", "the replicated log failed: no space left");
+    assertThat(seen).containsExactly("start", "stop", "start");
+    assertThat(supervisor.storeFailure()).isEmpty();
+  }
+
+  @Test
+  void logThatIsDamagedAtTheStartEndsTheNode() {
+    renewed(Role.MANAGER);
+    begun(true);
+    launched.getFirst().failed.accept(new IOException("damaged"));
+    environment.runDue();
+    assertThat(seen).containsExactly("start", "the replicated log failed: damaged");
   }
 
   @Test
@@ -250,7 +274,7 @@ class ManagerSupervisorTest {
   @Test
   void aCertificateThatIsRenewedWhileTheNodeEndsStartsNoOtherManager() {
     supervisor = new ManagerSupervisor(new AtOnce(), identity, new ManagerData(directory, keyRing), this::launch,
-        new ManagerSupervisor.Callbacks(() -> seen.add("removed"), seen::add));
+        new ManagerSupervisor.Callbacks(() -> seen.add("removed"), seen::add), () -> hasRoom);
     renewed(Role.MANAGER);
     supervisor.begin(true);
     launched.getFirst().whileItStops = () -> identity.replace(credentials(Role.MANAGER));

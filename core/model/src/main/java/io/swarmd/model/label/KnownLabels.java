@@ -25,6 +25,7 @@ import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.loss.NodeLossLabel;
 import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.port.HostAddresses;
@@ -185,6 +186,8 @@ public final class KnownLabels {
       reported(NetworkLabels.ADDRESS, "its data path address"),
       reported(DiskLabels.FREE, "its free disk space"),
       reported(DiskLabels.USED, "its disk usage, if 85% or more"),
+      reported(DiskLabels.STATE_USED, "the disk usage of its state directory, if 85% or more"),
+      reported(ExecutorFailure.LABEL, "why it cannot run tasks and closed its session"),
       reported(DiskLabels.FULL, "why it has no disk space for new tasks"),
       reported(EngineApi.LABEL, "the API version of its Engine"),
       reported(NodeRequirement.RUNTIMES, "the runtimes of its Engine"),

@@ -17,6 +17,9 @@ public final class DiskLabels {
   /** How full that disk is: {@code 85%}, {@code 90%} or {@code 95%}. Absent while it has more room. */
   public static final String USED = "swarmd.disk.used";
 
+  /** As {@link #USED}, for the disk of the state directory. */
+  public static final String STATE_USED = "swarmd.disk.state-used";
+
   private DiskLabels() {}
 
   /** The reason why there is no disk space for new tasks. */

@@ -1,11 +1,13 @@
 package io.swarmd.model.problem;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
@@ -25,6 +27,8 @@ import java.util.stream.Collectors;
 public final class ProblemRules {
 
   public static final String MANAGERS = "managers";
+  public static final String NODE = "node";
+  public static final String QUORUM = "quorum";
   public static final String UPGRADE = "upgrade";
 
   /** A node that has just joined, or looks for a new leader, is not ready for a moment. */
@@ -49,18 +53,30 @@ public final class ProblemRules {
   public static Optional<Problem> ofNode(Node node) {
     NodeStatus status = node.getStatus();
     if (NodeFitness.down(node)) {
-      Problem.Builder down = ofNode(node, "is down").setGrave(true);
+      String reason = ExecutorFailure.of(node.getDescription()).map(failure -> ": " + failure).orElse("");
+      Problem.Builder down = ofNode(node, "is down" + reason).setGrave(true);
       return Optional.of((status.hasDownSince() ? down.setSince(status.getDownSince()) : down).build());
     }
     if (status.getState() != NodeStatus.State.READY) {
       return Optional.of(ofNode(node, "is " + status.getState().name().toLowerCase(Locale.ROOT))
           .setCountsFrom(WireTime.timestamp(WireTime.instant(node.getMeta().getUpdatedAt()).plus(GRACE_PERIOD))).build());
     }
-    return DiskLabels.full(node.getDescription()).map(why -> ofNode(node, "accepts no new tasks: " + why).build());
+    return diskProblem(node.getDescription()).map(text -> ofNode(node, text).build());
   }
 
   private static Problem.Builder ofNode(Node node, String text) {
-    return of("node", node.getId(), NodeName.of(node), text);
+    return of(NODE, node.getId(), NodeName.of(node), text);
+  }
+
+  private static Optional<String> diskProblem(NodeDescription node) {
+    return DiskLabels.full(node).map(why -> "accepts no new tasks: " + why)
+        .or(() -> Optional.ofNullable(node.getEngine().getLabelsMap().get(DiskLabels.STATE_USED))
+            .map(used -> "is low on disk space: the disk of its state directory is " + used + " full"));
+  }
+
+  /** For a node that returned before it was reported as down. */
+  public static Problem ofShortOutage(Node node) {
+    return ofNode(node, "was down briefly, and its tasks were replaced").setGrave(true).build();
   }
 
   /** @param unreachable the managers that the leader does not reach */

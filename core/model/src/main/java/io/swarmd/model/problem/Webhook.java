@@ -57,7 +57,11 @@ public final class Webhook {
 
   /** Other managers may have failed since the problem began, so its resolution names none. */
   private static String resolvedSubject(Problem problem) {
-    return problem.getKind().equals(ProblemRules.MANAGERS) ? "the managers" : subject(problem);
+    return switch (problem.getKind()) {
+      case ProblemRules.MANAGERS -> "the managers";
+      case ProblemRules.QUORUM -> subject(problem) + " " + problem.getText();
+      default -> subject(problem);
+    };
   }
 
   public static String testText(WebhookSettings to) {
@@ -72,6 +76,7 @@ public final class Webhook {
   public static String subject(Problem problem) {
     return switch (problem.getKind()) {
       case ProblemRules.MANAGERS -> problem.getName();
+      case ProblemRules.QUORUM -> "manager " + problem.getName();
       case ProblemRules.UPGRADE, "backup" -> problem.getKind() + " of " + problem.getName();
       case PathProblems.KIND -> "path between " + problem.getName();
       default -> problem.getKind() + " " + problem.getName();

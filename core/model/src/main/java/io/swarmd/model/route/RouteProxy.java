@@ -27,6 +27,8 @@ public final class RouteProxy {
   /** The engine label of a node that has HAProxy. */
   public static final String HAPROXY_LABEL = "swarmd.haproxy";
   public static final String INSTALL = "install HAProxy 2.6 or newer (apt install haproxy, or dnf install haproxy)";
+  /** The default constraint. */
+  public static final String MANAGERS_ONLY = "node.role==manager";
   public static final int HTTP = 80;
   public static final int HTTPS = 443;
   /** HAProxy cannot add backends while it runs, so it starts with this many. */
@@ -79,7 +81,7 @@ public final class RouteProxy {
     if (settings.hasPlacement()) {
       spec.getTaskBuilder().setPlacement(settings.getPlacement());
     } else {
-      spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.role==manager");
+      spec.getTaskBuilder().getPlacementBuilder().addConstraints(MANAGERS_ONLY);
     }
     return spec.build();
   }

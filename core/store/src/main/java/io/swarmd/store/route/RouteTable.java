@@ -66,9 +66,9 @@ public final class RouteTable {
   private final Map<String, Integer> servedByTeam = new HashMap<>();
   private int served;
 
-  private RouteTable(StoreView view, String lastServiceId) {
+  private RouteTable(StoreView view, DoorSettings settings, String lastServiceId) {
     this.view = view;
-    this.settings = settings(view);
+    this.settings = settings;
     List<Service> services = view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).stream()
         .sorted(Comparator.comparing((Service service) -> service.getId().equals(lastServiceId))
             .thenComparing(service -> WireTime.instant(service.getMeta().getCreatedAt()))).toList();
@@ -79,12 +79,17 @@ public final class RouteTable {
 
   /** If two services claim one name, the older wins. */
   public static RouteTable of(StoreView view) {
-    return new RouteTable(view, "");
+    return new RouteTable(view, settings(view), "");
+  }
+
+  /** For when the stored settings are unreadable. The defaults trust no other proxies and ignore Traefik's labels. */
+  public static RouteTable withDefaultSettings(StoreView view) {
+    return new RouteTable(view, DoorSettings.getDefaultInstance(), "");
   }
 
   /** As {@link #of}, but this service comes after all others. */
   public static RouteTable withLast(String serviceId, StoreView view) {
-    return new RouteTable(view, serviceId);
+    return new RouteTable(view, settings(view), serviceId);
   }
 
   public static DoorSettings settings(StoreView view) {

@@ -6,7 +6,9 @@ import io.swarmd.api.HealthCheckRequest;
 import io.swarmd.api.HealthCheckResponse;
 import io.swarmd.api.HealthCheckResponse.ServingStatus;
 import io.swarmd.api.HealthGrpc;
+import io.swarmd.controlapi.call.LeaderAbsence;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -20,7 +22,11 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
   /** Reported as serving after Raft has joined or started. */
   public static final String CONTROL_API = "ControlAPI";
 
+  /** Fails with the reason while this manager has no leader. A name of its own, because SwarmKit's serve without a leader. */
+  public static final String QUORUM = "Quorum";
+
   private final Map<String, ServingStatus> statuses = new ConcurrentHashMap<>();
+  private volatile Optional<LeaderAbsence> leaderAbsence = Optional.empty();
 
   /** Creates a service that reports the part as not serving; the empty name always serves. */
   public HealthService(String part) {
@@ -32,11 +38,21 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
     statuses.put(part, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
   }
 
+  /** Adds the name {@link #QUORUM}. */
+  public void reportQuorum(LeaderAbsence absence) {
+    leaderAbsence = Optional.of(absence);
+    set(QUORUM, true);
+  }
+
   @Override
   public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> observer) {
     ServingStatus status = statuses.get(request.getService());
     if (status == null) {
       observer.onError(Status.NOT_FOUND.withDescription("unknown service").asRuntimeException());
+      return;
+    }
+    if (request.getService().equals(QUORUM) && leaderAbsence.filter(LeaderAbsence::isLong).isPresent()) {
+      observer.onError(leaderAbsence.orElseThrow().explainedRefusal());
       return;
     }
     observer.onNext(HealthCheckResponse.newBuilder().setStatus(status).build());

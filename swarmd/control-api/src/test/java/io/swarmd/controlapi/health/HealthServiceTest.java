@@ -11,6 +11,10 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.swarmd.api.HealthCheckRequest;
 import io.swarmd.api.HealthCheckResponse.ServingStatus;
 import io.swarmd.api.HealthGrpc;
+import io.swarmd.controlapi.call.LeaderAbsence;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.store.fixture.GivenGroup;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +31,15 @@ class HealthServiceTest {
       assertThat(status(stub, "")).isEqualTo(ServingStatus.SERVING);
       assertThat(status(stub, "ControlAPI")).isEqualTo(ServingStatus.NOT_SERVING);
       health.set(HealthService.CONTROL_API, true);
+      assertThat(status(stub, "ControlAPI")).isEqualTo(ServingStatus.SERVING);
+
+      SimulatedEnvironment environment = new SimulatedEnvironment(1);
+      GivenGroup managers = new GivenGroup(GivenGroup.member(1, "m1"));
+      health.reportQuorum(new LeaderAbsence(environment, managers));
+      assertThat(status(stub, "Quorum")).isEqualTo(ServingStatus.SERVING);
+      managers.leaderless(environment.monotonicNanos());
+      environment.runFor(Duration.ofSeconds(2));
+      assertThatThrownBy(() -> status(stub, "Quorum")).hasMessageContaining("The swarm does not have a leader");
       assertThat(status(stub, "ControlAPI")).isEqualTo(ServingStatus.SERVING);
       assertThatThrownBy(() -> status(stub, "nope")).isInstanceOf(StatusRuntimeException.class)
           .hasMessage("NOT_FOUND: unknown service");

@@ -13,6 +13,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -35,8 +36,9 @@ final class Placement {
 
   /** @param counted selects the tasks that were on the node before this one */
   static Optional<String> refusal(StoreView view, Task task, Node node, Predicate<Task> counted) {
+    boolean keepsProxy = RouteProxy.is(task) && node.getSpec().getAvailability() == Availability.DRAIN;
     if (node.getStatus().getState() != NodeStatus.State.READY
-        || node.getSpec().getAvailability() != Availability.ACTIVE) {
+        || (node.getSpec().getAvailability() != Availability.ACTIVE && !keepsProxy)) {
       return Optional.of("node " + node.getId() + " takes no tasks");
     }
     if (!meets(task.getSpec(), node)) {

@@ -40,6 +40,7 @@ public record WaitingRoutes(Managers managers) {
     }
     answer.set("waiting", tasks(preview.getWaitingList()));
     preview.getEndingTaskIdsList().forEach(answer.putArray("ending")::add);
+    preview.getWarningsList().forEach(warning -> answer.withArray("warnings").add(warning));
     return answer;
   }
 

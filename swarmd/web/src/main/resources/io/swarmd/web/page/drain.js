@@ -31,6 +31,7 @@ function waits(tasks) {
 
 function description(preview) {
   const lines = [...waits(preview.waiting), ...moved(preview.moved),
+    ...(preview.warnings ?? []).map(warning => make('li', {}, warning)),
     ...(preview.ending.length ? [make('li', {}, `${count(preview.ending.length, 'task stops', 'tasks stop')} without `
       + `a replacement: ${names(preview.ending)}`)] : [])];
   return lines.length ? make('ul', {}, ...lines) : make('p', {}, 'No tasks are running on this node.');

@@ -28,7 +28,7 @@ function link(problem) {
 function text(problem) {
   if (problem.kind === 'node' && problem.grave) {
     const tasks = tasksOn(problem.object).filter(task => !task.ends).length;
-    return (problem.since ? `has been down for ${ago(problem.since)}` : problem.text)
+    return (problem.since ? problem.text.replace('is down', `has been down for ${ago(problem.since)}`) : problem.text)
       + (tasks ? `; ${count(tasks, 'task', 'tasks')} ran there` : '');
   }
   return problem.since ? `${problem.text} (${ago(problem.since)} ago)` : problem.text;

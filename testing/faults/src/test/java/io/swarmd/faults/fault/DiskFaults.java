@@ -27,23 +27,26 @@ public final class DiskFaults {
     return managers.all().get(random.nextInt(managers.all().size()));
   }
 
-  /** A manager that cannot write reports that and ends. It works again once there is free space. */
+  /** A manager that cannot write reports that and stops. Its process keeps running, and restarts it once there is space. */
   private static void full(Managers managers, ManagerProcess victim) {
     ManagerProcess other = managers.all().stream().filter(manager -> manager != victim).findFirst().orElseThrow();
     SmallDisk disk = victim.disk().orElseThrow();
+    int logged = victim.logText().length();
     disk.fill();
     try {
-      Polling.until("the end of " + victim.name() + " on a full disk", () -> {
+      Polling.until("the stop of " + victim.name() + " on a full disk", () -> {
         LargeObjects.write(other);
-        return !victim.isRunning();
+        return victim.logText().substring(logged).contains("the manager of this node stops");
       });
-      int code = victim.ended();
-      assertThat(code).as(victim.logText()).isEqualTo(1);
-      assertThat(victim.logText()).contains("no space left on device");
+      assertThat(victim.logText().substring(logged)).contains("no space left on device");
     } finally {
       disk.free();
     }
-    victim.start();
+    Polling.until("the restart of " + victim.name(), () -> {
+      String log = victim.logText();
+      return log.lastIndexOf("this node is a manager") > log.lastIndexOf("the manager of this node stops");
+    });
+    victim.awaitServing();
   }
 
   /**

@@ -1,0 +1,38 @@
+package io.swarmd.swarmd.node;
+
+import io.swarmd.agent.exec.FreeSpace;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.model.node.DiskLabels;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Measures the disk of the state directory, which need not be the one that the executor measures. Thread-safe. */
+final class StateDisk {
+
+  /** Opening a database writes new files, and with less room it would soon fail again. */
+  private static final long MIN_REOPEN_BYTES = 32L << 20;
+
+  private final FreeSpace space = new FreeSpace();
+  private final Path directory;
+
+  StateDisk(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Whether it is worth opening a failed database again. */
+  boolean hasRoom() {
+    return directory.toFile().getUsableSpace() >= MIN_REOPEN_BYTES;
+  }
+
+  /** The engine labels that report a filling or full disk. */
+  Map<String, String> labels() {
+    NodeDescription measured = space.addTo(NodeDescription.getDefaultInstance(), directory);
+    Map<String, String> labels = new HashMap<>();
+    DiskLabels.full(measured).ifPresent(reason -> labels.put(DiskLabels.FULL, reason));
+    Optional.ofNullable(measured.getEngine().getLabelsMap().get(DiskLabels.USED))
+        .ifPresent(used -> labels.put(DiskLabels.STATE_USED, used));
+    return labels;
+  }
+}
