@@ -160,8 +160,12 @@ final class OutageCluster {
   }
 
   void reconnect(String id) {
-    disconnected.remove(id);
+    if (!disconnected.remove(id)) {
+      return;
+    }
     cluster.network().reconnect(id);
+    // The simulated network does not retransmit, so a stream that lost a message would stay silent beside working heartbeats.
+    cluster.network().breakConnections(id);
     manager(id).ifPresent(manager -> cluster.group().heal(manager.member()));
     List.copyOf(disconnected).forEach(this::disconnect);
   }
