@@ -45,6 +45,10 @@ final class PathReport {
       }
     });
     current.forEach((id, fault) -> {
+      // Only the first fault: a path that recovers passes small probes a moment before large ones.
+      if (!before.containsKey(id)) {
+        log.info("probes to node {} at {} fail: {}", id, state.nodes().get(id).getDataAddress(), fault.symptom());
+      }
       if (before.get(id) != fault) {
         begin(state.nodes().get(id), fault);
       }
@@ -52,7 +56,6 @@ final class PathReport {
   }
 
   private void begin(NetworkNode node, PathFault fault) {
-    log.info("probes to node {} at {} fail: {}", node.getNodeId(), node.getDataAddress(), fault.symptom());
     timers.put(node.getNodeId(), loop.schedule(DELAY, () -> {
       log.warn("the path to node {} at {} is broken: {}", node.getNodeId(), node.getDataAddress(), fault.symptom());
       lasting.put(node.getNodeId(), fault);
