@@ -172,6 +172,19 @@ class ProblemsTest {
   }
 
   @Test
+  void brokenPathIsSentOnceAndResolved() {
+    NodeDescription.Builder blocked = swarmd("w1").toBuilder();
+    blocked.getEngineBuilder().putLabels(NetworkLabels.BROKEN_PATHS, "w2=vxlan");
+    cluster.workers().getFirst().changeHardware(blocked.build());
+    advance(120);
+    cluster.workers().getFirst().changeHardware(swarmd("w1"));
+    advance(120);
+    assertThat(lines).containsExactly(
+        "Problem: path between w1 and w2: overlay traffic is lost; check that UDP port 4789 is open in both directions",
+        "Resolved: path between w1 and w2");
+  }
+
+  @Test
   void serviceThatKeepsCrashingIsOneProblem() {
     setBehavior(CRASHING);
     create("web", spec -> spec.getReplicatedBuilder().setReplicas(1));
