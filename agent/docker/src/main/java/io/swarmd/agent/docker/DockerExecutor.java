@@ -93,6 +93,7 @@ public final class DockerExecutor implements TaskExecutor {
     plugin.ifPresent(serving -> events.onLost(serving::onEngineUnavailable));
     networkEvents = plugin.map(serving -> new NetworkEvents(
         engine, threads, container -> serving.onNetworksChanged(container).ifPresent(events::wakeUp)));
+    events.setLiveRestore(engineInfo::hasLiveRestore);
     events.listen();
   }
 

@@ -18,12 +18,12 @@ final class EngineShutdown {
   /**
    * Blocks, and fails temporarily while the Engine is unavailable.
    *
-   * @param wasLost whether the Engine's event stream has ended since the container was last seen running
+   * @param wasLost whether an Engine without live-restore was lost since the container was last seen running
    */
   static boolean hasStopped(Container exited, Engine engine, BooleanSupplier wasLost) {
     // In this order: behind systemd's socket, the next Engine answers the ping.
-    boolean engineStopped = !acceptsConnections(engine) || wasLost.getAsBoolean() || hasStartedSince(exited, engine);
-    return engineStopped && !engine.json("/info").path("LiveRestoreEnabled").asBoolean();
+    boolean engineStopped = !acceptsConnections(engine) || hasStartedSince(exited, engine);
+    return wasLost.getAsBoolean() || (engineStopped && !engine.json("/info").path("LiveRestoreEnabled").asBoolean());
   }
 
   /** An Engine closes its socket before it stops its containers, but may still serve open connections. */

@@ -40,6 +40,7 @@ public final class ContainerEvents implements AutoCloseable {
   private final AtomicInteger losses = new AtomicInteger();
   private volatile Stream current = new Stream();
   private volatile Runnable lost = () -> { };
+  private volatile BooleanSupplier liveRestore = () -> false;
   private volatile boolean connected;
   private volatile boolean closed;
   /**
@@ -66,7 +67,12 @@ public final class ContainerEvents implements AutoCloseable {
     lost = action;
   }
 
-  /** How often an open stream has ended. */
+  /** @param enabled asked when a stream ends, because the next Engine may have another setting */
+  public void setLiveRestore(BooleanSupplier enabled) {
+    liveRestore = enabled;
+  }
+
+  /** How often an Engine without live-restore has ended an open stream. */
   public int losses() {
     return losses.get();
   }
@@ -93,7 +99,7 @@ public final class ContainerEvents implements AutoCloseable {
       }
       String end = stream.untilItEnds();
       if (stream.wasOpen && !closed) {
-        losses.incrementAndGet();
+        losses.addAndGet(liveRestore.getAsBoolean() ? 0 : 1);
         lost.run();
         pause = FIRST_PAUSE;
         log.warn("{}: its tasks keep their states until it is back", end);

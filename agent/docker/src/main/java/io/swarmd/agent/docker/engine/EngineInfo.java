@@ -163,6 +163,12 @@ public final class EngineInfo implements AutoCloseable {
         engine.isOnThisMachine());
   }
 
+  /** Whether containers outlive the Engine, as of the latest description. */
+  public boolean hasLiveRestore() {
+    CachedInfo last = cachedInfo;
+    return last != null && Boolean.TRUE.equals(last.info().getRawValues().get("LiveRestoreEnabled"));
+  }
+
   /** The devices of the latest description. */
   public EngineDevices devices() {
     return devices;
