@@ -8,8 +8,8 @@ import java.time.format.DateTimeParseException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tells whether a container exited because its Docker Engine stopped. The Engine does not record that, and many programs exit with
- * 0 on SIGTERM.
+ * Tells whether a container exited because its Docker Engine stopped. The Engine does not record that, and many programs exit
+ * with 0 on SIGTERM.
  */
 final class EngineShutdown {
 

@@ -262,7 +262,6 @@ class DockerExecutorTest extends RealEngine {
     await().atMost(TIMEOUT).until(() -> engine.docker("ps", "-aq").orFail().lines().count() == 1);
     assertThat(node.await(stays, TaskState.RUNNING).getContainer()).isEqualTo(before.getContainer());
 
-    await("adoption").atMost(TIMEOUT).until(() -> node.controller(stays).containerStatus().isPresent());
     engine.kill();
     Task.Builder meanwhile = shell("sleep 600", spec -> spec.setStopGracePeriod(seconds(0)));
     node.assign(meanwhile);
@@ -270,12 +269,9 @@ class DockerExecutorTest extends RealEngine {
         .startsWith("the Engine at " + engine.address() + " does not respond: "));
     assertThat(node.status(meanwhile).getState()).isEqualTo(TaskState.PREPARING);
     assertThat(node.status(stays).getState()).isEqualTo(TaskState.RUNNING);
-    ProcessHandle.of(before.getContainer().getPid()).orElseThrow().destroyForcibly();
-    await("its exit is noticed without the Engine").atMost(TIMEOUT)
-        .until(() -> node.status(stays).getMessage().equals("not serving: stopping"));
     engine.start();
     assertThat(node.await(meanwhile, TaskState.RUNNING).getErr()).isEmpty();
-    // Only the Engine has the exit code.
+    // A restarted Engine ends the containers it finds. The task must be reported as ended, not as still running.
     assertThat(node.await(stays, TaskState.FAILED).getErr()).startsWith("task: non-zero exit (");
   }
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Records every start of a task on any machine. No task may start twice (orchestration sheet, 2.2, rule 3), unless its node
- * restarts it before reporting its end.
+ * Records every start of a task on any machine. No task may start twice, unless its node restarts it before reporting its end
+ * (docs/reference/dispatch/restarts-without-managers.md, 15.1).
  */
 public final class TaskStarts {
 
