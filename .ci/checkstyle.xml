@@ -24,7 +24,7 @@
   <module name="TreeWalker">
     <module name="IllegalIdentifierName">
       <!-- DoorSettings is a name on the wire. -->
-      <property name="format" value="^(?!(.*_)?(MOST|LONGEST|LARGEST|PATIENCE|DOORS?)(_|$)|door|mend|.*Door(?!Settings))"/>
+      <property name="format" value="^(?!(.*_)?((?&lt;!AT_)MOST|LONGEST|LARGEST|PATIENCE|DOORS?)(_|$)|door|mend|.*Door(?!Settings))"/>
       <message key="name.invalidPattern" value="Rename {0} with a standard term, such as MAX_, _TIMEOUT, proxy or fix."/>
     </module>
     <module name="AvoidStarImport"/>
