@@ -60,6 +60,7 @@ final class ContainerGateway {
     int number = GatewayBridge.attachPort(node, node.links(), container, PORT_PREFIX);
     IpAddress address = GatewaySubnet.address(GatewaySubnet.CONTAINERS, number);
     configure(container, address);
+    GatewayBridge.removeNeighbours(node, List.of(address));
     return address;
   }
 

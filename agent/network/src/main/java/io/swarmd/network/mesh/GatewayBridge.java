@@ -104,7 +104,14 @@ public final class GatewayBridge implements OutsideLinks {
     }
     int number = attachPort(node, links, namespace, PORT_PREFIX);
     namespace.change(List.of(), inside(number));
-    return subnets.stream().map(subnet -> GatewaySubnet.address(subnet, number)).toList();
+    List<IpAddress> addresses = subnets.stream().map(subnet -> GatewaySubnet.address(subnet, number)).toList();
+    removeNeighbours(node, addresses);
+    return addresses;
+  }
+
+  /** A new interface has another MAC address than the node may have cached for its addresses. */
+  static void removeNeighbours(NetworkNamespace node, List<IpAddress> addresses) {
+    node.change(addresses.stream().map(address -> new Neighbour(LINK, address, MAC)).toList(), List.of());
   }
 
   /** Returns the interface, addresses and routes of the process with this number. */
@@ -214,8 +221,7 @@ public final class GatewayBridge implements OutsideLinks {
       } else {
         ContainerGateway.configure(task, port.address());
       }
-      // A new interface has another MAC address than the node has cached.
-      node.change(port.task().link().addresses().stream().map(address -> new Neighbour(LINK, address, MAC)).toList(), List.of());
+      removeNeighbours(node, port.task().link().addresses());
       return true;
     } catch (NamespaceGone ended) {
       return false;

@@ -8,6 +8,7 @@ import io.swarmd.network.OutsideLink;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.MacAddress;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +34,20 @@ class GatewayBridgeTest extends MeshMachines {
     now.apply(Samples.networks(2, Map.of(2, 1)));
 
     assertThat(call(client, "192.0.2.2", 8080)).startsWith("t1 ");
+  }
+
+  @Test
+  void aReusedAddressAnswersAtOnce() throws IOException {
+    Machine machine = node(1);
+    // Without any port, the bridge would lose its carrier and its cached neighbours.
+    start(machine, "other", PublishMode.INGRESS, 9000);
+    LocalTask first = start(machine, "first", PublishMode.INGRESS, 8080);
+    machine.apply(Samples.networks(1, Map.of(1, 1)));
+    assertThat(call(client, "192.0.2.1", 8080)).startsWith("first ");
+    lan.task("first").change(List.of(new Link(GatewayBridge.INSIDE, 0, Optional.empty(), Optional.empty())), List.of());
+
+    assertThat(machine.gateway().attach(lan.task("first"), first.task())).isEqualTo(first.outside());
+    assertThat(call(client, "192.0.2.1", 8080)).startsWith("first ");
   }
 
   @Test
