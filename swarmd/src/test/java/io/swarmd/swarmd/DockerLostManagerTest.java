@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the docker client shows for one of two managers when the other one is lost. */
 @Needs("docker")
 @Timeout(300)
+@Tag("on-change")
 class DockerLostManagerTest {
 
   private static final String CONTROL = "{{.Swarm.ControlAvailable}}";

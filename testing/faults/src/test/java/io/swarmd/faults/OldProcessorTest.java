@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Needs("qemu-x86_64")
 @EnabledOnOs(architectures = "amd64")
+@Tag("on-change")
 class OldProcessorTest {
 
   private static final Duration EMULATION_TIMEOUT = Duration.ofMinutes(5);

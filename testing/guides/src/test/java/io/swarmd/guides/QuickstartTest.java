@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class QuickstartTest {
   }
 
   @Test
+  @Tag("on-change")
   void healsAfterAnInterruptedRunAndWithItsPortTaken() throws IOException {
     interruptOnceTheFirstManagerRuns();
     awaitNoProcess();

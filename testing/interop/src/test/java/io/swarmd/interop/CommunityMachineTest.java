@@ -10,6 +10,7 @@ import io.swarmd.testtools.engine.Lan;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  * Docker.
  */
 @Timeout(400)
+@Tag("on-change")
 class CommunityMachineTest {
 
   private Swarmd manager;

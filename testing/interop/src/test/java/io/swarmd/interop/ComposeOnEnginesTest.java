@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -101,6 +102,7 @@ class ComposeOnEnginesTest {
   }
 
   @Test
+  @Tag("on-change")
   void anApplicationOutlivesTheLeaderUnderWhichItIsChanged() throws IOException {
     User user = new User(commandLines().getFirst(), engines.running());
     user.types("stack", "deploy", "-c", application("1").toString(), "shop").orFail();

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(600)
 @ExtendWith(SharedShop.class)
 @ResourceLock(SharedShop.LOCK)
+@Tag("on-change")
 class ChangedPortsTest {
 
   private static final String ANSWER = """

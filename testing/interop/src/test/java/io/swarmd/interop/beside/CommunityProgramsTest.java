@@ -15,11 +15,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Deploys the stacks of popular swarm management tools, as published by their authors. Each must work. */
 @Timeout(600)
+@Tag("on-change")
 class CommunityProgramsTest {
 
   /** One of them waits a minute before its first health check. */

@@ -399,6 +399,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-14")
+  @Tag("on-change")
   void aContainerStartedByHandIsInANetworkOfTheSwarm() {
     swarm.docker("network", "create", "--driver", "overlay", "--attachable", "hand");
     swarm.create("db", "exec serve 80", on(DOCKER), "--network", "hand", "--hostname", "the-db");

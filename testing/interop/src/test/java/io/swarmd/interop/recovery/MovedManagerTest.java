@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Managers created with the docker command, on machines that get another address or do not answer for a while. */
 @Needs({"root", "ip", "nsenter", "unshare", "docker"})
 @Timeout(300)
+@Tag("on-change")
 class MovedManagerTest {
 
   private Folder folder;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Moves different kinds of swarms to {@code swarmd}, and one of them back. */
 @Timeout(900)
+@Tag("on-change")
 class TakeOverAndBackTest {
 
   private static final String WAITING = "trap 'exit 0' TERM; while :; do sleep 0.1; done";
