@@ -8,6 +8,7 @@ import io.swarmd.agent.system.ProgramOutput;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.kernel.linux.WireGuards;
+import io.swarmd.network.names.standby.StandbyProcess;
 import io.swarmd.swarmd.flags.Options;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -64,6 +65,7 @@ final class LocalChecks {
     if (found.isEmpty()) {
       found.add(Finding.ok("kernel", "Linux " + System.getProperty("os.version") + " has VXLAN, bridges and policy routing"));
       found.add(Finding.ok("nft", "nftables accepts rules"));
+      found.add(standbyDns());
     }
     if (!options.tunnel.isOff()) {
       try {
@@ -74,6 +76,13 @@ final class LocalChecks {
     }
     found.add(limits());
     return found;
+  }
+
+  private static Finding standbyDns() {
+    return StandbyProcess.probe()
+        .map(reason -> Finding.warn("DNS", "tasks cannot resolve names while swarmd restarts: " + reason,
+            "install perl-base or perl-interpreter, and use Linux 5.6 or later"))
+        .orElseGet(() -> Finding.ok("DNS", "a standby server can answer while swarmd restarts"));
   }
 
   private static Finding missing(String reason) {

@@ -176,6 +176,12 @@ public interface NetworkNamespace extends AutoCloseable {
   /** Opens a listening TCP socket in this namespace. */
   ServerSocketChannel listen(InetSocketAddress address);
 
+  /** Like {@link #datagram}, with SO_REUSEPORT: the kernel spreads clients over all such sockets of an address. */
+  DatagramChannel sharedDatagram(InetSocketAddress address);
+
+  /** Like {@link #listen}, with SO_REUSEPORT. */
+  ServerSocketChannel sharedListener(InetSocketAddress address);
+
   /**
    * Returns whether a program accepts clients on a port that cannot be bound. The alternative is that the port is the source port
    * of an outgoing connection. Returns true if the kernel does not say.

@@ -70,7 +70,7 @@ final class Interception {
   }
 
   /**
-   * Returns the rules. They run before Docker's own at priority -100, which then have nothing to do. While no daemon listens, the
+   * Returns the rules. They run before Docker's own at priority -100, which then have nothing to do. While nothing listens, the
    * kernel's "port closed" replies are dropped: a client that gets one gives up, but one without a reply repeats its query.
    */
   private static RuleTable rules(int port) {

@@ -15,6 +15,7 @@ import io.swarmd.network.names.outside.ResolvConf;
 import io.swarmd.network.names.outside.Upstream;
 import io.swarmd.network.names.rule.Directory;
 import io.swarmd.network.names.rule.QueryContext;
+import io.swarmd.network.names.standby.Standby;
 import io.swarmd.network.rules.RuleTable;
 import io.swarmd.network.state.ClusterNetworks;
 import java.io.IOException;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
 /** The DNS server for this node's tasks. One thread serves all tasks; further threads exist only for queries that must wait. */
 public final class NameServer implements NameService {
 
+  /** How long a stopping daemon waits for the answers to queries that it has forwarded. */
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
+
   /**
    * A task that uses this server.
    *
@@ -62,6 +66,7 @@ public final class NameServer implements NameService {
   private final QueryHandler queryHandler;
   private final Receiver receiver = new Receiver();
   private final Containers containers;
+  private final Standby standby;
   private final Map<String, Attached> tasks = new ConcurrentHashMap<>();
   /** Namespaces whose queries are already redirected here, but which have no task yet. */
   private final Map<NetworkNamespace, QuerySockets> prepared = new ConcurrentHashMap<>();
@@ -83,6 +88,7 @@ public final class NameServer implements NameService {
     this.servers = servers;
     this.savedNames = savedNames;
     this.queryHandler = new QueryHandler(environment, changeSignal);
+    this.standby = new Standby(environment, queryHandler::directory, servers, ready::contains);
     this.containers = new Containers();
     queryHandler.update(savedNames.load());
   }
@@ -90,6 +96,7 @@ public final class NameServer implements NameService {
   @Override
   public void update(ClusterNetworks state) {
     queryHandler.update(state);
+    standby.changed();
     savedNames.save(state);
   }
 
@@ -97,6 +104,7 @@ public final class NameServer implements NameService {
   public void ready(String taskId) {
     if (ready.add(taskId)) {
       changeSignal.announce();
+      standby.changed();
     }
   }
 
@@ -114,10 +122,12 @@ public final class NameServer implements NameService {
       }
       if (known != null) {
         receiver.close(known.listening().channels());
+        standby.remove(id);
       }
       return begin(namespace, task);
     });
     changeSignal.announce();
+    standby.changed();
   }
 
   private Attached begin(NetworkNamespace namespace, Task task) {
@@ -134,6 +144,7 @@ public final class NameServer implements NameService {
     Attached begun = new Attached(
         namespace, listening, context, new QueryQuota(new EngineUpstream(engine(namespace), upstream)), new QueryQuota(upstream));
     new Responder(queryHandler, client -> source(task.getId(), begun, begun.quota())).open(listening, receiver);
+    standby.add(task.getId(), new Standby.ServedTask(namespace, listening.address().getPort(), context, ownServers(context)));
     return begun;
   }
 
@@ -164,10 +175,14 @@ public final class NameServer implements NameService {
    * namespace, because they may be tasks themselves. This server's own address in the list is skipped.
    */
   private Upstream upstream(QueryContext context, NetworkNamespace namespace) {
-    List<InetSocketAddress> ownServers = context.servers().stream().filter(server -> !server.equals(Interception.ADDRESS))
-        .flatMap(server -> ResolvConf.server(server).stream()).toList();
+    List<InetSocketAddress> ownServers = ownServers(context);
     return ownServers.isEmpty() ? new Forwarder(environment, Origin.NODE, servers)
         : new Forwarder(environment, Origin.in(namespace), () -> ownServers);
+  }
+
+  private static List<InetSocketAddress> ownServers(QueryContext context) {
+    return context.servers().stream().filter(server -> !server.equals(Interception.ADDRESS))
+        .flatMap(server -> ResolvConf.server(server).stream()).toList();
   }
 
   private Upstream engine(NetworkNamespace namespace) {
@@ -183,6 +198,7 @@ public final class NameServer implements NameService {
     ready.remove(taskId);
     tasks.computeIfPresent(taskId, (id, attached) -> {
       receiver.close(attached.listening().channels());
+      standby.remove(id);
       return null;
     });
   }
@@ -212,9 +228,14 @@ public final class NameServer implements NameService {
     containers.detach(networkId);
   }
 
-  /** Keeps the redirect rules: until the next daemon answers, clients get no reply and repeat their queries. */
+  /** Keeps the redirect rules: the standby answers until the next daemon does. */
   @Override
   public void close() {
+    standby.close();
+    tasks.values().forEach(task -> receiver.ignore(task.listening().channels()));
+    long deadline = environment.monotonicNanos() + DRAIN_TIMEOUT.toNanos();
+    tasks.values().forEach(task -> task.quota().awaitIdle(deadline - environment.monotonicNanos()));
+    tasks.clear();
     receiver.close();
     savedNames.write();
   }
@@ -228,7 +249,7 @@ public final class NameServer implements NameService {
     private static final Logger LOG = LoggerFactory.getLogger(SavedNames.class);
 
     /** Changes within this time are written together. If the daemon is killed before, managers send them again. */
-    private static final Duration WRITE_DELAY = Duration.ofSeconds(5);
+    private static final Duration WRITE_DELAY = Duration.ofSeconds(1);
 
     private final Path file;
     private final AtomicReference<ClusterNetworks> unwritten = new AtomicReference<>();
@@ -253,7 +274,7 @@ public final class NameServer implements NameService {
       }
     }
 
-    /** Writes the state after a few seconds, or a newer one if there is any by then. */
+    /** Writes the state after a delay, or a newer one if there is any by then. */
     void save(ClusterNetworks state) {
       if (unwritten.getAndSet(state) == null) {
         CompletableFuture.delayedExecutor(WRITE_DELAY.toNanos(), TimeUnit.NANOSECONDS,
@@ -333,8 +354,8 @@ public final class NameServer implements NameService {
     private static final String DOTS = "ndots:";
 
     /**
-     * Service names are looked up as they are, without a search domain. While the daemon restarts, nobody answers. With a query
-     * each second, clients have the answer within a second of its start.
+     * Service names are looked up as they are, without a search domain. A query that a crash of the daemon has lost is
+     * repeated after a second.
      */
     private static final List<String> OPTIONS = List.of(DOTS + "0", "timeout:1", "attempts:5");
 

@@ -2,6 +2,7 @@ package io.swarmd.network.names;
 
 import io.swarmd.network.names.outside.Upstream;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,17 @@ record QueryQuota(Upstream outside, Semaphore waiting) {
 
   QueryQuota(Upstream outside) {
     this(outside, new Semaphore(MAX_WAITING));
+  }
+
+  /** Waits until no query waits for its answer, or for the timeout. */
+  void awaitIdle(long nanos) {
+    try {
+      if (waiting.tryAcquire(MAX_WAITING, nanos, TimeUnit.NANOSECONDS)) {
+        waiting.release(MAX_WAITING);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Runs blocking work on a new thread. At the limit, it does nothing, and the client will repeat its query. */

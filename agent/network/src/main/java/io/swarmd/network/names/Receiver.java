@@ -10,6 +10,7 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -57,6 +58,12 @@ final class Receiver implements AutoCloseable {
     } catch (IOException refused) {
       throw new UncheckedIOException(refused);
     }
+  }
+
+  /** Stops reading from sockets, which stay open for answers. */
+  void ignore(Collection<? extends SelectableChannel> channels) {
+    channels.stream().map(channel -> channel.keyFor(selector)).filter(Objects::nonNull).forEach(key -> key.interestOps(0));
+    close(List.of()); // waits for a read in progress
   }
 
   /** Closes sockets. Their addresses are free when this method returns. */

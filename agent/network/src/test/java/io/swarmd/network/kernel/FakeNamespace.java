@@ -318,6 +318,16 @@ public final class FakeNamespace implements NetworkNamespace {
   }
 
   @Override
+  public DatagramChannel sharedDatagram(InetSocketAddress address) {
+    return datagram(address);
+  }
+
+  @Override
+  public ServerSocketChannel sharedListener(InetSocketAddress address) {
+    return listen(address);
+  }
+
+  @Override
   public boolean isServed(boolean datagrams, int port) {
     return false;
   }

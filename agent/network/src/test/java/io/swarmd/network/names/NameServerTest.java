@@ -167,11 +167,12 @@ class NameServerTest {
   }
 
   @Test
-  void querySurvivesRestart() throws Exception {
+  void querySurvivesRestartWithoutStandby() throws Exception {
     Tools.need("dig", "getent"); // on another thread that would not skip the test
     namespace.filter(
         "table ip seen { chain out { type filter hook output priority -300; udp dport 53 counter; tcp dport 53 counter; }; }");
     Client client = client(namespace);
+    server.detach("t");
     server.close();
 
     // The C library times out after five seconds, so its query comes last.
@@ -189,6 +190,7 @@ class NameServerTest {
 
   @Test
   void afterARestartNamesAreKnownWithoutAManager() throws IOException {
+    server.detach("t"); // or the standby would answer
     server.close();
     server = silent();
     server.attach(namespace, TASK);

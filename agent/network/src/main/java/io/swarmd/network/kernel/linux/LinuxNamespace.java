@@ -1,5 +1,7 @@
 package io.swarmd.network.kernel.linux;
 
+import static java.net.StandardSocketOptions.SO_REUSEPORT;
+
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
@@ -316,6 +318,18 @@ final class LinuxNamespace implements NetworkNamespace {
   public ServerSocketChannel listen(InetSocketAddress address) {
     Sockets.prepare();
     return inside(() -> Sockets.listen(address));
+  }
+
+  @Override
+  public DatagramChannel sharedDatagram(InetSocketAddress address) {
+    Sockets.prepare();
+    return inside(() -> Sockets.bound(family -> DatagramChannel.open(family).setOption(SO_REUSEPORT, true), address, "UDP"));
+  }
+
+  @Override
+  public ServerSocketChannel sharedListener(InetSocketAddress address) {
+    Sockets.prepare();
+    return inside(() -> Sockets.bound(family -> ServerSocketChannel.open(family).setOption(SO_REUSEPORT, true), address, "TCP"));
   }
 
   @Override

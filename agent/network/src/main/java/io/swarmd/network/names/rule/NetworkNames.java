@@ -42,9 +42,7 @@ final class NetworkNames {
   }
 
   private void index(NetworkService service) {
-    Stream.concat(Stream.of(service.getName()), service.getAliasesList().stream())
-        .map(NetworkNames::lowerCase).distinct()
-        .forEach(name -> services.computeIfAbsent(name, none -> new ArrayList<>()).add(service));
+    namesOf(service).forEach(name -> services.computeIfAbsent(name, none -> new ArrayList<>()).add(service));
     service.getVirtualAddressesList().forEach(address -> servicesByAddress.put(normalized(address), service));
   }
 
@@ -58,6 +56,27 @@ final class NetworkNames {
       nextTasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
     }
     endpoint.getAddressesList().forEach(address -> endpointsByAddress.put(normalized(address), endpoint));
+  }
+
+  private static Stream<String> namesOf(NetworkService service) {
+    return Stream.concat(Stream.of(service.getName()), service.getAliasesList().stream()).map(NetworkNames::lowerCase).distinct();
+  }
+
+  /** Returns every name for which {@link #find} may have a target. */
+  Stream<String> candidates() {
+    return Stream.concat(services.keySet().stream().flatMap(name -> Stream.of(name, TASKS + name, NEXT + name)),
+        endpoints.keySet().stream()).distinct();
+  }
+
+  Stream<IpAddress> allAddresses() {
+    return Stream.concat(endpointsByAddress.keySet().stream(), servicesByAddress.keySet().stream())
+        .flatMap(text -> IpAddress.parse(text).stream());
+  }
+
+  /** Returns the names for which a task gets its own address. */
+  Stream<String> ownNames(Requester task) {
+    return Stream.ofNullable(members.services().get(task.serviceId())).flatMap(NetworkNames::namesOf)
+        .filter(name -> resolvesToSelf(name, task));
   }
 
   /** Returns the members that this index was built from. */
