@@ -379,6 +379,11 @@ final class NetworkReconciler {
     };
   }
 
+  /** Reports that no earlier daemon has left networks, as after a boot. Its tasks are gone, so ports must not wait for them. */
+  void skipAdoption() {
+    adoption.begin();
+  }
+
   /** Reports a running task, which an earlier daemon may have started. */
   void expect(String taskId) {
     if (tasks.get(taskId).isEmpty()) {

@@ -102,6 +102,7 @@ public final class NodeNetworks implements TaskNetworks {
     underlay.refresh();
     this.claim = own.claim(CLAIM).orElseThrow(() ->
         new IllegalStateException("another swarmd manages networks on this machine"));
+    boolean isFirstDaemon = !hasLeftovers(kernel, nodeId);
     FormerNode.remove(kernel, names);
     FormerNetwork.remove(kernel, names);
     Families families = Families.ofThisMachine();
@@ -117,6 +118,9 @@ public final class NodeNetworks implements TaskNetworks {
     this.ingress = new IngressLeg(own, overlays);
     this.peers = new PeerMonitor(environment, loop, nodeId, new OverlayProbes(overlays), () -> changed.run());
     this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers, peers);
+    if (isFirstDaemon) {
+      loop.execute(reconciler::skipAdoption);
+    }
     this.watch = own.watch(deletion -> loop.execute(() -> reconciler.deleted(deletion)));
   }
 

@@ -178,7 +178,12 @@ final class OpenTasks {
     namespace.setIfSupported(SETTINGS);
     OpenTask opened = new OpenTask(task, namespace, complete(namespace, task, given), Optional.empty());
     add(opened);
-    helpers.names().attach(namespace, task);
+    try {
+      helpers.names().attach(namespace, task);
+    } catch (RuntimeException failure) {
+      closeTask(task.getId()); // or the next attempt would take the task for complete
+      throw failure;
+    }
     // The container's first process starts after this call. When many containers start together, the next common update would be
     // too late.
     virtualIps.writeRules(task.getId());

@@ -220,7 +220,32 @@ class NodeNetworksTest {
   }
 
   @Test
+  void afterABootPublishedPortsDoNotWaitForFormerTasks() {
+    networks.expect("task6");
+    networks.open(task(5, Cluster.network(7)));
+    networks.update(cluster().task(7, "web", "nodeid123", 5, true).message());
+    await().untilAsserted(() -> assertThat(recorder.calls()).contains("ready task5"));
+    networks.open(task(5, Cluster.network(7))); // waits for the end of that update
+
+    assertThat(recorder.calls()).contains("ports of all");
+  }
+
+  @Test
+  void failedDnsSetupOfAContainerIsRepeated() {
+    ContainerNetwork container = new ContainerNetwork(kernel.create("sandbox").path(), "", List.of());
+    recorder.failNamesOnce("task5");
+    assertThatThrownBy(() -> networks.open(task(5, Cluster.network(7)), container)).hasMessage("the kernel is busy");
+
+    networks.open(task(5, Cluster.network(7)), container);
+
+    assertThat(recorder.calls()).contains("names of task5");
+  }
+
+  @Test
   void publishedPortsStayAsTheyWereUntilAllTasksAreFoundAgain() {
+    networks.open(task(5, Cluster.network(7)));
+    networks.close();
+    networks = another();
     List.of("task5", "task6", "task7").forEach(networks::expect);
     networks.open(task(5, Cluster.network(7)));
     networks.update(cluster().task(7, "web", "nodeid123", 5, true).task(7, "web", "nodeid123", 6, true).message());

@@ -17,6 +17,7 @@ final class Recorder implements NameService, PublishedPorts {
   private volatile String refused = "";
   private volatile Collection<LocalTask> applied = List.of();
   private volatile boolean failing;
+  private volatile String namesRefused = "";
 
   NetworkServices helpers() {
     return new NetworkServices(this, this, new OutsideLinks() {
@@ -48,6 +49,10 @@ final class Recorder implements NameService, PublishedPorts {
     failing = true;
   }
 
+  void failNamesOnce(String taskId) {
+    namesRefused = taskId;
+  }
+
   List<String> calls() {
     return List.copyOf(calls);
   }
@@ -62,6 +67,10 @@ final class Recorder implements NameService, PublishedPorts {
 
   @Override
   public void attach(NetworkNamespace namespace, Task task) {
+    if (task.getId().equals(namesRefused)) {
+      namesRefused = "";
+      throw new IllegalStateException("the kernel is busy");
+    }
     calls.add("names of " + task.getId());
   }
 
