@@ -90,7 +90,9 @@ public final class NameServer implements NameService {
     this.queryHandler = new QueryHandler(environment, changeSignal);
     this.standby = new Standby(environment, queryHandler::directory, servers, ready::contains);
     this.containers = new Containers();
-    queryHandler.update(savedNames.load());
+    ClusterNetworks saved = savedNames.load();
+    queryHandler.update(saved);
+    Thread.startVirtualThread(() -> saved.networks().forEach(queryHandler::warmUp));
   }
 
   @Override

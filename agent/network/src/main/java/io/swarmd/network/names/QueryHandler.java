@@ -5,8 +5,10 @@ import io.swarmd.network.names.rule.Directory;
 import io.swarmd.network.names.rule.Rules;
 import io.swarmd.network.names.rule.Verdict;
 import io.swarmd.network.names.wire.Answer;
+import io.swarmd.network.names.wire.Received;
 import io.swarmd.network.names.wire.Received.Question;
 import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.state.NetworkMembers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
 
 /** Answers DNS queries: at once if the current state is enough, else after a wait. */
 final class QueryHandler {
@@ -41,6 +47,21 @@ final class QueryHandler {
 
   Directory directory() {
     return directory;
+  }
+
+  /**
+   * Answers a query of its own for a service of a network. Loading classes and indexing names would otherwise delay the first
+   * queries after a restart, which the standby could have answered at once.
+   */
+  void warmUp(String networkId, NetworkMembers members) {
+    QuerySource source = new QuerySource(
+        directory.contextOfUnknownTask("", networkId), true, new QueryQuota(_ -> Optional.empty()));
+    members.services().values().stream().findAny().ifPresent(service -> {
+      Record queried = Record.newRecord(Name.fromConstantString("tasks." + service.getName() + "."), Type.A, DClass.IN);
+      if (Received.read(Message.newQuery(queried).toWire()) instanceof Question question) {
+        var _ = answerNow(question, source, question.packetLimit());
+      }
+    });
   }
 
   /** Returns the answer if no waiting is needed. */
