@@ -35,11 +35,13 @@ record Namespaces(boolean available) {
     try {
       Process process = new ProcessBuilder(trial)
           .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      if (process.waitFor(TRIAL_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0) {
+      // An interrupt must not count as missing support: running tasks that need namespaces would be rejected.
+      process.onExit().completeOnTimeout(process, TRIAL_SECONDS, TimeUnit.SECONDS).join();
+      if (!process.isAlive() && process.exitValue() == 0) {
         return new Namespaces(true);
       }
       process.destroyForcibly();
-    } catch (IOException | InterruptedException impossible) {
+    } catch (IOException impossible) {
       log.debug("cannot test namespace support", impossible);
     }
     log.warn("tasks share PIDs and mounts with this machine: its kernel does not allow namespaces");

@@ -1,8 +1,9 @@
 package io.swarmd.agent.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,11 +12,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("longer")
+@Needs(Tools.ROOT)
 class ShellWatchdogTest {
 
   @TempDir
@@ -25,7 +25,6 @@ class ShellWatchdogTest {
 
   private Process startInCgroup(String name) throws IOException {
     Path root = Path.of("/sys/fs/cgroup");
-    assumeTrue(Files.isWritable(root), "needs root");
     Path cgroup = Files.createDirectories((Files.isDirectory(root.resolve("pids")) ? root.resolve("pids") : root).resolve(name));
     Process process = new ProcessBuilder("cat").start();
     tasks.put(cgroup, process);
