@@ -84,7 +84,7 @@ class ComposeAttributesTest {
     Task task = Task.newBuilder().setSlot(7).setSpec(spec.getTask()).build();
     assertThat(TaskTemplates.expand(task, NodeDescription.getDefaultInstance()).getSpec().getContainer().getEnvList())
         .containsExactly("FILE=b-{{ .Extension }}", "JINJA={{ a | b }}{{", "SLOT=7");
-    assertThat(line.err).contains("environment.FILE has {{ }}").doesNotContain("SLOT");
+    assertThat(line.err).contains("environment.FILE contains {{ }}").doesNotContain("SLOT");
   }
 
   @Test
