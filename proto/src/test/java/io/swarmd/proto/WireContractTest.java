@@ -77,6 +77,7 @@ class WireContractTest {
         PACKAGE + "Node.swarmd_beside", PACKAGE + "Node.manager_beside", PACKAGE + "Node.tunnel",
         PACKAGE + "NodeDescription.tunnel", PACKAGE + "NodeDescription.csi_controllers",
         PACKAGE + "Volume.message", PACKAGE + "VolumePublishStatus.csi_node_id",
+        PACKAGE + "NodeStatus.silent", PACKAGE + "NodeStatus.held", PACKAGE + "TaskStatus.loss",
         PACKAGE + "TaskStatus.node_was_away", PACKAGE + "SessionMessage.has_access_policy",
         PACKAGE + "Task.gave_way", PACKAGE + "Task.waits_for_others", PACKAGE + "Service.waits_for_others",
         PACKAGE + "Service.scaling", PACKAGE + "CreateServiceRequest.count_source", PACKAGE + "UpdateServiceRequest.count_source",

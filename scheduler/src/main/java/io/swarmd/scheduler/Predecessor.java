@@ -4,7 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.model.loss.AtMostOne;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -64,7 +64,7 @@ public record Predecessor(Task task, String reason, boolean lasting) {
 
   /** It was starting or stopping when its node went down. A task that was lost and then replaced is no longer awaited. */
   private static boolean isBeingReplaced(Task task) {
-    return task.getDesiredState() == TaskState.SHUTDOWN && task.getStatus().getLoss() == TaskStatus.Loss.NOT_LOST;
+    return task.getDesiredState() == TaskState.SHUTDOWN && task.getStatus().getLoss() == TaskLoss.NOT_LOST;
   }
 
   /** A replica that was scaled away may come back under another slot number. */

@@ -9,10 +9,10 @@ import io.swarmd.api.ResourceReference;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAssignment;
 import io.swarmd.api.VolumePublishStatus.State;
+import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.dispatcher.secret.ProvidedSecrets;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NetworkCarrier;
@@ -58,7 +58,7 @@ final class AssignmentSet {
 
   /** Adds or updates a task; its dependencies are read from the view. */
   void put(Task stored, StoreView view) {
-    Task task = Sticky.forNode(TaskStates.withLoss(stored, TaskStatus.Loss.NOT_LOST));
+    Task task = Sticky.forNode(TaskStates.withLoss(stored, TaskLoss.NOT_LOST));
     if (!TaskContent.atLeast(task, TaskState.ASSIGNED)) {
       return;
     }

@@ -3,6 +3,7 @@ package io.swarmd.dispatcher.write;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
 import io.swarmd.model.reason.ReasonCode;
@@ -59,12 +60,12 @@ public final class TaskReports implements WriteRule<TaskStatus> {
    * @param now the leader's time, stored with its node id; the report keeps the timestamp of the node
    */
   static Optional<TaskStatus> next(TaskStatus stored, TaskStatus reported, String leaderNodeId, Instant now) {
-    boolean found = stored.getLoss() == TaskStatus.Loss.LOST && reported.getState() == TaskState.RUNNING
+    boolean found = stored.getLoss() == TaskLoss.LOST && reported.getState() == TaskState.RUNNING
         && !ReasonCode.NOT_SERVING.isIn(reported.getMessage());
     if (reported.getStateValue() < stored.getStateValue() || !found && says(stored).equals(says(reported))) {
       return Optional.empty();
     }
-    return Optional.of(applied(reported.toBuilder().setLoss(found ? TaskStatus.Loss.FOUND : stored.getLoss())
+    return Optional.of(applied(reported.toBuilder().setLoss(found ? TaskLoss.FOUND : stored.getLoss())
         .setNodeWasAway(reported.getNodeWasAway() || stored.getNodeWasAway()).build(), leaderNodeId, now));
   }
 

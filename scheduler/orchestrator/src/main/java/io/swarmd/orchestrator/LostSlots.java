@@ -3,7 +3,7 @@ package io.swarmd.orchestrator;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -60,7 +60,7 @@ final class LostSlots {
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(Writes.heldBy(slot, replacements));
     writes.add(new Unit.Require("task " + kept.getId() + " still has its data", head -> !Homes.hasLostItsData(kept, head)));
-    writes.add(new Unit.Update<>(Table.TASK, TaskStates.withLoss(kept, TaskStatus.Loss.NOT_LOST)));
+    writes.add(new Unit.Update<>(Table.TASK, TaskStates.withLoss(kept, TaskLoss.NOT_LOST)));
     // Replacements that never ran have no place in the slot's history. Failed ones stay, but must not speak for the slot.
     replacements.forEach(task -> writes.add(
         new Unit.Update<>(Table.TASK, TaskStates.desire(task, TaskState.REMOVE).toBuilder().setGaveWay(true).build())));

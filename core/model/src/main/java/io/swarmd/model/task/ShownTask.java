@@ -3,7 +3,7 @@ package io.swarmd.model.task;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +55,7 @@ public final class ShownTask {
     if (TaskStates.lost(task) && TaskStates.onAgent(task)) {
       return "its node was down";
     }
-    if (task.getStatus().getLoss() != TaskStatus.Loss.NOT_LOST && TaskStates.terminal(task)
+    if (task.getStatus().getLoss() != TaskLoss.NOT_LOST && TaskStates.terminal(task)
         && task.getStatus().getErr().isEmpty()) {
       return "replaced while its node was down";
     }

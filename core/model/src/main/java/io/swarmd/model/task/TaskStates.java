@@ -2,7 +2,7 @@ package io.swarmd.model.task;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskLoss;
 
 /**
  * Predicates on the observed and the desired state of a task. States are compared by number, so that states of later versions are
@@ -49,10 +49,10 @@ public final class TaskStates {
 
   /** The task's node went down while it ran, and it is not decided yet whether it or a replacement keeps the slot. */
   public static boolean lost(Task task) {
-    return task.getStatus().getLoss() != TaskStatus.Loss.NOT_LOST && desired(task) == TaskState.RUNNING_VALUE;
+    return task.getStatus().getLoss() != TaskLoss.NOT_LOST && desired(task) == TaskState.RUNNING_VALUE;
   }
 
-  public static Task withLoss(Task task, TaskStatus.Loss loss) {
+  public static Task withLoss(Task task, TaskLoss loss) {
     return task.getStatus().getLoss() == loss ? task
         : task.toBuilder().setStatus(task.getStatus().toBuilder().setLoss(loss)).build();
   }

@@ -4,7 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.service.ServiceMode;
@@ -54,7 +54,7 @@ public record LostTaskPlan(List<Task> shutDown, Optional<Task> keep) {
 
   /** A node that is back may have rebooted, so only its report shows that the task still runs. */
   private static boolean isAsGoodAsReplacement(Task task, Service service, StoreView view) {
-    return task.getStatus().getLoss() == TaskStatus.Loss.FOUND
-        && !new TaskDrift(service, id -> view.get(Table.NODE, id)).dirty(TaskStates.withLoss(task, TaskStatus.Loss.NOT_LOST));
+    return task.getStatus().getLoss() == TaskLoss.FOUND
+        && !new TaskDrift(service, id -> view.get(Table.NODE, id)).dirty(TaskStates.withLoss(task, TaskLoss.NOT_LOST));
   }
 }

@@ -3,7 +3,7 @@ package io.swarmd.orchestrator.work;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.node.NodeFitness;
@@ -58,7 +58,7 @@ public final class Writes {
       // An older leader would take a lost task for a second one in its slot.
       if (runs && silent.test(view) && UpgradeGate.isOpen(view, Release.FIFTH)) {
         writes.add(new Unit.Require("node " + task.getNodeId() + " is still down", silent));
-        writes.add(new Unit.Update<>(Table.TASK, TaskStates.withLoss(task, TaskStatus.Loss.LOST)));
+        writes.add(new Unit.Update<>(Table.TASK, TaskStates.withLoss(task, TaskLoss.LOST)));
       } else {
         writes.addAll(desire(List.of(task), TaskState.SHUTDOWN));
       }
