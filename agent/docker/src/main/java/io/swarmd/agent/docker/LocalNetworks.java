@@ -12,12 +12,12 @@ import io.swarmd.model.network.EngineCopy;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,18 +33,24 @@ final class LocalNetworks {
   private static final Duration LINGER = Duration.ofSeconds(10);
 
   private final Engine engine;
-  private final Map<String, Set<String>> users = new HashMap<>();
+  private final Map<String, Set<String>> users = new ConcurrentHashMap<>();
+  /** Held while the Engine creates or removes networks. */
   private final Object lock = new Object();
+  private volatile boolean removing;
 
   LocalNetworks(Engine engine) {
     this.engine = engine;
   }
 
-  /** Records that a task needs the networks, so that they are kept. */
+  /**
+   * Records that a task needs the networks, so that they are kept. Must not wait for the lock: its holder may be waiting for the
+   * Engine, and the Engine for this task's address.
+   */
   void use(String taskId, List<NetworkRequest> networks) {
-    synchronized (lock) {
-      networks.forEach(network -> users.computeIfAbsent(network.name(), name -> new HashSet<>()).add(taskId));
-    }
+    networks.forEach(network -> users.merge(network.name(), new HashSet<>(Set.of(taskId)), (tasks, added) -> {
+      tasks.addAll(added);
+      return tasks;
+    }));
   }
 
   /**
@@ -59,7 +65,7 @@ final class LocalNetworks {
             + "itself: for " + network.name()
             + ", use nodes whose Engine has joined, a local driver such as bridge, or ports published in host mode");
       }
-      if (!network.predefined() && !hasCopy(network)) {
+      if (!network.predefined() && (removing || !hasCopy(network))) {
         synchronized (lock) {
           make(network);
         }
@@ -67,7 +73,7 @@ final class LocalNetworks {
     }
   }
 
-  /** Whether an earlier task has made the network. That needs no lock, since a network that is in {@link #use} stays. */
+  /** Whether an earlier task has made the network. That needs no lock, since no removal begins after {@link #use}. */
   private boolean hasCopy(NetworkRequest network) {
     try {
       return network.id().equals(engine.json("/networks/" + URLEncoder.encode(network.name(), StandardCharsets.UTF_8))
@@ -165,7 +171,7 @@ final class LocalNetworks {
 
   /** Records that a task has been removed, and removes the networks that no other task needs. */
   void release(String taskId, List<NetworkRequest> networks) {
-    synchronized (lock) {
+    whileRemoving(() -> {
       for (NetworkRequest network : networks) {
         users.computeIfPresent(network.name(), (name, tasks) -> {
           tasks.remove(taskId);
@@ -179,6 +185,17 @@ final class LocalNetworks {
             remove(network);
           }
         }
+      }
+    });
+  }
+
+  private void whileRemoving(Runnable removal) {
+    synchronized (lock) {
+      removing = true;
+      try {
+        removal.run();
+      } finally {
+        removing = false;
       }
     }
   }
@@ -194,13 +211,13 @@ final class LocalNetworks {
   /** Removes all unused copies of cluster networks. */
   void sweep() {
     NetworkCopies copies = new NetworkCopies(engine);
-    // Before the lock: a starting Engine answers only after the tasks with its containers' addresses have called use().
+    // Before the lock, because a starting Engine answers late.
     List<Network> all = copies.list();
-    synchronized (lock) {
+    whileRemoving(() -> {
       // Stopped containers count, because they could not start again without this very network.
       all.stream().filter(network -> !users.containsKey(network.getName()) && copies.containersIn(network).isEmpty())
           .forEach(network -> remove(network.getId()));
-    }
+    });
   }
 
   private void remove(NetworkRequest network) {

@@ -33,6 +33,7 @@ class LocalNetworksTest {
   private HttpServer played;
   /** The last network create request. */
   private volatile String requested = "";
+  private volatile Runnable onCreate = () -> { };
   private Engine engine;
 
   @BeforeEach
@@ -42,6 +43,9 @@ class LocalNetworksTest {
       boolean makes = exchange.getRequestMethod().equals("POST");
       String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
       requested = makes ? body : requested;
+      if (makes) {
+        onCreate.run();
+      }
       respond(exchange, makes ? 403 : 200, makes ? "{\"message\":\"Pool overlaps with other one on this address space\"}"
           : exchange.getRequestURI().getPath().endsWith("/settings") ? SETTINGS : "[{\"Name\":\"there\",\"Id\":\"1\"}]");
     });
@@ -87,6 +91,13 @@ class LocalNetworksTest {
   @Test
   void reusesNetworkWithSameName() {
     assertThatCode(() -> new LocalNetworks(engine).make(bridge("there"))).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aTaskArrivesWhileTheEngineWaitsForIt() {
+    LocalNetworks networks = new LocalNetworks(engine);
+    onCreate = () -> networks.use("task", bridge("there"));
+    assertThatCode(() -> networks.make(bridge("there"))).doesNotThrowAnyException();
   }
 
   /** As created on each node with {@code docker network create --config-only}. */
