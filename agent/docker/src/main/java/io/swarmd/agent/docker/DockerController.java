@@ -186,7 +186,13 @@ final class DockerController implements TaskController {
       if (down) {
         prepareRestart();
       }
-      if (found.map(Container::isNew).orElse(true)) {
+      // On a second start, a tmpfs gets the mode of the mount point that the first one created, so only root could write to it.
+      boolean recreate = down && wanted.task().getSpec().getContainer().getMountsList().stream()
+          .anyMatch(mount -> mount.getType() == io.swarmd.api.Mount.Type.TMPFS);
+      if (recreate) {
+        context.engine().tryRemove(client -> client.removeContainerCmd(wanted.name()).exec());
+      }
+      if (recreate || found.map(Container::isNew).orElse(true)) {
         new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run();
       }
       startNow(down);

@@ -291,6 +291,16 @@ class DockerExecutorTest extends RealEngine {
   }
 
   @Test
+  void aTmpfsIsWritableForAllAfterARestart() {
+    Task.Builder task = shell("ls -ld /scratch", spec -> spec.addMounts(mount(Mount.Type.TMPFS, "", "/scratch")));
+    node.assign(task);
+    node.await(task, TaskState.COMPLETE);
+    node.controller(task).restart().join();
+    node.controller(task).awaitEnd().join();
+    assertThat(output(task)).last().asString().startsWith("drwxrwxrwt");
+  }
+
+  @Test
   void containerThatItsEngineStopsHasFailedEvenWithExitCodeZero() {
     Task.Builder task = shell("trap 'exit 0' TERM; echo ready; sleep 600 & wait", spec -> {});
     node.assign(task);
