@@ -67,7 +67,7 @@ final class MassLoss {
     }
     Duration limit = 2 * silent > all ? period.multipliedBy(MAX_HOLD_PERIODS) : reconnectTime(period);
     if (held.isEmpty()) {
-      log.warn("{} of {} nodes fell silent together, so this manager may be the one that is cut off: their tasks are not "
+      log.warn("{} of {} nodes fell silent together, so this manager may be the one that is cut off: running tasks are not "
           + "replaced for up to {} s", silent + back, all, limit.toSeconds());
     }
     held.add(nodeId);

@@ -3,7 +3,6 @@ package io.swarmd.scheduler;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.model.loss.AtMostOne;
 import io.swarmd.model.node.NodeFitness;
@@ -43,7 +42,8 @@ public record Predecessor(Task task, String reason, boolean lasting) {
   private static Optional<Predecessor> of(Task other, Node node, NodeLoss policy) {
     String name = NodeName.of(node);
     if (!NodeFitness.down(node)) {
-      return policy == NodeLoss.AT_MOST_ONE || TaskStates.lost(other)
+      // A task that was lost is either about to get its slot back, or learns only now that it has to stop.
+      return policy == NodeLoss.AT_MOST_ONE || other.getStatus().getLoss() != TaskLoss.NOT_LOST
           ? Optional.of(new Predecessor(other, "waits for task " + other.getId() + " on node " + name, false)) : Optional.empty();
     }
     return whyAwaited(other, node, policy)
@@ -51,29 +51,30 @@ public record Predecessor(Task task, String reason, boolean lasting) {
   }
 
   private static Optional<String> whyAwaited(Task other, Node node, NodeLoss policy) {
-    if (policy == NodeLoss.AT_MOST_ONE) {
-      return Optional.of(AtMostOne.isStoppedBy(node, other) ? "it may not have stopped the previous task yet"
-          : "it cannot stop the previous task by itself; if it is off, remove it from the swarm");
+    if (AtMostOne.isStoppedBy(node, other)) {
+      return Optional.of("it may not have stopped the previous task yet");
     }
-    if (policy == NodeLoss.WAIT && NodeFitness.mayReturn(node) && (TaskStates.lost(other) || isBeingReplaced(other))) {
+    if (policy == NodeLoss.AT_MOST_ONE) {
+      return Optional.of("it cannot stop the previous task by itself; if it is off, remove it from the swarm");
+    }
+    if (policy == NodeLoss.WAIT && NodeFitness.mayReturn(node)) {
       return Optional.of("the service has " + NodeLoss.LABEL + "=wait; drain the node to replace its tasks");
     }
     return NodeFitness.held(node) && TaskStates.lost(other)
         ? Optional.of("most nodes were lost at once; drain the node to replace its tasks now") : Optional.empty();
   }
 
-  /** It was starting or stopping when its node went down. A task that was lost and then replaced is no longer awaited. */
-  private static boolean isBeingReplaced(Task task) {
-    return task.getDesiredState() == TaskState.SHUTDOWN && task.getStatus().getLoss() == TaskLoss.NOT_LOST;
+  /** A new slot may be a replica that was scaled away and comes back under another number. */
+  private static Collection<Task> candidates(Task pending, NodeLoss policy, StoreView view) {
+    Slot slot = Slot.of(pending);
+    Collection<Task> inSlot = view.find(Index.TASK_BY_SLOT, Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId()));
+    if (policy == NodeLoss.REPLACE || inSlot.stream().anyMatch(Predecessor::showsEarlierUse)) {
+      return inSlot;
+    }
+    return view.find(Index.TASK_BY_SERVICE, pending.getServiceId()).stream().filter(TaskStates::leaving).toList();
   }
 
-  /** A replica that was scaled away may come back under another slot number. */
-  private static Collection<Task> candidates(Task pending, NodeLoss policy, StoreView view) {
-    if (policy == NodeLoss.AT_MOST_ONE) {
-      return view.find(Index.TASK_BY_SERVICE, pending.getServiceId()).stream()
-          .filter(other -> other.getSlot() == pending.getSlot() || TaskStates.leaving(other)).toList();
-    }
-    Slot slot = Slot.of(pending);
-    return view.find(Index.TASK_BY_SLOT, Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId()));
+  private static boolean showsEarlierUse(Task task) {
+    return !task.getNodeId().isEmpty() && !TaskStates.leaving(task);
   }
 }

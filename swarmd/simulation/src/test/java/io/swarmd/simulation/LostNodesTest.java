@@ -117,6 +117,46 @@ class LostNodesTest {
     assertThat(swarm.node("w1").machine().running()).containsExactly(original);
   }
 
+  @ParameterizedTest
+  @MethodSource("pinned")
+  void aReplacementWaitsForTheTaskThatItsReturningNodeStillHasToStop(Consumer<ServiceSpec.Builder> settings) {
+    Duration second = Duration.ofSeconds(1);
+    swarm.node("w1").machine().behavior(new TaskBehavior(second, second, Duration.ofDays(99), 0, 0, 0, 0, 0, second, second, 0));
+    String original = startOnFirstWorker(settings);
+    swarm.disconnect("w1");
+    swarm.advance(20);
+    for (Availability availability : List.of(Availability.DRAIN, Availability.ACTIVE)) {
+      swarm.setAvailability("w1", availability);
+      swarm.advance(2);
+    }
+    swarm.reconnect("w1");
+    swarm.advance(40);
+    assertThat(swarm.node("w1").machine().running()).containsExactly(original);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"wait", "at-most-one"})
+  void scalingToZeroAndBackStartsNoSecondCopy(String policy) {
+    String original = startOnFirstWorker(label(NodeLoss.LABEL, policy));
+    swarm.disconnect("w1");
+    swarm.advance(17);
+    for (int count : List.of(0, 1)) {
+      swarm.update("app", spec -> spec.getReplicatedBuilder().setReplicas(count));
+      swarm.advance(3);
+    }
+    assertThat(swarm.running("app")).extracting(Task::getId).containsExactly(original);
+  }
+
+  @Test
+  void removingAtMostOneStillWaitsForTheLostTask() {
+    String original = startOnFirstWorker(label(NodeLoss.LABEL, "at-most-one"));
+    swarm.disconnect("w1");
+    swarm.advance(17);
+    swarm.update("app", spec -> spec.getAnnotationsBuilder().clearLabels());
+    swarm.advance(5);
+    assertThat(swarm.running("app")).extracting(Task::getId).containsExactly(original);
+  }
+
   @Test
   void aKeptTaskHasUsedNoRestartAttempt() {
     String original = startOnFirstWorker(label(NodeLoss.LABEL, "wait").andThen(spec ->

@@ -131,6 +131,7 @@ class StickySlotsTest {
 
     cluster.cutOff(old.getNodeId());
     advance(Duration.ofHours(25));
+    change(spec -> spec.getTaskBuilder().setForceUpdate(1));
     assertThat(worker(old.getNodeId()).machine().running()).containsExactly(old.getId());
     cluster.network().healAll();
     advance(Duration.ofMinutes(65));

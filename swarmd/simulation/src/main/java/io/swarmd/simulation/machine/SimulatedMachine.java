@@ -141,11 +141,6 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
     return running;
   }
 
-  /** Has a running task exit with an error. */
-  public void crash(String taskId) {
-    tasks.get(taskId).end(1);
-  }
-
   /** Ends all tasks without a report, as a power failure does. */
   public void losePower() {
     tasks.values().forEach(SimulatedTask::losePower);

@@ -54,6 +54,7 @@ public final class Checks implements Observer {
   @Override
   public void taskRestarts(Task task, String nodeId) {
     ledger.restarted(task, nodeId, commits.latest().flatMap(view -> view.get(Table.TASK, task.getId())));
+    copies.ifPresent(running -> running.started(task));
   }
 
   @Override
