@@ -247,8 +247,8 @@ class MemberRulesTest {
       labels { key: 'ofelia.job-exec.a.privileged' value: 'true' } | set the label ofelia.job-exec.a.privileged
       labels { key: 'ofelia.job-local.a.command' value: 'ls' } | set the label ofelia.job-local.a.command
       secrets { secret_id: 'own' } secrets { secret_id: 'tls' } configs { config_id: 'own' } configs { config_id: 'ca' } |
-      secrets { secret_id: 'foreign' secret_name: 'shop_pw' } | use the secret shop_pw: it is neither owned by the team nor allowed by the policy
-      secrets { secret_id: 'missing' secret_name: 'shop_pw' } | use the secret shop_pw: it is neither owned by the team nor allowed by the policy
+      secrets { secret_id: 'foreign' secret_name: 'shop_pw' } | use the secret shop_pw: it is neither owned by the team
+      secrets { secret_id: 'missing' secret_name: 'shop_pw' } | use the secret shop_pw: it is neither owned by the team
       secrets { secret_id: 'ca' secret_name: 'ca' } | use the secret ca
       configs { config_id: 'foreign' config_name: 'ca' } | use the config ca
       """)
