@@ -36,6 +36,7 @@ def measure(swarm, name, fault, verbose):
     machines = swarm.leader_first()
     survivors = [machines[position] for position in fault.survivors]
     before = processes(survivors)
+    verdicts = sum(machine.broken_paths() for machine in survivors)
     if name in PREPARATIONS:
         PREPARATIONS[name](machines)
     clients = {way: client.Client([machine.address for machine in survivors], port) for way, port in swarm.ports.items()}
@@ -50,7 +51,9 @@ def measure(swarm, name, fault, verbose):
             if verbose and request.error:
                 print(f"{name}: {request.sent - began:.1f} s, {way} of {request.address}: {request.error}", file=sys.stderr)
     failures = [client.summary(clients[way].requests()) if way in clients else "" for way in ("port", "route")]
-    return [*failures, remark or f"{len(before - processes(survivors))} of {len(before)}"]
+    verdicts = sum(machine.broken_paths() for machine in survivors) - verdicts
+    tasks = remark or f"{len(before - processes(survivors))} of {len(before)}"
+    return [*failures, tasks, str(verdicts) if swarm.first.swarmd else ""]
 
 
 def measure_side(side, managers, options):
@@ -83,7 +86,8 @@ def main():
     if options.engine:
         engine = options.engine.resolve()
         os.environ["PATH"] = f"{engine}/usr/sbin:{engine}/usr/bin:{os.environ['PATH']}"
-    print("| Fault | Orchestrator | Failed requests: port | Route | Tasks stopped on surviving nodes |\n|---|---|---|---|---|")
+    print("| Fault | Orchestrator | Failed requests: port | Route | Tasks stopped on surviving nodes | Paths judged broken |")
+    print("|---" * 6 + "|")
     for side in [options.only] if options.only else ("swarmd", "docker"):
         for managers in [options.keep] if options.keep else (3, 1):
             measure_side(side, managers, options)

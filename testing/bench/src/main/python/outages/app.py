@@ -1,6 +1,8 @@
-"""Answers at once, or after a call of the URL in its argument, with a new look-up and connection each time."""
+"""Answers at once, or after a call of the service in its argument, with a new look-up and connection each time."""
 import os
+import random
 import signal
+import socket
 import socketserver
 import sys
 import urllib.request
@@ -13,8 +15,10 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
         status, body = 200, b"ok"
         try:
-            for url in sys.argv[1:]:
-                with urllib.request.urlopen(url, timeout=TIMEOUT_SECONDS) as response:
+            for name in sys.argv[1:]:
+                # One attempt at any address, so that DNS round robin and a virtual IP are comparable.
+                address = random.choice(socket.gethostbyname_ex(name)[2])
+                with urllib.request.urlopen(f"http://{address}", timeout=TIMEOUT_SECONDS) as response:
                     response.read()
         except OSError as failure:
             status, body = 502, f"backend: {failure}".encode()

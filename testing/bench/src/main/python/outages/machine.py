@@ -1,5 +1,6 @@
 """A machine made of namespaces, with a Docker Engine and optionally swarmd."""
 import os
+import re
 import signal
 import subprocess
 import time
@@ -75,6 +76,10 @@ class Machine:
     def docker(self, *arguments):
         """Calls the API of the swarm."""
         return run("docker", "-H", f"unix://{self.directory}/{'api' if self.swarmd else 'engine'}.sock", *arguments)
+
+    def broken_paths(self):
+        """How often this node has judged a path to be broken."""
+        return len(re.findall("probes to node .* fail:", (self.directory / "swarmd.log").read_text())) if self.swarmd else 0
 
     def containers(self, service):
         return self.engine("ps", "-q", "--filter", f"label=com.docker.swarm.service.name={service}").split()

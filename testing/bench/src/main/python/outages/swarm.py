@@ -41,13 +41,13 @@ class Swarm:
         self.docker("network", "create", "-d", "overlay", "shop")
         if self.first.swarmd:
             self._create_service("back", [], [])
-            self._create_service("web", ["-p", "8080:80", "--label", f"swarmd.route={client.HOST}:80 plain"], ["http://back"])
+            self._create_service("web", ["-p", "8080:80", "--label", f"swarmd.route={client.HOST}:80 plain"], ["back"])
             wait_for("the proxy service", lambda: self.docker(
                 "service", "update", "-d", "--constraint-rm", "node.role==manager", "swarmd-door"))
         else:
             # Docker's virtual IPs and routing mesh need IPVS, which not every kernel has.
             self._create_service("back", ["--endpoint-mode", "dnsrr"], [])
-            self._create_service("web", ["--endpoint-mode", "dnsrr", "-p", "mode=host,published=8080,target=80"], ["http://back"])
+            self._create_service("web", ["--endpoint-mode", "dnsrr", "-p", "mode=host,published=8080,target=80"], ["back"])
 
     def _create_service(self, name, options, arguments):
         self.docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--replicas", 3, "--network", "shop",
