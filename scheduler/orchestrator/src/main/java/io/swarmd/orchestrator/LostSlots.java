@@ -52,10 +52,10 @@ final class LostSlots {
     if (!plan.shutDown().isEmpty()) {
       state.work().launch(slot, Writes.desire(plan.shutDown(), TaskState.SHUTDOWN), EnumSet.of(Reason.CHECK), Landing.NOTHING);
     }
-    plan.keep().ifPresent(kept -> keep(kept, service, slot, tasks));
+    plan.keep().ifPresent(kept -> keep(kept, slot, tasks));
   }
 
-  private void keep(Task kept, Service service, Slot slot, Collection<Task> tasks) {
+  private void keep(Task kept, Slot slot, Collection<Task> tasks) {
     List<Task> replacements = tasks.stream().filter(TaskStates::wanted).toList();
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(Writes.heldBy(slot, replacements));
