@@ -8,10 +8,12 @@ import io.swarmd.dispatcher.assignment.TaskStream;
 import io.swarmd.dispatcher.secret.DriverSecrets;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.dispatcher.stream.StreamHandle;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -93,6 +95,11 @@ final class Assignments {
     Stream.concat(before, Stream.of(change.object())).flatMap(volume -> volume.getPublishStatusList().stream())
         .map(VolumePublishStatus::getNodeId).distinct().filter(this::isWatched)
         .forEach(node -> toStreams(node, stream -> stream.setVolumes(NodeVolume.of(node, view), view)));
+  }
+
+  /** Sends the new claims to the tasks on a volume's former or present home. */
+  void homeChanged(VolumeHome home) {
+    Homes.tasksOn(home, view).forEach(this::send);
   }
 
   /** Sends a task to its node. A task that waits for secrets is sent as it is when they have arrived. */

@@ -10,6 +10,7 @@ import io.swarmd.dispatcher.session.HeartbeatPeriod;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.sticky.DataHome;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
@@ -17,6 +18,7 @@ import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Passes committed changes on to the parts of the dispatcher: changes of the cluster, of a node, of a task or of a cluster
@@ -64,8 +66,7 @@ final class ClusterWatch implements Subscription.Watcher {
         case Cluster cluster -> clusterChanged(cluster);
         case Resource resource when resource.getId().equals(Policy.ID) -> sessionUpdates.sendToAll();
         case Resource resource ->
-            DataHome.of(change instanceof Change.Updated<?> updated ? (Resource) updated.old() : resource)
-                .ifPresent(former -> downNodes.lookAgain(former.nodeId()));
+            resourceChanged(change instanceof Change.Updated<?> updated ? (Resource) updated.old() : resource, resource);
         default -> { }
       }
     }
@@ -80,6 +81,11 @@ final class ClusterWatch implements Subscription.Watcher {
     sessionUpdates.sendToAll();
     assignments.resync(view);
     downNodes.lookAgain();
+  }
+
+  private void resourceChanged(Resource before, Resource after) {
+    DataHome.of(before).ifPresent(former -> downNodes.lookAgain(former.nodeId()));
+    Stream.of(before, after).flatMap(resource -> VolumeHome.of(resource).stream()).distinct().forEach(assignments::homeChanged);
   }
 
   private void nodeChanged(String nodeId, Change<?> change) {

@@ -88,6 +88,7 @@ class WireContractTest {
         PACKAGE + "ContainerSpec.resolved_image", PACKAGE + "Service.resolved_image",
         PACKAGE + "Service.scheduled_runs", PACKAGE + "Service.limited_run",
         PACKAGE + "Service.rollout", PACKAGE + "Task.task_set",
+        PACKAGE + "Task.volume_claims",
         PACKAGE + "Task.copy_from_node_id", PACKAGE + "Task.copy_mounts", PACKAGE + "Cluster.user_ca",
         PACKAGE + "LogContext.task_name", PACKAGE + "SubscribeLogsRequest.past", PACKAGE + "SubscriptionMessage.past",
         PACKAGE + "Secret.former", PACKAGE + "Secret.still_to_replace",

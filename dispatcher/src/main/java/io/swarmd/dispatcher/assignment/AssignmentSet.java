@@ -22,6 +22,7 @@ import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -58,7 +59,7 @@ final class AssignmentSet {
 
   /** Adds or updates a task; its dependencies are read from the view. */
   void put(Task stored, StoreView view) {
-    Task task = Sticky.forNode(TaskStates.withLoss(stored, TaskLoss.NOT_LOST));
+    Task task = Homes.withClaims(Sticky.forNode(TaskStates.withLoss(stored, TaskLoss.NOT_LOST)), view);
     if (!TaskContent.atLeast(task, TaskState.ASSIGNED)) {
       return;
     }

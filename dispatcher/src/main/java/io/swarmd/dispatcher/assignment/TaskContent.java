@@ -47,6 +47,7 @@ final class TaskContent {
         && one.getTaskSet() == other.getTaskSet()
         && one.getCopyFromNodeId().equals(other.getCopyFromNodeId())
         && one.getCopyMountsList().equals(other.getCopyMountsList())
+        && one.getVolumeClaimsList().equals(other.getVolumeClaimsList())
         && one.hasRestarts() == other.hasRestarts() && one.getRestarts().equals(other.getRestarts());
   }
 

@@ -11,10 +11,12 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CheckOldCopyRequest;
 import io.swarmd.api.v1.CheckOldCopyResponse;
 import io.swarmd.api.v1.ImageBytes;
+import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeCall;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeMovesGrpc;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.image.OwnTask;
@@ -26,6 +28,7 @@ import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
@@ -33,7 +36,10 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The VolumeMoves service, on every manager. */
 public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBase {
@@ -91,7 +97,10 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
     // The home may just have been forgotten. What the source has must not get the id of the next data.
     String dataId = Homes.copiedData(task, task.getSpec().getContainer().getMounts(mount), view)
         .orElseThrow(() -> noCopyPending(task));
-    return VolumeCall.newBuilder().setTaskId(task.getId()).setNodeName(name).setVolume(SlotVolume.newBuilder()
+    VolumeCall.Builder call = VolumeCall.newBuilder();
+    Homes.of(task, task.getSpec().getContainer().getMounts(mount), view).ifPresent(home ->
+        call.setClaim(home.claim()).setReceiverName(NodeName.of(view.get(Table.NODE, task.getNodeId()), task.getNodeId())));
+    return call.setTaskId(task.getId()).setNodeName(name).setVolume(SlotVolume.newBuilder()
         .setName(named.getSpec().getContainer().getMounts(mount).getSource()).setServiceId(task.getServiceId())
         .setSlot(task.getSlot()).setDataId(dataId)).build();
   }
@@ -108,6 +117,8 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
   public void checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> observer) {
     String caller = Caller.current().nodeId();
     store.readBarrier().thenApply(current -> isStoredElsewhere(request.getVolume(), caller, store.view()))
+        .thenCompose(elsewhere -> elsewhere ? isIntactOnHome(request.getVolume().getName())
+            : CompletableFuture.completedFuture(false))
         .whenComplete((elsewhere, failure) -> {
           if (failure == null) {
             observer.onNext(CheckOldCopyResponse.newBuilder().setStoredElsewhere(elsewhere).build());
@@ -117,6 +128,18 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
                 .asRuntimeException());
           }
         });
+  }
+
+  /** If the home has lost the volume, the old copy is all that is left. */
+  private CompletableFuture<Boolean> isIntactOnHome(String name) {
+    Optional<VolumeClaim> claim = Homes.named(name, store.view()).map(VolumeHome::claim)
+        .filter(found -> found.getState() != VolumeClaim.State.NEW);
+    if (claim.isEmpty()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    String home = claim.get().getNodeId();
+    return new NodeVolumeCalls(nodes).query(List.of(home), LocalVolumesCall.newBuilder().addNames(name).build()).thenApply(
+        responses -> VolumeChecks.problem(claim.get(), responses.get(home).getVolumesList().stream().findFirst()).isEmpty());
   }
 
   /**

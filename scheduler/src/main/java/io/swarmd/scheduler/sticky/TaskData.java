@@ -200,10 +200,10 @@ final class TaskData {
    * and tasks of removed services.
    */
   private Optional<Task> user(VolumeHome home, boolean copies) {
-    return view.find(Index.TASK_BY_NODE, home.nodeId()).stream().filter(TaskStates::onAgent)
+    return Homes.tasksOn(home, view).stream()
         .filter(other -> copies || (other.getServiceId().equals(task.getServiceId()) ? !TaskStates.wanted(other)
             : view.get(Table.SERVICE, other.getServiceId()).isEmpty()))
-        .filter(other -> Homes.mountedBy(other).contains(home.name())).findFirst();
+        .findFirst();
   }
 
   /** A stopping task on a lost node has no relevant data, unless that node is the home, which the slot waits for anyway. */

@@ -95,12 +95,21 @@ public final class HomeCommands {
     Node node = node(in, in.arguments().getLast());
     LocalVolume volume = LocalVolumes.measured(in, name).orElse(LocalVolume.getDefaultInstance());
     boolean isThere = volume.getCopiesList().stream().anyMatch(copy -> copy.getNodeId().equals(node.getId()));
-    if (!isThere && !volume.getNodeId().equals(node.getId()) && VolumeNames.isValid(name)) {
+    boolean isHome = volume.getNodeId().equals(node.getId());
+    boolean accepts = isHome && !volume.getProblem().isEmpty();
+    boolean leavesData = !isHome && volume.getProblem().isEmpty()
+        && volume.getCopiesList().stream().anyMatch(copy -> copy.hasStamp() && copy.getNodeId().equals(volume.getNodeId()));
+    if (isThere && accepts) {
+      in.confirm(FORCE, "Tasks will use the copy of volume " + name + " on " + NodeName.of(node) + ", which may lack data."
+          + " It is on " + LocalVolumes.copies(volume) + ".", "nothing was changed");
+    } else if (isThere && leavesData) {
+      in.err().println("Nothing is copied: the data that tasks last used stays on " + volume.getNodeName() + ".");
+    } else if (!isThere && (!isHome || accepts) && VolumeNames.isValid(name)) {
       in.confirm(FORCE, "Tasks will find " + VolumeNames.describe(name) + " empty unless " + NodeName.of(node)
           + " has it, and that node has not reported it."
           + (volume.getCopiesCount() == 0 ? "" : " It is on " + LocalVolumes.copies(volume) + "."), "nothing was changed");
     }
-    in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(node.getId()).build());
+    in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(node.getId()).setAcceptData(accepts).build());
     in.out().println(VolumeNames.describe(name) + " is now pinned to " + NodeName.of(node));
   }
 
@@ -113,9 +122,11 @@ public final class HomeCommands {
 
   private static void forget(Invocation in, String name) {
     List<LocalVolume> homed = LocalVolumes.stored(in).stream().filter(LocalVolume::getHasHome).toList();
-    LocalVolume volume = homed.stream().filter(each -> each.getName().equals(name)).findFirst().orElseThrow(
+    LocalVolume stored = homed.stream().filter(each -> each.getName().equals(name)).findFirst().orElseThrow(
         () -> Lookup.unknown("the home of volume", name, () -> homed.stream().map(LocalVolume::getName).toList()));
-    String stays = volume.getNodeId().isEmpty() ? "" : "; its data stays on " + volume.getNodeName();
+    LocalVolume volume = LocalVolumes.measured(in, name).orElse(stored);
+    String stays = volume.getNodeId().isEmpty() || !volume.getProblem().isEmpty() ? ""
+        : "; its data stays on " + volume.getNodeName();
     in.confirm(FORCE, "Tasks with " + VolumeNames.describe(name) + " may then start on another node, with an empty one"
         + " or an older copy that is there" + stays + ".", "nothing was forgotten");
     in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).build());

@@ -23,6 +23,7 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.sticky.HomeData;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.Table;
@@ -42,7 +43,7 @@ class InternalRecordCallsTest {
 
   @Test
   void volumeHomeIsNeitherRemovedNorChanged() {
-    VolumeHome home = new VolumeHome("db", "w1", "w1", "", "", "");
+    VolumeHome home = new VolumeHome("db", "w1", "w1", "", "", "", HomeData.NEW);
     control.store.commit(VolumeHome.EXTENSION, home.resource(Optional.empty()));
     Resource before = stored(home.id());
 

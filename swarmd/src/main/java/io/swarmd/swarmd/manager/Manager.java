@@ -18,6 +18,7 @@ import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
 import io.swarmd.controlapi.forward.Port;
 import io.swarmd.controlapi.health.HealthService;
+import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.dispatcher.connection.ConnectionLimits;
 import io.swarmd.dispatcher.connection.ConnectionRequestsService;
 import io.swarmd.dispatcher.connection.NodeCalls;
@@ -139,10 +140,11 @@ public final class Manager implements AutoCloseable {
       connections = undo.keep(
           new ConnectionParts(environment, loops, store, raft.group(), settings.controlSocket()));
       BackupsFeature backups = BackupsFeature.over(connections.rpc, store, this::backupStub);
+      VolumeNodes volumeNodes = new NodeVolumeCalls(connections.rpc)::query;
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
-          settings.self(), backups, Optional.of(backups.keeperIn(settings.directory().path())::keep)));
+          settings.self(), backups, volumeNodes, Optional.of(backups.keeperIn(settings.directory().path())::keep)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
-      volumeServices = parts.volumeServices(new NodeVolumeCalls(connections.rpc)::query);
+      volumeServices = parts.volumeServices(volumeNodes);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
       engines = undo.keep(new EngineGossip(environment, store, parts.networks(),
           GossipMembers.ofManager(environment, settings.remote(), settings.advertised())).start());

@@ -43,6 +43,7 @@ import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
+import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
@@ -122,7 +123,8 @@ final class ManagerParts implements AutoCloseable {
    * @param keeper empty without a state directory
    */
   ManagerParts(Environment environment, Environment longLived, Metrics metrics, Store store, ManagerGroup group,
-      Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, Optional<BackupService.Keeper> keeper) {
+      Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, VolumeNodes volumeNodes,
+      Optional<BackupService.Keeper> keeper) {
     this.environment = environment;
     this.longLived = longLived;
     this.metrics = metrics;
@@ -144,7 +146,8 @@ final class ManagerParts implements AutoCloseable {
     this.networks = new NetworkFeed(sharedThread, store, NetworkLimits.standard());
     this.usage = new UsageTracker(longLived, store);
     RoutesFeature routes = new RoutesFeature(new AcmeAuthorities(), usage.proxies()::addTo);
-    this.features = List.of(routes, backups, new AlertsFeature(new HttpWebhook(workers), List.of(routes, backups)));
+    HomesFeature homes = new HomesFeature(volumeNodes);
+    this.features = List.of(routes, backups, homes, new AlertsFeature(new HttpWebhook(workers), List.of(routes, backups, homes)));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
   }

@@ -2,6 +2,7 @@ package io.swarmd.swarmd.manager;
 
 import io.swarmd.agent.database.RocksLibrary;
 import io.swarmd.api.Cluster;
+import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackupManifest;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
@@ -12,12 +13,14 @@ import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.CertificateFiles;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.lock.KeyLock;
+import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.raftstore.RaftSettings;
 import io.swarmd.raftstore.RestoredLog;
 import io.swarmd.raftstore.backup.BackupContents;
 import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.transport.PeerId;
+import io.swarmd.store.ReplicatedLog.Stored;
 import io.swarmd.store.Table;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.InvalidOption;
@@ -131,6 +134,10 @@ public record Restoration(ImportedCluster origin, String address) {
     return self;
   }
 
+  private static Stored adjusted(Stored stored) {
+    return stored.object() instanceof Resource resource ? new Stored(Table.RESOURCE, RestoredRecords.of(resource)) : stored;
+  }
+
   private void layOut(StateDirectory directory, BackupContents contents, NodeCredentials self, KeyRing ring,
       SecureRandom random) {
     PeerId peer = new PeerId(random.nextLong(1, Long.MAX_VALUE), self.nodeId());
@@ -139,7 +146,7 @@ public record Restoration(ImportedCluster origin, String address) {
     RocksLibrary.load();
     try {
       new RestoredLog(settings, peer, ring).create(raft, contents.manifest().getVersion(),
-          self.nodeId().getBytes(StandardCharsets.UTF_8), contents.objects());
+          self.nodeId().getBytes(StandardCharsets.UTF_8), contents.objects().stream().map(Restoration::adjusted).toList());
     } catch (IOException failed) {
       throw new IdentityException(origin.flag() + ": cannot write " + raft + ": " + FailureMessage.of(failed), failed);
     }

@@ -242,7 +242,7 @@ final class DockerController implements TaskController {
     }
     if (container.isNew() || again) {
       engineLosses = context.events().losses();
-      incoming.beforeStart();
+      incoming.beforeStart(!again);
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
       context.files().ifPresent(this::fill);

@@ -14,6 +14,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeCall;
+import io.swarmd.api.v1.VolumeClaim;
+import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.SequenceInputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +72,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   private final String volume = "data" + ++made;
   private volatile Function<byte[], InputStream> way = ByteArrayInputStream::new;
   private volatile boolean storedElsewhere;
+  private volatile VolumeCall call = VolumeCall.getDefaultInstance();
   private volatile String dataId = "first";
 
   @BeforeAll
@@ -127,7 +131,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     reads.incrementAndGet();
     Task task = tasks.get(request.getTaskId());
     ByteArrayOutputStream parts = new ByteArrayOutputStream();
-    executors.get(task.getCopyFromNodeId()).volumes().orElseThrow().send(VolumeCall.newBuilder().setTaskId(task.getId())
+    executors.get(task.getCopyFromNodeId()).volumes().orElseThrow().send(call.toBuilder().setTaskId(task.getId())
         .setNodeName(task.getCopyFromNodeId()).setVolume(SlotVolume.newBuilder().setName(volume)
             .setServiceId(task.getServiceId()).setSlot(task.getSlot()).setDataId(dataId)).build(), parts);
     return way.apply(parts.toByteArray());
@@ -140,11 +144,11 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   /** Assigns a task whose volume is mounted where the image has files of its own. */
-  private Task.Builder assign(String node, String from, String line) {
+  private Task.Builder assign(String node, String from, String line, VolumeClaim... claims) {
     Task.Builder task = TestTasks.task("move" + ++made, container -> container.setImage(EngineImage.NAME)
         .addCommand("sh").addArgs("-c").addArgs(line).setStopGracePeriod(Duration.getDefaultInstance())
         .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(volume).setTarget("/etc")))
-        .setNodeId(node + volume).setCopyFromNodeId(from);
+        .setNodeId(node + volume).setCopyFromNodeId(from).addAllVolumeClaims(List.of(claims));
     tasks.put(task.getId(), task.build());
     nodes.get(node).assign(task);
     return task;
@@ -203,6 +207,35 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
       assertThat(engine.docker("ps", "-a").orFail() + engine.docker("images", "-a").orFail())
           .doesNotContain("swarmd-volume-copy");
     }
+  }
+
+  @Test
+  void noTaskStartsOnASupersededLostOrRecreatedVolume() throws IOException {
+    filled("a");
+    Files.write(volumes("a").resolve(volume).resolve("swarmd-stamp"),
+        VolumeStamp.newBuilder().setIdentity("one").setGeneration(1).build().toByteArray());
+    call = VolumeCall.newBuilder().setClaim(claim("a", 1).toBuilder().setMoveId("move")).setReceiverName("b").build();
+    completes("b", assign("b", "a"));
+    completes("b", assign("b", "", ":", claim("b", 2)));
+
+    Task.Builder ofRestoredSwarm = assign("a", "", ":", claim("a", 1));
+    waits("a", ofRestoredSwarm, "a has an old copy of volume " + volume + ", which has moved to b");
+    // Managers that know of the move have cancelled it.
+    nodes.get("a").assign(ofRestoredSwarm.setVolumeClaims(0, call.getClaim()));
+    completes("a", ofRestoredSwarm);
+
+    ENGINES.get("b").docker("container", "prune", "--force").orFail();
+    ENGINES.get("b").docker("volume", "rm", volume).orFail();
+    Task.Builder next = assign("b", "", ":", claim("b", 2));
+    waits("b", next, "waits for its data: b has lost volume " + volume);
+    assertThat(has("b")).isFalse();
+    ENGINES.get("b").docker("volume", "create", volume).orFail();
+    waits("b", next, "was replaced by another of that name");
+  }
+
+  private VolumeClaim claim(String node, long generation) {
+    return VolumeClaim.newBuilder().setName(volume).setNodeId(node + volume).setNodeName(node).setIdentity("one")
+        .setGeneration(generation).setState(VolumeClaim.State.CONFIRMED).build();
   }
 
   @Test

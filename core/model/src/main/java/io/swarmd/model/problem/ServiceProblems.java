@@ -11,6 +11,7 @@ import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
@@ -96,7 +97,7 @@ public final class ServiceProblems {
   }
 
   private Problem.Builder shortage() {
-    List<Task> waiting = missing.stream().filter(TaskStates::unassigned).toList();
+    List<Task> waiting = missing.stream().filter(task -> TaskStates.unassigned(task) || VolumeChecks.blocks(task)).toList();
     Optional<Instant> startsSince = missing.stream().map(ServiceProblems::time).min(Comparator.naturalOrder());
     Optional<String> obstacle = waiting.stream().map(task -> task.getStatus().getErr()).filter(error -> !error.isEmpty()).sorted()
         .findFirst();

@@ -25,6 +25,7 @@ public enum ReasonCode {
   WAITING("waits", String::startsWith),
   HELD_BY_BACKUP("waits for the backup of volume ", String::startsWith),
   HELD_BY_RESTORE("waits for the restore of volume ", String::startsWith),
+  WRONG_DATA("waits for its data: ", String::startsWith),
   NOT_HEALTHY_YET("not healthy yet: ", String::startsWith),
   STOPPING_WITH_NODE("stopping with its node", String::equals),
   NOT_SERVING("not serving: ", String::startsWith),

@@ -86,6 +86,7 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(Team.getDescriptor(), "hosts", FOURTH),
       write(TeamQuota.getDescriptor(), "store_bytes", FOURTH),
       write(TeamQuota.getDescriptor(), "addresses", FOURTH),
+      drop(Task.getDescriptor(), "volume_claims", Release.FIFTH, "the identity of a volume"),
       write(NodeStatus.getDescriptor(), "silent", Release.FIFTH),
       write(NodeStatus.getDescriptor(), "held", Release.FIFTH),
       write(TaskStatus.getDescriptor(), "loss", Release.FIFTH),

@@ -4,6 +4,8 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
+import io.swarmd.api.v1.VolumeClaim;
+import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.time.WireTime;
@@ -17,10 +19,10 @@ import java.util.Optional;
  * @param name as {@link VolumeNames} gives it
  * @param movesTo the node to copy the volume to while its own is drained; else empty
  * @param carrier the task that copies it; empty if none was assigned since a task was last placed on the home
- * @param generation changes when a user sets or clears the node, as the data is then different
+ * @param epoch changes when a user sets or clears the node, as the data is then different
  */
-public record VolumeHome(String name, String nodeId, String nodeName, String movesTo, String carrier, String generation)
-    implements DataHome {
+public record VolumeHome(String name, String nodeId, String nodeName, String movesTo, String carrier, String epoch,
+    HomeData data) implements DataHome {
 
   /** The kind of the resources. */
   public static final String KIND = "swarmd.volume-home";
@@ -31,12 +33,12 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
   private static final String NODE_NAME = "node-name";
   private static final String MOVES_TO = "moves-to";
   private static final String CARRIER = "carrier";
-  private static final String GENERATION = "generation";
+  private static final String EPOCH = "generation";
   private static final String DATA_ID_PREFIX = "volume/";
 
   /** A new home, whose node the first task decides. */
   public static VolumeHome undecided(String name) {
-    return new VolumeHome(name, "", "", "", "", "");
+    return new VolumeHome(name, "", "", "", "", "", HomeData.NEW);
   }
 
   /** Id and name of the volume's resource. The hash distinguishes names that differ only in case, which the store does not. */
@@ -55,15 +57,16 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
       return Optional.empty();
     }
     Annotations stored = resource.getAnnotations();
-    return Optional.of(new VolumeHome(stored.getLabelsOrDefault(VOLUME, ""), stored.getLabelsOrDefault(NODE, ""),
+    return HomeData.of(stored.getLabelsMap()).map(data -> new VolumeHome(
+        stored.getLabelsOrDefault(VOLUME, ""), stored.getLabelsOrDefault(NODE, ""),
         stored.getLabelsOrDefault(NODE_NAME, ""), stored.getLabelsOrDefault(MOVES_TO, ""), stored.getLabelsOrDefault(CARRIER, ""),
-        stored.getLabelsOrDefault(GENERATION, ""))).filter(home -> home.id().equals(resource.getId()));
+        stored.getLabelsOrDefault(EPOCH, ""), data)).filter(home -> home.id().equals(resource.getId()));
   }
 
   /** As {@link SlotHome#dataId}, for the resource of a volume. */
   public static String dataId(Resource stored) {
     return DATA_ID_PREFIX + WireTime.instant(stored.getMeta().getCreatedAt()) + "/"
-        + stored.getAnnotations().getLabelsOrDefault(GENERATION, "");
+        + stored.getAnnotations().getLabelsOrDefault(EPOCH, "");
   }
 
   /** Whether the data is identified by volume name, not by slot. */
@@ -78,20 +81,49 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
 
   /** The same data on this node, and no move. */
   public VolumeHome on(Node node) {
-    return new VolumeHome(name, node.getId(), NodeName.of(node), "", "", generation);
+    return new VolumeHome(name, node.getId(), NodeName.of(node), "", "", epoch, data);
   }
 
   /** The same data on the node of another volume. */
   public VolumeHome coLocatedWith(VolumeHome other) {
-    return new VolumeHome(name, other.nodeId, other.nodeName, "", "", generation);
+    return new VolumeHome(name, other.nodeId, other.nodeName, "", "", epoch, data);
   }
 
   public VolumeHome movingTo(String target) {
-    return new VolumeHome(name, nodeId, nodeName, target, carrier, generation);
+    return new VolumeHome(name, nodeId, nodeName, target, carrier, epoch, data);
   }
 
   public VolumeHome carriedBy(String taskId) {
-    return new VolumeHome(name, nodeId, nodeName, movesTo, taskId, generation);
+    return new VolumeHome(name, nodeId, nodeName, movesTo, taskId, epoch, data.carriedBy(taskId));
+  }
+
+  /** The home after its carrier has copied the data to this node. */
+  public VolumeHome movedTo(Node node) {
+    return on(node).with(VolumeChecks.areMadeBy(node) ? data.moved() : data.reset());
+  }
+
+  public VolumeHome with(HomeData changed) {
+    return new VolumeHome(name, nodeId, nodeName, movesTo, carrier, epoch, changed);
+  }
+
+  /** The home of the data with this stamp. */
+  public VolumeHome confirmed(VolumeStamp stamp) {
+    return with(HomeData.confirmed(stamp.getIdentity(), stamp.getGeneration()));
+  }
+
+  public boolean isConfirmed() {
+    return data.state() == VolumeClaim.State.CONFIRMED;
+  }
+
+  /** The home in a restored swarm. A move that was in progress may have ended either way since. */
+  public VolumeHome unverified() {
+    return VolumeNames.isDirectory(name) ? this : new VolumeHome(name, nodeId, nodeName, movesTo, "", epoch, data.unverified());
+  }
+
+  public VolumeClaim claim() {
+    return VolumeClaim.newBuilder().setName(name).setNodeId(nodeId).setNodeName(nodeName).setState(data.state())
+        .setIdentity(data.identity()).setGeneration(data.generation()).setMoveId(data.moveId()).setObstacle(data.obstacle())
+        .build();
   }
 
   /**
@@ -100,14 +132,15 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
    * @param stored its present resource
    */
   public VolumeHome forgotten(Resource stored) {
-    return new VolumeHome(name, "", "", "", "", Long.toString(stored.getMeta().getVersion().getIndex()));
+    return new VolumeHome(name, "", "", "", "", Long.toString(stored.getMeta().getVersion().getIndex()), data.reset());
   }
 
   @Override
   public Resource resource(Optional<Resource> stored) {
     Annotations.Builder labels = Annotations.newBuilder().setName(id()).putLabels(VOLUME, name).putLabels(NODE, nodeId)
         .putLabels(NODE_NAME, nodeName).putLabels(MOVES_TO, movesTo).putLabels(CARRIER, carrier)
-        .putLabels(GENERATION, generation);
+        .putLabels(EPOCH, epoch);
+    data.addTo(labels);
     return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(id()).setKind(KIND))
         .setAnnotations(labels).build();
   }

@@ -34,6 +34,9 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
   }
 
   public String status() {
+    if (isAwayFromHome() && !volume.getProblem().isEmpty()) {
+      return "may be the latest copy" + (copy.hasStamp() ? " (generation " + copy.getStamp().getGeneration() + ")" : "");
+    }
     return isAwayFromHome() ? "unused copy; its home is " + volume.getNodeName()
         : volume.getState() + (volume.getBackup().isEmpty() ? "" : "; " + volume.getBackup());
   }

@@ -7,9 +7,11 @@ import io.swarmd.api.Task;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
@@ -22,6 +24,11 @@ public final class Homes {
 
   public static Optional<VolumeHome> named(String name, StoreView view) {
     return view.get(Table.RESOURCE, VolumeHome.id(name)).flatMap(VolumeHome::of);
+  }
+
+  public static List<VolumeHome> all(StoreView view) {
+    return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeHome.KIND)).stream()
+        .flatMap(resource -> VolumeHome.of(resource).stream()).toList();
   }
 
   /** The home that applies to one mount of a task. */
@@ -44,6 +51,24 @@ public final class Homes {
   public static List<VolumeHome> of(Task task, StoreView view) {
     List<Mount> mounts = task.getSpec().getContainer().getMountsList();
     return mounts.isEmpty() ? List.of() : mounts.stream().flatMap(mount -> of(task, mount, view).stream()).distinct().toList();
+  }
+
+  /** The task with the claims that its node has to check. Those of volumes that it still copies are checked by their source. */
+  public static Task withClaims(Task task, StoreView view) {
+    List<VolumeHome> homes = of(task, view);
+    if (homes.isEmpty() || view.get(Table.NODE, task.getNodeId()).filter(VolumeChecks::areMadeBy).isEmpty()) {
+      return task;
+    }
+    return task.toBuilder().addAllVolumeClaims(homes.stream()
+        .filter(home -> !home.isForgotten() && !VolumeNames.isDirectory(home.name()))
+        .filter(home -> task.getCopyFromNodeId().isEmpty() || home.nodeId().equals(task.getNodeId()))
+        .map(VolumeHome::claim).toList()).build();
+  }
+
+  /** The tasks on a volume's home that mount it and have not ended. */
+  public static List<Task> tasksOn(VolumeHome home, StoreView view) {
+    return home.isForgotten() ? List.of() : view.find(Index.TASK_BY_NODE, home.nodeId()).stream()
+        .filter(task -> TaskStates.onAgent(task) && mountedBy(task).contains(home.name())).toList();
   }
 
   /** The names of all that a task mounts, with or without a home. */

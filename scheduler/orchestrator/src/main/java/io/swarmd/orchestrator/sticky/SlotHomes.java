@@ -154,7 +154,7 @@ public final class SlotHomes extends Reconciler<Slot> {
     if (TaskStates.observed(task) != TaskState.READY_VALUE || NodeFitness.losesTasks(target)) {
       return List.of();
     }
-    List<DataHome> arrived = new ArrayList<>(volumes.stream().map(home -> home.on(target.orElseThrow())).toList());
+    List<DataHome> arrived = new ArrayList<>(volumes.stream().map(home -> home.movedTo(target.orElseThrow())).toList());
     if (mode != Sticky.OFF && stored.isPresent()) {
       arrived.add(SlotHome.on(target.orElseThrow(), task.getServiceId(), task.getSlot()));
     }

@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.NodeVolumes;
@@ -13,7 +14,9 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.feature.Need;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.proto.CallingUser;
@@ -22,6 +25,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.home.Homes;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,17 +84,31 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
           : names.stream().filter(name -> rights.admin() || !VolumeNames.isDirectory(name)).toList();
       LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(requested).setMeasure(request.getMeasure()).build();
       queryNodes(call, view, response).stream().filter(copy -> all
-              ? visible.test(copy.getName()) && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())
+              ? visible.test(copy.getName()) && (copy.hasStamp() || VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap()))
               : names.contains(copy.getName()))
           .map(copy -> rights.admin() ? copy : copy.toBuilder().clearOptions().build())
           .forEach(copy -> copies.computeIfAbsent(copy.getName(), _ -> new ArrayList<>()).add(copy));
     }
     names.addAll(copies.keySet());
     VolumeUses uses = new VolumeUses(view);
-    names.forEach(name -> response.addVolumes(uses.describe(name).addAllCopies(copies.getOrDefault(name, List.of()))
-        .setBackup(backupStatus.apply(name, view))
-        .setOwned(rights.owns(VolumeNames.owner(name)))));
+    for (String name : names) {
+      LocalVolume.Builder volume = uses.describe(name).addAllCopies(copies.getOrDefault(name, List.of()))
+          .setBackup(backupStatus.apply(name, view)).setOwned(rights.owns(VolumeNames.owner(name)));
+      boolean homeResponded = !request.getStoredOnly()
+          && response.getUnaskedList().stream().noneMatch(node -> node.getNodeId().equals(volume.getNodeId()));
+      Homes.named(name, view).flatMap(home -> problem(home, homeResponded, volume.getCopiesList(), view))
+          .ifPresent(problem -> volume.setProblem(problem).setState(problem).setMoving(false));
+      response.addVolumes(volume);
+    }
     return response.build();
+  }
+
+  private static Optional<String> problem(VolumeHome home, boolean homeResponded, List<VolumeCopy> copies, StoreView view) {
+    if (view.get(Table.NODE, home.nodeId()).filter(node -> VolumeChecks.areMadeBy(node) && !NodeFitness.down(node)).isEmpty()) {
+      return Optional.empty();
+    }
+    return !homeResponded ? VolumeChecks.obstacle(home.claim())
+        : VolumeChecks.problem(home.claim(), copies.stream().filter(copy -> copy.getNodeId().equals(home.nodeId())).findFirst());
   }
 
   private static List<String> storedNames(StoreView view) {

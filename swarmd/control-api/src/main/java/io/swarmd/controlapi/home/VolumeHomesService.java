@@ -3,6 +3,8 @@ package io.swarmd.controlapi.home;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.CreateHomesResponse;
 import io.swarmd.api.v1.LocalVolumesCall;
@@ -23,8 +25,10 @@ import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Index;
@@ -139,13 +143,14 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     calls.write(observer, () -> {
       checkOwn(List.of(request.getName()));
       return tx -> {
-        set(tx, request.getName(), Optional.of(request.getNodeId()).filter(id -> !id.isEmpty()).map(id -> node(tx, id)));
+        set(tx, request.getName(), Optional.of(request.getNodeId()).filter(id -> !id.isEmpty()).map(id -> node(tx, id)),
+            request.getAcceptData());
         return SetHomeResponse.getDefaultInstance();
       };
     });
   }
 
-  private static void set(Transaction tx, String name, Optional<Node> node) {
+  private static void set(Transaction tx, String name, Optional<Node> node, boolean acceptData) {
     Optional<Resource> stored = tx.get(Table.RESOURCE, VolumeHome.id(name));
     Optional<VolumeHome> home = stored.flatMap(VolumeHome::of);
     if (node.isEmpty() && home.isEmpty()) {
@@ -153,18 +158,20 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     }
     String nodeId = node.map(Node::getId).orElse("");
     VolumeUses uses = new VolumeUses(tx);
-    uses.running(name).stream().filter(task -> !task.getNodeId().equals(nodeId)).findFirst().ifPresent(task -> {
+    List<Task> elsewhere = uses.running(name).stream().filter(task -> !task.getNodeId().equals(nodeId)).toList();
+    elsewhere.stream().filter(task -> !VolumeChecks.blocks(task)).findFirst().ifPresent(task -> {
       String service = task.getServiceAnnotations().getName();
       throw Refusal.failedPrecondition("a task of " + service + " uses " + VolumeNames.describe(name) + " on "
           + NodeName.of(node(tx, task.getNodeId())) + ": first run \"swarmctl service stop " + service + "\"");
     });
+    elsewhere.forEach(waiting -> replace(tx, waiting));
     if (node.isEmpty() && uses.services(name).isEmpty()) {
       tx.delete(Table.RESOURCE, VolumeHome.id(name));
       return;
     }
     VolumeHome undecided = VolumeHome.undecided(name);
-    VolumeHome updated = home.filter(old -> old.nodeId().equals(nodeId)).or(() -> stored.map(undecided::forgotten))
-        .orElse(undecided);
+    VolumeHome updated = home.filter(old -> old.nodeId().equals(nodeId) && !acceptData)
+        .or(() -> stored.map(home.orElse(undecided)::forgotten)).orElse(undecided);
     put(tx, node.map(updated::on).orElse(updated));
     if (node.isEmpty()) {
       // A sticky slot would take the volume back to where it was.
@@ -172,6 +179,16 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
           .flatMap(id -> tx.get(Table.RESOURCE, id).stream()).toList().forEach(slot -> SlotHome.of(slot)
               .ifPresent(own -> tx.update(Table.RESOURCE, own.forgotten().resource(Optional.of(slot)))));
     }
+  }
+
+  /** Has the slot of a task that never started refilled, whatever its restart policy. */
+  private static void replace(Transaction tx, Task waiting) {
+    List<Task> slot = tx.find(Index.TASK_BY_SERVICE, waiting.getServiceId()).stream()
+        .filter(task -> task.getId().equals(waiting.getId())
+            || !waiting.hasJobIteration() && task.getSlot() == waiting.getSlot() && !TaskStates.wanted(task))
+        .filter(task -> !TaskStates.leaving(task)).toList();
+    slot.forEach(task -> tx.update(Table.TASK,
+        TaskStates.desire(task, TaskState.SHUTDOWN).toBuilder().setGaveWay(!task.hasJobIteration()).build()));
   }
 
   @Override

@@ -20,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 /** Queries nodes for their local volumes. */
 @FunctionalInterface
 public interface VolumeNodes {
+  /** For swarms whose nodes have no local volumes. */
+  VolumeNodes NONE = (_, _) -> CompletableFuture.completedFuture(Map.of());
+
 
   /** Completes in bounded time, with the responses by node id. A failed node's response contains the reason. */
   CompletableFuture<Map<String, NodeVolumes>> query(List<String> nodeIds, LocalVolumesCall call);

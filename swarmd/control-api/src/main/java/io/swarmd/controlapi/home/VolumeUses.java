@@ -11,6 +11,7 @@ import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
@@ -127,6 +128,10 @@ public final class VolumeUses {
           + (status.getErr().isEmpty() ? status.getMessage() : status.getErr()));
     }
     boolean leaves = !home.movesTo().isEmpty() && view.get(Table.NODE, home.nodeId()).filter(NodeFitness::drained).isPresent();
+    Optional<Task> blocked = running(home.name()).stream().filter(VolumeChecks::blocks).findFirst();
+    if (blocked.isPresent()) {
+      return volume.setState(blocked.get().getStatus().getErr());
+    }
     if (!running(home.name()).isEmpty()) {
       return volume.setMoving(leaves).setState(leaves ? "waits for its tasks to stop" : "in use");
     }

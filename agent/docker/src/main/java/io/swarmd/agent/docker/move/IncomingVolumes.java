@@ -45,7 +45,7 @@ public final class IncomingVolumes {
   private final VolumeMoves moves;
   private volatile Consumer<String> progress = text -> { };
   private volatile Optional<InputStream> reading = Optional.empty();
-  private volatile boolean hasSource;
+  private volatile Task latest;
   private volatile boolean cancelled;
   private Optional<TemporaryFailure> lastFailure = Optional.empty();
   private long backoffNanos = INITIAL_BACKOFF_NANOS;
@@ -58,20 +58,20 @@ public final class IncomingVolumes {
     this.task = task;
     this.mounts = task.getSpec().getContainer().getMountsList();
     this.moves = moves;
-    this.hasSource = !task.getCopyFromNodeId().isEmpty();
+    this.latest = task;
   }
 
   public void onProgress(Consumer<String> listener) {
     progress = listener;
   }
 
-  /** Applies a task update: the leader may have cancelled the copy. */
+  /** Applies a task update: the leader may have cancelled the copy or changed a claim. */
   public void update(Task changed) {
-    hasSource = !changed.getCopyFromNodeId().isEmpty();
+    latest = changed;
   }
 
   public boolean isWanted() {
-    return hasSource && mounts.stream().anyMatch(SlotVolumes::moves);
+    return !latest.getCopyFromNodeId().isEmpty() && mounts.stream().anyMatch(SlotVolumes::moves);
   }
 
   /**
@@ -184,6 +184,9 @@ public final class IncomingVolumes {
       if (!begin.getAbsent()) {
         moves.volumes().write(volume, () -> counted(stream.next(), volume, begin), stream::listing);
       }
+      if (begin.hasStamp()) {
+        moves.guard().markReceived(volume.name(), begin.getStamp());
+      }
       moves.saveRecord(partial.toBuilder().setState(begin.getAbsent() ? State.EMPTY : State.RECEIVED).build());
       log.info("volume {} was copied from node {}: {} bytes", volume.name(), begin.getNodeName(), bytes);
     } catch (IOException | RuntimeException failure) {
@@ -213,14 +216,18 @@ public final class IncomingVolumes {
     }
   }
 
-  /** Called for every task, so that none mounts an interrupted copy. */
+  /** Called for every task, so that none mounts an interrupted copy or recreates a lost volume. */
   public void beforeCreation() {
     forEachVolume(moves::discardPartial);
+    moves.guard().beforeCreation(latest);
   }
 
   /** Called for every task, so that its volumes are no longer treated as copies. */
-  public void beforeStart() {
+  public void beforeStart(boolean first) {
+    // An old copy that is refused keeps its record.
+    moves.guard().beforeCreation(latest);
     forEachVolume(moves::markInUse);
+    moves.guard().beforeStart(latest, first);
   }
 
   private interface Step {

@@ -15,8 +15,10 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Lists the Engine's volumes for a manager, and deletes those that a user removes. Calls block and are thread-safe. */
 public final class LocalVolumeCalls {
@@ -46,13 +48,19 @@ public final class LocalVolumeCalls {
       }
       return answer.build();
     }
-    List<JsonNode> others = engine.json("/containers/json").valueStream()
-        .filter(container -> !container.path("Labels").has("com.docker.swarm.task.id")).toList();
+    Map<Boolean, List<JsonNode>> byIsTask = engine.json("/containers/json").valueStream()
+        .collect(Collectors.partitioningBy(container -> container.path("Labels").has("com.docker.swarm.task.id")));
+    List<JsonNode> others = byIsTask.get(false);
     long end = System.nanoTime() + MEASURE_TIMEOUT.toNanos();
     for (int at = 0; at < volumes.size(); at++) {
       JsonNode volume = volumes.get(at);
       VolumeCopy.Builder copy = withWriters(volume.path("Name").asText(), others).setDriver(volume.path("Driver").asText());
       volume.path("Options").properties().forEach(option -> copy.putOptions(option.getKey(), option.getValue().asText()));
+      if (call.getAdoptGeneration() > 0 && names.contains(copy.getName())) {
+        moves.guard().adopt(copy.getName(), call.getAdoptGeneration());
+      }
+      moves.stamps().read(copy.getName()).ifPresent(copy::setStamp);
+      copy.setInUse(withWriters(copy.getName(), byIsTask.get(true)).getContainersCount() > 0);
       if (call.getMeasure() && engine.isOnThisMachine() && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())) {
         // A huge volume leaves time for the others.
         long share = (end - System.nanoTime()) / (at == volumes.size() - 1 ? 1 : 2);

@@ -4,6 +4,8 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.move.EngineVolumes.Volume;
 import io.swarmd.agent.move.OfferedVolumes;
 import io.swarmd.agent.move.RemoteVolumes;
+import io.swarmd.agent.move.VolumeGuard;
+import io.swarmd.agent.move.VolumeStamps;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeCall;
@@ -19,6 +21,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,6 +45,8 @@ public final class VolumeMoves implements AutoCloseable {
   private final Engine engine;
   private final EngineVolumes volumes;
   private final Duration retention;
+  private final VolumeStamps stamps = new StampFiles(this);
+  private final VolumeGuard guard = new VolumeGuard(stamps, () -> UUID.randomUUID().toString());
   private final Semaphore sendPermits = new Semaphore(MAX_CONCURRENT_SENDS, true);
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("old-volumes").factory());
@@ -89,6 +94,18 @@ public final class VolumeMoves implements AutoCloseable {
 
   EngineVolumes volumes() {
     return volumes;
+  }
+
+  VolumeStamps stamps() {
+    return stamps;
+  }
+
+  VolumeGuard guard() {
+    return guard;
+  }
+
+  boolean isOpen() {
+    return records.isPresent();
   }
 
   VolumeRecords records() {
@@ -206,6 +223,10 @@ public final class VolumeMoves implements AutoCloseable {
   private void send(VolumeCall call, OutputStream parts, Object copy) throws IOException {
     SlotVolume wanted = call.getVolume();
     VolumeBegin.Builder begin = VolumeBegin.newBuilder().setNodeName(call.getNodeName()).setDataId(wanted.getDataId());
+    if (call.hasClaim()) {
+      guard.require(call.getClaim());
+    }
+    stamps.read(wanted.getName()).ifPresent(begin::setStamp);
     Optional<Volume> found = volumes.find(wanted.getName());
     if (found.isEmpty()) {
       new VolumeStream.Writer(parts, begin.setAbsent(true).build()).end(Optional.empty());
@@ -222,15 +243,17 @@ public final class VolumeMoves implements AutoCloseable {
     VolumeStream.Writer stream = new VolumeStream.Writer(parts, begin.putAllLabels(volume.labels()).build());
     Optional<VolumeListing> listing = volumes.read(volume, stream);
     requireUnused(volume);
-    String createdAt = volumes.find(volume.name()).orElseThrow(() -> new IOException("the volume was removed")).createdAt();
+    createdAt(volume);
     synchronized (this) {
       if (!sending.containsKey(copy)) {
         throw new IOException("a task used the volume during the copy");
       }
       // Before the end mark: once the other node has that, the slot may come back and need the record.
       try {
+        // The stamp first: writing it changes the time that newer Engines report.
+        guard.markSent(call);
         saveRecord(VolumeRecord.newBuilder().setVolume(wanted).setState(State.GIVEN).setTaskId(call.getTaskId())
-            .setCreatedAt(createdAt).setUnproven(listing.isEmpty()).build());
+            .setCreatedAt(createdAt(volume)).setUnproven(listing.isEmpty()).build());
       } catch (IOException unwritten) {
         log.warn("volume {} stays until a user removes it, as its record was not written: {}", volume.name(),
             unwritten.getMessage());
@@ -242,6 +265,11 @@ public final class VolumeMoves implements AutoCloseable {
           volume.name());
     }
     log.info("volume {} was sent to the node of task {}", volume.name(), call.getTaskId());
+  }
+
+  /** @throws IOException if the volume no longer exists */
+  private String createdAt(Volume volume) throws IOException {
+    return volumes.find(volume.name()).orElseThrow(() -> new IOException("the volume was removed")).createdAt();
   }
 
   void requireUnused(Volume volume) throws IOException {

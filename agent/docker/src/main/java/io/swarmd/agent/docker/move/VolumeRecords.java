@@ -54,6 +54,10 @@ final class VolumeRecords {
         : record.getTaskId().equals(volume.labels().get(LABEL));
   }
 
+  Path directory() {
+    return directory;
+  }
+
   List<VolumeRecord> all() {
     return List.copyOf(records.values());
   }

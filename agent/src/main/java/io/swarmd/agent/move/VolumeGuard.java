@@ -1,0 +1,117 @@
+package io.swarmd.agent.move;
+
+import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.VolumeCall;
+import io.swarmd.api.v1.VolumeClaim;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.api.v1.VolumeStamp;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.sticky.VolumeChecks;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+
+/**
+ * Keeps a node from using a volume that is missing, different or superseded, and maintains the stamps by which it knows
+ * (docs/reference/orchestration/volume-identity.md). Calls block and are thread-safe.
+ */
+public final class VolumeGuard {
+  private final VolumeStamps stamps;
+  private final Supplier<String> identities;
+
+  /** @param identities returns a new random identity each time */
+  public VolumeGuard(VolumeStamps stamps, Supplier<String> identities) {
+    this.stamps = stamps;
+    this.identities = identities;
+  }
+
+  /** @throws IOException with a message for the operator, if this node does not have the claimed data */
+  public void require(VolumeClaim claim) throws IOException {
+    Optional<String> problem = VolumeChecks.problem(claim, find(claim.getName()));
+    if (problem.isPresent()) {
+      throw new IOException(problem.get());
+    }
+  }
+
+  /** The name and stamp of an existing volume. */
+  public Optional<VolumeCopy> find(String volume) throws IOException {
+    VolumeCopy.Builder copy = VolumeCopy.newBuilder().setName(volume);
+    stamps.read(volume).ifPresent(copy::setStamp);
+    return copy.hasStamp() || stamps.exists(volume) ? Optional.of(copy.build()) : Optional.empty();
+  }
+
+  /**
+   * Call this before anything that would create a missing volume.
+   *
+   * @throws TemporaryFailure if the task has to wait for its data
+   */
+  public void beforeCreation(Task task) {
+    for (VolumeClaim claim : task.getVolumeClaimsList()) {
+      if (!claim.getNodeId().equals(task.getNodeId())) {
+        throw new IllegalStateException("the home of volume " + claim.getName() + " is now " + claim.getNodeName());
+      }
+      try {
+        require(claim);
+      } catch (IOException unusable) {
+        throw waiting(unusable);
+      }
+    }
+  }
+
+  /**
+   * Checks the volumes again, and marks them as active.
+   *
+   * @param first false for a restart without managers, which cannot wait for them
+   * @throws CancellationException until the leader has stored the identity of a new volume; the agent silently retries
+   */
+  public synchronized void beforeStart(Task task, boolean first) {
+    beforeCreation(task);
+    if (first && task.getVolumeClaimsList().stream().anyMatch(claim -> claim.getState() == VolumeClaim.State.NEW)) {
+      throw new CancellationException("a volume has no identity yet");
+    }
+    try {
+      for (VolumeClaim claim : task.getVolumeClaimsList()) {
+        adopt(claim.getName(), claim.getGeneration());
+      }
+    } catch (IOException unwritten) {
+      throw waiting(unwritten);
+    }
+  }
+
+  private static TemporaryFailure waiting(IOException reason) {
+    return new TemporaryFailure(ReasonCode.WRONG_DATA + reason.getMessage());
+  }
+
+  /** Stamps an existing volume as active, with at least this generation. Repeating the call changes nothing. */
+  public synchronized void adopt(String volume, long generation) throws IOException {
+    Optional<VolumeCopy> copy = find(volume);
+    if (copy.isEmpty()) {
+      return;
+    }
+    VolumeStamp found = copy.get().getStamp();
+    VolumeStamp active = VolumeStamp.newBuilder().setIdentity(copy.get().hasStamp() ? found.getIdentity() : identities.get())
+        .setGeneration(Math.max(generation, found.getGeneration())).build();
+    if (!active.equals(found)) {
+      stamps.write(volume, active);
+    }
+  }
+
+  /** Call this before the receiver learns that its copy is complete. */
+  public synchronized void markSent(VolumeCall call) throws IOException {
+    String volume = call.getVolume().getName();
+    Optional<VolumeStamp> stamp = stamps.read(volume);
+    if (stamp.isPresent()) {
+      // A manager before 0.5 sends no claim.
+      stamps.write(volume, stamp.get().toBuilder().setState(VolumeStamp.State.SENT).setSentTo(call.getReceiverName())
+          .setMoveId(call.hasClaim() ? call.getClaim().getMoveId() : call.getTaskId()).build());
+    }
+  }
+
+  /** @param sender the stamp of the original */
+  public synchronized void markReceived(String volume, VolumeStamp sender) throws IOException {
+    stamps.write(volume, VolumeStamp.newBuilder().setIdentity(sender.getIdentity()).setGeneration(sender.getGeneration() + 1)
+        .setState(VolumeStamp.State.RECEIVED).build());
+  }
+}

@@ -1,0 +1,24 @@
+package io.swarmd.model.backup;
+
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.model.sticky.VolumeHome;
+import java.util.Optional;
+
+/** Adjusts the records about volumes when a swarm is restored: the nodes' disks have not gone back in time with it. Pure. */
+public final class RestoredRecords {
+  private RestoredRecords() {}
+
+  /** Returns other resources as they are. */
+  public static Resource of(Resource backedUp) {
+    Optional<Resource> stored = Optional.of(backedUp);
+    return VolumeHome.of(backedUp).map(home -> home.unverified().resource(stored))
+        .or(() -> VolumeBackup.of(backedUp).map(state -> VolumeBackup.resource(withoutPendingWork(state), stored)))
+        .orElse(backedUp);
+  }
+
+  /** Repeating a restore or a deletion would destroy what was written since. */
+  private static VolumeBackupState withoutPendingWork(VolumeBackupState state) {
+    return state.toBuilder().clearRun().clearReplaced().build();
+  }
+}

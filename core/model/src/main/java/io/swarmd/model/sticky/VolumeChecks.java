@@ -1,0 +1,74 @@
+package io.swarmd.model.sticky;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.VolumeClaim;
+import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.api.v1.VolumeStamp;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.task.TaskStates;
+import java.util.Optional;
+
+/** Decides whether a copy of a volume holds the data of its home (docs/reference/orchestration/volume-identity.md). Pure. */
+public final class VolumeChecks {
+  private VolumeChecks() {}
+
+  /** Whether the node stamps and checks its volumes. */
+  public static boolean areMadeBy(Node node) {
+    return node.getDescription().getEngine().containsLabels(Sticky.COPIES_LABEL)
+        && !Release.FIFTH.isUnknownTo(node.getDescription());
+  }
+
+  /**
+   * Returns why the copy must not be used, and the command that resolves it.
+   *
+   * @param copy the volume on the home; empty if that node has none
+   */
+  public static Optional<String> problem(VolumeClaim claim, Optional<VolumeCopy> copy) {
+    if (claim.getState() != VolumeClaim.State.CONFIRMED) {
+      return obstacle(claim);
+    }
+    String name = claim.getName();
+    String node = claim.getNodeName();
+    String restore = ": run \"swarmctl volume restore " + name + "\", or ";
+    if (copy.isEmpty()) {
+      return Optional.of(node + " has lost volume " + name + restore + "\"swarmctl volume forget " + name
+          + "\" to start without it");
+    }
+    VolumeStamp stamp = copy.get().getStamp();
+    String accept = "\"swarmctl volume home " + name + " " + node + "\" to use it as it is";
+    if (!stamp.getIdentity().equals(claim.getIdentity())) {
+      return Optional.of("volume " + name + " on " + node + " was replaced by another of that name" + restore + accept);
+    }
+    if (stamp.getGeneration() < claim.getGeneration()) {
+      return Optional.of("volume " + name + " on " + node + " is an older copy" + restore + accept);
+    }
+    boolean superseded = stamp.getState() == VolumeStamp.State.SENT && !stamp.getMoveId().equals(claim.getMoveId());
+    return superseded ? Optional.of(superseded(claim, stamp)) : Optional.empty();
+  }
+
+  /** The part of {@link #problem} that is known without asking the home. */
+  public static Optional<String> obstacle(VolumeClaim claim) {
+    if (claim.getObstacle().isEmpty() && claim.getState() == VolumeClaim.State.UNVERIFIED) {
+      return Optional.of("the swarm was restored, and volume " + claim.getName() + " is not verified yet");
+    }
+    return Optional.of(claim.getObstacle()).filter(text -> !text.isEmpty());
+  }
+
+  /** The problem of a copy that was sent away without the home's knowledge. */
+  public static String superseded(VolumeClaim claim, VolumeStamp sent) {
+    return claim.getNodeName() + " has an old copy of volume " + claim.getName() + ", which has moved to "
+        + (sent.getSentTo().isEmpty() ? "another node" : sent.getSentTo()) + ": " + chooseCopy(claim.getName());
+  }
+
+  public static String chooseCopy(String volume) {
+    return "choose a copy with \"swarmctl volume home " + volume + " NODE\"";
+  }
+
+  /** Whether the task's node refuses to start it because of a {@link #problem}. */
+  public static boolean blocks(Task task) {
+    return TaskStates.observed(task) < TaskState.RUNNING_VALUE && ReasonCode.WRONG_DATA.isIn(task.getStatus().getErr());
+  }
+}
