@@ -7,7 +7,7 @@ Requires: bash, shadow-utils, util-linux, glibc >= 2.17, libstdc++
 Recommends: nftables
 Recommends: haproxy
 Recommends: perl-interpreter
-Recommends: restic
+Recommends: restic >= 0.14
 Suggests: (docker-ce or podman)
 # What it needs is told above, and libraries of its own Java are nobody else's.
 AutoReqProv: no

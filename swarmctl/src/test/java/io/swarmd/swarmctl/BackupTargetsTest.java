@@ -66,6 +66,20 @@ class BackupTargetsTest {
   }
 
   @Test
+  void valuesAreReadAsAShellWould() {
+    assertThat(add("a", "RESTIC_PASSWORD=\"abc\" # keep safe\r\nAWS_REGION=eu-west-1 # Ireland")).isEqualTo("abc");
+    assertThat(added.getLast().getRegion()).isEqualTo("eu-west-1");
+    assertThat(add("a", "RESTIC_PASSWORD=a#b/+=")).isEqualTo("a#b/+=");
+    assertThat(add("a", "RESTIC_PASSWORD='$a # \\' # 'b'")).isEqualTo("$a # \\");
+    assertThat(add("a", "RESTIC_PASSWORD=\"\\$a\\\"\"")).isEqualTo("$a\"");
+    for (String value : List.of("pa$s", "\"pa$s\"", "two words", "'open", "a;b")) {
+      line.typed = "RESTIC_PASSWORD=" + value;
+      line.fails("--keys: line 1 has a space or a special character: put its value in single quotes",
+          "backup", "target", "add", "a", "node:m2:/srv/backups", "--keys", "-");
+    }
+  }
+
+  @Test
   void secondTargetOfOneOwnerBringsAWarning() {
     add("attic", ONE);
     add("shop_attic", ONE);

@@ -25,6 +25,9 @@ public final class SystemCalls {
   private static final NativeFunction STRERROR = new NativeFunction("strerror");
 
   private static final int EINTR = 4;
+  private static final int EINVAL = 22;
+  private static final int AT_FDCWD = -100;
+  private static final int RENAME_EXCHANGE = 2;
   private static final int O_CLOEXEC = 0x80000;
   private static final int SOCK_RAW = 3;
   private static final int SOCK_NONBLOCK = 0x800;
@@ -60,6 +63,15 @@ public final class SystemCalls {
       require(call(new NativeFunction("syncfs"), descriptor), "write it to disk");
     } finally {
       close(descriptor);
+    }
+  }
+
+  /** Exchanges two paths atomically. Returns false if their file system cannot. */
+  public static boolean exchange(String one, String other) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      int result = call(new NativeFunction("renameat2"), AT_FDCWD, arena.allocateFrom(one).address(), AT_FDCWD,
+          arena.allocateFrom(other).address(), RENAME_EXCHANGE);
+      return result != -EINVAL && require(result, "exchange " + one + " and " + other) == 0;
     }
   }
 

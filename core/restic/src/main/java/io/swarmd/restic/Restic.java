@@ -6,14 +6,13 @@ import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.FolderCall;
+import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.time.WireTime;
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,13 +29,16 @@ import java.util.stream.Stream;
  *
  * @param idleTimeout how long restic may transfer no data, or find the repository locked, before it is aborted
  * @param directories reaches the target if it is a directory on a node
+ * @param cache a directory for the repository's metadata; without it, a backup sends a request for each directory
  */
-public record Restic(BackupTarget target, Duration idleTimeout, Directories directories) {
+public record Restic(BackupTarget target, Duration idleTimeout, Directories directories, Optional<Path> cache,
+    Cancellation cancellation) {
 
   public static final String MISSING = "restic is not installed";
   /** Configurable so that tests are fast. */
   public static final Duration DEFAULT_IDLE_TIMEOUT = Duration.parse(System.getProperty("swarmd.backup.patience", "PT2M"));
 
+  private static final Pattern SAVED = Pattern.compile("snapshot (\\p{XDigit}+) saved");
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   /** The daemon's other variables are excluded, as they may hold keys that are not the target's. */
   private static final Pattern INHERITED = Pattern.compile("(?i)PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY");
@@ -65,7 +66,8 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     /** @param line of restic's standard error */
     static Reason of(String line) {
       // S3 also says of an access key that it "does not exist in our records".
-      if (line.contains("unable to open config file") && line.contains("does not exist") && !line.contains("our records")) {
+      boolean isAboutConfig = line.contains("unable to open config file") || line.startsWith("Stat(<config/");
+      if (isAboutConfig && line.contains("does not exist") && !line.contains("our records")) {
         return NO_REPOSITORY;
       }
       return line.contains("wrong password") ? WRONG_PASSWORD : line.contains("already locked") ? LOCKED : OTHER;
@@ -106,13 +108,20 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     this(target, DEFAULT_IDLE_TIMEOUT, directories);
   }
 
+  public Restic(BackupTarget target, Duration idleTimeout, Directories directories) {
+    this(target, idleTimeout, directories, Optional.empty(), new Cancellation());
+  }
+
   public static boolean isInstalled() {
-    return Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "restic")));
+    return ResticVersion.program().isPresent();
   }
 
   /** Checks that the repository can be read and written, and creates it if there is none. Returns whether it did. */
   public boolean openOrCreate() throws IOException {
+    if (target.getReadOnly()) {
+      run("list", "keys", "--no-lock");
+      return false;
+    }
     try {
       // Takes a lock, which is a write.
       run("list", "keys");
@@ -127,9 +136,8 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     return true;
   }
 
-  /** Removes the locks of dead processes, and waits for the remaining ones. Call this before a backup. */
+  /** Waits until the repository can be written. Call this before {@link #save}, which cannot retry. */
   public void prepare() throws IOException {
-    run("unlock");
     run("list", "keys");
   }
 
@@ -140,10 +148,54 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
    */
   public List<BackupSnapshot> snapshots(String... filter) throws IOException {
     String json = run(Stream.concat(Stream.of("snapshots", "--json", "--no-lock"), Stream.of(filter)).toArray(String[]::new));
-    return new ObjectMapper().readTree(json).valueStream().map(each -> BackupSnapshot.newBuilder().setId(each.path("id").asText())
-            .setTime(WireTime.timestamp(OffsetDateTime.parse(each.path("time").asText()).toInstant()))
-            .addAllTags(each.path("tags").valueStream().map(JsonNode::asText).toList()).build())
-        .sorted(Comparator.comparing(snapshot -> WireTime.instant(snapshot.getTime()))).toList();
+    return new ObjectMapper().readTree(json).valueStream().map(Restic::snapshot).sorted(Comparator.comparing(SnapshotTags::time))
+        .toList();
+  }
+
+  private static BackupSnapshot snapshot(JsonNode json) {
+    BackupSnapshot.Builder snapshot = BackupSnapshot.newBuilder().setId(json.path("id").asText())
+        .setHost(json.path("hostname").asText()).addAllTags(json.path("tags").valueStream().map(JsonNode::asText).toList())
+        .setTime(WireTime.timestamp(OffsetDateTime.parse(json.path("time").asText()).toInstant()));
+    // restic records a size itself since 0.17.
+    Optional.of(json.at("/summary/total_bytes_processed")).filter(JsonNode::isNumber).map(JsonNode::asLong)
+        .or(() -> SnapshotTags.taggedSize(snapshot)).ifPresent(snapshot::setSize);
+    return snapshot.build();
+  }
+
+  /** Adds up the files of a snapshot. */
+  public long measure(String snapshot) throws IOException {
+    return new ObjectMapper().readTree(run("stats", "--json", "--no-lock", snapshot)).path("total_size").asLong();
+  }
+
+  /** The id of the snapshot in the output of {@code restic backup}. */
+  public static Optional<String> savedSnapshot(ByteArrayOutputStream output) {
+    return SAVED.matcher(output.toString(StandardCharsets.UTF_8)).results().map(found -> found.group(1)).findFirst();
+  }
+
+  public void restore(String snapshot, Path directory) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("restore", snapshot, "--quiet", "--verify", "--target=" + directory));
+    if (ResticVersion.require().restoresSparseFiles()) {
+      arguments.add("--sparse");
+    }
+    read(OutputStream.nullOutputStream(), arguments);
+  }
+
+  /**
+   * Reads data under a lock, which holds off pruning. It does without if the target is read-only, full, or still locked by a
+   * machine that was lost: a restore is needed most then, and pruning can only make it fail.
+   */
+  public void read(OutputStream output, List<String> arguments) throws IOException {
+    if (!target.getReadOnly()) {
+      try {
+        run(Path.of("/"), output, arguments);
+        return;
+      } catch (IOException failure) {
+        if (!ResticProcess.couldNotLock(failure)) {
+          throw failure;
+        }
+      }
+    }
+    run(Path.of("/"), output, Stream.concat(arguments.stream(), Stream.of("--no-lock")).toList());
   }
 
   /** Returns the standard output. */
@@ -155,16 +207,21 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
 
   /** Runs in a directory, retrying while another restic has locked the repository. */
   public void run(Path directory, OutputStream output, List<String> arguments) throws IOException {
-    for (Duration waited = Duration.ZERO; ; waited = waited.plus(RETRY_DELAY)) {
+    long start = System.nanoTime();
+    for (boolean first = true; ; first = false) {
       try {
         new ResticProcess(this, builder(arguments).directory(directory.toFile())).run(Optional.empty(), output);
         return;
       } catch (Failure failure) {
-        if (failure.reason() != Reason.LOCKED || waited.compareTo(idleTimeout.dividedBy(2)) >= 0) {
+        if (failure.reason() != Reason.LOCKED || (!first && System.nanoTime() - start >= idleTimeout.dividedBy(2).toNanos())) {
           throw failure;
         }
       }
-      pause();
+      // Removes only stale locks, such as that of a restic which was killed with swarmd.
+      new ResticProcess(this, builder(List.of("unlock"))).run(Optional.empty(), OutputStream.nullOutputStream());
+      if (!first) {
+        pause();
+      }
     }
   }
 
@@ -198,19 +255,22 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
    * Saves a stream as one file. There is a snapshot only if the input was written to its end, even if this process is killed.
    *
    * @param options of {@code restic backup}
+   * @return the id of the snapshot
    */
-  public void save(String file, Input input, String... options) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("backup", "--quiet", "--stdin", "--stdin-filename", file));
+  public String save(String file, Input input, String... options) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("backup", "--stdin", "--stdin-filename", file));
     arguments.addAll(List.of(options));
-    new ResticProcess(this, builder(arguments)).run(Optional.of(input), OutputStream.nullOutputStream());
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    new ResticProcess(this, builder(arguments)).run(Optional.of(input), output);
+    return savedSnapshot(output).orElseThrow(() -> new IOException("restic reported no snapshot"));
   }
 
   /** Other users of the machine can read a command line, but not the environment. */
   private ProcessBuilder builder(List<String> arguments) throws IOException {
-    if (!isInstalled()) {
-      throw new IOException(MISSING);
-    }
-    ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of("restic", "--no-cache"), arguments.stream()).toList());
+    cancellation.check();
+    ResticVersion.require();
+    ProcessBuilder builder = new ProcessBuilder("restic", cache.map(path -> "--cache-dir=" + path).orElse("--no-cache"));
+    builder.command().addAll(arguments);
     Map<String, String> variables = builder.environment();
     variables.keySet().removeIf(INHERITED.asMatchPredicate().negate());
     // Progress reports would count as transferred data.

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** One run of restic, which is stopped when its target hangs or keeps failing, and when this process dies. */
 final class ResticProcess {
@@ -25,6 +26,9 @@ final class ResticProcess {
   private static final String GUARD = "read -r pid || exit; cat && test -s \"$0\" || kill -KILL \"$pid\"";
   /** Less than this is restic's own overhead, such as lock renewal. */
   private static final long PROGRESS_BYTES = 64 << 10;
+  private static final Pattern LOCK_NOT_WRITTEN = Pattern.compile("Save\\(<lock/|unable to create lock");
+  /** These follow the errors that say what is wrong. */
+  private static final Pattern SUMMARY = Pattern.compile("Fatal: (There were \\d+ errors|repository contains errors).*");
   private static final int CHECKS_PER_TIMEOUT = 8;
   private static final int MAX_STDERR_LENGTH = 64 << 10;
   private static final int MAX_MESSAGE_LENGTH = 300;
@@ -37,6 +41,7 @@ final class ResticProcess {
   private final StringBuffer errors = new StringBuffer();
   /** Whether restic waits for the writer of its input or the reader of its output, and not for the target. */
   private volatile boolean blockedOnPipe;
+  private boolean hasOutput;
   private volatile Optional<String> abortReason = Optional.empty();
   private volatile Restic.Reason reason = Restic.Reason.OTHER;
 
@@ -45,7 +50,29 @@ final class ResticProcess {
     this.builder = builder;
   }
 
+  /** Marks the failure of a run that got no lock, and so has done nothing. */
+  private static final class NoLock extends Exception {
+
+    private static final long serialVersionUID = 1;
+  }
+
+  static boolean couldNotLock(IOException failure) {
+    return Stream.of(failure.getSuppressed()).anyMatch(NoLock.class::isInstance);
+  }
+
   void run(Optional<Restic.Input> input, OutputStream output) throws IOException {
+    try {
+      runOnTarget(input, output);
+    } catch (IOException failure) {
+      restic.cancellation().check();
+      if (!hasOutput && (reason == Restic.Reason.LOCKED || LOCK_NOT_WRITTEN.matcher(errors).find())) {
+        failure.addSuppressed(new NoLock());
+      }
+      throw failure;
+    }
+  }
+
+  private void runOnTarget(Optional<Restic.Input> input, OutputStream output) throws IOException {
     if (restic.target().getNodeId().isEmpty()) {
       runGuarded(input, output);
       return;
@@ -77,7 +104,12 @@ final class ResticProcess {
       Thread.ofVirtual().name("restic-watch").start(() -> watch(process));
       input.ifPresent(source -> Thread.ofPlatform().daemon().name("restic-input")
           .start(() -> feed(source, pipe, completionMarker, process)));
-      copy(process.getInputStream(), output);
+      restic.cancellation().onCancel(why -> abort(process, why));
+      if (input.isPresent()) {
+        process.getInputStream().transferTo(output);
+      } else {
+        copy(process, output);
+      }
       listener.join();
       requireSuccess(process.waitFor());
     } catch (InterruptedException interrupted) {
@@ -90,12 +122,21 @@ final class ResticProcess {
     }
   }
 
-  private void copy(InputStream from, OutputStream to) throws IOException {
+  private void copy(Process process, OutputStream to) throws IOException {
+    InputStream from = process.getInputStream();
     byte[] part = new byte[(int) PROGRESS_BYTES];
-    for (int length = from.read(part); length >= 0; length = from.read(part)) {
-      blockedOnPipe = true;
-      to.write(part, 0, length);
-      blockedOnPipe = false;
+    try {
+      for (int length = from.read(part); length >= 0; length = from.read(part)) {
+        hasOutput = true;
+        blockedOnPipe = true;
+        to.write(part, 0, length);
+        blockedOnPipe = false;
+      }
+    } catch (IOException readerLeft) {
+      // restic cannot remove its lock while its output blocks.
+      Thread.startVirtualThread(() -> abort(process, String.valueOf(readerLeft.getMessage())));
+      from.transferTo(OutputStream.nullOutputStream());
+      throw readerLeft;
     }
   }
 
@@ -178,11 +219,15 @@ final class ResticProcess {
         if (said != Restic.Reason.OTHER) {
           reason = said;
         }
+        if (said == Restic.Reason.NO_REPOSITORY) {
+          // Newer versions would retry a missing bucket for 15 minutes.
+          process.toHandle().destroyForcibly();
+        }
         String shown = restic.withoutKeys(line);
         errors.append(shown).append('\n').delete(0, Math.max(0, errors.length() - MAX_STDERR_LENGTH));
         refusals.persistentError(shown, Duration.ofNanos(System.nanoTime())).filter(_ -> abortReason.isEmpty())
             .ifPresent(answer ->
-            abort(process, "target " + restic.target().getName() + " keeps failing, and may be full: " + shortened(answer)));
+            abort(process, "target " + restic.target().getName() + " keeps failing: " + shortened(answer)));
       }
     } catch (IOException closed) {
       // The process was stopped.
@@ -226,6 +271,9 @@ final class ResticProcess {
   /** Lets restic remove its lock, if the target allows. It creates no snapshot after this signal. */
   private void abort(Process process, String why) {
     abortReason = abortReason.or(() -> Optional.of(why));
+    if (!process.isAlive()) {
+      return;
+    }
     try {
       new ProcessBuilder("sh", "-c", "kill -INT " + process.pid()).start().waitFor();
       process.waitFor(Duration.ofSeconds(2));
@@ -260,7 +308,7 @@ final class ResticProcess {
   /** The most informative line. */
   private String errorSummary() {
     List<String> lines = errors.toString().lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-    return shortened(lines.stream().filter(each -> each.startsWith("Fatal: ")).findFirst()
+    return shortened(lines.stream().filter(each -> each.startsWith("Fatal: ") && !SUMMARY.matcher(each).matches()).findFirst()
         .or(() -> lines.stream().findFirst()).orElse("").replace("Fatal: ", ""));
   }
 

@@ -9,12 +9,20 @@ import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.FolderCall;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +54,54 @@ class ResticTest {
         .hasMessage("target offsite: the repository at " + directory + " has another password")
         .isInstanceOfSatisfying(Restic.Failure.class,
             failure -> assertThat(failure.reason()).isEqualTo(Restic.Reason.WRONG_PASSWORD));
+  }
+
+  @Test
+  void cancellationStopsRestic() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Restic restic = new Restic(at("s3:http://127.0.0.1:" + silent.getLocalPort() + "/bucket"), Restic.Directories.NONE);
+      FutureTask<Boolean> run = new FutureTask<>(restic::openOrCreate);
+      Thread.startVirtualThread(run);
+      try (Socket connection = silent.accept()) {
+        restic.cancellation().cancel("enough");
+        assertThatThrownBy(run::get).hasRootCauseMessage("enough");
+        // Returns only once restic has exited.
+        connection.getInputStream().transferTo(OutputStream.nullOutputStream());
+      }
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void staleLockIsRemovedAndDamageIsNamed(@TempDir Path directory) throws IOException {
+    Path repository = directory.resolve("repository");
+    Restic restic = new Restic(at(repository.toString()), Restic.Directories.NONE);
+    restic.run("init");
+    byte[] noise = new byte[1 << 20];
+    new Random(1).nextBytes(noise);
+    String snapshot = restic.save("dump", into -> into.write(noise));
+    assertThatThrownBy(() -> restic.save("dump", into -> {
+      // More than pipes hold, so restic has its lock.
+      into.write(noise);
+      ProcessHandle.current().children().filter(child -> child.info().command().orElse("").endsWith("restic"))
+          .forEach(ProcessHandle::destroyForcibly);
+    })).isInstanceOf(IOException.class);
+    assertThat(repository.resolve("locks")).isNotEmptyDirectory();
+    restic.run("prune");
+    assertThat(restic.measure(snapshot)).isEqualTo(noise.length);
+
+    try (Stream<Path> files = Files.walk(repository)) {
+      Files.delete(files.max(Comparator.comparingLong(file -> file.toFile().length())).orElseThrow());
+    }
+    assertThatThrownBy(() -> restic.run("check", "--quiet")).hasMessageMatching("target offsite: pack \\w+: does not exist");
+  }
+
+  @Test
+  void versionDecidesWhatIsPossible() throws IOException {
+    assertThatThrownBy(() -> ResticVersion.parse("restic 0.12.1 compiled with go1.18.1 on linux/amd64"))
+        .hasMessage("restic 0.12 is too old: install 0.14 or later");
+    assertThat(ResticVersion.parse("restic 0.14.0 compiled with go1.19.8").restoresSparseFiles()).isFalse();
+    assertThat(ResticVersion.parse("restic 0.18.1 (2c4a49a-dirty) compiled").restoresSparseFiles()).isTrue();
   }
 
   @Test
@@ -92,6 +148,8 @@ class ResticTest {
 
     assertThatThrownBy(restic::snapshots)
         .hasMessage("target offsite: there is no repository at node:m2:/srv/backups (is its disk mounted?)");
+    assertThat(Restic.Reason.of("Stat(<config/>) returned error, retrying after 1s: Stat: The specified bucket does not exist"))
+        .isEqualTo(Restic.Reason.NO_REPOSITORY);
     String bucket = "Fatal: unable to open config file: Stat: ";
     assertThat(Restic.Reason.of(bucket + "The specified key does not exist.")).isEqualTo(Restic.Reason.NO_REPOSITORY);
     assertThat(Restic.Reason.of(bucket + "The Access Key Id you provided does not exist in our records."))

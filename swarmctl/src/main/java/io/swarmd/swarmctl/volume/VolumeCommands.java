@@ -82,7 +82,7 @@ public final class VolumeCommands {
             ArgumentRule.some("volume ID or name missing"), List.of(FORCE, HomeCommands.YES, HomeCommands.NODE),
             VolumeCommands::remove).alias("rm"),
         HomeCommands.home(), HomeCommands.forget(), VolumeBackupCommands.backup(), VolumeBackupCommands.backups(),
-        VolumeBackupCommands.restore()));
+        VolumeRestoreCommand.command(), VolumeBackupCommands.cancel(), VolumeBackupCommands.accept()));
   }
 
   /** Scripts pass the output of -q to rm, so local volumes are only in tables unless they are asked for. */

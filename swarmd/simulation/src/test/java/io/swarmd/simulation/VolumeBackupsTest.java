@@ -1,32 +1,38 @@
 package io.swarmd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.stub.StreamObserver;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.RemoveNodeRequest;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.HomeGroup;
-import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.ReplacedData;
+import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
-import io.swarmd.api.v1.VolumeStepAnswer;
-import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.backups.BackupsFeature;
 import io.swarmd.backups.volume.BackedUpVolumes;
-import io.swarmd.backups.volume.BackupNodes;
+import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.simulation.cluster.CheckedCluster;
@@ -34,26 +40,31 @@ import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.simulation.machine.TaskBehavior;
 import io.swarmd.simulation.network.Conditions;
+import io.swarmd.simulation.storage.SimulatedVolumeBackups;
+import io.swarmd.simulation.storage.SimulatedVolumeBackups.Data;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader's backup loop, with nodes that run each step once and check that no task runs when it must be stopped. */
+/** The leader's backup loop and its calls, with nodes that fail a step if a task runs when it must be stopped. */
 @Tag("longer")
 class VolumeBackupsTest {
 
@@ -64,36 +75,43 @@ class VolumeBackupsTest {
   private SimulatedEnvironment environment;
   private CheckedCluster cluster;
   private final Answers answers = new Answers();
-  private final Nodes nodes = new Nodes();
+  private final Map<List<String>, Data> volumes = new HashMap<>();
+  private final Set<String> lost = new HashSet<>();
+  private SimulatedVolumeBackups nodes;
+  private String home;
+  private String other;
 
-  private final class Nodes implements BackupNodes {
-
-    final Map<VolumeRun, Instant> begun = new LinkedHashMap<>();
-    final Map<Step, String> errors = new HashMap<>();
-    final List<String> removed = new ArrayList<>();
-    final Set<String> ranMeanwhile = new TreeSet<>();
+  /** The content of a volume is also its size. */
+  private final class Volumes implements SimulatedVolumeBackups.Disks {
 
     @Override
-    public CompletableFuture<VolumeStepAnswer> step(VolumeStepCall call) {
-      VolumeRun run = call.getRun();
-      Instant end = begun.computeIfAbsent(run, _ -> environment.now()).plus(STEP);
-      if (VolumeBackup.holdsTasks(run) && environment.now().isBefore(end)) {
-        ranMeanwhile.addAll(worker(run.getNodeId()).machine().running());
-      }
-      CompletableFuture<VolumeStepAnswer> answer = new CompletableFuture<>();
-      environment.newLoop("node").schedule(Duration.ofSeconds(1), () -> answer.complete(VolumeStepAnswer.newBuilder()
-          .setDone(environment.now().isAfter(end)).setError(errors.getOrDefault(run.getStep(), "")).build()));
-      return answer;
+    public Optional<Data> read(String nodeId, String volume) {
+      return Optional.ofNullable(volumes.get(List.of(nodeId, volume)));
     }
 
     @Override
-    public CompletableFuture<Boolean> remove(String nodeId, String volume) {
-      removed.add(volume + " on " + nodeId);
-      return CompletableFuture.completedFuture(true);
+    public void write(String nodeId, String volume, Data data) {
+      volumes.put(List.of(nodeId, volume), data);
     }
 
-    List<Step> steps() {
-      return begun.keySet().stream().map(VolumeRun::getStep).toList();
+    @Override
+    public void remove(String nodeId, String volume) {
+      volumes.remove(List.of(nodeId, volume));
+    }
+
+    @Override
+    public boolean isInUse(String nodeId, String volume) {
+      return volume.equals("data") && !worker(nodeId).machine().running().isEmpty();
+    }
+
+    @Override
+    public boolean isUp(String nodeId) {
+      return !lost.contains(nodeId);
+    }
+
+    @Override
+    public long size(long content) {
+      return content;
     }
   }
 
@@ -107,8 +125,8 @@ class VolumeBackupsTest {
     loseLeader();
     advance(SETTLE_TIME);
 
-    assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE, Step.TIDY);
-    assertThat(nodes.ranMeanwhile).isEmpty();
+    assertThat(steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE, Step.TIDY);
+    assertThat(nodes.snapshots(TARGET)).as("the pre-upload is removed").extracting(BackupSnapshot::getHost).containsOnly("data");
     assertThat(running()).hasSize(1).noneMatch(task -> task.getId().equals(first.getId()));
     assertThat(service().getSpecVersion()).isEqualTo(before.getSpecVersion());
     assertThat(state().hasSaved()).isTrue();
@@ -119,68 +137,361 @@ class VolumeBackupsTest {
   @Test
   void failedBackupRemovesNoneAndIsAProblemUntilOneWorks() {
     start();
-    nodes.errors.put(Step.SAVE, "no space left");
+    nodes.errors().put(Step.SAVE, "no space left");
     reach(Step.SAVE);
     advance(SETTLE_TIME);
-    assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE);
+    assertThat(steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE);
     assertThat(running()).hasSize(1);
     assertThat(problem(environment.now())).contains("volume data: the backup failed: no space left");
 
-    nodes.errors.clear();
+    nodes.errors().clear();
     reach(Step.TIDY);
     advance(SETTLE_TIME);
     assertThat(problem(environment.now())).isEmpty();
     assertThat(running()).as("the history of the slot does not keep it empty").hasSize(1);
   }
 
-  @Test
-  void homeThatLosesPowerHalfwayGetsItsTaskBack() {
+  @ParameterizedTest
+  @EnumSource(names = {"WAIT", "CHECK", "SAVE"})
+  void backupWaitsForRebootingHome(Step step) {
     start();
-    SimulatedWorker home = worker(running().getFirst().getNodeId());
-    reach(Step.SAVE);
-    cluster.crash(home, true);
+    if (step == Step.WAIT) {
+      advance(Duration.ofMinutes(7));
+    } else {
+      reach(step);
+    }
+    lose(home);
     advance(SETTLE_TIME);
-    cluster.start(home);
-    advance(SETTLE_TIME);
-    assertThat(state().hasRun()).isFalse();
-    assertThat(running()).extracting(Task::getNodeId).containsExactly(home.nodeId());
+    assertThat(status()).startsWith("a backup is waiting for its node");
+
+    bringBack(home);
+
+    assertThat(status()).startsWith("backed up");
+    assertThat(running()).extracting(Task::getNodeId).containsExactly(home);
   }
 
   @Test
-  void restoreMovesHomeAndRemovesOldDataAfterADay() {
-    start();
-    String old = running().getFirst().getNodeId();
-    String next = cluster.workers().stream().map(SimulatedWorker::nodeId).filter(id -> !id.equals(old)).findFirst().orElseThrow();
-    VolumeBackupState restoring = state().toBuilder()
-        .setRun(VolumeRun.newBuilder().setId("r").setStep(Step.FETCH).setSnapshot("s")
-        .setSpare("data.before-1").setNodeId(next).setPlan(VolumeBackupPlan.newBuilder().setTarget("offsite"))).build();
-    store().update(tx ->
-        tx.update(Table.RESOURCE, VolumeBackup.resource(restoring, tx.get(Table.RESOURCE, VolumeBackup.id("data")))));
+  void scheduledBackupIsRetried() {
+    start(Map.of(BackupLabels.SCHEDULE, "@every 14m"));
+    nodes.errors().put(Step.CHECK, "no route to host");
+    reach(Step.CHECK);
+    advance(SETTLE_TIME);
+    String planned = state().getLastBackup().getId();
+    nodes.errors().clear();
+
+    reach(Step.TIDY);
+
+    assertThat(state().getRun().getId()).isEqualTo(planned);
+  }
+
+  @Test
+  void downtimeIsLimitedAndNotRepeated() {
+    start(Map.of(BackupLabels.MAX_DOWNTIME, "15s"));
+    reach(Step.STOP);
+    advance(Duration.ofSeconds(18));
+
+    assertThat(status()).contains("the backup failed: it did not finish within the downtime limit of 15s");
+    assertThat(state().hasRetryAt()).isFalse();
+    assertThat(backups()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CHECK", "SAVE", "FETCH", "SWAP"})
+  void cancelledRunChangesNothing(Step step) {
+    startWithBackup();
+    call(step == Step.FETCH || step == Step.SWAP ? api()::restoreVolume : api()::backUpVolume, request());
+    reach(step);
+
+    complete(api()::cancelVolumeRun, request());
+
+    assertThat(backups()).containsExactly(100L);
+    assertThat(data(home)).isEqualTo(data(150, "first", 1));
+    assertThat(status()).startsWith("backed up");
+    assertThat(running()).hasSize(1);
+  }
+
+  @Test
+  void removingTheTargetStopsTheNode() {
+    startWithBackup();
+    call(api()::backUpVolume, request());
+    reach(Step.SAVE);
+    store().update(tx -> {
+      tx.delete(Table.SECRET, TargetSecrets.id("offsite"));
+      return true;
+    });
+    advance(SETTLE_TIME);
+
+    assertThat(nodes.snapshots(TARGET)).filteredOn(snapshot -> snapshot.getHost().equals("data")).hasSize(1);
+    assertThat(running()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false, 100", "true, false, 100", "false, true, 150", "true, true, 100"})
+  void lostSwapEndsWhenItsNodeReturns(boolean swapped, boolean cancel, long content) {
+    startWithBackup();
+    loseHomeInSwap(swapped);
+    if (cancel) {
+      complete(api()::cancelVolumeRun, request());
+    }
+    assertThat(problem(environment.now()).orElseThrow()).endsWith("the outcome is unknown");
+    assertThat(state().getReplacedList()).isEmpty();
+
+    bringBack(home);
+
+    assertThat(data(home).content()).isEqualTo(content);
+    assertThat(state().getLastRestore().getError()).isEqualTo(content == 100 ? "" : VolumeBackup.CANCELLED);
+    assertThat(state().getReplacedList()).hasSize(content == 100 ? 1 : 0);
+    assertThat(claim().getGeneration()).isEqualTo(data(home).stamp().orElseThrow().getGeneration());
+    assertThat(running()).hasSize(1);
+  }
+
+  @Test
+  void restoreElsewhereSupersedesLostSwap() {
+    startWithBackup();
+    loseHomeInSwap(true);
+
+    complete(api()::restoreVolume, request().setNodeId(other));
+
+    assertThat(data(home)).isEqualTo(data(100, "first", 2));
+    assertThat(data(other)).isEqualTo(data(100, "first", 3));
+    assertThat(running()).extracting(Task::getNodeId).containsExactly(other);
+    assertThat(state().getReplacedList()).extracting(ReplacedData::getVolume).containsExactly("data");
+  }
+
+  @Test
+  void removingTheNodeEndsLostSwap() {
+    startWithBackup();
+    loseHomeInSwap(true);
+    cluster.leader().orElseThrow().control().orElseThrow()
+        .removeNode(RemoveNodeRequest.newBuilder().setNodeId(home).build(), answers.then(_ -> { }));
+    advance(STEP);
+
+    assertThat(status()).isEqualTo("the outcome of the restore is unknown: its node was removed");
+  }
+
+  private void loseHomeInSwap(boolean swapped) {
+    call(api()::restoreVolume, request());
+    reach(Step.SWAP);
+    if (swapped) {
+      nodes.onSuccess(_ -> lost.add(home));
+      advance(STEP.multipliedBy(2));
+      nodes.onSuccess(_ -> { });
+    }
+    lose(home);
+    advance(SETTLE_TIME);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void undoPutsFilesAndHomeBackAndCanBeUndone(boolean elsewhere) {
+    startWithBackup();
+    String node = elsewhere ? other : home;
+    assertThatThrownBy(() -> call(api()::undoVolumeRestore, request())).hasMessageContaining("has no restore to undo");
+    complete(api()::restoreVolume, request().setNodeId(node));
+    assertThat(volumes.values()).containsExactlyInAnyOrder(data(100, "first", 2), data(150, "first", 1));
+
+    complete(api()::undoVolumeRestore, request());
+    assertThat(data(home)).isEqualTo(data(150, "first", 3));
+    assertThat(running()).extracting(Task::getNodeId).containsExactly(home);
+
+    complete(api()::undoVolumeRestore, request());
+    assertThat(data(node)).isEqualTo(data(100, "first", 4));
+    assertThat(state().getReplacedList()).hasSize(1);
+  }
+
+  @Test
+  void oldHomeIsDeletedAfterADayAndOnlyIfTheNewOneIsSound() {
+    startWithBackup();
+    call(api()::restoreVolume, request().setNodeId(other));
     reach(Step.SWAP);
     assertThat(running()).isEmpty();
     loseLeader();
     advance(SETTLE_TIME);
-    assertThat(nodes.steps()).as("%s", state()).containsExactly(Step.FETCH, Step.SWAP);
-    assertThat(running()).extracting(Task::getNodeId).containsExactly(next);
-    assertThat(state().getReplacedList()).hasSize(2)
-        .allMatch(data -> Duration.between(environment.now(), WireTime.instant(data.getUntil())).toHours() == 23);
-    assertThat(nodes.removed).isEmpty();
-    assertThat(BackedUpVolumes.status("data.before-1", store().view(), environment.now())).startsWith("left by a restore, stays");
+    assertThat(running()).extracting(Task::getNodeId).containsExactly(other);
+    assertThat(status()).containsPattern("; the copy on .* stays until \\d{4}");
+    assertThat(Duration.between(environment.now(), WireTime.instant(state().getReplaced(0).getUntil())).toHours()).isEqualTo(23);
 
-    cluster.leader().orElseThrow().store().orElseThrow().update(tx -> {
-      VolumeBackupState.Builder due = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder();
-      due.getReplacedBuilderList().forEach(data -> data.setUntil(WireTime.timestamp(environment.now().plusSeconds(60))));
-      return tx.update(Table.RESOURCE, VolumeBackup.resource(due.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
-    });
-    advance(SETTLE_TIME);
-    assertThat(nodes.removed).containsExactlyInAnyOrder("data.before-1 on " + next, "data on " + old);
+    Data restored = volumes.put(List.of(other, "data"), Data.EMPTY);
+    endRetention();
+    assertThat(data(home).content()).isEqualTo(150);
+
+    volumes.put(List.of(other, "data"), restored);
+    endRetention();
+    assertThat(volumes.keySet()).containsExactly(List.of(other, "data"));
     assertThat(state().getReplacedList()).isEmpty();
   }
 
+  private void endRetention() {
+    store().update(tx -> {
+      VolumeBackupState.Builder due = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder();
+      due.getReplacedBuilderList().forEach(data -> data.setUntil(WireTime.timestamp(environment.now().plusSeconds(5))));
+      return tx.update(Table.RESOURCE, VolumeBackup.resource(due.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
+    });
+    advance(STEP);
+  }
+
+  @Test
+  void restoreUnderAnotherNameGetsANewIdentityAndHoldsOffExpiry() {
+    startWithBackup();
+    call(api()::backUpVolume, request());
+    reach(Step.SAVE);
+    advance(STEP.dividedBy(2));
+
+    complete(api()::restoreVolume, request().setVolume("copy").setSourceVolume("data"));
+
+    Data copy = volumes.get(List.of(home, "copy"));
+    assertThat(copy.content()).isEqualTo(100);
+    assertThat(Homes.named("copy", store().view()).orElseThrow().claim().getIdentity())
+        .isEqualTo(copy.stamp().orElseThrow().getIdentity()).isNotEqualTo("first");
+    assertThat(volumes.values()).containsExactlyInAnyOrder(copy, data(150, "first", 1));
+    assertThat(backups()).containsExactly(100L, 150L);
+  }
+
+  @Test
+  void shrinkBlocksExpiryAndLatestUntilAccepted() {
+    startWithBackup();
+    volumes.put(List.of(home, "data"), data(20, "first", 1));
+    complete(api()::backUpVolume, request());
+    complete(api()::backUpVolume, request());
+    assertThat(backups()).containsExactly(100L, 20L, 20L);
+    assertThat(problem(environment.now()).orElseThrow()).contains("shrank from 100 B to 20 B", "swarmctl volume accept data");
+    assertThatThrownBy(() -> call(api()::restoreVolume, request())).hasMessageContaining("with --at");
+
+    call(api()::acceptVolumeBackups, request());
+    complete(api()::backUpVolume, request());
+
+    assertThat(backups()).containsExactly(20L);
+    assertThat(problem(environment.now())).isEmpty();
+  }
+
+  @Test
+  void recreatedVolumeIsNotBackedUp() {
+    startWithBackup();
+    volumes.put(List.of(home, "data"), Data.EMPTY);
+
+    complete(api()::backUpVolume, request());
+
+    assertThat(status()).contains("the backup failed: volume data on", "was replaced");
+    assertThat(backups()).containsExactly(100L);
+  }
+
+  @Test
+  void failedRestoreIsAProblemAndBringsTheNextCheckForward() {
+    startWithBackup();
+    nodes.setDamage("pack 55de does not exist");
+    complete(api()::backUpVolume, request());
+    assertThat(status()).as("it was checked today").startsWith("backed up");
+    nodes.errors().put(Step.FETCH, "no such pack");
+    complete(api()::restoreVolume, request());
+    assertThat(status()).isEqualTo("the restore failed: no such pack");
+
+    complete(api()::backUpVolume, request());
+    assertThat(status()).isEqualTo("the repository failed its check: pack 55de does not exist");
+    assertThat(backups()).hasSize(2);
+
+    nodes.setDamage("");
+    complete(api()::backUpVolume, request());
+    assertThat(status()).startsWith("backed up");
+  }
+
+  @Test
+  void olderNodePrunesNothingAndSeesNoChangeOfItsStep() {
+    startWithBackup();
+    worker(home).changeHardware(worker(home).machine().describe().join().toBuilder().setCanManage(true).setRelease(4).build());
+    advance(SETTLE_TIME);
+    complete(api()::backUpVolume, request());
+    call(api()::backUpVolume, request());
+    reach(Step.SAVE);
+    complete(api()::cancelVolumeRun, request());
+
+    assertThat(backups()).containsExactly(100L, 150L, 150L);
+  }
+
+  private static Data data(long content, String identity, long generation) {
+    return new Data(content, Optional.of(VolumeStamp.newBuilder().setIdentity(identity).setGeneration(generation).build()));
+  }
+
+  private Data data(String nodeId) {
+    return volumes.get(List.of(nodeId, "data"));
+  }
+
+  private VolumeClaim claim() {
+    return Homes.named("data", store().view()).orElseThrow().claim();
+  }
+
+  private String status() {
+    return BackedUpVolumes.status("data", store().view(), environment.now());
+  }
+
+  private List<Step> steps() {
+    return nodes.started().stream().map(call -> call.getRun().getStep()).toList();
+  }
+
+  private List<Long> backups() {
+    return call(api()::listVolumeBackups, request()).getSnapshotsList().stream().map(nodes::content).toList();
+  }
+
+  private VolumeBackupsService api() {
+    return cluster.leader().orElseThrow().volumeBackups(nodes).orElseThrow();
+  }
+
+  private static VolumeBackupRequest.Builder request() {
+    return VolumeBackupRequest.newBuilder().setVolume("data");
+  }
+
+  private <R> R call(BiConsumer<VolumeBackupRequest, StreamObserver<R>> method, VolumeBackupRequest.Builder request) {
+    CompletableFuture<R> response = new CompletableFuture<>();
+    method.accept(request.build(), new StreamObserver<>() {
+      @Override
+      public void onNext(R value) {
+        response.complete(value);
+      }
+
+      @Override
+      public void onError(Throwable failure) {
+        response.completeExceptionally(failure);
+      }
+
+      @Override
+      public void onCompleted() {}
+    });
+    advance(Duration.ofSeconds(1));
+    return Objects.requireNonNull(response.getNow(null));
+  }
+
+  private void complete(BiConsumer<VolumeBackupRequest, StreamObserver<VolumeRun>> method, VolumeBackupRequest.Builder request) {
+    call(method, request);
+    advance(SETTLE_TIME);
+  }
+
+  private void lose(String nodeId) {
+    lost.add(nodeId);
+    nodes.crash(nodeId);
+    cluster.crash(worker(nodeId), true);
+  }
+
+  private void bringBack(String nodeId) {
+    lost.remove(nodeId);
+    cluster.start(worker(nodeId));
+    advance(SETTLE_TIME);
+  }
+
+  /** The only backup holds 100, and the volume 150. */
+  private void startWithBackup() {
+    start(Map.of(BackupLabels.SCHEDULE, "@every 9999h", BackupLabels.KEEP, "1"));
+    complete(api()::backUpVolume, request());
+    volumes.put(List.of(home, "data"), data(150, "first", 1));
+  }
+
   private void start() {
+    start(Map.of());
+  }
+
+  private void start(Map<String, String> labels) {
     environment = new SimulatedEnvironment(1);
     cluster = new CheckedCluster(environment, 2, LogFaults.NONE);
     cluster.network().conditions(Conditions.GOOD);
+    nodes = new SimulatedVolumeBackups(environment, new Volumes(), STEP);
     cluster.managers().forEach(manager -> manager.setBackupNodes(nodes));
     for (SimulatedWorker worker : cluster.workers()) {
       worker.machine().behavior(TaskBehavior.CALM);
@@ -198,12 +509,18 @@ class VolumeBackupsTest {
     // The task must restart regardless of its restart policy.
     spec.getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.NONE);
     spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:1").addMountsBuilder().setType(Mount.Type.VOLUME)
-        .setSource("data").setTarget("/data").getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@every 10m");
+        .setSource("data").setTarget("/data").getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@every 10m")
+        .putAllLabels(labels);
     SimulatedManager leader = cluster.leader().orElseThrow();
     leader.homes().orElseThrow().createHomes(CreateHomesRequest.newBuilder().addGroups(HomeGroup.newBuilder().addNames("data"))
         .build(), answers.then(_ -> leader.control().orElseThrow()
             .createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { }))));
     advance(SETTLE_TIME);
+    home = running().getFirst().getNodeId();
+    other = cluster.workers().stream().map(SimulatedWorker::nodeId).filter(id -> !id.equals(home)).findFirst().orElseThrow();
+    volumes.put(List.of(home, "data"), data(100, "first", 1));
+    store().update(tx -> tx.update(Table.RESOURCE, Homes.named("data", tx).orElseThrow()
+        .confirmed(data(home).stamp().orElseThrow()).resource(tx.get(Table.RESOURCE, VolumeHome.id("data")))));
   }
 
   private void loseLeader() {

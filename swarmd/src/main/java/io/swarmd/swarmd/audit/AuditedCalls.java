@@ -113,7 +113,8 @@ public final class AuditedCalls implements ServerInterceptor {
   private void reportRead(Object request, String method, Context call) {
     if (method.equals(VolumeBackupsGrpc.getReadDumpMethod().getFullMethodName()) && request instanceof VolumeBackupRequest dump) {
       reporter.report(Author.of(call).toBuilder().setAction(Action.READ).setKind(Table.VOLUME.name()).setName(dump.getVolume())
-          .setDetail("dump " + VolumeBackup.shortId(dump.getSnapshot())).build());
+          .setDetail("dump " + (dump.getSnapshot().isEmpty() ? "latest" : VolumeBackup.shortId(dump.getSnapshot()))
+              + (dump.getSourceVolume().isEmpty() ? "" : " of " + dump.getSourceVolume())).build());
     } else if (request instanceof TakeBackupRequest) {
       reporter.report(
           Author.of(call).toBuilder().setAction(Action.READ).setKind(Table.CLUSTER.name()).setDetail("a backup").build());

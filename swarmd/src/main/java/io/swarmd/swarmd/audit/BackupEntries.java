@@ -4,7 +4,6 @@ import static io.swarmd.proto.AuditReporter.truncate;
 
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
-import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
@@ -14,6 +13,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Backup calls change internal objects. Their entries describe the user's request instead. Pure. */
 final class BackupEntries {
@@ -30,8 +30,13 @@ final class BackupEntries {
    */
   static Optional<Line> describe(Line line, List<Change<?>> changes, StoreView after) {
     return switch (line.get("call")) {
-      case "BackUpVolume", "RestoreVolume" -> changed(Resource.class, changes).stream()
-          .flatMap(resource -> VolumeBackup.of(resource).stream()).findFirst().map(state -> ofRun(line, state, after));
+      case "BackUpVolume" -> ofVolume(line, "backup", changes, run -> "to " + run.getPlan().getTarget());
+      case "RestoreVolume" -> ofVolume(line, "restore", changes, run -> "backup " + VolumeBackup.shortId(run.getSnapshot())
+          + (run.getSourceVolume().isEmpty() ? "" : " of " + run.getSourceVolume()) + " from " + run.getPlan().getTarget()
+          + onNode(run, after));
+      case "UndoVolumeRestore" -> ofVolume(line, "restore", changes, run -> "undo" + onNode(run, after));
+      case "CancelVolumeRun" -> ofVolume(line, "update", changes, run -> "cancel the " + VolumeBackup.kind(run));
+      case "AcceptVolumeBackups" -> ofVolume(line, "update", changes, _ -> "accept the change in its backups");
       case "AddBackupTarget" -> ofTarget(line, "create", changes);
       case "RemoveBackupTarget" -> ofTarget(line, "remove", changes);
       case "RequestSwarmBackup" -> Optional.of(line.with("action", "backup").with("kind", Table.CLUSTER.name()));
@@ -41,19 +46,20 @@ final class BackupEntries {
     };
   }
 
-  private static Line ofRun(Line line, VolumeBackupState state, StoreView after) {
-    VolumeRun run = state.getRun();
-    String target = run.getPlan().getTarget();
-    return line.with("action", VolumeBackup.isRestore(run) ? "restore" : "backup").with("kind", Table.VOLUME.name())
-        .with("name", truncate(state.getVolume())).with("detail", truncate(!VolumeBackup.isRestore(run) ? "to " + target
-            : "backup " + VolumeBackup.shortId(run.getSnapshot()) + " from " + target + " on node "
-                + NodeName.of(after.get(Table.NODE, run.getNodeId()), run.getNodeId())));
+  private static Optional<Line> ofVolume(Line line, String action, List<Change<?>> changes, Function<VolumeRun, String> detail) {
+    return changed(Resource.class, changes).stream().flatMap(resource -> VolumeBackup.of(resource).stream()).findFirst()
+        .map(state -> line.with("action", action).with("kind", Table.VOLUME.name()).with("name", truncate(state.getVolume()))
+            .with("detail", truncate(detail.apply(state.getRun()))));
+  }
+
+  private static String onNode(VolumeRun run, StoreView after) {
+    return " on node " + NodeName.of(after.get(Table.NODE, run.getNodeId()), run.getNodeId());
   }
 
   private static Optional<Line> ofTarget(Line line, String action, List<Change<?>> changes) {
     return changed(Secret.class, changes).stream().flatMap(secret -> TargetSecrets.of(secret).stream()).findFirst()
         .map(target -> line.with("action", action).with("kind", TARGET).with("name", target.getName())
-            .with("detail", truncate(target.getRepository())));
+            .with("detail", truncate(target.getRepository() + (target.getReadOnly() ? ", read-only" : ""))));
   }
 
   private static <T> List<T> changed(Class<T> type, List<Change<?>> changes) {

@@ -8,6 +8,7 @@ import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.InvalidScheduleException;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.time.Durations;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -15,8 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The labels that configure a volume's backups (docs/services/volume-backups.md). They are set on its mounts. Pure. */
 public final class BackupLabels {
@@ -25,16 +24,16 @@ public final class BackupLabels {
   public static final String TO = "swarmd.backup.to";
   public static final String KEEP = "swarmd.backup.keep";
   public static final String HOW = "swarmd.backup.how";
-  public static final List<String> ALL = List.of(SCHEDULE, TO, KEEP, HOW);
+  public static final String MAX_DOWNTIME = "swarmd.backup.max-downtime";
+  public static final List<String> ALL = List.of(SCHEDULE, TO, KEEP, HOW, MAX_DOWNTIME);
   public static final String STOP = "stop";
   public static final String LIVE = "live";
+  /** How late a scheduled backup may start. */
+  public static final Duration MAX_START_DELAY = Duration.ofHours(1);
 
   private static final String DEFAULT_KEEP = "7d,4w";
-  private static final Duration MAX_START_DELAY = Duration.ofHours(1);
+  private static final Duration DEFAULT_MAX_DOWNTIME = Duration.ofMinutes(10);
   private static final int MAX_LENGTH = 4000;
-  private static final Pattern COUNT = Pattern.compile("([1-9]\\d{0,4})([hdwmy]?)");
-  private static final Map<String, String> OPTIONS = Map.of("", "--keep-last=", "h", "--keep-hourly=", "d", "--keep-daily=",
-      "w", "--keep-weekly=", "m", "--keep-monthly=", "y", "--keep-yearly=");
 
   private BackupLabels() {}
 
@@ -58,7 +57,8 @@ public final class BackupLabels {
     Mount.VolumeOptions options = mount.getVolumeOptions();
     return VolumeBackupPlan.newBuilder().setSchedule(options.getLabelsOrDefault(SCHEDULE, "").strip())
         .setTarget(options.getLabelsOrDefault(TO, "").strip()).setKeep(options.getLabelsOrDefault(KEEP, DEFAULT_KEEP).strip())
-        .setHow(options.getLabelsOrDefault(HOW, STOP).strip()).build();
+        .setHow(options.getLabelsOrDefault(HOW, STOP).strip())
+        .setMaxDowntime(options.getLabelsOrDefault(MAX_DOWNTIME, "").strip()).build();
   }
 
   /** Returns why managers reject the labels of a service's volumes. */
@@ -82,9 +82,12 @@ public final class BackupLabels {
     if (!plan.getTarget().isEmpty() && !TargetSecrets.isName(plan.getTarget())) {
       return Optional.of(TO + ": write a name from \"swarmctl backup target ls\"");
     }
-    if (keep(plan).isEmpty()) {
+    if (RetentionPolicy.parse(plan.getKeep()).isEmpty()) {
       return Optional.of(KEEP + ": write how many to keep, as in 10, or how many hourly, daily, weekly, monthly and yearly "
           + "ones, as in 24h,7d,4w,6m,1y");
+    }
+    if (mount.getVolumeOptions().containsLabels(MAX_DOWNTIME) && parseDowntime(plan).isEmpty()) {
+      return Optional.of(MAX_DOWNTIME + ": write a positive duration, such as 30s or 10m");
     }
     if (plan.getHow().length() > MAX_LENGTH || ExecJob.words(plan.getHow()).isEmpty()) {
       return Optional.of(HOW + ": write " + STOP + ", " + LIVE + " or a command that prints a dump");
@@ -109,20 +112,15 @@ public final class BackupLabels {
     return !plan.getHow().equals(STOP) && !plan.getHow().equals(LIVE);
   }
 
-  /**
-   * The options of {@code restic forget}; empty if the label is invalid. restic keeps the last backup of each day, so a manual
-   * one after an incident would remove that night's good one. Hence all backups of the last day are kept, unless a count is
-   * given.
-   */
-  public static List<String> keep(VolumeBackupPlan plan) {
-    Map<String, String> options = new TreeMap<>();
-    for (String part : plan.getKeep().split("[,\\s]+", -1)) {
-      Matcher count = COUNT.matcher(part);
-      if (!count.matches() || options.put(count.group(2), OPTIONS.get(count.group(2)) + count.group(1)) != null) {
-        return List.of();
-      }
-    }
-    options.putIfAbsent("", "--keep-within=24h");
-    return List.copyOf(options.values());
+  public static boolean stopsTasks(VolumeBackupPlan plan) {
+    return plan.getHow().equals(STOP);
+  }
+
+  public static Duration maxDowntime(VolumeBackupPlan plan) {
+    return parseDowntime(plan).orElse(DEFAULT_MAX_DOWNTIME);
+  }
+
+  private static Optional<Duration> parseDowntime(VolumeBackupPlan plan) {
+    return Durations.parse(plan.getMaxDowntime()).filter(Duration::isPositive);
   }
 }

@@ -5,17 +5,21 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Reads and interprets the resource with one volume's backups and restores. Pure. */
 public final class VolumeBackup {
@@ -30,9 +34,12 @@ public final class VolumeBackup {
   public static final String DUMP = "dump";
   /** Followed by a timestamp, names the volume that keeps the data a restore replaced. */
   public static final String BEFORE = ".before-";
+  /** The reason and the error of a run that a user has cancelled. */
+  public static final String CANCELLED = "it was cancelled";
 
   /** Exit codes of an Engine or a shell. */
   private static final List<Integer> CANNOT_RUN = List.of(126, 127);
+  private static final String HIDDEN = "details are visible only to its owners";
   private static final int SHORT_ID = 8;
   private static final Duration OVERDUE = Duration.ofHours(1);
   /** The first backup of a large volume takes long. */
@@ -64,9 +71,14 @@ public final class VolumeBackup {
 
   /** Without the errors, as they may hold what a dump command wrote. */
   public static VolumeBackupState forViewers(VolumeBackupState state) {
-    VolumeBackupState.Builder shown = state.toBuilder().clearLastRestore();
-    if (!state.getLastBackup().getError().isEmpty()) {
-      shown.getLastBackupBuilder().setError("details are visible only to its owners");
+    VolumeBackupState.Builder shown = state.toBuilder();
+    if (hasFailed(state.getLastRestore())) {
+      shown.getLastRestoreBuilder().setError(HIDDEN);
+    }
+    state.getReviewsMap().forEach((target, review) ->
+        shown.putReviews(target, review.getDamage().isEmpty() ? review : review.toBuilder().setDamage(HIDDEN).build()));
+    if (hasFailed(state.getLastBackup())) {
+      shown.getLastBackupBuilder().setError(HIDDEN);
     }
     return shown.build();
   }
@@ -75,10 +87,41 @@ public final class VolumeBackup {
     return !run.getSnapshot().isEmpty();
   }
 
+  public static boolean hasFailed(VolumeRun run) {
+    return !run.getError().isEmpty() && !run.getError().equals(CANCELLED);
+  }
+
+  /** Whether the files that the last restore replaced are still kept. */
+  public static boolean canUndo(VolumeBackupState state) {
+    return state.getReplacedList().stream().anyMatch(data -> !data.getDisposable()
+        && data.getNodeId().equals(state.getUndo().getNodeId()) && data.getVolume().equals(state.getUndo().getName()));
+  }
+
+  /** Identifies a step: the run without what the leader may change during it. */
+  public static VolumeRun stepOf(VolumeRun run) {
+    return run.toBuilder().clearCancelReason().clearUnreachableSince().build();
+  }
+
+  /**
+   * The stamp that a node gives to restored files. A leader before 0.5 asks for none.
+   *
+   * @param present that of the files which are replaced
+   */
+  public static Optional<VolumeStamp> restoredStamp(VolumeRun run, Optional<VolumeStamp> present) {
+    long generation = Math.max(run.getStamp().getGeneration(), present.map(VolumeStamp::getGeneration).orElse(0L) + 1);
+    return (run.hasStamp() ? Optional.of(run.getStamp()) : present)
+        .map(stamp -> VolumeStamp.newBuilder().setIdentity(stamp.getIdentity()).setGeneration(generation).build());
+  }
+
+  public static String downtimeExceeded(VolumeRun run) {
+    return "it did not finish within the downtime limit of " + Durations.format(BackupLabels.maxDowntime(run.getPlan()))
+        + " (label " + BackupLabels.MAX_DOWNTIME + ")";
+  }
+
   /** Whether no task with the volume may start. Nothing else keeps them stopped, so they start when the run advances or ends. */
   public static boolean holdsTasks(VolumeRun run) {
     return run.getStep() == Step.STOP || run.getStep() == Step.SWAP
-        || run.getStep() == Step.SAVE && run.getPlan().getHow().equals(BackupLabels.STOP);
+        || run.getStep() == Step.SAVE && BackupLabels.stopsTasks(run.getPlan());
   }
 
   /** The status message of a task held by a run. */
@@ -92,13 +135,38 @@ public final class VolumeBackup {
 
   /** The problem with a volume's backups, if any. The text is stable while the problem lasts. */
   public static Optional<String> problem(VolumeBackupState state, Instant now) {
+    if (isRestore(state.getRun()) && state.getRun().hasUnreachableSince()) {
+      return Optional.of("a restore " + describeStep(state.getRun()));
+    }
+    List<String> all = Stream.of(restoreProblem(state), scheduleProblem(state, now), reviewProblem(state))
+        .flatMap(Optional::stream).toList();
+    return all.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", all));
+  }
+
+  /** The next backup replaces this problem with the result of a check. */
+  private static Optional<String> restoreProblem(VolumeBackupState state) {
+    return Optional.of(state.getLastRestore())
+        .filter(run -> hasFailed(run) && WireTime.instant(run.getEnded()).isAfter(WireTime.instant(state.getSaved())))
+        .map(VolumeBackup::failure);
+  }
+
+  /** Why backups that were created may not restore the volume's data. */
+  public static Optional<String> reviewProblem(VolumeBackupState state) {
+    return new TreeMap<>(state.getReviewsMap()).values().stream()
+        .filter(review -> !review.getDamage().isEmpty() || review.hasAnomaly()).findFirst()
+        .map(review -> !review.getDamage().isEmpty() ? "the repository failed its check: " + review.getDamage()
+            : BackupAnomalies.describe(review.getAnomaly()) + ": no backup expires until you run \"swarmctl volume accept "
+                + state.getVolume() + "\"");
+  }
+
+  private static Optional<String> scheduleProblem(VolumeBackupState state, Instant now) {
     if (!state.hasPlan()) {
       return Optional.empty();
     }
     if (!state.getObstacle().isEmpty()) {
       return Optional.of("cannot back up: " + state.getObstacle());
     }
-    if (!state.getLastBackup().getError().isEmpty()) {
+    if (hasFailed(state.getLastBackup())) {
       return Optional.of(failure(state.getLastBackup()));
     }
     Instant dueSince = WireTime.instant(state.getOwed());
@@ -122,21 +190,38 @@ public final class VolumeBackup {
 
   /** For a run with an error. */
   public static String failure(VolumeRun run) {
-    return (isRestore(run) ? "the restore failed: "
+    if (run.getOutcomeUnknown()) {
+      return "the outcome of the " + kind(run) + " is unknown: " + run.getError();
+    }
+    return (isRestore(run) ? "the " + kind(run) + " failed: "
         : run.getStep() == Step.TIDY ? "the backup was created, but old ones were not removed: " : "the backup failed: ")
         + run.getError();
   }
 
+  public static String kind(VolumeRun run) {
+    if (run.hasUndo()) {
+      return "undo";
+    }
+    return isRestore(run) ? "restore" : "backup";
+  }
+
   /** Describes a run's current step. */
   public static String describeStep(VolumeRun run) {
+    if (run.hasUnreachableSince()) {
+      return "is waiting for its node, which does not respond" + (run.getStep() == Step.WAIT ? "" : "; the outcome is unknown");
+    }
+    if (!run.getCancelReason().isEmpty()) {
+      return "is being cancelled";
+    }
     return switch (run.getStep()) {
       case WAIT -> "is waiting for other backups, jobs or updates";
-      case CHECK -> "is checking target " + run.getPlan().getTarget();
+      case CHECK -> (BackupLabels.stopsTasks(run.getPlan()) ? "is uploading, before the tasks stop, to " : "is checking target ")
+          + run.getPlan().getTarget();
       case FETCH -> "is downloading from " + run.getPlan().getTarget();
       case STOP -> "is stopping the tasks";
       case SAVE -> "is uploading to " + run.getPlan().getTarget();
       case SWAP -> "is replacing the files";
-      case TIDY, UNRECOGNIZED -> "is pruning old snapshots";
+      case TIDY, UNRECOGNIZED -> "is checking the repository and pruning old snapshots";
     };
   }
 

@@ -10,11 +10,13 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
@@ -50,6 +52,12 @@ public record Need(Release release, String feature) {
   public static final Need ROUTES = new Need(Release.FOURTH, "a setting for routes");
   public static final Need BACKUPS = new Need(Release.FOURTH, "a backup to a target");
 
+  /** An older leader would write to it, and prune it. */
+  public static final Need READ_ONLY_TARGET = new Need(Release.FIFTH, "a read-only backup target");
+
+  /** An older leader would delete the replaced files if an undo failed. */
+  public static final Need UNDO_RESTORE = new Need(Release.FIFTH, "undoing a restore");
+
   /**
    * The feature that a write requires, apart from its {@link NewField}s. Only additions and changes count: an older leader may
    * have accepted the rest, and users must be able to remove it.
@@ -66,6 +74,8 @@ public record Need(Release release, String feature) {
           third("registry login " + secret.getSpec().getAnnotations().getName());
       case Secret secret when secret.getSpec().hasDriver() && !((Secret) before).getSpec().hasDriver() ->
           Optional.of(new Need(Release.FOURTH, "the driver of secret " + secret.getSpec().getAnnotations().getName()));
+      case Secret secret when TargetSecrets.is(secret) && TargetSecrets.of(secret).filter(BackupTarget::getReadOnly).isPresent()
+          -> Optional.of(READ_ONLY_TARGET);
       case Volume volume when !((Volume) before).hasSpec() ->
           third("cluster volume " + volume.getSpec().getAnnotations().getName());
       case Resource resource when resource.getId().equals(Policy.ID) -> ofPolicy(Policy.of(resource).message());

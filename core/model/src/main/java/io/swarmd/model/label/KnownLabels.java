@@ -169,6 +169,7 @@ public final class KnownLabels {
       new Label(BackupLabels.TO, Target.VOLUME, "`offsite`", "the target of its backups"),
       new Label(BackupLabels.KEEP, Target.VOLUME, "`7d,4w`, `10`", "backup retention"),
       new Label(BackupLabels.HOW, Target.VOLUME, "`stop`, `live`, `pg_dumpall -U postgres`", "backup mode or dump command"),
+      new Label(BackupLabels.MAX_DOWNTIME, Target.VOLUME, "`10m`", "how long a backup in `stop` mode may keep tasks stopped"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
       new Label(PruneRecord.LABEL, Target.NODE, SWITCH,
           "`false` keeps [old images](../services/images.md#automatic-pruning) when its disk fills; on the cluster, "

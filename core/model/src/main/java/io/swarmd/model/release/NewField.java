@@ -19,10 +19,15 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumePublishStatus;
+import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.CountChange;
 import io.swarmd.api.v1.OidcProvider;
+import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
+import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,6 +93,19 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(TeamQuota.getDescriptor(), "addresses", FOURTH),
       drop(Task.getDescriptor(), "volume_claims", Release.FIFTH, "the identity of a volume"),
       write(NodeStatus.getDescriptor(), "silent", Release.FIFTH),
+      write(BackupTarget.getDescriptor(), "read_only", Release.FIFTH),
+      write(VolumeBackupPlan.getDescriptor(), "max_downtime", Release.FIFTH),
+      write(VolumeBackupState.getDescriptor(), "retry_at", Release.FIFTH),
+      write(VolumeBackupState.getDescriptor(), "reviews", Release.FIFTH),
+      write(VolumeBackupState.getDescriptor(), "undo", Release.FIFTH),
+      write(VolumeRun.getDescriptor(), "stamp", Release.FIFTH),
+      write(VolumeRun.getDescriptor(), "source_volume", Release.FIFTH),
+      write(VolumeRun.getDescriptor(), "undo", Release.FIFTH),
+      write(VolumeRun.getDescriptor(), "stop_deadline", Release.FIFTH),
+      write(VolumeRun.getDescriptor(), "cancel_reason", Release.FIFTH),
+      write(VolumeRun.getDescriptor(), "unreachable_since", Release.FIFTH),
+      write(VolumeRun.getDescriptor(), "outcome_unknown", Release.FIFTH),
+      write(ReplacedData.getDescriptor(), "disposable", Release.FIFTH),
       write(NodeStatus.getDescriptor(), "held", Release.FIFTH),
       write(TaskStatus.getDescriptor(), "loss", Release.FIFTH),
       write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),

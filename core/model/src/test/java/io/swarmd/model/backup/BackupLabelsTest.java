@@ -3,8 +3,10 @@ package io.swarmd.model.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Mount;
+import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.release.Release;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,8 @@ class BackupLabelsTest {
       swarmd.backup.keep | 7d,3d   | swarmd.backup.keep:
       swarmd.backup.keep | ''      | swarmd.backup.keep:
       swarmd.backup.how  | ' '     | swarmd.backup.how:
+      swarmd.backup.max-downtime | 0s | swarmd.backup.max-downtime:
+      swarmd.backup.max-downtime | 10 | swarmd.backup.max-downtime:
       swarmd.home        | false   | swarmd.backup: only named local volumes with a home
       """)
   void reportsInvalidLabel(String label, String value, String problem) {
@@ -37,11 +41,11 @@ class BackupLabelsTest {
   }
 
   @Test
-  void keepsLastDayUnlessCountIsGiven() {
-    assertThat(BackupLabels.keep(BackupLabels.of(with(BackupLabels.HOW, "live")).get("db")))
-        .containsExactly("--keep-within=24h", "--keep-daily=7", "--keep-weekly=4");
-    assertThat(BackupLabels.keep(BackupLabels.of(with(BackupLabels.KEEP, " 3, 6m ")).get("db")))
-        .containsExactly("--keep-last=3", "--keep-monthly=6");
+  void onlyReadOnlyTargetsWaitForTheFifthRelease() {
+    BackupTarget.Builder target = BackupTarget.newBuilder().setName("production");
+    assertThat(Need.of(Secret.getDefaultInstance(), TargetSecrets.secret(target.build()), () -> false)).isEmpty();
+    assertThat(Need.of(Secret.getDefaultInstance(), TargetSecrets.secret(target.setReadOnly(true).build()), () -> false))
+        .contains(Need.READ_ONLY_TARGET);
   }
 
   @Test

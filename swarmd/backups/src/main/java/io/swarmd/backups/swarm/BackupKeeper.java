@@ -1,14 +1,15 @@
 package io.swarmd.backups.swarm;
 
-import io.swarmd.api.Cluster;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.KeptBackup;
 import io.swarmd.api.v1.KeptBackups;
 import io.swarmd.backups.target.Targets;
+import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.identity.file.FileFailure;
 import io.swarmd.identity.lock.UnlockKey;
+import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.time.WireTime;
@@ -55,7 +56,7 @@ public record BackupKeeper(Path directory, Function<BackupTarget, Restic> restic
     }
     Iterator<byte[]> frames = backup.apply(UnlockKey.parse(key));
     return KeptBackups.newBuilder().addAllBackups(target.isEmpty() ? inDirectory(frames, now) : inTarget(frames, view,
-        Targets.named(target, view).filter(_ -> Targets.team(target, view).isEmpty())
+        Targets.named(target, view).filter(Targets.forSwarm(view)::contains)
             .orElseThrow(() -> new IOException("the swarm has no target " + target)))).build();
   }
 
@@ -96,8 +97,8 @@ public record BackupKeeper(Path directory, Function<BackupTarget, Restic> restic
   }
 
   private List<KeptBackup> inTarget(Iterator<byte[]> frames, StoreView view, BackupTarget target) throws IOException {
-    // Several swarms may share a target, and no volume has such a name.
-    String host = "--host=swarm@" + view.all(Table.CLUSTER).stream().map(Cluster::getId).findFirst().orElse("");
+    // Several swarms may share a target.
+    String host = "--host=" + SnapshotTags.SWARM_HOST + BackedUpVolumes.swarmId(view);
     Restic there = restic.apply(target);
     there.prepare();
     there.save(FILE, output -> write(frames, output), host, TAG);

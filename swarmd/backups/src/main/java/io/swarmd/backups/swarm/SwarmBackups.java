@@ -142,12 +142,12 @@ public final class SwarmBackups extends Reconciler<String> {
     }
   }
 
-  /** The current destinations with their known state. Team targets are excluded: a backup contains everyone's secrets. */
+  /** The current destinations with their known state. */
   private List<BackupPlace> places(SwarmBackupState known, StoreView view, Instant now) {
     Stream<BackupPlace> ofManagers = managers.members().stream().map(Member::nodeId).distinct()
         .map(id -> BackupPlace.newBuilder().setNodeId(id).setName(NodeName.of(view.get(Table.NODE, id), id)).build())
         .sorted(Comparator.comparing(BackupPlace::getName).thenComparing(BackupPlace::getNodeId));
-    Stream<BackupPlace> ofTargets = Targets.ofTeam("", view).stream()
+    Stream<BackupPlace> ofTargets = Targets.forSwarm(view).stream()
         .map(target -> BackupPlace.newBuilder().setName(target.getName()).build());
     return Stream.concat(ofManagers, ofTargets).map(place -> known.getPlacesList().stream()
         .filter(old -> id(old).equals(id(place))).findFirst().map(old -> old.toBuilder().setName(place.getName()))

@@ -55,7 +55,7 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
     calls.write(observer, () -> tx -> {
       change(tx, state -> state.setKeysShownAt(WireTime.timestamp(environment.now())));
       return BackupKeys.newBuilder().setRestoreKey(SwarmBackupRecord.key(tx.get(Table.SECRET, SwarmBackupRecord.KEY_ID)))
-          .addAllTargets(Targets.ofTeam("", tx)).build();
+          .addAllTargets(Targets.forSwarm(tx)).build();
     });
   }
 

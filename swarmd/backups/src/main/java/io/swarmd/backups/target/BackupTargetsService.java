@@ -121,10 +121,10 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
       return _ -> {
         BackupTarget target = withNode(requested, store.view());
         // Also before the repository is created, which cannot be undone.
-        checkCanAdd(target.getName(), store.view());
+        checkCanAdd(target, store.view());
         return CompletableFuture.supplyAsync(() -> withRestic(() -> open(target)), workers).thenApply(created -> tx -> {
           Transaction all = Calls.unfiltered(tx);
-          checkCanAdd(target.getName(), all);
+          checkCanAdd(target, all);
           all.create(Table.SECRET, TargetSecrets.secret(target));
           return AddBackupTargetResponse.newBuilder().setCreated(created).build();
         });
@@ -135,7 +135,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   /** A directory stays with the node that has the name now. Any machine that joins later could claim that name. */
   private static BackupTarget withNode(BackupTarget requested, StoreView view) {
     return TargetSecrets.directory(requested).map(directory -> BackupTarget.newBuilder().setName(requested.getName())
-            .setRepository(requested.getRepository()).setPassword(requested.getPassword())
+            .setRepository(requested.getRepository()).setPassword(requested.getPassword()).setReadOnly(requested.getReadOnly())
             .setNodeId(node(directory.node(), view).getId()))
         .orElseGet(() -> requested.toBuilder().clearNodeId()).build();
   }
@@ -154,8 +154,9 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     return up.getFirst();
   }
 
-  private static void checkCanAdd(String name, StoreView view) {
-    UpgradeGate.rejection(view, Need.BACKUPS).ifPresent(why -> {
+  private static void checkCanAdd(BackupTarget target, StoreView view) {
+    String name = target.getName();
+    UpgradeGate.rejection(view, target.getReadOnly() ? Need.READ_ONLY_TARGET : Need.BACKUPS).ifPresent(why -> {
       throw Refusal.failedPrecondition(why);
     });
     if (view.get(Table.SECRET, TargetSecrets.id(name)).isPresent()) {
@@ -188,7 +189,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
         ListBackupTargetsResponse.Builder response = ListBackupTargetsResponse.newBuilder();
         Targets.all(all).stream().filter(target -> rights.seesAll() || rights.owns(TargetSecrets.owner(target.getName())))
             .forEach(target -> response.addTargetsBuilder().setName(target.getName()).setRepository(target.getRepository())
-                .setTeam(Targets.team(target.getName(), all))
+                .setTeam(Targets.team(target.getName(), all)).setReadOnly(target.getReadOnly())
                 .setAddedAt(all.get(Table.SECRET, TargetSecrets.id(target.getName())).orElseThrow().getMeta().getCreatedAt()));
         return response.build();
       };

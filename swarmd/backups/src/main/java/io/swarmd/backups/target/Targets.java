@@ -30,6 +30,11 @@ public final class Targets {
     return Teams.policy(view).flatMap(policy -> policy.ownerOfName(name)).map(Team::getName).orElse("");
   }
 
+  /** Those that get the backups of the swarm, which contain everyone's secrets. */
+  public static List<BackupTarget> forSwarm(StoreView view) {
+    return ofTeam("", view).stream().filter(target -> !target.getReadOnly()).toList();
+  }
+
   /** Those of a team, or with an empty name those of the admins. */
   public static List<BackupTarget> ofTeam(String team, StoreView view) {
     return all(view).stream().filter(target -> team(target.getName(), view).equals(team)).toList();

@@ -1,5 +1,6 @@
 package io.swarmd.backups.volume;
 
+import io.swarmd.api.Cluster;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
@@ -10,6 +11,7 @@ import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -21,6 +23,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds what a volume's backups need. Pure. */
 public final class BackedUpVolumes {
@@ -34,12 +38,33 @@ public final class BackedUpVolumes {
   /** For {@code volume ls}; empty if there is nothing to report. */
   public static String status(String volume, StoreView view, Instant now) {
     int end = volume.lastIndexOf(VolumeBackup.BEFORE);
-    return state(volume, view).map(state -> VolumeBackup.status(state, now))
+    return state(volume, view).map(state -> status(state, view, now))
         .or(() -> end < 0 ? Optional.empty() : state(volume.substring(0, end), view).stream()
             .flatMap(state -> state.getReplacedList().stream()).filter(data -> data.getVolume().equals(volume)).findFirst()
             .filter(_ -> Homes.named(volume, view).isEmpty())
             .map(data -> "left by a restore, stays until " + Instant.ofEpochSecond(data.getUntil().getSeconds())))
         .orElse("");
+  }
+
+  private static String status(VolumeBackupState state, StoreView view, Instant now) {
+    Stream<String> oldHomes = state.getReplacedList().stream().filter(data -> data.getVolume().equals(state.getVolume()))
+        .map(data -> "the copy on " + NodeName.of(view.get(Table.NODE, data.getNodeId()), data.getNodeId()) + " stays until "
+            + (data.getAway() ? "a day after that node returns" : Instant.ofEpochSecond(data.getUntil().getSeconds())));
+    return Stream.concat(Stream.of(VolumeBackup.status(state, now)), oldHomes).filter(text -> !text.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
+
+  static List<VolumeBackupState> states(StoreView view) {
+    return resources(view).stream().flatMap(resource -> VolumeBackup.of(resource).stream()).toList();
+  }
+
+  public static String swarmId(StoreView view) {
+    return view.all(Table.CLUSTER).stream().map(Cluster::getId).findFirst().orElse("");
+  }
+
+  /** Whether the node ignores cancellation and downtime limits, and prunes the backups of all swarms alike. */
+  static boolean isOlder(Node node) {
+    return Release.FIFTH.isUnknownTo(node.getDescription());
   }
 
   public static Collection<Resource> resources(StoreView view) {
@@ -61,12 +86,13 @@ public final class BackedUpVolumes {
   /**
    * A volume has the targets of its owner, as its node gets their keys.
    *
-   * @param name empty for the only one
+   * @param name empty for the only one, or the only one that is not read-only
    */
   public static Optional<BackupTarget> target(String volume, String name, StoreView view) {
     List<BackupTarget> found = Targets.ofTeam(Targets.team(volume, view), view).stream()
         .filter(target -> name.isEmpty() || target.getName().equals(name)).toList();
-    return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
+    List<BackupTarget> chosen = found.size() == 1 ? found : found.stream().filter(target -> !target.getReadOnly()).toList();
+    return chosen.size() == 1 ? Optional.of(chosen.getFirst()) : Optional.empty();
   }
 
   /** Why {@link #target} finds none. */
@@ -85,8 +111,12 @@ public final class BackedUpVolumes {
 
   /** Why a backup is impossible; empty if one can be tried. */
   public static Optional<String> obstacle(String volume, VolumeBackupPlan plan, StoreView view) {
-    if (target(volume, plan.getTarget(), view).isEmpty()) {
+    Optional<BackupTarget> target = target(volume, plan.getTarget(), view);
+    if (target.isEmpty()) {
       return Optional.of(noTarget(volume, plan.getTarget(), view));
+    }
+    if (target.get().getReadOnly()) {
+      return Optional.of("target " + target.get().getName() + " is read-only");
     }
     return Homes.named(volume, view).isEmpty()
         ? Optional.of("it has no home: run \"swarmctl volume home " + volume + " NODE\"")

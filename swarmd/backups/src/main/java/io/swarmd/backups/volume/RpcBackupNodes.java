@@ -2,12 +2,14 @@ package io.swarmd.backups.volume;
 
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.move.NodeVolumeCalls;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Runs backup steps on nodes, over this manager's connections. Thread-safe. */
@@ -20,6 +22,12 @@ public record RpcBackupNodes(NodeRpc rpc) implements BackupNodes {
     return rpc.call(OpenConnection.newBuilder().setNodeId(call.getRun().getNodeId()).setVolumeStep(call).build(),
         RESPONSE_TIMEOUT)
         .thenApply(answer -> NodeRpc.parse(VolumeStepAnswer.parser(), answer));
+  }
+
+  @Override
+  public CompletableFuture<Optional<VolumeCopy>> find(String nodeId, String volume) {
+    return new NodeVolumeCalls(rpc).query(List.of(nodeId), LocalVolumesCall.newBuilder().addNames(volume).build())
+        .thenApply(answers -> answers.get(nodeId).getVolumesList().stream().findFirst());
   }
 
   @Override

@@ -5,14 +5,19 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.api.v1.VolumeStamp;
+import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.schedule.PlannedTimes;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.ControlLoop;
 import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -23,94 +28,207 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** State transitions of a volume's backups. Pure. */
+/** State transitions of a volume's backups and restores (docs/reference/volume-backups.md). Pure. */
 final class Runs {
 
   /** How long data replaced by a restore is retained. */
   static final Duration RETENTION = Duration.ofDays(1);
 
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
+  private static final int MAX_ERROR_LENGTH = 500;
+
   private Runs() {}
 
-  /** Applies the labels and starts a backup if one is due. A backup due during another run is skipped. */
+  /** Applies the labels and starts a backup if one is due. One due during another backup is skipped. Returns the next time. */
   static Optional<Instant> plan(VolumeBackupState.Builder state, StoreView view, Instant now) {
     Optional<VolumeBackupPlan> plan = BackedUpVolumes.plan(state.getVolume(), view);
     if (plan.isEmpty()) {
-      state.clearPlan().clearTimes().clearOwed().clearObstacle();
+      state.clearPlan().clearTimes().clearOwed().clearObstacle().clearRetryAt();
       return Optional.empty();
     }
     PlannedTimes times = PlannedTimes.of(state.getTimes(), BackupLabels.schedule(plan.get()), now);
     if (!state.hasOwed() || !state.getTimes().getSince().equals(times.updatedRuns().getSince())) {
-      state.clearOwed();
+      state.clearOwed().clearRetryAt();
       times.due().or(times::next).map(WireTime::timestamp).ifPresent(state::setOwed);
     }
     state.setPlan(plan.get()).setTimes(times.updatedRuns())
         .setObstacle(BackedUpVolumes.obstacle(state.getVolume(), plan.get(), view).orElse(""));
-    if (times.due().isPresent() && !state.hasRun() && state.getObstacle().isEmpty()) {
-      state.getRunBuilder().setId(times.due().get().toString()).setBegan(WireTime.timestamp(now))
+    if (times.due().isPresent() && (!state.hasRun() || VolumeBackup.isRestore(state.getRun()))) {
+      state.setRetryAt(WireTime.timestamp(now));
+    } else if (now.isAfter(planned(state).plus(BackupLabels.MAX_START_DELAY))) {
+      state.clearRetryAt();
+    }
+    Optional<Instant> retry = Optional.of(WireTime.instant(state.getRetryAt())).filter(now::isBefore);
+    if (state.hasRetryAt() && retry.isEmpty() && !state.hasRun() && state.getObstacle().isEmpty()) {
+      state.clearRetryAt().getRunBuilder().setId(planned(state).toString()).setBegan(WireTime.timestamp(now))
           .setStepBegan(WireTime.timestamp(now)).setPlan(plan.get().toBuilder()
               .setTarget(BackedUpVolumes.target(state.getVolume(), plan.get().getTarget(), view).orElseThrow().getName()));
     }
-    return times.next();
+    return ControlLoop.earlier(times.next(), retry);
+  }
+
+  private static Instant planned(VolumeBackupState.Builder state) {
+    return WireTime.instant(state.getTimes().getPlanned());
   }
 
   static void enterStep(VolumeBackupState.Builder state, Step step, Instant now) {
     state.getRunBuilder().setStep(step).setStepBegan(WireTime.timestamp(now));
   }
 
-  /** Handles a step that the node has completed. Returns additional writes to commit with the state. */
-  static List<Unit.Write> completeStep(VolumeBackupState.Builder state, StoreView view, Instant now) {
-    VolumeRun run = state.getRun();
-    switch (run.getStep()) {
-      case CHECK -> enterStep(state, !run.getPlan().getHow().equals(BackupLabels.STOP) ? Step.SAVE
-          : VolumeTasks.of(state.getVolume(), run.getNodeId(), view).areBusy() ? Step.WAIT : Step.STOP, now);
-      case FETCH -> enterStep(state, Step.STOP, now);
-      case SAVE -> {
-        state.setSaved(WireTime.timestamp(now)).clearOwed();
-        if (run.getPlan().getKeep().isEmpty()) {
-          finish(state, "", now);
-        } else {
-          enterStep(state, Step.TIDY, now);
-        }
-      }
-      case SWAP -> {
-        finish(state, "", now);
-        return moveHome(state, view.get(Table.NODE, run.getNodeId()).orElseThrow(), view, now);
-      }
-      case WAIT, STOP, TIDY, UNRECOGNIZED -> finish(state, "", now);
+  /** Moves on from STOP. The volume may have moved during the download, which raises its generation. */
+  static void tasksStopped(VolumeBackupState.Builder state, StoreView view, Instant now) {
+    if (state.getRun().hasStamp()) {
+      VolumeStamp.Builder stamp = state.getRunBuilder().getStampBuilder();
+      stamp.setGeneration(Math.max(stamp.getGeneration(), claim(state.getVolume(), view).getGeneration() + 1));
+    }
+    enterStep(state, VolumeBackup.isRestore(state.getRun()) ? Step.SWAP : Step.SAVE, now);
+  }
+
+  static VolumeClaim claim(String volume, StoreView view) {
+    return Homes.named(volume, view).orElse(VolumeHome.undecided(volume)).claim();
+  }
+
+  /** Why the leader cancels a run that has left the queue. */
+  static Optional<String> reasonToCancel(String volume, VolumeRun run, StoreView view, Instant now) {
+    String target = run.getPlan().getTarget();
+    boolean needsTarget = !VolumeBackup.isRestore(run) || run.getStep() == Step.FETCH;
+    if (needsTarget && BackedUpVolumes.target(volume, target, view).isEmpty()) {
+      return Optional.of(BackedUpVolumes.noTarget(volume, target, view));
+    }
+    if (VolumeBackup.isRestore(run)) {
+      return Optional.empty();
+    }
+    if (BackedUpVolumes.target(volume, target, view).orElseThrow().getReadOnly()) {
+      return Optional.of("target " + target + " is read-only");
+    }
+    if (run.getStep() != Step.TIDY && !claim(volume, view).getNodeId().equals(run.getNodeId())) {
+      return Optional.of("the volume's home has changed");
+    }
+    return deadline(run).filter(deadline -> !now.isBefore(deadline))
+        .map(_ -> run.hasUnreachableSince() ? "its node did not respond in time" : VolumeBackup.downtimeExceeded(run));
+  }
+
+  /** A backup must not stop tasks at an unplanned time, long after its node was lost. */
+  static Optional<Instant> deadline(VolumeRun run) {
+    if (run.hasStopDeadline() && VolumeBackup.holdsTasks(run)) {
+      return Optional.of(WireTime.instant(run.getStopDeadline()));
+    }
+    return !run.hasUnreachableSince() || VolumeBackup.isRestore(run) ? Optional.empty()
+        : Optional.of(WireTime.instant(run.getUnreachableSince()).plus(BackupLabels.MAX_START_DELAY));
+  }
+
+  /** Handles a step that the node has ended. Returns additional writes to commit with the state. */
+  static List<Unit.Write> completeStep(VolumeBackupState.Builder state, VolumeStepAnswer answer, StoreView view, Instant now) {
+    VolumeRun run = state.getRunBuilder().clearUnreachableSince().build();
+    Node node = view.get(Table.NODE, run.getNodeId()).orElseThrow();
+    if (run.getStep() == Step.TIDY) {
+      finish(state, Reviews.record(state, answer, now), now);
+    } else if (!answer.getError().isEmpty()) {
+      finish(state, answer.getError(), now);
+    } else if (run.getStep() == Step.SWAP) {
+      finish(state, "", now);
+      return swapped(state, answer, node, view, now);
+    } else if (run.getStep() == Step.SAVE) {
+      saved(state, node, now);
+    } else if (!run.getCancelReason().isEmpty()) {
+      finish(state, run.getCancelReason(), now);
+    } else if (run.getStep() == Step.FETCH) {
+      enterStep(state, Step.STOP, now);
+    } else {
+      checked(state, node, view, now);
     }
     return List.of();
   }
 
+  private static void checked(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
+    VolumeBackupPlan plan = state.getRun().getPlan();
+    if (!BackupLabels.stopsTasks(plan)) {
+      enterStep(state, Step.SAVE, now);
+    } else if (VolumeTasks.of(state.getVolume(), node.getId(), view).areBusy()) {
+      enterStep(state, Step.WAIT, now);
+    } else {
+      enterStep(state, Step.STOP, now);
+      if (!BackedUpVolumes.isOlder(node)) {
+        state.getRunBuilder().setStopDeadline(WireTime.timestamp(now.plus(BackupLabels.maxDowntime(plan))));
+      }
+    }
+  }
+
+  private static void saved(VolumeBackupState.Builder state, Node node, Instant now) {
+    state.setSaved(WireTime.timestamp(now)).clearOwed().clearRetryAt();
+    if (BackedUpVolumes.isOlder(node) || !state.getRun().getCancelReason().isEmpty()) {
+      finish(state, "", now);
+    } else {
+      enterStep(state, Step.TIDY, now);
+    }
+  }
+
+  /** Ends a run without the word of its node. */
+  static void abandon(VolumeBackupState.Builder state, String reason, Instant now) {
+    Step step = state.getRun().getStep();
+    state.getRunBuilder().setOutcomeUnknown(step == Step.SAVE || step == Step.SWAP);
+    finish(state, reason, now);
+  }
+
   /** @param error empty on success */
   static void finish(VolumeBackupState.Builder state, String error, Instant now) {
-    VolumeRun run = state.getRunBuilder().setError(error).setEnded(WireTime.timestamp(now)).build();
+    VolumeRun run = state.getRunBuilder().setError(shortened(error)).setEnded(WireTime.timestamp(now)).build();
     state.clearRun();
     if (!VolumeBackup.isRestore(run)) {
       state.setLastBackup(run);
+      if (run.getId().equals(planned(state).toString()) && isWorthRetrying(run)) {
+        state.setRetryAt(WireTime.timestamp(now.plus(RETRY_DELAY)));
+      }
       return;
     }
-    // Before the swap the spare volume holds only downloaded data. Afterwards it may hold the old data.
-    state.setLastRestore(run).addReplacedBuilder().setNodeId(run.getNodeId()).setVolume(run.getSpare())
-        .setUntil(WireTime.timestamp(run.getStep() == Step.SWAP ? now.plus(RETENTION) : now));
+    state.setLastRestore(run);
+    if (run.getStep() != Step.SWAP && !run.hasUndo()) {
+      // Until then the spare holds only a download.
+      state.addReplacedBuilder().setNodeId(run.getNodeId()).setVolume(run.getSpare()).setUntil(WireTime.timestamp(now))
+          .setDisposable(true);
+    } else if (run.hasUndo() && run.getOutcomeUnknown()) {
+      dropReplaced(state, run.getNodeId(), run.getSpare());
+    }
   }
 
-  private static List<Unit.Write> moveHome(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
+  static String shortened(String error) {
+    return error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH));
+  }
+
+  /** A failure while tasks were stopped would likely recur, and multiply the downtime. */
+  private static boolean isWorthRetrying(VolumeRun run) {
+    return VolumeBackup.hasFailed(run) && run.getStep() != Step.TIDY
+        && (!VolumeBackup.holdsTasks(run) || run.hasUnreachableSince());
+  }
+
+  private static List<Unit.Write> swapped(VolumeBackupState.Builder state, VolumeStepAnswer answer, Node node, StoreView view,
+      Instant now) {
     String volume = state.getVolume();
+    String spare = state.getLastRestore().getSpare();
     Optional<Resource> stored = view.get(Table.RESOURCE, VolumeHome.id(volume));
-    Optional<VolumeHome> before = stored.flatMap(VolumeHome::of);
-    BackedUpVolumes.home(volume, view).filter(old -> !old.getId().equals(node.getId()))
-        .ifPresent(old -> state.addReplacedBuilder()
-        .setNodeId(old.getId()).setVolume(volume).setUntil(WireTime.timestamp(now.plus(RETENTION)))
-        .setAway(NodeFitness.down(old)));
+    VolumeHome before = stored.flatMap(VolumeHome::of).orElse(VolumeHome.undecided(volume));
+    VolumeClaim.Builder undo = before.with(before.data().verified()).claim().toBuilder().setMoveId(before.data().moveId());
+    dropReplaced(state, node.getId(), spare);
+    dropReplaced(state, node.getId(), volume);
+    if (!spare.equals(volume)) {
+      state.addReplacedBuilder().setNodeId(node.getId()).setVolume(spare).setDisposable(answer.getReplacedNothing())
+          .setUntil(WireTime.timestamp(answer.getReplacedNothing() ? now : now.plus(RETENTION)));
+    }
+    if (before.isForgotten() || before.nodeId().equals(node.getId())) {
+      undo.setName(spare).setNodeId(node.getId()).setNodeName(NodeName.of(node));
+    } else {
+      view.get(Table.NODE, before.nodeId()).ifPresent(old -> state.addReplacedBuilder().setNodeId(old.getId()).setVolume(volume)
+          .setUntil(WireTime.timestamp(now.plus(RETENTION))).setAway(NodeFitness.down(old)));
+    }
+    state.setUndo(undo);
     // The data was replaced, so a copy left by a move must not count as an older version of it.
-    VolumeHome home = before.map(old -> old.forgotten(stored.get())).orElse(VolumeHome.undecided(volume)).on(node);
-    return Records.putting(view, Table.RESOURCE, home.resource(stored));
+    VolumeHome home = stored.map(before::forgotten).orElse(before).on(node);
+    return Records.putting(view, Table.RESOURCE, (answer.hasStamp() ? home.confirmed(answer.getStamp()) : home).resource(stored));
   }
 
-  /** Whether to keep the data permanently: a user has made it a home, or has unpinned the home that replaced it. */
-  static boolean isReclaimed(ReplacedData data, String volume, StoreView view) {
-    Optional<VolumeHome> home = Homes.named(data.getVolume(), view);
-    return !data.getVolume().equals(volume) ? home.isPresent()
-        : home.filter(its -> !its.isForgotten() && !its.nodeId().equals(data.getNodeId())).isEmpty();
+  private static void dropReplaced(VolumeBackupState.Builder state, String nodeId, String volume) {
+    List<ReplacedData> others = state.getReplacedList().stream()
+        .filter(data -> !data.getNodeId().equals(nodeId) || !data.getVolume().equals(volume)).toList();
+    state.clearReplaced().addAllReplaced(others);
   }
 }

@@ -69,7 +69,12 @@ public final class TargetDirectoriesService extends TargetFoldersGrpc.TargetFold
     return BackedUpVolumes.state(request.getVolume(), view)
         .filter(state -> state.hasRun() && state.getRun().getNodeId().equals(caller)
             && state.getRun().getPlan().getTarget().equals(request.getTarget()))
-        .flatMap(_ -> Targets.named(request.getTarget(), view)).filter(target -> !target.getNodeId().isEmpty());
+        .flatMap(_ -> Targets.named(request.getTarget(), view)).filter(target -> !target.getNodeId().isEmpty())
+        .filter(target -> !target.getReadOnly() || onlyReads(request.getCall()));
+  }
+
+  private static boolean onlyReads(FolderCall call) {
+    return call.getAction() == FolderCall.Action.READ || call.getAction() == FolderCall.Action.LIST;
   }
 
   /** For a restic of this manager. Blocks. */

@@ -4,9 +4,6 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
-import io.swarmd.api.Task;
-import io.swarmd.api.v1.BackupTarget;
-import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
@@ -40,11 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Backs up and restores volumes (docs/services/volume-backups.md). The keys are volume names.
+ * Backs up and restores volumes (docs/reference/volume-backups.md). The keys are volume names.
  *
  * <p>A step is stored before it is sent to a node, and the node treats a repeated request as a status query, so a new leader can
  * resume. No service is changed: tasks are asked to stop, and the scheduler holds their replacements while the stored step
@@ -52,7 +47,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class VolumeBackups extends Reconciler<String> {
 
-  private static final Logger log = LoggerFactory.getLogger(VolumeBackups.class);
   /** Tasks are polled during a run only, so that task changes never wake this loop. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final Duration RETRY = Duration.ofSeconds(2);
@@ -60,20 +54,20 @@ public final class VolumeBackups extends Reconciler<String> {
   private static final Duration QUEUE_TIMEOUT = Duration.ofHours(6);
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(15);
   private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
-  /** Retention of a run's result that nothing else keeps, and the retry interval for removing old data. */
+  /** Retention of a run's result that nothing else keeps. */
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final int MAX_ERROR_LENGTH = 500;
 
   private record PendingStep(VolumeRun run, AsyncCall<VolumeStepAnswer> call) {}
 
   private final BackupNodes nodes;
   private final Map<String, PendingStep> pendingSteps = new HashMap<>();
-  private final Map<ReplacedData, AsyncCall<Boolean>> removing = new HashMap<>();
+  private final ReplacedVolumes replaced;
   /** The volume whose backup uses each target. restic removes old backups only while nothing else uses the repository. */
   private final Map<String, String> volumeByTarget = new HashMap<>();
 
   public VolumeBackups(BackupNodes nodes) {
     this.nodes = nodes;
+    this.replaced = new ReplacedVolumes(nodes, volume -> newCall(volume, NODE_CALL));
   }
 
   @Override
@@ -84,7 +78,7 @@ public final class VolumeBackups extends Reconciler<String> {
   @Override
   public Interest interest() {
     return Interest.in(Table.SERVICE, Table.RESOURCE, Table.SECRET, Table.NODE)
-        .lookingUp(Table.TASK, Table.EXTENSION, Table.NETWORK, Table.CONFIG, Table.VOLUME);
+        .lookingUp(Table.TASK, Table.EXTENSION, Table.NETWORK, Table.CONFIG, Table.VOLUME, Table.CLUSTER);
   }
 
   @Override
@@ -98,7 +92,7 @@ public final class VolumeBackups extends Reconciler<String> {
     pendingSteps.clear();
     volumeByTarget.clear();
     view.all(Table.SERVICE).forEach(service -> BackupLabels.of(service.getSpec()).keySet().forEach(this::enqueue));
-    BackedUpVolumes.resources(view).stream().flatMap(resource -> VolumeBackup.of(resource).stream()).forEach(state -> {
+    BackedUpVolumes.states(view).forEach(state -> {
       enqueue(state.getVolume());
       if (usesTarget(state.getRun())) {
         volumeByTarget.put(state.getRun().getPlan().getTarget(), state.getVolume());
@@ -107,7 +101,7 @@ public final class VolumeBackups extends Reconciler<String> {
   }
 
   private static boolean usesTarget(VolumeRun run) {
-    return run.getStep() != Step.WAIT && !VolumeBackup.isRestore(run);
+    return run.getStep() != Step.WAIT && !VolumeBackup.isRestore(run) && !run.hasUnreachableSince();
   }
 
   @Override
@@ -124,7 +118,8 @@ public final class VolumeBackups extends Reconciler<String> {
           .or(() -> VolumeHome.of(resource).flatMap(home -> BackedUpVolumes.state(home.name(), after)))
           .map(VolumeBackupState::getVolume).stream().toList();
       case Resource _ -> all(after);
-      case Node node when hasRestic(node) != hasRestic((Node) old) -> all(after);
+      case Node node when hasRestic(node) != hasRestic((Node) old) || NodeFitness.down(node) != NodeFitness.down((Node) old)
+          || after.get(Table.NODE, node.getId()).isEmpty() -> all(after);
       case Secret secret when TargetSecrets.is(secret) -> all(after);
       default -> List.of();
     };
@@ -135,8 +130,7 @@ public final class VolumeBackups extends Reconciler<String> {
   }
 
   private static List<String> all(StoreView view) {
-    return BackedUpVolumes.resources(view).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
-        .map(VolumeBackupState::getVolume).toList();
+    return BackedUpVolumes.states(view).stream().map(VolumeBackupState::getVolume).toList();
   }
 
   @Override
@@ -147,15 +141,16 @@ public final class VolumeBackups extends Reconciler<String> {
     if (!usesTarget(before.getRun())) {
       volumeByTarget.values().remove(volume);
     }
-    if (pendingSteps.containsKey(volume) && !pendingSteps.get(volume).run.equals(before.getRun())) {
+    if (pendingSteps.containsKey(volume) && !pendingSteps.get(volume).run.equals(withoutReachability(before.getRun()))) {
       pendingSteps.remove(volume).call.cancel();
     }
     List<Unit.Write> writes = new ArrayList<>();
-    if (before.hasRun()) {
+    if (!before.hasRun()) {
+      replaced.removeDue(state, view, now).ifPresent(next -> enqueueAt(volume, next));
+    } else if (replaced.pause(before)) {
       writes.addAll(advance(state, view, now));
-    } else {
-      removeReplaced(state, view, now);
     }
+    Reviews.dropRemovedTargets(state, view);
     Runs.plan(state, view, now).ifPresent(next -> enqueueAt(volume, next));
     if (!state.hasPlan() && !state.hasRun() && state.getReplacedCount() == 0) {
       Instant forgotten = Instant.ofEpochSecond(Math.max(state.getLastBackup().getEnded().getSeconds(),
@@ -174,116 +169,130 @@ public final class VolumeBackups extends Reconciler<String> {
     }
   }
 
+  private static VolumeRun withoutReachability(VolumeRun run) {
+    return run.toBuilder().clearUnreachableSince().build();
+  }
+
   private List<Unit.Write> advance(VolumeBackupState.Builder state, StoreView view, Instant now) {
     String volume = state.getVolume();
     VolumeRun run = state.getRun();
-    Optional<Node> home = BackedUpVolumes.home(volume, view);
-    Optional<Node> node = run.getStep() == Step.WAIT ? home : view.get(Table.NODE, run.getNodeId());
-    if (node.isEmpty() || NodeFitness.down(node.get())) {
-      return fail(state, node.map(lost -> "node " + NodeName.of(lost) + " is down").orElse("no node of the swarm has it"), now);
+    boolean isCancelled = !run.getCancelReason().isEmpty();
+    Optional<Node> node = run.getStep() == Step.WAIT ? BackedUpVolumes.home(volume, view) : view.get(Table.NODE, run.getNodeId());
+    Runs.deadline(run).filter(now::isBefore).ifPresent(deadline -> enqueueAt(volume, deadline));
+    if (node.isEmpty()) {
+      Runs.abandon(state, run.getStep() == Step.WAIT ? "no node of the swarm has it" : "its node was removed", now);
+    } else if (isCancelled && (run.getStep() == Step.WAIT || run.getStep() == Step.STOP)) {
+      Runs.finish(state, run.getCancelReason(), now);
+    } else if (run.getStep() == Step.WAIT) {
+      waitForTurn(state, node.get(), view, now);
+    } else {
+      Optional<String> reason = isCancelled ? Optional.empty() : Runs.reasonToCancel(volume, run, view, now);
+      if (reason.isEmpty()) {
+        return run.getStep() == Step.STOP ? stop(state, node.get(), view, now) : requestStep(state, node.get(), view, now);
+      }
+      state.getRunBuilder().setCancelReason(reason.get());
     }
-    if (usesTarget(run) && run.getStep() != Step.TIDY && !home.equals(node)) {
-      return fail(state, "the volume's home has changed", now);
-    }
-    if (run.getStep() == Step.WAIT) {
-      return waitForTurn(state, node.get(), view, now);
-    }
-    return run.getStep() == Step.STOP ? stop(state, view, now) : requestStep(state, node.get(), view, now);
-  }
-
-  private static List<Unit.Write> fail(VolumeBackupState.Builder state, String error, Instant now) {
-    Runs.finish(state, error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)), now);
     return List.of();
   }
 
-  private List<Unit.Write> waitForTurn(VolumeBackupState.Builder state, Node home, StoreView view, Instant now) {
+  private static void setUnreachable(VolumeBackupState.Builder state, boolean unreachable, Instant now) {
+    if (!unreachable) {
+      state.getRunBuilder().clearUnreachableSince();
+    } else if (!state.getRun().hasUnreachableSince()) {
+      state.getRunBuilder().setUnreachableSince(WireTime.timestamp(now));
+    }
+  }
+
+  private void waitForTurn(VolumeBackupState.Builder state, Node home, StoreView view, Instant now) {
+    setUnreachable(state, NodeFitness.down(home), now);
+    if (NodeFitness.down(home)) {
+      if (!now.isBefore(Runs.deadline(state.getRun()).orElseThrow())) {
+        Runs.finish(state, "node " + NodeName.of(home) + " is down", now);
+      }
+      return;
+    }
     VolumeBackupPlan plan = state.getRun().getPlan();
-    VolumeTasks tasks = VolumeTasks.of(state.getVolume(), home.getId(), view);
-    boolean busy = plan.getHow().equals(BackupLabels.STOP) && tasks.areBusy();
+    boolean busy = BackupLabels.stopsTasks(plan) && VolumeTasks.of(state.getVolume(), home.getId(), view).areBusy();
     if (!busy && volumeByTarget.putIfAbsent(plan.getTarget(), state.getVolume()) == null) {
       state.getRunBuilder().setNodeId(home.getId());
       Runs.enterStep(state, Step.CHECK, now);
     } else if (now.isAfter(WireTime.instant(state.getRun().getBegan()).plus(QUEUE_TIMEOUT))) {
-      return fail(state, "it waited " + QUEUE_TIMEOUT.toHours() + " hours for " + (busy ? "a job or an update" : "others"), now);
+      Runs.finish(state, "it waited " + QUEUE_TIMEOUT.toHours() + " hours for " + (busy ? "a job or an update" : "others"), now);
     } else {
       enqueueAt(state.getVolume(), now.plus(RETRY));
     }
-    return List.of();
   }
 
-  private List<Unit.Write> stop(VolumeBackupState.Builder state, StoreView view, Instant now) {
-    VolumeTasks users = VolumeTasks.of(state.getVolume(), state.getRun().getNodeId(), view);
-    List<Task> tasks = users.tasks();
-    if (tasks.isEmpty()) {
-      Runs.enterStep(state, VolumeBackup.isRestore(state.getRun()) ? Step.SWAP : Step.SAVE, now);
-      return List.of();
+  /** The node has no work in this step, so the leader may end the run. */
+  private List<Unit.Write> stop(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
+    VolumeTasks users = VolumeTasks.of(state.getVolume(), node.getId(), view);
+    if (NodeFitness.down(node)) {
+      setUnreachable(state, true, now);
+      Runs.finish(state, "node " + NodeName.of(node) + " is down", now);
+    } else if (users.tasks().isEmpty()) {
+      Runs.tasksStopped(state, view, now);
+    } else if (now.isAfter(WireTime.instant(state.getRun().getStepBegan()).plus(STOP_TIMEOUT))) {
+      Runs.finish(state, "task " + TaskName.of(users.tasks().getFirst()) + " did not stop", now);
+    } else {
+      enqueueAt(state.getVolume(), now.plus(POLL_INTERVAL));
+      return users.stop();
     }
-    if (now.isAfter(WireTime.instant(state.getRun().getStepBegan()).plus(STOP_TIMEOUT))) {
-      return fail(state, "task " + TaskName.of(tasks.getFirst()) + " did not stop", now);
-    }
-    enqueueAt(state.getVolume(), now.plus(POLL_INTERVAL));
-    return users.stop();
+    return List.of();
   }
 
   private List<Unit.Write> requestStep(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
     String volume = state.getVolume();
-    PendingStep step = pendingSteps.computeIfAbsent(volume, _ -> new PendingStep(state.getRun(), newCall(volume, NODE_CALL)));
-    if (step.call.result().orElse(null) instanceof CallResult.Succeeded(VolumeStepAnswer response) && response.getDone()) {
-      return response.getError().isEmpty() ? Runs.completeStep(state, view, now) : fail(state, response.getError(), now);
+    VolumeRun run = state.getRun();
+    if (!pendingSteps.containsKey(volume) && waitsForPruning(run, view)) {
+      enqueueAt(volume, now.plus(RETRY));
+      return List.of();
     }
-    if (step.call.hasFailedFor(RESPONSE_TIMEOUT, now)) {
-      return fail(state, "node " + NodeName.of(node) + " does not answer", now);
-    }
-    if (step.call.isReady()) {
-      String name = step.run.getPlan().getTarget();
-      Optional<BackupTarget> target = BackedUpVolumes.target(volume, name, view);
-      if (target.isEmpty() && step.run.getStep() != Step.SWAP) {
-        return fail(state, BackedUpVolumes.noTarget(volume, name, view), now);
+    AsyncCall<VolumeStepAnswer> call =
+        pendingSteps.computeIfAbsent(volume, _ -> new PendingStep(withoutReachability(run), newCall(volume, NODE_CALL))).call;
+    if (call.result().orElse(null) instanceof CallResult.Succeeded(VolumeStepAnswer response)) {
+      if (response.getDone()) {
+        return Runs.completeStep(state, response, view, now);
       }
-      VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume(volume).setRun(step.run);
-      target.ifPresent(call::setTarget);
-      VolumeTasks.of(volume, node.getId(), view).forDump().ifPresent(task -> call.setTaskId(task.getId()));
-      step.call.start(now, () -> nodes.step(call.build()));
+      setUnreachable(state, NodeFitness.down(node), now);
+    } else if (NodeFitness.down(node) || call.hasFailedFor(RESPONSE_TIMEOUT, now)) {
+      setUnreachable(state, true, now);
+    }
+    if (state.getRun().hasUnreachableSince() && !run.getCancelReason().isEmpty() && !swapsOnHome(volume, run, view)) {
+      Runs.abandon(state, run.getCancelReason(), now);
+    } else if (call.isReady() && !NodeFitness.down(node)) {
+      VolumeStepCall request = request(state, node, view, now);
+      call.start(now, () -> nodes.step(request));
     }
     return List.of();
   }
 
-  private void removeReplaced(VolumeBackupState.Builder state, StoreView view, Instant now) {
-    List<ReplacedData> all = List.copyOf(state.getReplacedList());
-    state.clearReplaced();
-    for (ReplacedData data : all) {
-      Optional<Node> node = view.get(Table.NODE, data.getNodeId());
-      if (node.isEmpty() || Runs.isReclaimed(data, state.getVolume(), view)) {
-        removing.remove(data);
-      } else {
-        tryRemove(state.getVolume(), data, node.get(), now).ifPresent(state::addReplaced);
-      }
-    }
+  /** Tasks must not start there before it is known which files they get. They cannot run while it is lost anyway. */
+  private static boolean swapsOnHome(String volume, VolumeRun run, StoreView view) {
+    return run.getStep() == Step.SWAP && Runs.claim(volume, view).getNodeId().equals(run.getNodeId());
   }
 
-  /** Empty once the data is gone. */
-  private Optional<ReplacedData> tryRemove(String volume, ReplacedData data, Node node, Instant now) {
-    if (now.isBefore(WireTime.instant(data.getUntil()))) {
-      enqueueAt(volume, WireTime.instant(data.getUntil()));
-      return Optional.of(data);
+  private boolean waitsForPruning(VolumeRun run, StoreView view) {
+    String target = run.getPlan().getTarget();
+    return run.getStep() == Step.FETCH && run.getCancelReason().isEmpty()
+        && Optional.ofNullable(volumeByTarget.get(target)).flatMap(other -> BackedUpVolumes.state(other, view))
+            .filter(other -> Reviews.isAt(Step.TIDY, target, other.getRun())).isPresent();
+  }
+
+  private static VolumeStepCall request(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
+    String volume = state.getVolume();
+    VolumeRun run = state.getRun();
+    // An older node would start the step again if any field of the run changed.
+    VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume(volume).setSwarmId(BackedUpVolumes.swarmId(view))
+        .setRun(BackedUpVolumes.isOlder(node) ? VolumeBackup.stepOf(run) : run).setClaim(Runs.claim(volume, view));
+    BackedUpVolumes.target(volume, run.getPlan().getTarget(), view)
+        .filter(target -> VolumeBackup.isRestore(run) || !target.getReadOnly()).ifPresent(call::setTarget);
+    VolumeTasks.of(volume, node.getId(), view).forDump().ifPresent(task -> call.setTaskId(task.getId()));
+    if (run.getStep() == Step.SAVE && run.hasStopDeadline()) {
+      Instant deadline = WireTime.instant(run.getStopDeadline());
+      call.setDowntimeLeft(WireTime.span(now.isBefore(deadline) ? Duration.between(now, deadline) : Duration.ZERO));
+    } else if (run.getStep() == Step.TIDY) {
+      Reviews.request(call, state, view, now);
     }
-    if (NodeFitness.down(node) || data.getAway()) {
-      // A lost home node that returns may have newer data than the backup.
-      removing.remove(data);
-      return Optional.of(data.toBuilder().setAway(NodeFitness.down(node))
-          .setUntil(WireTime.timestamp(now.plus(NodeFitness.down(node) ? HOUR : Runs.RETENTION))).build());
-    }
-    if (!removing.containsKey(data)) {
-      removing.put(data, newCall(volume, NODE_CALL));
-      removing.get(data).start(now, () -> nodes.remove(node.getId(), data.getVolume()));
-    }
-    if (removing.get(data).isRunning()) {
-      return Optional.of(data);
-    }
-    if (removing.remove(data).result().orElseThrow().fold(removed -> removed, _ -> false)) {
-      log.info("removed volume {} on node {}, left over from a restore", data.getVolume(), NodeName.of(node));
-      return Optional.empty();
-    }
-    return Optional.of(data.toBuilder().setUntil(WireTime.timestamp(now.plus(HOUR))).build());
+    return call.build();
   }
 }

@@ -1,6 +1,5 @@
 package io.swarmd.backups.volume;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -17,23 +16,23 @@ import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeBackupsGrpc;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.target.BackupTargetsService;
-import io.swarmd.backups.target.Targets;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.controlapi.home.VolumeUses;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.access.TeamNodes;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.SnapshotHistory;
+import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.CallingUser;
@@ -44,14 +43,11 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
-import io.swarmd.store.access.Teams;
-import io.swarmd.store.home.Homes;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Path;
+import io.swarmd.store.release.UpgradeGate;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -70,23 +66,30 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private final Calls calls;
   private final Store store;
   private final Executor workers;
+  private final SnapshotLister lister;
   private final Restic.Directories directories;
   private final StoredPolicy policy = new StoredPolicy();
   /** A dump lasts as long as its reader wants, so it shares no permits with lists and restores. */
   private final Semaphore dumpPermits = new Semaphore(4, true);
 
-  public VolumeBackupsService(ManagerContext manager, Restic.Directories directories) {
+  public VolumeBackupsService(ManagerContext manager, SnapshotLister lister, Restic.Directories directories) {
     this.environment = manager.environment();
     this.calls = manager.newCalls();
     this.store = manager.store();
     this.workers = manager.workers();
+    this.lister = lister;
     this.directories = directories;
   }
 
   /** Checks before any lookup, so that errors do not reveal other teams' volumes. */
-  private void checkOwn(String volume) {
+  private void checkOwn(VolumeBackupRequest request) {
+    checkOwn("volume", request.getVolume());
+    checkOwn("source_volume", source(request));
+  }
+
+  private void checkOwn(String field, String volume) {
     if (!VolumeNames.isValid(volume) || VolumeNames.isDirectory(volume) || volume.length() > MAX_NAME_LENGTH) {
-      throw Refusal.invalidArgument("volume: '" + VisibleText.value(volume) + "' is not the name of a local volume");
+      throw Refusal.invalidArgument(field + ": '" + VisibleText.value(volume) + "' is not the name of a local volume");
     }
     Optional<User> user = CallingUser.current();
     if (!policy.rightsOf(user, store.view()).owns(VolumeNames.owner(volume))) {
@@ -95,10 +98,14 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     }
   }
 
+  private static String source(VolumeBackupRequest request) {
+    return request.getSourceVolume().isEmpty() ? request.getVolume() : request.getSourceVolume();
+  }
+
   private static BackupTarget target(VolumeBackupRequest request, StoreView view) {
     String volume = request.getVolume();
     String name = !request.getTarget().isEmpty() ? request.getTarget()
-        : BackedUpVolumes.plan(volume, view).map(VolumeBackupPlan::getTarget).orElse("");
+        : BackedUpVolumes.plan(source(request), view).map(VolumeBackupPlan::getTarget).orElse("");
     return BackedUpVolumes.target(volume, name, view)
         .orElseThrow(() -> Refusal.failedPrecondition(BackedUpVolumes.noTarget(volume, name, view)));
   }
@@ -106,13 +113,15 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   @Override
   public void backUpVolume(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.write(observer, () -> {
-      checkOwn(request.getVolume());
+      checkOwn(request);
       VolumeRun.Builder run = newRun();
       return tx -> {
         Transaction all = Calls.unfiltered(tx);
         VolumeBackupPlan plan = BackedUpVolumes.plan(request.getVolume(), all).map(VolumeBackupPlan::toBuilder)
             .orElse(VolumeBackupPlan.newBuilder().setHow(BackupLabels.STOP)).setTarget(target(request, all).getName()).build();
-        BackedUpVolumes.obstacle(request.getVolume(), plan, all).ifPresent(why -> {
+        Optional<String> lostHome = BackedUpVolumes.home(request.getVolume(), all).filter(NodeFitness::down)
+            .map(home -> "node " + NodeName.of(home) + " is down");
+        BackedUpVolumes.obstacle(request.getVolume(), plan, all).or(() -> lostHome).ifPresent(why -> {
           throw Refusal.failedPrecondition("cannot back up volume " + request.getVolume() + ": " + why);
         });
         return begin(all, request.getVolume(), run.setPlan(plan).build());
@@ -125,93 +134,155 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     return VolumeRun.newBuilder().setId(ObjectId.next(environment.random())).setBegan(now).setStepBegan(now);
   }
 
+  private static VolumeBackupState.Builder state(StoreView all, String volume) {
+    return Records.get(all, Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of).map(VolumeBackupState::toBuilder)
+        .orElse(VolumeBackupState.newBuilder().setVolume(volume));
+  }
+
+  private static VolumeBackupState put(Transaction all, VolumeBackupState.Builder state) {
+    Optional<Resource> stored = all.get(Table.RESOURCE, VolumeBackup.id(state.getVolume()));
+    Records.put(all, Table.RESOURCE, VolumeBackup.resource(state.build(), stored));
+    return state.build();
+  }
+
   private static VolumeRun begin(Transaction all, String volume, VolumeRun run) {
-    Optional<Resource> stored = Records.get(all, Table.RESOURCE, VolumeBackup.id(volume));
-    VolumeBackupState state = stored.flatMap(VolumeBackup::of).orElse(VolumeBackupState.newBuilder().setVolume(volume).build());
-    // A restore preempts a queued backup.
-    if (state.hasRun() && !(VolumeBackup.isRestore(run) && state.getRun().getStep() == VolumeRun.Step.WAIT)) {
-      throw Refusal.failedPrecondition("volume " + volume + " is busy: " + VolumeBackup.status(state, Instant.EPOCH));
+    VolumeBackupState.Builder state = state(all, volume);
+    if (state.hasRun()) {
+      if (!preempts(run, state.getRun())) {
+        throw Refusal.failedPrecondition("volume " + volume + " is busy: " + VolumeBackup.status(state.build(), Instant.EPOCH)
+            + ": wait, or run \"swarmctl volume cancel " + volume + "\"");
+      }
+      Runs.abandon(state, VolumeBackup.CANCELLED, WireTime.instant(run.getBegan()));
     }
-    if (VolumeBackup.isRestore(run) && state.getReplacedCount() >= MAX_REPLACED) {
+    if (run.getStep() == VolumeRun.Step.FETCH && state.getReplacedCount() >= MAX_REPLACED) {
       throw Refusal.failedPrecondition("volume " + volume + " was restored too often within a day");
     }
-    Records.put(all, Table.RESOURCE, VolumeBackup.resource(state.toBuilder().setRun(run).build(), stored));
-    return run;
+    return put(all, state.setRun(run)).getRun();
+  }
+
+  /** A restore replaces a queued backup, and a run on another node that is lost. */
+  private static boolean preempts(VolumeRun next, VolumeRun current) {
+    return VolumeBackup.isRestore(next) && (current.getStep() == VolumeRun.Step.WAIT
+        || (current.hasUnreachableSince() && !current.getNodeId().equals(next.getNodeId())));
   }
 
   @Override
   public void restoreVolume(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.writeAsync(observer, () -> {
-      checkOwn(request.getVolume());
-      VolumeRun.Builder run = newRun().setStep(VolumeRun.Step.FETCH).setSnapshot(request.getSnapshot())
-          .setSpare(request.getVolume() + VolumeBackup.BEFORE + STAMP.format(environment.now()));
+      checkOwn(request);
+      String volume = request.getVolume();
+      VolumeRun.Builder run = newRun().setStep(VolumeRun.Step.FETCH)
+          .setSourceVolume(source(request).equals(volume) ? "" : source(request))
+          .setSpare(volume + VolumeBackup.BEFORE + STAMP.format(environment.now()));
       return visible -> {
         BackupTarget target = target(request, store.view());
-        node(request, store.view(), visible);
-        return CompletableFuture.runAsync(() -> requireSnapshot(request, target, false), workers).thenApply(_ -> tx -> {
+        RestoreNode.of(request, store.view(), visible);
+        return CompletableFuture.supplyAsync(() -> list(request, target), workers).thenApply(list -> tx -> {
           Transaction all = Calls.unfiltered(tx);
-          return begin(all, request.getVolume(), run.setNodeId(node(request, all, tx).getId())
+          BackupSnapshot snapshot = snapshot(request, list, false);
+          long generation = list.getSnapshotsList().stream().mapToLong(SnapshotTags::generation).max().orElse(0);
+          // An untagged backup is taken for one of the volume that has its name now.
+          String identity = SnapshotTags.identity(snapshot).isEmpty() ? Runs.claim(volume, all).getIdentity()
+              : SnapshotTags.identity(snapshot);
+          stamp(run, run.getSourceVolume().isEmpty() ? identity : "", generation, state(all, volume), all);
+          return begin(all, volume, run.setNodeId(RestoreNode.of(request, all, tx).getId()).setSnapshot(snapshot.getId())
               .setPlan(VolumeBackupPlan.newBuilder().setTarget(target.getName())).build());
         });
       };
     });
   }
 
-  /** @param visible has the services that the caller may learn of */
-  private static Node node(VolumeBackupRequest request, StoreView view, StoreView visible) {
-    String volume = request.getVolume();
-    List<Node> able = view.all(Table.NODE).stream().filter(node -> BackedUpVolumes.withoutRestic(node).isEmpty()).toList();
-    Optional<VolumeHome> home = Homes.named(volume, view).filter(its -> !its.isForgotten());
-    Node node = !request.getNodeId().isEmpty()
-        ? view.get(Table.NODE, request.getNodeId()).orElseThrow(() -> Refusal.notFound("node", request.getNodeId()))
-        : (home.isEmpty() && able.size() == 1 ? Optional.of(able.getFirst()) : BackedUpVolumes.home(volume, view))
-            .filter(found -> !NodeFitness.down(found)).orElseThrow(() -> Refusal.failedPrecondition("volume " + volume + " has "
-                + home.map(its -> "lost its home " + its.nodeName()).orElse("no home") + ": choose a node with --node"));
-    if (NodeFitness.down(node)) {
-      throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is down");
-    }
-    BackedUpVolumes.withoutRestic(node).ifPresent(why -> {
-      throw Refusal.failedPrecondition(why);
-    });
-    if (Teams.policy(view).flatMap(rules -> rules.ownerOfName(volume))
-        .filter(team -> !TeamNodes.constraints(team).stream().allMatch(constraint -> constraint.matches(node))).isPresent()) {
-      throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is not available to team " + Targets.team(volume, view));
-    }
-    if (home.filter(its -> its.nodeId().equals(node.getId())).isEmpty()) {
-      if (NodeFitness.paused(node) || NodeFitness.drained(node)) {
-        throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is " + (NodeFitness.paused(node) ? "paused" : "drained")
-            + ", so the tasks of volume " + volume + " could not start there: activate it, or choose another node with --node");
-      }
-      new VolumeUses(visible).constraintAgainst(volume, node).ifPresent(why -> {
-        throw Refusal.failedPrecondition(why + ": change the constraint first, or choose another node with --node");
-      });
-    }
-    // Without a home it is unknown which tasks must stop.
-    if (Homes.named(volume, view).isEmpty() && view.all(Table.TASK).stream()
-        .anyMatch(task -> TaskStates.onAgent(task) && Homes.mountedBy(task).contains(volume))) {
-      throw Refusal.failedPrecondition("volume " + volume + " is in use and has no home: first run \"swarmctl volume home "
-          + volume + " NODE\"");
-    }
-    return node;
+  /**
+   * Sets a generation above all known ones, including that of a restore whose outcome is unknown.
+   *
+   * @param identity empty for a new one
+   */
+  private static void stamp(VolumeRun.Builder run, String identity, long generation, VolumeBackupState.Builder state,
+      StoreView all) {
+    long highest = Collections.max(List.of(generation, Runs.claim(state.getVolume(), all).getGeneration(),
+        state.getRun().getStamp().getGeneration(), state.getLastRestore().getStamp().getGeneration()));
+    run.getStampBuilder().setIdentity(identity.isEmpty() ? run.getId() : identity).setGeneration(highest + 1);
   }
 
-  private List<BackupSnapshot> snapshots(String volume, BackupTarget target) {
-    return BackupTargetsService.withRestic(() -> new Restic(target, BackupTargetsService.RESTIC_TIMEOUT, directories)
-        .snapshots("--host=" + volume, "--tag=" + VolumeBackup.TAG));
+  private ListVolumeBackupsResponse list(VolumeBackupRequest request, BackupTarget target) {
+    String source = source(request);
+    return new SnapshotHistory(source, BackedUpVolumes.swarmId(store.view()), lister.snapshots(target))
+        .list(Reviews.of(BackedUpVolumes.state(source, store.view()).orElse(VolumeBackupState.getDefaultInstance()),
+            target.getName())).setTarget(target.getName()).build();
   }
 
   /** The repository may also hold the backups of other volumes, and of the swarm. */
-  private void requireSnapshot(VolumeBackupRequest request, BackupTarget target, boolean dump) {
-    if (snapshots(request.getVolume(), target).stream().noneMatch(snapshot -> snapshot.getId().equals(request.getSnapshot())
-        && snapshot.getTagsList().contains(VolumeBackup.DUMP) == dump)) {
-      throw Refusal.notFound(dump ? "dump" : "backup", VisibleText.value(request.getSnapshot()));
+  private static BackupSnapshot snapshot(VolumeBackupRequest request, ListVolumeBackupsResponse list, boolean dump) {
+    if (request.getSnapshot().isEmpty() && list.hasNoLatest()) {
+      throw Refusal.failedPrecondition(list.getNoLatest());
     }
+    String id = request.getSnapshot().isEmpty() ? list.getLatest() : request.getSnapshot();
+    return list.getSnapshotsList().stream().filter(each -> each.getId().equals(id) && SnapshotTags.isDump(each) == dump)
+        .findFirst().orElseThrow(() -> Refusal.notFound(dump ? "dump" : "backup", VisibleText.value(id)));
+  }
+
+  @Override
+  public void undoVolumeRestore(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
+    calls.write(observer, () -> {
+      checkOwn(request);
+      VolumeRun.Builder run = newRun().setStep(VolumeRun.Step.STOP);
+      return tx -> {
+        Transaction all = Calls.unfiltered(tx);
+        UpgradeGate.rejection(all, Need.UNDO_RESTORE).ifPresent(why -> {
+          throw Refusal.failedPrecondition(why);
+        });
+        VolumeBackupState.Builder state = state(all, request.getVolume());
+        VolumeClaim undo = state.getUndo();
+        if (!VolumeBackup.canUndo(state.build())) {
+          throw Refusal.failedPrecondition("volume " + request.getVolume()
+              + " has no restore to undo: replaced files are kept for a day");
+        }
+        Node node = RestoreNode.of(request.toBuilder().setNodeId(undo.getNodeId()).build(), all, tx);
+        if (BackedUpVolumes.isOlder(node)) {
+          throw Refusal.failedPrecondition("node " + Release.nameWithVersion(node) + " cannot undo a restore: upgrade it first");
+        }
+        stamp(run, undo.getIdentity(), undo.getGeneration(), state, all);
+        return begin(all, request.getVolume(), run.setUndo(undo).setNodeId(node.getId()).setSpare(undo.getName())
+            .setSnapshot(state.getLastRestore().getSnapshot()).build());
+      };
+    });
+  }
+
+  @Override
+  public void cancelVolumeRun(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
+    calls.write(observer, () -> {
+      checkOwn(request);
+      return tx -> {
+        Transaction all = Calls.unfiltered(tx);
+        VolumeBackupState.Builder state = state(all, request.getVolume());
+        if (!state.hasRun()) {
+          throw Refusal.failedPrecondition("volume " + request.getVolume() + " has no backup or restore in progress");
+        }
+        state.getRunBuilder().setCancelReason(VolumeBackup.CANCELLED);
+        return put(all, state).getRun();
+      };
+    });
+  }
+
+  @Override
+  public void acceptVolumeBackups(VolumeBackupRequest request, StreamObserver<VolumeBackupState> observer) {
+    calls.write(observer, () -> {
+      checkOwn(request);
+      return tx -> {
+        Transaction all = Calls.unfiltered(tx);
+        VolumeBackupState.Builder state = state(all, request.getVolume());
+        if (!Reviews.accept(state)) {
+          throw Refusal.failedPrecondition("the backups of volume " + request.getVolume() + " have no change to accept");
+        }
+        return put(all, state);
+      };
+    });
   }
 
   @Override
   public void getVolumeBackup(VolumeBackupRequest request, StreamObserver<VolumeBackupState> observer) {
     calls.read(observer, () -> {
-      checkOwn(request.getVolume());
+      checkOwn(request);
       return _ -> BackedUpVolumes.state(request.getVolume(), store.view()).orElse(VolumeBackupState.getDefaultInstance());
     });
   }
@@ -219,26 +290,21 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   @Override
   public void listVolumeBackups(VolumeBackupRequest request, StreamObserver<ListVolumeBackupsResponse> observer) {
     calls.read(observer, () -> {
-      checkOwn(request.getVolume());
-      return _ -> {
-        BackupTarget target = target(request, store.view());
-        return ListVolumeBackupsResponse.newBuilder().setTarget(target.getName())
-            .addAllSnapshots(snapshots(request.getVolume(), target)).build();
-      };
+      checkOwn(request);
+      return _ -> list(request, target(request, store.view()));
     });
   }
 
   @Override
   public void readDump(VolumeBackupRequest request, StreamObserver<DumpPart> observer) {
-    Reader reader = new Reader((ServerCallStreamObserver<DumpPart>) observer);
+    DumpStream reader = new DumpStream((ServerCallStreamObserver<DumpPart>) observer);
     workers.execute(Context.current().wrap(() -> {
       try {
-        checkOwn(request.getVolume());
+        checkOwn(request);
         BackupTarget target = target(request, store.view());
-        requireSnapshot(request, target, true);
+        String snapshot = snapshot(request, list(request, target), true).getId();
         BackupTargetsService.withRestic(dumpPermits, () -> {
-          new Restic(target, directories)
-              .run(Path.of("/"), reader, List.of("dump", "--no-lock", request.getSnapshot(), VolumeBackup.DUMP));
+          new Restic(target, directories).read(reader, List.of("dump", "--quiet", snapshot, VolumeBackup.DUMP));
           return true;
         });
         observer.onCompleted();
@@ -246,34 +312,5 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
         observer.onError(Status.fromThrowable(failure).asRuntimeException());
       }
     }));
-  }
-
-  /** Sends only as fast as the caller reads. */
-  private static final class Reader extends OutputStream {
-
-    private final ServerCallStreamObserver<DumpPart> call;
-    private final Semaphore signal = new Semaphore(0);
-
-    Reader(ServerCallStreamObserver<DumpPart> call) {
-      this.call = call;
-      call.setOnReadyHandler(signal::release);
-      call.setOnCancelHandler(signal::release);
-    }
-
-    @Override
-    public void write(int one) throws IOException {
-      write(new byte[] {(byte) one}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      while (!call.isReady() && !call.isCancelled()) {
-        signal.acquireUninterruptibly();
-      }
-      if (call.isCancelled()) {
-        throw new IOException("the reader has gone");
-      }
-      call.onNext(DumpPart.newBuilder().setData(ByteString.copyFrom(bytes, offset, length)).build());
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.swarmd.backups.volume;
 
 import io.swarmd.api.Mount;
-import io.swarmd.api.Node;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -11,6 +10,7 @@ import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Index;
@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The tasks that may use a volume now, on its home and on the node of a run. Pure. */
+/** The tasks that may use a volume now, on its home, on the node of a run, and where it is copied to. Pure. */
 record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
 
   /** Excludes tasks on a lost node, which cannot be awaited, and tasks of global services, which have other volumes. */
   static VolumeTasks of(String volume, String nodeId, StoreView view) {
-    return new VolumeTasks(volume, Stream.concat(Stream.of(nodeId), BackedUpVolumes.home(volume, view).map(Node::getId).stream())
+    Optional<VolumeHome> home = Homes.named(volume, view);
+    return new VolumeTasks(volume, Stream.of(Optional.of(nodeId), home.map(VolumeHome::nodeId),
+            home.flatMap(its -> Homes.carrier(its, view)).map(Task::getNodeId)).flatMap(Optional::stream)
         .distinct().filter(id -> view.get(Table.NODE, id).filter(node -> !NodeFitness.down(node)).isPresent())
         .flatMap(id -> view.find(Index.TASK_BY_NODE, id).stream())
         .filter(task -> TaskStates.onAgent(task) && mounts(task, volume, view).findAny().isPresent()).toList(), view);
@@ -40,9 +42,10 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
         .filter(mount -> Homes.of(task, mount, view).filter(home -> home.name().equals(volume)).isPresent());
   }
 
-  /** Stopping would lose a job's work, and an update would count it as a failure. */
+  /** Stopping would lose a job's work or a copy, and an update would count it as a failure. */
   boolean areBusy() {
-    return tasks.stream().anyMatch(task -> task.hasJobIteration() && TaskStates.wanted(task)
+    return tasks.stream().anyMatch(task ->
+        (task.hasJobIteration() || !task.getCopyFromNodeId().isEmpty()) && TaskStates.wanted(task)
         || service(task).map(service -> service.getUpdateStatus().getState())
             .filter(state -> state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED)
             .isPresent());

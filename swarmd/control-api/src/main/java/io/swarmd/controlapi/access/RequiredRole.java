@@ -47,6 +47,7 @@ public enum RequiredRole {
       ANY_ROLE swarmd.v1.BackupTargets ListBackupTargets
       MEMBER swarmd.v1.BackupTargets AddBackupTarget RemoveBackupTarget
       MEMBER swarmd.v1.VolumeBackups BackUpVolume RestoreVolume GetVolumeBackup ListVolumeBackups ReadDump
+      MEMBER swarmd.v1.VolumeBackups UndoVolumeRestore CancelVolumeRun AcceptVolumeBackups
       ANY_ROLE swarmd.v1.Routes ListRoutes
       MEMBER swarmd.v1.Routes RetryCertificate
       ANY_ROLE swarmd.v1.Problems ListHiddenProblems

@@ -7,8 +7,11 @@ import io.swarmd.api.IssueNodeCertificateRequest;
 import io.swarmd.api.IssueNodeCertificateResponse;
 import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.volume.BackupNodes;
+import io.swarmd.backups.volume.SnapshotLister;
+import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.controlapi.ControlService;
+import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
@@ -18,6 +21,7 @@ import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
+import io.swarmd.restic.Restic;
 import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
@@ -131,6 +135,13 @@ public final class SimulatedManager {
   /** Sets the node-side handler of backup calls; takes effect at the next start. */
   public void setBackupNodes(BackupNodes nodes) {
     volumes = nodes;
+  }
+
+  /** The API for volume backups, while the manager runs. It cannot read dumps. */
+  public Optional<VolumeBackupsService> volumeBackups(SnapshotLister lister) {
+    return running.map(now -> new VolumeBackupsService(
+        new ManagerContext(now.process(), observer.storeOf("control-api", now.store()), members, Runnable::run), lister,
+        Restic.Directories.NONE));
   }
 
   /** Whether this manager considers itself the leader. */

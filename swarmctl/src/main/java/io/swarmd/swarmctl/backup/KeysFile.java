@@ -1,0 +1,87 @@
+package io.swarmd.swarmctl.backup;
+
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Invocation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads the keys of a target from a {@code .env} file. At a recovery a shell reads the same file, so a value that it would read
+ * differently is rejected.
+ */
+final class KeysFile {
+
+  static final String FLAG = "--keys";
+  static final String ACCESS_KEY = "AWS_ACCESS_KEY_ID";
+  static final String SECRET_KEY = "AWS_SECRET_ACCESS_KEY";
+  static final String REGION = "AWS_DEFAULT_REGION";
+  static final String PASSWORD = "RESTIC_PASSWORD";
+  static final String OTHER_REGION = "AWS_REGION";
+  static final List<String> VARIABLES = List.of(ACCESS_KEY, SECRET_KEY, REGION, OTHER_REGION, PASSWORD);
+  /** "cluster backup-keys" also writes these, and a heading for each target. */
+  private static final List<String> IGNORED = List.of("RESTIC_REPOSITORY", "RESTORE_KEY", "UNLOCK_KEY");
+  private static final Pattern HEADING = Pattern.compile("# target ([^\\s,]+)(, on node .*)?");
+  private static final int MAX_KEYS_FILE_BYTES = 64 << 10;
+  /** Single quotes, double quotes, an escaped quote, or characters that mean nothing to a shell. */
+  private static final Pattern PART =
+      Pattern.compile("\\G(?:'([^']*)'|\"((?:[^\"\\\\$`]|\\\\.)*+)\"|\\\\(')|([^\\s'\"\\\\$`;&|<>()]+))");
+
+  private KeysFile() {}
+
+  /** Errors name the line and never repeat it. */
+  static Map<String, String> read(Invocation in, String file) {
+    List<String> lines;
+    try (InputStream input = file.equals("-") ? in.input() : Files.newInputStream(Path.of(file))) {
+      lines = new String(input.readNBytes(MAX_KEYS_FILE_BYTES), StandardCharsets.UTF_8).lines().toList();
+    } catch (IOException unreadable) {
+      throw new CommandException(FLAG + ": cannot read " + file);
+    }
+    Map<String, String> keys = new HashMap<>();
+    Map<String, Map<String, String>> sections = new TreeMap<>();
+    Map<String, String> section = keys;
+    for (int at = 0; at < lines.size(); at++) {
+      String line = lines.get(at).replace("\ufeff", "").strip().replaceFirst("^export\\s+", "");
+      String[] parts = line.split("\\s*=(\\s++(?!#))?", 2);
+      Matcher heading = HEADING.matcher(line);
+      if (heading.matches()) {
+        section = sections.computeIfAbsent(heading.group(1), _ -> new HashMap<>());
+      } else if (parts.length == 2 && VARIABLES.contains(parts[0])) {
+        section.put(parts[0], value(parts[1], at + 1));
+      } else if (!line.isEmpty() && !line.startsWith("#") && !IGNORED.contains(parts[0])) {
+        throw new CommandException(FLAG + ": line " + (at + 1) + " sets none of " + String.join(", ", VARIABLES));
+      }
+    }
+    if (sections.size() > 1 && !sections.containsKey(in.argument())) {
+      throw new CommandException(FLAG + ": the file has the keys of the targets " + String.join(", ", sections.keySet())
+          + ": use one of these names, or a file with only one target");
+    }
+    keys.putAll(sections.getOrDefault(in.argument(), section));
+    return keys;
+  }
+
+  private static String value(String text, int line) {
+    StringBuilder value = new StringBuilder();
+    Matcher part = PART.matcher(text);
+    int end = 0;
+    while (part.find()) {
+      value.append(part.group(2) != null ? part.group(2).replaceAll("\\\\([\"\\\\$`])", "$1")
+          : Stream.of(part.group(1), part.group(3), part.group(4)).filter(Objects::nonNull).findFirst().orElseThrow());
+      end = part.end();
+    }
+    if (!text.substring(end).matches("(\\s+#.*)?")) {
+      throw new CommandException(FLAG + ": line " + line + " has a space or a special character: put its value in single quotes");
+    }
+    return value.toString();
+  }
+}

@@ -1,0 +1,73 @@
+package io.swarmd.swarmctl.volume;
+
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Invocation;
+import java.time.Duration;
+
+/** Follows a backup or restore to its end, across leader changes. The run continues if this program exits. */
+final class VolumeRunWatch {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+  /** Roughly the number of polls that an election and the leader's start may take. */
+  private static final int MAX_FAILED_POLLS = 20;
+  /** About half a minute, in which a node finds a new leader. */
+  private static final int MAX_POLLS_WITHOUT_NODE = 100;
+
+  private VolumeRunWatch() {}
+
+  static VolumeBackupState awaitSuccess(Invocation in, VolumeRun begun) {
+    VolumeBackupState state = awaitEnd(in, begun);
+    VolumeRun ended = result(state, begun);
+    if (!ended.getError().isEmpty()) {
+      throw new CommandException(VolumeBackup.failure(ended));
+    }
+    return state;
+  }
+
+  static VolumeRun result(VolumeBackupState state, VolumeRun begun) {
+    VolumeRun ended = VolumeBackup.isRestore(begun) ? state.getLastRestore() : state.getLastBackup();
+    if (!ended.getId().equals(begun.getId())) {
+      throw new CommandException("superseded by another backup or restore: see \"swarmctl volume ls\"");
+    }
+    return ended;
+  }
+
+  static VolumeBackupState awaitEnd(Invocation in, VolumeRun begun) {
+    String shown = "";
+    for (int withoutNode = 0; ; in.sleep(POLL_INTERVAL)) {
+      VolumeBackupState state = poll(in);
+      VolumeRun run = state.getRun();
+      if (!run.getId().equals(begun.getId())) {
+        return state;
+      }
+      String doing = VolumeBackup.describeStep(run);
+      withoutNode = run.hasUnreachableSince() ? withoutNode + 1 : 0;
+      if (withoutNode > MAX_POLLS_WITHOUT_NODE) {
+        throw new CommandException("the " + VolumeBackup.kind(run) + " " + doing + ". " + (run.getCancelReason().isEmpty()
+            ? "It continues when the node returns, unless you run \"swarmctl volume cancel " + in.argument() + "\""
+            : "It ends when the node returns or is removed, or when you restore with --node"));
+      }
+      if (!doing.equals(shown) && in.drawsErrors()) {
+        in.err().println(in.argument() + ": " + doing);
+      }
+      shown = doing;
+    }
+  }
+
+  private static VolumeBackupState poll(Invocation in) {
+    for (int misses = 0; ; in.sleep(POLL_INTERVAL)) {
+      try {
+        return in.volumeBackups().getVolumeBackup(VolumeBackupCommands.request(in).build());
+      } catch (StatusRuntimeException failed) {
+        if (++misses > MAX_FAILED_POLLS) {
+          in.err().println("It may still be running: see \"swarmctl volume ls\".");
+          throw failed;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.swarmd.backups.volume;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.v1.VolumeBackupRequest;
+import io.swarmd.backups.target.Targets;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.home.VolumeUses;
+import io.swarmd.model.access.TeamNodes;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
+import io.swarmd.store.home.Homes;
+import java.util.List;
+import java.util.Optional;
+
+/** Chooses the node of a restore, and rejects one where the volume's tasks could not run. Pure. */
+final class RestoreNode {
+
+  private RestoreNode() {}
+
+  /** @param visible has the services that the caller may learn of */
+  static Node of(VolumeBackupRequest request, StoreView view, StoreView visible) {
+    String volume = request.getVolume();
+    List<Node> able = view.all(Table.NODE).stream().filter(node -> BackedUpVolumes.withoutRestic(node).isEmpty()).toList();
+    Optional<VolumeHome> home = Homes.named(volume, view).filter(its -> !its.isForgotten());
+    Node node = !request.getNodeId().isEmpty()
+        ? view.get(Table.NODE, request.getNodeId()).orElseThrow(() -> Refusal.notFound("node", request.getNodeId()))
+        : (home.isEmpty() && able.size() == 1 ? Optional.of(able.getFirst())
+            : BackedUpVolumes.home(home.isEmpty() ? request.getSourceVolume() : volume, view))
+            .filter(found -> !NodeFitness.down(found)).orElseThrow(() -> Refusal.failedPrecondition("volume " + volume + " has "
+                + home.map(its -> "lost its home " + its.nodeName()).orElse("no home") + ": choose a node with --node"));
+    if (NodeFitness.down(node)) {
+      throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is down");
+    }
+    BackedUpVolumes.withoutRestic(node).ifPresent(why -> {
+      throw Refusal.failedPrecondition(why);
+    });
+    if (Teams.policy(view).flatMap(rules -> rules.ownerOfName(volume))
+        .filter(team -> !TeamNodes.constraints(team).stream().allMatch(constraint -> constraint.matches(node))).isPresent()) {
+      throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is not available to team " + Targets.team(volume, view));
+    }
+    if (home.filter(its -> its.nodeId().equals(node.getId())).isEmpty()) {
+      if (NodeFitness.paused(node) || NodeFitness.drained(node)) {
+        throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is " + (NodeFitness.paused(node) ? "paused" : "drained")
+            + ", so the tasks of volume " + volume + " could not start there: activate it, or choose another node with --node");
+      }
+      new VolumeUses(visible).constraintAgainst(volume, node).ifPresent(why -> {
+        throw Refusal.failedPrecondition(why + ": change the constraint first, or choose another node with --node");
+      });
+    }
+    // Without a home it is unknown which tasks must stop.
+    if (Homes.named(volume, view).isEmpty() && view.all(Table.TASK).stream()
+        .anyMatch(task -> TaskStates.onAgent(task) && Homes.mountedBy(task).contains(volume))) {
+      throw Refusal.failedPrecondition("volume " + volume + " is in use and has no home: first run \"swarmctl volume home "
+          + volume + " NODE\"");
+    }
+    return node;
+  }
+}
