@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.RemoveNodeRequest;
 import io.swarmd.api.RestartPolicy;
@@ -32,6 +33,7 @@ import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -167,7 +169,7 @@ class VolumeBackupsTest {
     bringBack(home);
 
     assertThat(status()).startsWith("backed up");
-    assertThat(running()).extracting(Task::getNodeId).containsExactly(home);
+    assertThat(running()).as("only a task that the backup stopped ignores its restart policy").hasSize(step == Step.SAVE ? 1 : 0);
   }
 
   @Test
@@ -397,8 +399,11 @@ class VolumeBackupsTest {
   @Test
   void olderNodePrunesNothingAndSeesNoChangeOfItsStep() {
     startWithBackup();
-    worker(home).changeHardware(worker(home).machine().describe().join().toBuilder().setCanManage(true).setRelease(4).build());
-    advance(SETTLE_TIME);
+    store().update(tx -> {
+      Node.Builder node = tx.get(Table.NODE, home).orElseThrow().toBuilder();
+      node.getDescriptionBuilder().setRelease(Release.FOURTH.number());
+      return tx.update(Table.NODE, node.build());
+    });
     complete(api()::backUpVolume, request());
     call(api()::backUpVolume, request());
     reach(Step.SAVE);

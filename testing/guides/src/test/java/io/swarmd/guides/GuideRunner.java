@@ -34,7 +34,11 @@ final class GuideRunner {
   void begin(Page page) throws IOException {
     if (!page.beginning().equals(Page.SWARM) || !swarmRuns) {
       clear();
-      machines = new GuideMachines(page.beginning().equals(Page.ENGINES) ? GuideMachines.WITH_ENGINE : List.of());
+      machines = new GuideMachines(switch (page.beginning()) {
+        case Page.ENGINES -> GuideMachines.WITH_ENGINE;
+        case Page.ONE_ENGINE -> List.of("m1");
+        default -> List.of();
+      });
     }
     if (page.beginning().equals(Page.SWARM)) {
       startSwarm();

@@ -33,7 +33,7 @@ class GuidesTest {
 
   @TestFactory
   Stream<DynamicTest> pages() throws IOException {
-    return tests(List.of(Page.BARE, Page.SWARM));
+    return tests(List.of(Page.BARE, Page.SWARM, Page.ONE_ENGINE));
   }
 
   /** These tests take minutes. Run them with {@code -Dgroups=soak -DexcludedGroups=}. */
@@ -57,6 +57,9 @@ class GuidesTest {
           }
           if (page.steps().stream().anyMatch(step -> step.command().startsWith("grpcurl"))) {
             Tools.need("grpcurl", "protoc", "grpc_python_plugin");
+          }
+          if (page.steps().stream().anyMatch(step -> step.command().startsWith("swarmctl backup target"))) {
+            Tools.need("restic");
           }
           reading.begin(page);
           if (writes) {

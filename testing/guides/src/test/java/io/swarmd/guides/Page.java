@@ -16,6 +16,7 @@ record Page(Path file, List<String> lines) {
 
   static final String BARE = "bare machines";
   static final String SWARM = "a swarm";
+  static final String ONE_ENGINE = "a machine with a Docker Engine";
   static final String ENGINES = "machines with Docker Engines";
   private static final String BLOCK = "```console";
   private static final String END = "```";

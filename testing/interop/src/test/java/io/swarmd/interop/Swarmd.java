@@ -53,7 +53,17 @@ public final class Swarmd implements AutoCloseable {
 
   /** Starts the process, also after {@link #kill} or {@link #stop}. Flags for joining are passed only the first time. */
   public void start() {
-    List<String> command = new ArrayList<>(program.command());
+    launch(List.of());
+  }
+
+  /** Like {@link #start}, with a system property such as {@code name=value}. */
+  public void startWithProperty(String property) {
+    launch(List.of("env", "JAVA_TOOL_OPTIONS=-D" + property));
+  }
+
+  private void launch(List<String> prefix) {
+    List<String> command = new ArrayList<>(prefix);
+    command.addAll(program.command());
     command.addAll(List.of("--state-dir", state().toString(), "--listen-control-api", socket().toString(),
         "--listen-remote-api", address()));
     command.addAll(Files.exists(state().resolve("certificates/swarm-node.crt")) ? withoutJoining() : flags);

@@ -31,8 +31,8 @@ import java.util.Optional;
 /** State transitions of a volume's backups and restores (docs/reference/volume-backups.md). Pure. */
 final class Runs {
 
-  /** How long data replaced by a restore is retained. */
-  static final Duration RETENTION = Duration.ofDays(1);
+  /** How long data replaced by a restore is retained. Configurable for tests. */
+  static final Duration RETENTION = Duration.parse(System.getProperty("swarmd.backup.retention", "P1D"));
 
   private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
   private static final int MAX_ERROR_LENGTH = 500;

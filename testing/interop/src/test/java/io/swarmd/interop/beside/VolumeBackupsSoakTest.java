@@ -138,7 +138,7 @@ class VolumeBackupsSoakTest {
   private long backupOutlivesTheLeader() {
     swarmctl("volume", "backup", "shop_db").orFail();
     List<String> before = backups("shop_db");
-    // A home that is slow to come back counts as down, which rightly fails the backup.
+    // Only the leader is to fail.
     Swarmd home = nodeOf("shop_db");
     while (machines.leader() == home) {
       home.stop();
@@ -195,6 +195,106 @@ class VolumeBackupsSoakTest {
     report("the dump has " + Files.size(dump) + " bytes");
     awaitRowsAbove(rows);
     await().atMost(LONG).until(() -> swarmctl("volume", "backup", "shop_db").succeeded());
+  }
+
+  @Test
+  void mistakesLoseNoBackup() throws IOException {
+    Machine.needPrograms();
+    Tools.need("restic");
+    engines = new Engines(_ -> List.of("dockerd"));
+    machines = MachineSwarm.start(1, 1, engines);
+    swarmctl("backup", "target", "add", "attic", "node:m1:" + kept.resolve("attic")).orFail();
+    deployFiles("10m");
+    onFiles("head -c 1M /dev/urandom > rows; truncate -s 50M sparse");
+    report(swarmctl("volume", "backup", "shop_files").orFail());
+
+    shrinkKeepsTheGoodBackup();
+    slowBackupIsCancelledOrCutShort();
+    restartLeavesNoLockAndReplacedFilesExpire();
+    lostObjectIsFound();
+  }
+
+  private void deployFiles(String maxDowntime) throws IOException {
+    swarmctl("stack", "deploy", "--wait", "--resolve-image", "never", "-c", Files.writeString(kept.resolve("compose.yaml"), """
+        services:
+          db: {image: %s, command: [sleep, "9999"], stop_grace_period: 0s, volumes: ["files:/data"]}
+        volumes:
+          files: {labels: {swarmd.backup: "%s", swarmd.backup.keep: "1", swarmd.backup.max-downtime: %s}}
+        """.formatted(PythonImage.NAME, NEVER, maxDowntime)).toString(), "shop").orFail();
+  }
+
+  private String onFiles(String line) {
+    Swarmd node = machines.running();
+    String files = engines.of(node).docker("volume", "inspect", "--format", "{{.Mountpoint}}", "shop_files").orFail();
+    return node.machine().run("sh", "-ec", "cd " + files + "; " + line).orFail();
+  }
+
+  private void shrinkKeepsTheGoodBackup() {
+    String good = backups("shop_files").getFirst();
+    onFiles("rm sparse");
+    for (int repeat = 0; repeat < 2; repeat++) {
+      assertThat(report(swarmctl("volume", "backup", "shop_files").orFail())).contains("shrank from 51 MiB", good);
+    }
+    assertThat(swarmctl("volume", "restore", "-f", "shop_files").text()).contains("shrank", "--at");
+    report(swarmctl("volume", "restore", "copy", "--from", "shop_files", "--at", good).orFail());
+    onFiles("cmp rows ../../copy/_data/rows");
+    assertThat(onFiles("du -m ../../copy/_data/sparse").startsWith("50"))
+        .isEqualTo(client("restic version").orFail().startsWith("restic 0.14."));
+    report(swarmctl("volume", "accept", "shop_files").orFail());
+  }
+
+  /** Reading the holes of a file takes restic hours, and no space. */
+  private void slowBackupIsCancelledOrCutShort() throws IOException {
+    onFiles("truncate -s 1T endless");
+    CompletableFuture<Output> backup = backupInProgress();
+    report(swarmctl("volume", "cancel", "shop_files").orFail());
+    assertThat(backup.join().text()).contains("it was cancelled");
+    assertThat(isUploading()).isFalse();
+
+    deployFiles("15s");
+    backup = backupInProgress();
+    onFiles("truncate -s 1T later; truncate -s 0 endless");
+    assertThat(report(backup.join().text())).contains("within the downtime limit of 15s");
+    assertThat(isUploading()).isFalse();
+    container("shop_db");
+    onFiles("rm later");
+    assertThat(backups("shop_files")).hasSize(3);
+    deployFiles("10m");
+  }
+
+  private CompletableFuture<Output> backupInProgress() {
+    CompletableFuture<Output> backup = CompletableFuture.supplyAsync(() -> swarmctl("volume", "backup", "shop_files"));
+    await().atMost(LONG).until(this::isUploading);
+    return backup;
+  }
+
+  private boolean isUploading() {
+    return machines.running().machine().run("sh", "-c", "ls -l /proc/[0-9]*/fd | grep -q shop_files/_data/").succeeded();
+  }
+
+  private void restartLeavesNoLockAndReplacedFilesExpire() {
+    Swarmd node = machines.running();
+    onFiles("truncate -s 1T endless");
+    var _ = backupInProgress();
+    node.kill();
+    assertThat(kept.resolve("attic/locks")).isNotEmptyDirectory();
+    node.startWithProperty("swarmd.backup.retention=PT5S");
+    machines.awaitReady();
+    onFiles("truncate -s 0 endless");
+    await().atMost(LONG).until(() -> swarmctl("volume", "ls", "--local").text().contains("in use; backed up"));
+    assertThat(backups("shop_files")).hasSize(1);
+    assertThat(client("ls attic/snapshots").orFail()).as("no pre-upload is left").hasLineCount(1);
+
+    assertThat(report(swarmctl("volume", "restore", "-f", "shop_files").orFail())).contains("--undo");
+    await().atMost(LONG).until(() -> !engines.of(node).docker("volume", "ls").orFail().contains(".before-"));
+    onFiles("cmp rows ../../copy/_data/rows");
+  }
+
+  private void lostObjectIsFound() {
+    client("find attic/data -type f -size +500k -delete").orFail();
+    assertThat(report(swarmctl("volume", "restore", "-f", "shop_files").text())).contains("the restore failed", "<data/");
+    assertThat(report(swarmctl("volume", "backup", "shop_files").text())).contains("failed its check", "does not exist");
+    assertThat(backups("shop_files")).hasSize(2);
   }
 
   @Test
@@ -288,17 +388,19 @@ class VolumeBackupsSoakTest {
     assertThat(as("daemon", "volume restore shop_db 2> /dev/null").orFail()).isEqualTo("row");
     as("daemon", "volume backup shop_files").orFail();
     as("daemon", "volume restore -f shop_files").orFail();
+    as("daemon", "volume restore -f --undo shop_files").orFail();
 
     for (String other : List.of("bin", "games")) {
       assertThat(List.of("volume backup shop_db", "volume restore shop_db", "backup target rm -f shop_off",
-          "service run shop_db -- cat /data/rows"))
+          "volume restore -f --undo shop_files", "volume restore pay_copy --from shop_files", "volume cancel shop_db",
+          "volume accept shop_db", "service run shop_db -- cat /data/rows"))
           .allSatisfy(line -> assertThat(as(other, line).text()).containsPattern("^Error: .*(may not|not found)"));
     }
     as("daemon", "service scale shop_db=2").orFail();
     assertThat(as("daemon", "service run shop_db -- cat /data/rows").text()).contains("team shop: 2 of 2 tasks used");
     assertThat(report(as("daemon", "audit").orFail())).containsSubsequence("create backup-target shop_off",
         "exec task shop_db-run-", "backup volume shop_db  to shop_off", "daemon socket read volume shop_db  dump ",
-        "restore volume shop_files");
+        "restore volume shop_files", "undo on node");
     assertThat(as("bin", "audit").orFail()).doesNotContain("shop");
   }
 
@@ -319,8 +421,12 @@ class VolumeBackupsSoakTest {
     machines.close();
 
     startSwarm(1);
-    swarmctl("backup", "target", "add", "offsite", repository(), "--keys", keysFile()).orFail();
-    report(swarmctl("volume", "restore", "shop_db").orFail());
+    keys = keys.replace("the-key", "reader");
+    swarmctl("backup", "target", "add", "offsite", repository(), "--keys", keysFile(), "--read-only").orFail();
+    assertThat(swarmctl("volume", "restore", "shop_db").text()).contains("are from another swarm", "--at");
+    report(swarmctl("volume", "restore", "shop_db", "--at", backups("shop_db").getLast()).orFail());
+    assertThat(swarmctl("volume", "backup", "shop_db").text()).contains("target offsite is read-only");
+    assertThat(swarmctl("cluster", "backups", "--now").orFail()).doesNotContain("offsite");
     deploy(NEVER, "stop").orFail();
     requireSoundDatabase(rows);
   }
@@ -330,7 +436,8 @@ class VolumeBackupsSoakTest {
     machines = MachineSwarm.start(managers, managers, engines);
     Files.writeString(kept.resolve("s3.json"), """
         {"identities": [{"name": "shop", "credentials": [{"accessKey": "the-key", "secretKey": "the-secret"}],
-          "actions": ["Admin", "Read", "Write", "List"]}]}""");
+          "actions": ["Admin", "Read", "Write", "List"]},
+          {"name": "reader", "credentials": [{"accessKey": "reader", "secretKey": "the-secret"}], "actions": ["Read", "List"]}]}""");
     client("mkdir -p s3 saved && mount -t tmpfs -o size=400m tmpfs s3 && cp -a saved/. s3 && rm -r saved").orFail();
     startWeed();
   }
