@@ -109,9 +109,9 @@ public final class VolumeGuard {
     }
   }
 
-  /** @param sender the stamp of the original */
-  public synchronized void markReceived(String volume, VolumeStamp sender) throws IOException {
-    stamps.write(volume, VolumeStamp.newBuilder().setIdentity(sender.getIdentity()).setGeneration(sender.getGeneration() + 1)
-        .setState(VolumeStamp.State.RECEIVED).build());
+  /** The stamp for a complete copy of the volume with this one. */
+  public static VolumeStamp received(VolumeStamp original) {
+    return VolumeStamp.newBuilder().setIdentity(original.getIdentity()).setGeneration(original.getGeneration() + 1)
+        .setState(VolumeStamp.State.RECEIVED).build();
   }
 }

@@ -15,8 +15,12 @@ final class LogHistory {
 
   /** The entries after the oldest kept state. */
   private final List<LogRecord> entries = new ArrayList<>();
-  private final List<LogImage> images = new ArrayList<>(List.of(LogImage.EMPTY));
+  private final List<LogImage> images = new ArrayList<>();
   private int purged;
+
+  LogHistory(LogImage first) {
+    images.add(first);
+  }
 
   void commit(LogRecord record) {
     entries.add(record);

@@ -1,10 +1,15 @@
 package io.swarmd.store.simulated;
 
+import com.google.protobuf.Message;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.store.ReplicatedLog;
+import io.swarmd.store.StateDigest;
+import io.swarmd.store.state.StateBuilder;
+import io.swarmd.store.state.StoreState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +33,7 @@ public final class SimulatedGroup implements AutoCloseable {
   private LogFaults faults;
   /** All work of the group runs on this loop. */
   private final EventLoop loop;
-  private final LogHistory history = new LogHistory();
+  private LogHistory history = new LogHistory(LogImage.EMPTY);
   private final List<SimulatedLog> members = new ArrayList<>();
   private final Set<Integer> isolated = new TreeSet<>();
   private Optional<SimulatedLog> leader = Optional.empty();
@@ -124,6 +129,16 @@ public final class SimulatedGroup implements AutoCloseable {
   public CompletableFuture<SimulatedLog> restarted(int member) {
     restart(member);
     return CompletableFuture.supplyAsync(() -> members.get(member), loop);
+  }
+
+  /** Replaces the log by one that begins with these objects, as restoring a backup does. All members must be stopped. */
+  public void restore(long version, Collection<? extends Message> objects) {
+    run(() -> {
+      StateBuilder state = new StateBuilder(StoreState.EMPTY);
+      objects.forEach(state::put);
+      history = new LogHistory(new LogImage(version, StateDigest.FOUNDING, state.build(version)));
+      members.replaceAll(stopped -> new SimulatedLog(this, stopped.member(), 0));
+    });
   }
 
   /** Drops all state; call it once all members are closed. */

@@ -73,6 +73,7 @@ public class Cluster implements Managers {
   private final Disks disks;
   private final SimulatedImages images;
   private final SimulatedBackups backups;
+  private final VolumeCalls volumeCalls;
   private final List<SimulatedManager> managers = new ArrayList<>();
   private final List<SimulatedWorker> workers = new ArrayList<>();
   /** When the last leader crashed. Elections forced by the simulation do not change it. */
@@ -89,13 +90,14 @@ public class Cluster implements Managers {
     this.group = new SimulatedGroup(environment, managerCount, faults);
     this.images = new SimulatedImages(environment, network);
     this.backups = new SimulatedBackups(environment, network);
+    this.volumeCalls = new VolumeCalls(environment, network, managers, workers);
     this.disks = new Disks(environment, observer, this::isMember);
     for (int i = 0; i < managerCount; i++) {
       Members members = new Members(i + 1, this::members, () -> ledUntil);
       String place = SimulatedManager.place(i);
       managers.add(new SimulatedManager(
           environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images.from(place),
-          () -> backups.from(place), observer));
+          () -> backups.from(place), volumeCalls.from(place), observer));
     }
   }
 
@@ -121,15 +123,9 @@ public class Cluster implements Managers {
   public final SimulatedWorker addWorker(String nodeId) {
     SimulatedWorker worker = new SimulatedWorker(environment, nodeId, machines.describe(nodeId),
         new SimulatedConnections(environment, network, this, nodeId), disks.on(nodeId), observer);
-    worker.machine().data().setRemoteReader(source -> network.call(nodeId, source, () -> dataOf(source)));
+    worker.machine().data().setRemoteReader(volumeCalls::read);
     workers.add(worker);
     return worker;
-  }
-
-  private CompletableFuture<Map<String, Long>> dataOf(String nodeId) {
-    return workers.stream().filter(worker -> worker.nodeId().equals(nodeId) && worker.isRunning()).findFirst()
-        .map(worker -> CompletableFuture.completedFuture(worker.machine().data().all()))
-        .orElseGet(() -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
   }
 
   /** Starts the managers, waits until the cluster and its nodes are stored, and starts the agents. */

@@ -8,10 +8,12 @@ import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.backups.BackupsFeature;
 import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.volume.BackupNodes;
+import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.leader.LeaderLoop;
+import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
@@ -44,7 +46,7 @@ final class Leadership {
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
       HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers,
-      BackupNodes volumes, UsageTracker usage, Observer observer) {
+      BackupNodes volumes, VolumeNodes volumeNodes, UsageTracker usage, Observer observer) {
     this.environment = environment;
     this.store = store;
     this.group = group;
@@ -53,11 +55,12 @@ final class Leadership {
     Secrets secrets = new Secrets(environment.random());
     RoutesFeature routes = new RoutesFeature(hosts, usage.proxies()::addTo);
     BackupsFeature backups = new BackupsFeature(volumes, keepers, Optional.empty(), secrets);
+    HomesFeature homes = new HomesFeature(volumeNodes);
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         secrets, NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
         drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images),
-        List.of(routes, backups, new AlertsFeature(observer::webhookIsCalled, List.of(routes, backups))));
+        List.of(routes, backups, homes, new AlertsFeature(observer::webhookIsCalled, List.of(routes, backups, homes))));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

@@ -13,6 +13,7 @@ import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.home.VolumeHomesService;
+import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.network.NetworkLimits;
@@ -50,6 +51,7 @@ public final class SimulatedManager {
   private final HostAuthorities hosts;
   private final ImagesOnNodes images;
   private final Supplier<BackupKeepers> keepers;
+  private final VolumeNodes volumeNodes;
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
   private BackupNodes volumes = BackupNodes.NONE;
@@ -61,7 +63,7 @@ public final class SimulatedManager {
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
       DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, Supplier<BackupKeepers> keepers,
-      Observer observer) {
+      VolumeNodes volumeNodes, Observer observer) {
     this.machine = machine;
     this.group = group;
     this.member = member;
@@ -70,6 +72,7 @@ public final class SimulatedManager {
     this.hosts = hosts;
     this.images = images;
     this.keepers = keepers;
+    this.volumeNodes = volumeNodes;
     this.observer = observer;
   }
 
@@ -94,7 +97,7 @@ public final class SimulatedManager {
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
     Leadership leadership = new Leadership(process, store, members, place(),
-        drivers, hosts, images, keepers.get(), volumes, usage, observer);
+        drivers, hosts, images, keepers.get(), volumes, volumeNodes, usage, observer);
     ControlService control =
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());

@@ -9,13 +9,16 @@ import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.NodeVolumes;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.simulation.storage.MachineDisks;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * A machine whose tasks take time to prepare, start and stop, and fail or end at random. When the agent is killed, tasks keep
@@ -45,6 +49,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   private NodeDescription description;
   private final TreeMap<String, SimulatedTask> tasks = new TreeMap<>();
   private final Map<String, Timer> watchdogs = new HashMap<>();
+  private UnaryOperator<Task> claimsFilter = UnaryOperator.identity();
   private TaskBehavior behavior = TaskBehavior.ROUGH;
   private Optional<Function<Task, Optional<TaskCounters>>> meter = Optional.empty();
   private Function<Task, CountedRequests> pages = task -> CountedRequests.newBuilder().setProblem("it has no page").build();
@@ -64,6 +69,29 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   /** The data of sticky slots. It survives a power failure. */
   public SlotData data() {
     return data;
+  }
+
+  /** Changes each task before its volumes are checked, so that a test can show what the checks prevent. */
+  public void filterClaims(UnaryOperator<Task> filter) {
+    claimsFilter = filter;
+  }
+
+  UnaryOperator<Task> claimsFilter() {
+    return claimsFilter;
+  }
+
+  /** Whether a task runs with the volume. */
+  public boolean uses(String volume) {
+    return tasks.values().stream().anyMatch(task -> task.runsWith(volume));
+  }
+
+  /** Responds to a manager's query for local volumes. */
+  public NodeVolumes listVolumes(LocalVolumesCall call) {
+    try {
+      return data.list(call, this::uses);
+    } catch (IOException failure) {
+      return NodeVolumes.newBuilder().setError(failure.getMessage()).build();
+    }
   }
 
   /** Changes the hardware of the machine. The agent reads it with {@link #describe}. */
@@ -181,7 +209,9 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
 
   @Override
   public TaskController controller(Task task, TaskDependencies dependencies) {
-    return tasks.computeIfAbsent(task.getId(), id -> new SimulatedTask(this, task));
+    SimulatedTask controller = tasks.computeIfAbsent(task.getId(), id -> new SimulatedTask(this, task));
+    controller.update(task);
+    return controller;
   }
 
   @Override

@@ -8,11 +8,12 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.rollout.ErrorCounters;
+import io.swarmd.store.home.Homes;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /** A task on a machine. All its controllers share this object. */
 public final class SimulatedTask implements TaskController {
@@ -29,6 +30,8 @@ public final class SimulatedTask implements TaskController {
   private final boolean broken;
   private final boolean ofJob;
   private CompletableFuture<Integer> end = new CompletableFuture<>();
+  /** With the current claims. */
+  private Task latest;
   private Phase phase = Phase.NEW;
   private boolean restarted;
   /** Operations in progress. A repeated call waits for them and does not start a new one. */
@@ -39,6 +42,7 @@ public final class SimulatedTask implements TaskController {
   SimulatedTask(SimulatedMachine machine, Task task) {
     this.machine = machine;
     this.task = task;
+    this.latest = task;
     this.broken = task.getSpec().getContainer().getImage().endsWith(":broken");
     this.ofJob = task.hasJobIteration();
   }
@@ -49,6 +53,26 @@ public final class SimulatedTask implements TaskController {
 
   boolean isRunning() {
     return phase == Phase.RUNNING;
+  }
+
+  boolean runsWith(String volume) {
+    return isRunning() && Homes.mountedBy(task).contains(volume);
+  }
+
+  @Override
+  public void update(Task changed) {
+    latest = changed;
+  }
+
+  /** Runs a check of the task's volumes. Returns false if it has failed the operation. */
+  private boolean passes(Consumer<Task> check, CompletableFuture<Void> operation) {
+    try {
+      check.accept(machine.claimsFilter().apply(latest));
+      return true;
+    } catch (RuntimeException refused) {
+      operation.completeExceptionally(refused);
+      return false;
+    }
   }
 
   void losePower() {
@@ -75,18 +99,19 @@ public final class SimulatedTask implements TaskController {
       if (task.getCopyFromNodeId().isEmpty()) {
         machine.runLater(machine.behavior().prepare(), () -> finishPreparing(prepared));
       } else {
-        CompletableFuture<Map<String, Long>> copy = machine.data().beginCopy(task);
+        CompletableFuture<SlotData.Contents> copy = machine.data().beginCopy(task);
         machine.runLater(LONGEST_COPY, () -> finishCopying(prepared, copy));
       }
     }
     return preparing.get().copy();
   }
 
-  private void finishCopying(CompletableFuture<Void> prepared, CompletableFuture<Map<String, Long>> copy) {
+  private void finishCopying(CompletableFuture<Void> prepared, CompletableFuture<SlotData.Contents> copy) {
     if (phase != Phase.NEW || preparing.filter(prepared::equals).isEmpty()) {
       return;
     }
-    if (copy.state() == Future.State.SUCCESS && !machine.chance(machine.behavior().failTransiently())) {
+    if (copy.state() == Future.State.SUCCESS && !machine.data().hasOtherData(task)
+        && !machine.chance(machine.behavior().failTransiently())) {
       machine.data().endCopy(task, copy.resultNow());
       finishPreparing(prepared);
     } else {
@@ -102,7 +127,7 @@ public final class SimulatedTask implements TaskController {
     preparing = Optional.empty();
     if (machine.chance(machine.behavior().reject())) {
       prepared.completeExceptionally(new IllegalStateException("no such image"));
-    } else {
+    } else if (phase != Phase.NEW || passes(machine.data()::create, prepared)) {
       phase = phase == Phase.NEW ? Phase.PREPARED : phase;
       prepared.complete(null);
     }
@@ -141,6 +166,9 @@ public final class SimulatedTask implements TaskController {
       return;
     }
     starting = Optional.empty();
+    if (!passes(machine.data()::create, started) || !passes(now -> machine.data().guard().beforeStart(now, !restarted), started)) {
+      return;
+    }
     phase = Phase.RUNNING;
     end = new CompletableFuture<>();
     machine.started(task, restarted);

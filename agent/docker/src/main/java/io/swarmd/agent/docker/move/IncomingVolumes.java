@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.move;
 import io.grpc.Status;
 import io.swarmd.agent.docker.move.EngineVolumes.Volume;
 import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.agent.move.VolumeGuard;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.ReadVolumeRequest;
@@ -185,7 +186,7 @@ public final class IncomingVolumes {
         moves.volumes().write(volume, () -> counted(stream.next(), volume, begin), stream::listing);
       }
       if (begin.hasStamp()) {
-        moves.guard().markReceived(volume.name(), begin.getStamp());
+        moves.stamps().write(volume.name(), VolumeGuard.received(begin.getStamp()));
       }
       moves.saveRecord(partial.toBuilder().setState(begin.getAbsent() ? State.EMPTY : State.RECEIVED).build());
       log.info("volume {} was copied from node {}: {} bytes", volume.name(), begin.getNodeName(), bytes);
