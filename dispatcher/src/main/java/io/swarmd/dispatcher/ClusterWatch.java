@@ -10,7 +10,6 @@ import io.swarmd.dispatcher.session.HeartbeatPeriod;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.sticky.DataHome;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
@@ -85,7 +84,7 @@ final class ClusterWatch implements Subscription.Watcher {
 
   private void resourceChanged(Resource before, Resource after) {
     DataHome.of(before).ifPresent(former -> downNodes.lookAgain(former.nodeId()));
-    Stream.of(before, after).flatMap(resource -> VolumeHome.of(resource).stream()).distinct().forEach(assignments::homeChanged);
+    Stream.of(before, after).flatMap(resource -> DataHome.of(resource).stream()).distinct().forEach(assignments::homeChanged);
   }
 
   private void nodeChanged(String nodeId, Change<?> change) {

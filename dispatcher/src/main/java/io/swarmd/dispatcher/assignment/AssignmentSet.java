@@ -22,7 +22,7 @@ import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.PinnedVolume;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -59,7 +59,7 @@ final class AssignmentSet {
 
   /** Adds or updates a task; its dependencies are read from the view. */
   void put(Task stored, StoreView view) {
-    Task task = Homes.withClaims(Sticky.forNode(TaskStates.withLoss(stored, TaskLoss.NOT_LOST)), view);
+    Task task = PinnedVolume.withClaims(Sticky.forNode(TaskStates.withLoss(stored, TaskLoss.NOT_LOST)), view);
     if (!TaskContent.atLeast(task, TaskState.ASSIGNED)) {
       return;
     }

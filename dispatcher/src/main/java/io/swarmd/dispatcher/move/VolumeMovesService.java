@@ -36,6 +36,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.PinnedVolume;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -98,8 +99,8 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
     String dataId = Homes.copiedData(task, task.getSpec().getContainer().getMounts(mount), view)
         .orElseThrow(() -> noCopyPending(task));
     VolumeCall.Builder call = VolumeCall.newBuilder();
-    Homes.of(task, task.getSpec().getContainer().getMounts(mount), view).ifPresent(home ->
-        call.setClaim(home.claim()).setReceiverName(NodeName.of(view.get(Table.NODE, task.getNodeId()), task.getNodeId())));
+    PinnedVolume.of(task, mount, view).ifPresent(volume -> call.setClaim(volume.claim(view))
+        .setReceiverName(NodeName.of(view.get(Table.NODE, task.getNodeId()), task.getNodeId())));
     return call.setTaskId(task.getId()).setNodeName(name).setVolume(SlotVolume.newBuilder()
         .setName(named.getSpec().getContainer().getMounts(mount).getSource()).setServiceId(task.getServiceId())
         .setSlot(task.getSlot()).setDataId(dataId)).build();
@@ -117,7 +118,7 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
   public void checkOldCopy(CheckOldCopyRequest request, StreamObserver<CheckOldCopyResponse> observer) {
     String caller = Caller.current().nodeId();
     store.readBarrier().thenApply(current -> isStoredElsewhere(request.getVolume(), caller, store.view()))
-        .thenCompose(elsewhere -> elsewhere ? isIntactOnHome(request.getVolume().getName())
+        .thenCompose(elsewhere -> elsewhere ? isIntactOnHome(request.getVolume(), store.view())
             : CompletableFuture.completedFuture(false))
         .whenComplete((elsewhere, failure) -> {
           if (failure == null) {
@@ -130,9 +131,15 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
         });
   }
 
+  private static String homeId(SlotVolume volume) {
+    return VolumeHome.isDataId(volume.getDataId()) ? VolumeHome.id(volume.getName())
+        : SlotHome.id(volume.getServiceId(), volume.getSlot());
+  }
+
   /** If the home has lost the volume, the old copy is all that is left. */
-  private CompletableFuture<Boolean> isIntactOnHome(String name) {
-    Optional<VolumeClaim> claim = Homes.named(name, store.view()).map(VolumeHome::claim)
+  private CompletableFuture<Boolean> isIntactOnHome(SlotVolume volume, StoreView view) {
+    String name = volume.getName();
+    Optional<VolumeClaim> claim = PinnedVolume.find(name, homeId(volume), view).map(pinned -> pinned.claim(view))
         .filter(found -> found.getState() != VolumeClaim.State.NEW);
     if (claim.isEmpty()) {
       return CompletableFuture.completedFuture(true);
@@ -149,8 +156,7 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
    */
   static boolean isStoredElsewhere(SlotVolume volume, String nodeId, StoreView view) {
     boolean byName = VolumeHome.isDataId(volume.getDataId());
-    String id = byName ? VolumeHome.id(volume.getName()) : SlotHome.id(volume.getServiceId(), volume.getSlot());
-    return view.get(Table.RESOURCE, id)
+    return view.get(Table.RESOURCE, homeId(volume))
         .filter(stored -> (byName ? VolumeHome.dataId(stored) : SlotHome.dataId(stored)).equals(volume.getDataId()))
         .flatMap(DataHome::of).map(DataHome::nodeId)
         .filter(home -> !home.equals(nodeId)).flatMap(home -> view.get(Table.NODE, home))

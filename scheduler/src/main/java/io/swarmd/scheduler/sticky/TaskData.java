@@ -1,6 +1,5 @@
 package io.swarmd.scheduler.sticky;
 
-import io.swarmd.api.Driver;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
@@ -22,6 +21,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.PinnedVolume;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -70,9 +70,7 @@ final class TaskData {
   }
 
   private boolean isSlotOnly(Mount mount) {
-    Driver driver = mount.getVolumeOptions().getDriverConfig();
-    return mount.getType() == Mount.Type.VOLUME && VolumeNames.isLocal(driver.getName(), driver.getOptionsMap())
-        && !VolumeNames.hasOptedOut(mount) && Homes.of(task, mount, view).isEmpty();
+    return Homes.isSlotOnly(task, mount, view);
   }
 
   /** The ids of the resources and nodes whose changes may change the destination. */
@@ -230,6 +228,10 @@ final class TaskData {
       Optional<Resource> stored = view.get(Table.RESOURCE, home.id());
       if (!SlotHome.nodeWithData(stored).equals(Optional.of(home.nodeId()))) {
         writes.addAll(Records.putting(view, Table.RESOURCE, home.resource(stored)));
+      } else if (source.isPresent()) {
+        stored.map(old -> PinnedVolume.changeInSlot(mode.in(task), old, data -> data.carriedBy(task.getId()), view))
+            .filter(carried -> !carried.equals(stored.get()))
+            .ifPresent(carried -> writes.addAll(Records.putting(view, Table.RESOURCE, carried)));
       }
     }
     return writes;

@@ -120,7 +120,8 @@ public final class StickySlots {
   private static void change(Invocation in, Released slot, Resource home, String nodeId) {
     in.control().updateResource(UpdateResourceRequest.newBuilder().setResourceId(slot.stored().getId())
         .setResourceVersion(slot.stored().getMeta().getVersion()).setAnnotations(home.getAnnotations()).build());
-    slot.volumes().forEach(name -> in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(nodeId).build()));
+    slot.volumes().forEach(name -> in.volumeHomes().setHome(
+        SetHomeRequest.newBuilder().setName(name).setNodeId(nodeId).setAcceptData(true).build()));
   }
 
   static List<Resource> stored(Invocation in, Service service) {

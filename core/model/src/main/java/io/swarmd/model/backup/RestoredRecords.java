@@ -2,6 +2,8 @@ package io.swarmd.model.backup;
 
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.model.sticky.HomeData;
+import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.VolumeHome;
 import java.util.Optional;
 
@@ -14,7 +16,7 @@ public final class RestoredRecords {
     Optional<Resource> stored = Optional.of(backedUp);
     return VolumeHome.of(backedUp).map(home -> home.unverified().resource(stored))
         .or(() -> VolumeBackup.of(backedUp).map(state -> VolumeBackup.resource(withoutPendingWork(state), stored)))
-        .orElse(backedUp);
+        .orElseGet(() -> SlotHome.of(backedUp).isPresent() ? HomeData.unverifiedSlot(backedUp) : backedUp);
   }
 
   /** Repeating a restore or a deletion would destroy what was written since. */

@@ -47,7 +47,8 @@ public record ShownHome(SlotHome home, String node, Use use, String text) {
   }
 
   private static ShownHome of(SlotHome home, List<Task> wanted, Function<String, Optional<Node>> nodes) {
-    boolean inUse = wanted.stream().anyMatch(task -> TaskStates.onAgent(task) && task.getNodeId().equals(home.nodeId()));
+    boolean inUse = wanted.stream().anyMatch(task -> TaskStates.onAgent(task) && task.getNodeId().equals(home.nodeId())
+        && !VolumeChecks.blocks(task));
     Optional<Task> newest = wanted.stream().filter(task -> !TaskStates.terminal(task)).max(TaskTime.FIRST_MADE_FIRST);
     String node = NodeName.of(nodes.apply(home.nodeId()), home.nodeName());
     if (inUse || newest.isEmpty()) {

@@ -107,7 +107,7 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
    */
   public static Optional<SlotHome> current(Optional<Resource> stored, Collection<Task> tasks,
       Function<String, Optional<Node>> nodes) {
-    return ofNewest(tasks, task -> TaskStates.onAgent(task) && TaskStates.wanted(task), nodes)
+    return ofNewest(tasks, task -> TaskStates.onAgent(task) && TaskStates.wanted(task) && !VolumeChecks.blocks(task), nodes)
         .or(() -> stored.flatMap(SlotHome::of))
         .or(() -> ofNewest(tasks, task -> TaskStates.mayHaveOutput(task)
             && (TaskStates.observed(task) != TaskState.REJECTED_VALUE || TaskStates.unconfirmed(task)), nodes));

@@ -32,13 +32,12 @@ public final class VolumeChecks {
     }
     String name = claim.getName();
     String node = claim.getNodeName();
-    String restore = ": run \"swarmctl volume restore " + name + "\", or ";
+    String restore = claim.getSlot().isEmpty() ? ": run " + command("restore", claim, "") + ", or " : ": run ";
     if (copy.isEmpty()) {
-      return Optional.of(node + " has lost volume " + name + restore + "\"swarmctl volume forget " + name
-          + "\" to start without it");
+      return Optional.of(node + " has lost volume " + name + restore + command("forget", claim, "") + " to start without it");
     }
     VolumeStamp stamp = copy.get().getStamp();
-    String accept = "\"swarmctl volume home " + name + " " + node + "\" to use it as it is";
+    String accept = command("home", claim, " " + node) + " to use it as it is";
     if (!stamp.getIdentity().equals(claim.getIdentity())) {
       return Optional.of("volume " + name + " on " + node + " was replaced by another of that name" + restore + accept);
     }
@@ -60,11 +59,16 @@ public final class VolumeChecks {
   /** The problem of a copy that was sent away without the home's knowledge. */
   public static String superseded(VolumeClaim claim, VolumeStamp sent) {
     return claim.getNodeName() + " has an old copy of volume " + claim.getName() + ", which has moved to "
-        + (sent.getSentTo().isEmpty() ? "another node" : sent.getSentTo()) + ": " + chooseCopy(claim.getName());
+        + (sent.getSentTo().isEmpty() ? "another node" : sent.getSentTo()) + ": " + chooseCopy(claim);
   }
 
-  public static String chooseCopy(String volume) {
-    return "choose a copy with \"swarmctl volume home " + volume + " NODE\"";
+  public static String chooseCopy(VolumeClaim claim) {
+    return "choose a copy with " + command("home", claim, " NODE");
+  }
+
+  private static String command(String verb, VolumeClaim claim, String rest) {
+    return claim.getSlot().isEmpty() ? "\"swarmctl volume " + verb + " " + claim.getName() + rest + "\""
+        : "\"swarmctl service " + verb + " " + claim.getSlot() + rest + "\"";
   }
 
   /** Whether the task's node refuses to start it because of a {@link #problem}. */

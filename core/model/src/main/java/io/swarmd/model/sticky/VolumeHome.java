@@ -99,7 +99,7 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
 
   /** The home after its carrier has copied the data to this node. */
   public VolumeHome movedTo(Node node) {
-    return on(node).with(VolumeChecks.areMadeBy(node) ? data.moved() : data.reset());
+    return on(node).with(data.movedTo(node));
   }
 
   public VolumeHome with(HomeData changed) {
@@ -121,9 +121,7 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
   }
 
   public VolumeClaim claim() {
-    return VolumeClaim.newBuilder().setName(name).setNodeId(nodeId).setNodeName(nodeName).setState(data.state())
-        .setIdentity(data.identity()).setGeneration(data.generation()).setMoveId(data.moveId()).setObstacle(data.obstacle())
-        .build();
+    return data.claim().setName(name).setNodeId(nodeId).setNodeName(nodeName).build();
   }
 
   /**

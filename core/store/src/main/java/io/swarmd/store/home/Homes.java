@@ -1,13 +1,14 @@
 package io.swarmd.store.home;
 
+import io.swarmd.api.Driver;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.model.service.NodeLoss;
+import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
@@ -53,22 +54,24 @@ public final class Homes {
     return mounts.isEmpty() ? List.of() : mounts.stream().flatMap(mount -> of(task, mount, view).stream()).distinct().toList();
   }
 
-  /** The task with the claims that its node has to check. Those of volumes that it still copies are checked by their source. */
-  public static Task withClaims(Task task, StoreView view) {
-    List<VolumeHome> homes = of(task, view);
-    if (homes.isEmpty() || view.get(Table.NODE, task.getNodeId()).filter(VolumeChecks::areMadeBy).isEmpty()) {
-      return task;
-    }
-    return task.toBuilder().addAllVolumeClaims(homes.stream()
-        .filter(home -> !home.isForgotten() && !VolumeNames.isDirectory(home.name()))
-        .filter(home -> task.getCopyFromNodeId().isEmpty() || home.nodeId().equals(task.getNodeId()))
-        .map(VolumeHome::claim).toList()).build();
+  /** Whether a mount is a local volume for which only the home of a sticky slot would stand. */
+  public static boolean isSlotOnly(Task task, Mount mount, StoreView view) {
+    Driver driver = mount.getVolumeOptions().getDriverConfig();
+    return mount.getType() == Mount.Type.VOLUME && VolumeNames.isLocal(driver.getName(), driver.getOptionsMap())
+        && !VolumeNames.hasOptedOut(mount) && of(task, mount, view).isEmpty();
   }
 
-  /** The tasks on a volume's home that mount it and have not ended. */
-  public static List<Task> tasksOn(VolumeHome home, StoreView view) {
+  /** The tasks on a home's node that use its data and have not ended. */
+  public static List<Task> tasksOn(DataHome home, StoreView view) {
     return home.isForgotten() ? List.of() : view.find(Index.TASK_BY_NODE, home.nodeId()).stream()
-        .filter(task -> TaskStates.onAgent(task) && mountedBy(task).contains(home.name())).toList();
+        .filter(task -> TaskStates.onAgent(task) && uses(task, home)).toList();
+  }
+
+  private static boolean uses(Task task, DataHome home) {
+    return switch (home) {
+      case VolumeHome volume -> mountedBy(task).contains(volume.name());
+      case SlotHome slot -> task.getServiceId().equals(slot.serviceId()) && task.getSlot() == slot.slot();
+    };
   }
 
   /** The names of all that a task mounts, with or without a home. */

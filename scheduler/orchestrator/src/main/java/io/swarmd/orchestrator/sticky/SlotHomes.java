@@ -25,6 +25,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.PinnedVolume;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -154,13 +155,16 @@ public final class SlotHomes extends Reconciler<Slot> {
     if (TaskStates.observed(task) != TaskState.READY_VALUE || NodeFitness.losesTasks(target)) {
       return List.of();
     }
-    List<DataHome> arrived = new ArrayList<>(volumes.stream().map(home -> home.movedTo(target.orElseThrow())).toList());
-    if (mode != Sticky.OFF && stored.isPresent()) {
-      arrived.add(SlotHome.on(target.orElseThrow(), task.getServiceId(), task.getSlot()));
-    }
+    Node node = target.orElseThrow();
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(new Unit.Update<>(Table.TASK, task.toBuilder().clearCopyFromNodeId().clearCopyMounts().build()));
-    arrived.forEach(home -> writes.add(new Unit.Update<>(Table.RESOURCE, home.resource(view.get(Table.RESOURCE, home.id())))));
+    volumes.forEach(home ->
+        writes.add(new Unit.Update<>(Table.RESOURCE, home.movedTo(node).resource(view.get(Table.RESOURCE, home.id())))));
+    if (mode != Sticky.OFF && stored.isPresent()) {
+      Resource arrived = SlotHome.on(node, task.getServiceId(), task.getSlot()).resource(stored);
+      writes.add(new Unit.Update<>(Table.RESOURCE,
+          PinnedVolume.changeInSlot(task, arrived, data -> slotMoves ? data.movedTo(node) : data, view)));
+    }
     return writes;
   }
 }

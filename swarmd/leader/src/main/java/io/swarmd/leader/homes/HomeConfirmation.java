@@ -1,5 +1,8 @@
 package io.swarmd.leader.homes;
 
+import static io.swarmd.api.v1.VolumeClaim.State.CONFIRMED;
+import static io.swarmd.api.v1.VolumeClaim.State.NEW;
+
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Resource;
@@ -7,15 +10,16 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NodeVolumes;
-import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.home.VolumeNodes;
+import io.swarmd.model.sticky.DataHome;
+import io.swarmd.model.sticky.HomeData;
+import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.Change;
+import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
-import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -23,6 +27,7 @@ import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.PinnedVolume;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -31,12 +36,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Confirms the homes of volumes: has the node of a new one stamp its volume, and verifies those of a restored swarm against all
- * nodes (docs/reference/orchestration/volume-identity.md). The keys are volume names.
+ * nodes (docs/reference/orchestration/volume-identity.md).
  */
-final class HomeConfirmation extends Reconciler<String> {
+final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
   static final String NAME = "volume-identities";
 
   private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(Duration.ofSeconds(15));
@@ -45,12 +51,14 @@ final class HomeConfirmation extends Reconciler<String> {
   private static final Duration QUICK_RETRY = Duration.ofSeconds(1);
   private static final int MAX_OBSTACLE_LENGTH = 1000;
 
+  record Key(String volume, String homeId) {}
+
   /** @param home a response counts only for this version */
   private record Query(Resource home, AsyncCall<Map<String, NodeVolumes>> call) {}
 
   private final VolumeNodes nodes;
-  private final Map<String, Query> queries = new HashMap<>();
-  private final Set<String> unconfirmed = new LinkedHashSet<>();
+  private final Map<Key, Query> queries = new HashMap<>();
+  private final Set<Key> unconfirmed = new LinkedHashSet<>();
 
   HomeConfirmation(VolumeNodes nodes) {
     this.nodes = nodes;
@@ -69,8 +77,9 @@ final class HomeConfirmation extends Reconciler<String> {
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
     return switch (change.object()) {
-      case Task task -> isPrepared(task) && !Homes.of(task, after).stream().allMatch(VolumeHome::isConfirmed);
-      case Resource resource -> resource.getKind().equals(VolumeHome.KIND);
+      case Task task -> (isPrepared(task) || VolumeChecks.blocks(task) || !task.getCopyFromNodeId().isEmpty())
+          && !PinnedVolume.of(task, after).stream().allMatch(volume -> volume.isIn(CONFIRMED));
+      case Resource resource -> DataHome.of(resource).isPresent();
       case Node node -> !(change instanceof Change.Updated<?> updated) || canBeAsked((Node) updated.old()) != canBeAsked(node);
       default -> false;
     };
@@ -90,92 +99,98 @@ final class HomeConfirmation extends Reconciler<String> {
     queries.values().forEach(query -> query.call().cancel());
     queries.clear();
     unconfirmed.clear();
-    Homes.all(view).forEach(home -> enqueue(home.name()));
+    enqueueAll(PinnedVolume.all(view));
+  }
+
+  private void enqueueAll(List<PinnedVolume> volumes) {
+    volumes.forEach(volume -> enqueue(key(volume)));
+  }
+
+  private static Key key(PinnedVolume volume) {
+    return new Key(volume.name(), volume.home().id());
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (isWokenBy(change, after)) {
       switch (change.object()) {
-        case Task task -> Homes.mountedBy(task).forEach(this::enqueue);
-        case Resource resource -> VolumeHome.of(resource).map(VolumeHome::name).ifPresent(this::enqueue);
+        case Task task -> enqueueAll(PinnedVolume.of(task, after));
+        case Resource resource -> enqueueAll(PinnedVolume.in(resource, after));
         default -> unconfirmed.forEach(this::enqueue);
       }
     }
   }
 
   @Override
-  protected void reconcile(String name, StoreView view, Instant now) {
-    Optional<Resource> stored = view.get(Table.RESOURCE, VolumeHome.id(name));
-    if (queries.containsKey(name) && !stored.equals(Optional.of(queries.get(name).home()))) {
-      queries.remove(name).call().cancel();
+  protected void reconcile(Key key, StoreView view, Instant now) {
+    // A copy that is under way would lack the stamp, so such a volume is stamped where it ends up.
+    Optional<PinnedVolume> found = PinnedVolume.find(key.volume(), key.homeId(), view)
+        .filter(volume -> !volume.isIn(CONFIRMED) && !(volume.isIn(NEW) && volume.isCarried(view)));
+    if (queries.containsKey(key) && !found.map(PinnedVolume::stored).equals(Optional.of(queries.get(key).home()))) {
+      queries.remove(key).call().cancel();
     }
-    Optional<VolumeHome> home = stored.flatMap(VolumeHome::of).filter(HomeConfirmation::needsConfirmation);
-    if (home.isEmpty()) {
-      unconfirmed.remove(name);
+    if (found.isEmpty()) {
+      unconfirmed.remove(key);
       return;
     }
-    unconfirmed.add(name);
-    if (!queries.containsKey(name)) {
-      ask(home.get(), stored.get(), view, now);
-    } else if (!queries.get(name).call().isRunning()) {
-      Map<String, NodeVolumes> responses = queries.remove(name).call().result().orElseThrow().fold(all -> all, _ -> Map.of());
-      VolumeHome next = isNew(home.get()) ? adopted(home.get(), responses, view, now)
-          : verified(home.get(), responses, view, now);
-      if (!next.equals(home.get())) {
-        write(name, new Unit(name, Records.putting(view, Table.RESOURCE, next.resource(stored))));
+    PinnedVolume volume = found.get();
+    unconfirmed.add(key);
+    if (!queries.containsKey(key)) {
+      ask(volume, view, now);
+    } else if (!queries.get(key).call().isRunning()) {
+      Map<String, NodeVolumes> responses = queries.remove(key).call().result().orElseThrow().fold(all -> all, _ -> Map.of());
+      HomeData next = volume.isIn(NEW) ? adopted(volume, responses, view, now) : verified(volume, responses, view, now);
+      if (!next.equals(volume.data())) {
+        write(key, new Unit(key.homeId() + " " + key.volume(), List.of(
+            new Unit.Require("no copy has begun", head -> !volume.isIn(NEW) || !volume.isCarried(head)),
+            new Unit.Update<>(Table.RESOURCE, volume.with(next)))));
       }
     }
   }
 
-  /** A copy that is under way would lack the stamp, so such a volume is stamped where it ends up. */
-  private static boolean needsConfirmation(VolumeHome home) {
-    return !home.isConfirmed() && !home.isForgotten() && !VolumeNames.isDirectory(home.name())
-        && (home.carrier().isEmpty() || !isNew(home));
-  }
-
-  private static boolean isNew(VolumeHome home) {
-    return home.data().state() == VolumeClaim.State.NEW;
-  }
-
-  private void ask(VolumeHome home, Resource stored, StoreView view, Instant now) {
-    if (view.get(Table.NODE, home.nodeId()).filter(HomeConfirmation::canBeAsked).isEmpty()) {
+  private void ask(PinnedVolume volume, StoreView view, Instant now) {
+    if (view.get(Table.NODE, volume.home().nodeId()).filter(HomeConfirmation::canBeAsked).isEmpty()) {
       return;
     }
-    List<String> asked = isNew(home) ? List.of(home.nodeId())
+    List<String> asked = volume.isIn(NEW) ? List.of(volume.home().nodeId())
         : view.all(Table.NODE).stream().filter(HomeConfirmation::canBeAsked).map(Node::getId).toList();
-    LocalVolumesCall request = LocalVolumesCall.newBuilder().addNames(home.name())
-        .setAdoptGeneration(isNew(home) ? home.data().generation() + 1 : 0).build();
-    Query query = new Query(stored, newCall(home.name(), NODE_CALL));
-    queries.put(home.name(), query);
+    LocalVolumesCall request = LocalVolumesCall.newBuilder().addNames(volume.name())
+        .setAdoptGeneration(volume.isIn(NEW) ? volume.data().generation() + 1 : 0).build();
+    Query query = new Query(volume.stored(), newCall(key(volume), NODE_CALL));
+    queries.put(key(volume), query);
     query.call().start(now, () -> nodes.query(asked, request));
   }
 
-  private VolumeHome adopted(VolumeHome home, Map<String, NodeVolumes> responses, StoreView view, Instant now) {
+  private HomeData adopted(PinnedVolume volume, Map<String, NodeVolumes> responses, StoreView view, Instant now) {
+    DataHome home = volume.home();
     VolumeCopy copy = RestoredHomes.copy(home.nodeId(), responses);
     if (copy.hasStamp()) {
-      return home.confirmed(copy.getStamp());
+      return HomeData.confirmed(copy.getStamp().getIdentity(), copy.getStamp().getGeneration());
     }
     String error = responses.containsKey(home.nodeId()) ? responses.get(home.nodeId()).getError() : "it does not respond";
     boolean taskWaits = Homes.tasksOn(home, view).stream().anyMatch(HomeConfirmation::isPrepared);
     if (taskWaits || !error.isEmpty()) {
-      enqueueAt(home.name(), now.plus(taskWaits ? QUICK_RETRY : RETRY));
+      enqueueAt(key(volume), now.plus(taskWaits ? QUICK_RETRY : RETRY));
     }
     if (!taskWaits || error.isEmpty()) {
-      return blocked(home, "");
+      return blocked(volume, "");
     }
     // The first reason stays: each write starts another attempt at once, and reasons may differ.
-    return !home.data().obstacle().isEmpty() ? home
-        : blocked(home, home.nodeName() + " cannot record the identity of volume " + home.name() + ": " + error);
+    return !volume.data().obstacle().isEmpty() ? volume.data()
+        : blocked(volume, home.nodeName() + " cannot record the identity of volume " + volume.name() + ": " + error);
   }
 
-  private VolumeHome verified(VolumeHome home, Map<String, NodeVolumes> responses, StoreView view, Instant now) {
-    enqueueAt(home.name(), now.plus(RETRY));
-    return RestoredHomes.doubt(home, VolumeNodes.withEngines(view).stream().filter(VolumeChecks::areMadeBy).toList(), responses)
-        .map(doubt -> blocked(home, doubt)).orElseGet(() -> home.with(home.data().verified()));
+  private HomeData verified(PinnedVolume volume, Map<String, NodeVolumes> responses, StoreView view, Instant now) {
+    enqueueAt(key(volume), now.plus(RETRY));
+    List<Node> stamping = VolumeNodes.withEngines(view).stream().filter(VolumeChecks::areMadeBy).toList();
+    Set<String> unrelated = volume.home() instanceof VolumeHome ? Set.of()
+        : view.find(Index.RESOURCE_BY_KIND, Index.kindKey(SlotHome.KIND)).stream().filter(slot -> !slot.equals(volume.stored()))
+            .map(slot -> HomeData.ofSlot(slot, volume.name()).identity()).collect(Collectors.toSet());
+    return RestoredHomes.doubt(volume.claim(view), stamping, responses, unrelated).map(doubt -> blocked(volume, doubt))
+        .orElseGet(volume.data()::verified);
   }
 
-  private static VolumeHome blocked(VolumeHome home, String reason) {
-    return home.with(home.data().blockedBy(reason.substring(0, Math.min(reason.length(), MAX_OBSTACLE_LENGTH))));
+  private static HomeData blocked(PinnedVolume volume, String reason) {
+    return volume.data().blockedBy(reason.substring(0, Math.min(reason.length(), MAX_OBSTACLE_LENGTH)));
   }
 }

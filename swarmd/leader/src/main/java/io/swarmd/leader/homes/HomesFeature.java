@@ -12,6 +12,7 @@ import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.PinnedVolume;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,8 +32,9 @@ public record HomesFeature(VolumeNodes nodes) implements ManagerFeature {
   /** Warns before the next task has to wait. A task that waits already is a problem of its service. */
   @Override
   public Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
-    return Homes.all(visible).stream()
-        .filter(home -> !home.data().obstacle().isEmpty() && Homes.tasksOn(home, all).stream().noneMatch(VolumeChecks::blocks))
-        .map(home -> ProblemRules.of("home", home.id(), "volume " + home.name(), home.data().obstacle()).build());
+    return PinnedVolume.all(visible).stream().filter(volume -> !volume.data().obstacle().isEmpty())
+        .filter(volume -> Homes.tasksOn(volume.home(), all).stream().noneMatch(VolumeChecks::blocks))
+        .map(volume -> ProblemRules.of("home", volume.name() + " on " + volume.home().nodeId(), "volume " + volume.name(),
+            volume.data().obstacle()).build());
   }
 }

@@ -2,14 +2,15 @@ package io.swarmd.leader.homes;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.VolumeChecks;
-import io.swarmd.model.sticky.VolumeHome;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides whether a home from a swarm's backup still names the node with the latest data. Pure. */
 final class RestoredHomes {
@@ -22,24 +23,26 @@ final class RestoredHomes {
    *
    * @param nodes all that stamp volumes
    * @param responses by node id; none for a node that is not connected
+   * @param unrelated the identities of other sticky slots, which may each have a volume of this name
    */
-  static Optional<String> doubt(VolumeHome home, List<Node> nodes, Map<String, NodeVolumes> responses) {
-    VolumeCopy own = copy(home.nodeId(), responses);
+  static Optional<String> doubt(VolumeClaim home, List<Node> nodes, Map<String, NodeVolumes> responses, Set<String> unrelated) {
+    VolumeCopy own = copy(home.getNodeId(), responses);
     for (Node node : nodes) {
       VolumeCopy other = copy(node.getId(), responses);
-      if (!node.getId().equals(home.nodeId()) && other.hasStamp() && mayBeNewer(other.getStamp(), own.getStamp())) {
-        return Optional.of(RESTORED + NodeName.of(node) + " may have newer data in volume " + home.name() + " ("
-            + describe(other) + ") than its home " + home.nodeName() + " (" + describe(own) + "): "
-            + VolumeChecks.chooseCopy(home.name()));
+      if (!node.getId().equals(home.getNodeId()) && other.hasStamp() && !unrelated.contains(other.getStamp().getIdentity())
+          && mayBeNewer(other.getStamp(), own.getStamp())) {
+        return Optional.of(RESTORED + NodeName.of(node) + " may have newer data in volume " + home.getName() + " ("
+            + describe(other) + ") than its home " + home.getNodeName() + " (" + describe(own) + "): "
+            + VolumeChecks.chooseCopy(home));
       }
     }
     if (own.getStamp().getState() == VolumeStamp.State.SENT) {
-      return Optional.of(RESTORED + VolumeChecks.superseded(home.claim(), own.getStamp()));
+      return Optional.of(RESTORED + VolumeChecks.superseded(home, own.getStamp()));
     }
     // A task that still runs on the home shows that the data has not left it.
     return nodes.stream().filter(node -> !own.getInUse() && !hasResponded(node, responses)).findFirst()
-        .map(node -> RESTORED + NodeName.of(node) + ", which may have newer data in volume " + home.name()
-            + ", does not respond: start or remove that node, or " + VolumeChecks.chooseCopy(home.name()));
+        .map(node -> RESTORED + NodeName.of(node) + ", which may have newer data in volume " + home.getName()
+            + ", does not respond: start or remove that node, or " + VolumeChecks.chooseCopy(home));
   }
 
   private static boolean hasResponded(Node node, Map<String, NodeVolumes> responses) {

@@ -1,6 +1,7 @@
 package io.swarmd.simulation.cluster;
 
 import io.grpc.Status;
+import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NodeVolumes;
 import io.swarmd.api.v1.SlotVolume;
@@ -9,15 +10,20 @@ import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
-import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.simulation.machine.SimulatedMachine;
 import io.swarmd.simulation.machine.SlotData;
 import io.swarmd.simulation.network.Network;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.PinnedVolume;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** Carries calls about local volumes to the machines whose agents run. */
 final class VolumeCalls {
@@ -53,16 +59,22 @@ final class VolumeCalls {
   /** Reads what a task copies. Any manager adds the claims, so they may be outdated. */
   CompletableFuture<SlotData.Contents> read(Task task) {
     String source = task.getCopyFromNodeId();
-    Optional<List<VolumeHome>> homes = managers.stream().flatMap(manager -> manager.store().stream()).findFirst()
-        .map(store -> Homes.of(task, store.view()).stream().filter(home -> !home.nodeId().equals(task.getNodeId())).toList());
-    return network.call(task.getNodeId(), source, () -> machine(source).flatMap(machine -> homes
-            .filter(all -> all.stream().allMatch(home -> home.carrier().equals(task.getId())))
-            .map(all -> machine.data().send(all.stream().map(home -> call(task, home)).toList())))
+    Optional<List<VolumeCall>> calls = managers.stream().flatMap(manager -> manager.store().stream()).findFirst()
+        .flatMap(store -> calls(task, store.view()));
+    return network.call(task.getNodeId(), source, () -> machine(source).flatMap(machine -> calls.map(machine.data()::send))
         .orElseGet(() -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException())));
   }
 
-  private static VolumeCall call(Task task, VolumeHome home) {
-    return VolumeCall.newBuilder().setVolume(SlotVolume.newBuilder().setName(home.name())).setClaim(home.claim())
-        .setReceiverName(task.getNodeId()).build();
+  /** Empty if the copy no longer counts. */
+  private static Optional<List<VolumeCall>> calls(Task task, StoreView view) {
+    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
+    List<Integer> copied = IntStream.range(0, mounts.size()).filter(at -> SlotVolumes.copies(task, at)).boxed().toList();
+    if (view.get(Table.TASK, task.getId()).filter(TaskStates::wanted).isEmpty()
+        || copied.stream().anyMatch(at -> Homes.copiedData(task, mounts.get(at), view).isEmpty())) {
+      return Optional.empty();
+    }
+    return Optional.of(copied.stream().flatMap(at -> PinnedVolume.of(task, at, view).stream())
+        .map(volume -> VolumeCall.newBuilder().setVolume(SlotVolume.newBuilder().setName(volume.name()))
+            .setClaim(volume.claim(view)).setReceiverName(task.getNodeId()).build()).toList());
   }
 }
