@@ -7,6 +7,8 @@ import client
 from machine import Machine, wait_for
 
 SERVICES = ("back", "web")
+# Without it, a new task gets connections before it listens.
+HEALTH_CHECK = ("--health-cmd", "bash -c ': < /dev/tcp/127.0.0.1/80'", "--health-interval", "5s")
 
 
 def image():
@@ -51,7 +53,8 @@ class Swarm:
 
     def _create_service(self, name, options, arguments):
         self.docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--replicas", 3, "--network", "shop",
-                    "--mount", "type=bind,src=/usr,dst=/usr,readonly", *options, "app", "/usr/bin/python3", "/app.py", *arguments)
+                    "--mount", "type=bind,src=/usr,dst=/usr,readonly", *HEALTH_CHECK, *options,
+                    "app", "/usr/bin/python3", "/app.py", *arguments)
 
     def _boot(self):
         for machine in self.machines:
@@ -74,6 +77,7 @@ class Swarm:
         self._await_nodes()
         for service in SERVICES:
             wait_for(f"one task of {service} on each node", lambda: self._spread(service))
+            wait_for(f"healthy tasks of {service}", lambda: self._tasks(service, "{{.CurrentState}}").count("Running") == 3)
         wait_for("answers", lambda: not any(client.request(machine.address, port).error
                                             for machine in self.machines * 10 for port in self.ports.values()))
 
