@@ -165,7 +165,7 @@ final class ChangeRouter {
           .forEach(task -> work().want(Slot.of(task), Reason.CHECK));
     }
     state.globals().forEach(serviceId -> work().want(Slot.onNode(serviceId, node.getId()), Reason.NODE));
-    if (NodeFitness.holdsGlobalTasks(node) && change.wasOrIs(Node.class, either -> !NodeFitness.holdsGlobalTasks(either))) {
+    if (!NodeFitness.down(node) && change.wasOrIs(Node.class, either -> !NodeFitness.holdsGlobalTasks(either))) {
       checkDrainedProxies(view);
     }
   }

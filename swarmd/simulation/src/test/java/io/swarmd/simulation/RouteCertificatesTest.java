@@ -21,6 +21,7 @@ import io.swarmd.controlapi.ControlService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
@@ -188,6 +189,12 @@ class RouteCertificatesTest {
     advance(Duration.ofMinutes(1));
     assertThat(openProxies()).extracting(Task::getNodeId).containsExactly(first.getNodeId());
 
+    powerOffUntilDown(drained);
+    electAnother(Duration.ofDays(2));
+    cluster.start(drained);
+    advance(Duration.ofMinutes(1));
+    assertThat(openProxies()).singleElement().matches(proxy -> drained.machine().running().contains(proxy.getId()));
+
     SimulatedWorker added = cluster.addWorker("added");
     allowProxies(added);
     cluster.admit(cluster.leader().orElseThrow());
@@ -200,6 +207,17 @@ class RouteCertificatesTest {
     assertThat(proxyWarning()).isEmpty();
     setAvailability("added", NodeSpec.Availability.DRAIN);
     assertThat(openProxies()).extracting(Task::getNodeId).containsExactly(first.getNodeId());
+
+    setAvailability(first.getNodeId(), NodeSpec.Availability.DRAIN);
+    powerOffUntilDown(drained);
+    setAvailability("added", NodeSpec.Availability.ACTIVE);
+    assertThat(openProxies()).extracting(Task::getNodeId).containsExactly("added");
+  }
+
+  private void powerOffUntilDown(SimulatedWorker worker) {
+    cluster.crash(worker, true);
+    advance(Duration.ofHours(2));
+    assertThat(view().get(Table.NODE, worker.nodeId()).orElseThrow()).matches(NodeFitness::down);
   }
 
   private List<Task> openProxies() {

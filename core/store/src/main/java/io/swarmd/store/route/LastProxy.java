@@ -2,6 +2,7 @@ package io.swarmd.store.route;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.node.NodeFitness;
@@ -23,7 +24,17 @@ public final class LastProxy {
     if (!NodeFitness.drained(node) || !RouteProxy.is(service.getSpec().getAnnotations()) || !isOn(node.getId(), view)) {
       return node;
     }
-    return node.toBuilder().setSpec(node.getSpec().toBuilder().setAvailability(NodeSpec.Availability.ACTIVE)).build();
+    Node.Builder active = node.toBuilder().setSpec(node.getSpec().toBuilder().setAvailability(NodeSpec.Availability.ACTIVE));
+    if (NodeFitness.mayReturn(active.build()) && !anyServes(view)) {
+      // Its task stays, as the only record that this node is to run the proxy when it returns.
+      active.getStatusBuilder().setState(NodeStatus.State.UNKNOWN);
+    }
+    return active.build();
+  }
+
+  private static boolean anyServes(StoreView view) {
+    return proxies(view).filter(RouteProxy::isOpen).flatMap(proxy -> view.get(Table.NODE, proxy.getNodeId()).stream())
+        .anyMatch(node -> !NodeFitness.down(node));
   }
 
   /** Whether the node has a proxy that a drain leaves running. One that has crashed counts, so that it is restarted. */
