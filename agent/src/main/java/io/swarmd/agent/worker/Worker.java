@@ -252,7 +252,7 @@ public final class Worker {
   private void start(Task task, TaskStatus status) {
     TaskController controller;
     try {
-      TaskController plain = volumes.control(task, executor.controller(task, dependencies.of(task, volumes)));
+      TaskController plain = volumes.control(task, controllerOf(task, status));
       controller = OneOff.is(task) ? new OneOffController(plain, loop)
           : lease.map(it -> it.control(task, status, plain)).orElse(plain);
     } catch (RuntimeException refusal) {
@@ -267,6 +267,18 @@ public final class Worker {
     watcher.taken(task, controller);
     changed(task.getId(), resolved);
     runner.advance();
+  }
+
+  private TaskController controllerOf(Task task, TaskStatus status) {
+    TaskDependencies allowed = dependencies.of(task, volumes);
+    try {
+      return executor.controller(task, allowed);
+    } catch (RuntimeException refusal) {
+      if (status.getState() != TaskState.STARTING && status.getState() != TaskState.RUNNING) {
+        throw refusal;
+      }
+      return new RefusedController(executor.controller(RefusedController.withoutOptions(task), allowed), refusal);
+    }
   }
 
   private void refuse(Task task, TaskStatus status, RuntimeException refusal) {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Records all calls and answers them as the test specifies. Other calls succeed. */
 public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
@@ -42,6 +43,7 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
   public boolean canRestart;
   public Optional<ContainerStatus> container = Optional.empty();
   public Optional<RuntimeException> refusal = Optional.empty();
+  public Predicate<Task> refused = _ -> true;
   private final Map<String, CompletableFuture<Void>> answers = new HashMap<>();
 
   /** Sets the answer to all following calls of this kind. Without an answer, {@code awaitEnd} never completes. */
@@ -89,7 +91,7 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
 
   @Override
   public TaskController controller(Task task, TaskDependencies given) {
-    if (refusal.isPresent()) {
+    if (refusal.isPresent() && refused.test(task)) {
       throw refusal.get();
     }
     dependencies.put(task.getId(), given);

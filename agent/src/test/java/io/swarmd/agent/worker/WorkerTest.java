@@ -172,6 +172,24 @@ class WorkerTest {
   }
 
   @Test
+  void aRunningTaskThatIsRefusedFailsOnlyOnceItHasStopped() {
+    executor.refusal = Optional.of(new IllegalArgumentException("no mounts here"));
+    executor.refused = task -> task.getSpec().getContainer().getMountsCount() > 0;
+    Task.Builder running = task("a", TaskState.RUNNING, TaskState.RUNNING).toBuilder();
+    running.getSpecBuilder().getContainerBuilder().addMountsBuilder().setTarget("/data");
+    var stopped = executor.answer("shutdown a");
+    apply(complete("1", running.build()));
+    assertThat(last("a").getState()).isEqualTo(TaskState.RUNNING);
+
+    stopped.complete(null);
+    environment.runDue();
+    assertThat(last("a")).extracting(TaskStatus::getState, TaskStatus::getErr)
+        .containsExactly(TaskState.FAILED, "no mounts here");
+    apply(complete("2"));
+    assertThat(executor.calls).containsExactly("shutdown a", "remove a", "close a");
+  }
+
+  @Test
   @Tag("dispatch-70")
   void anUpdateThatAsksForLessIsIgnored() {
     apply(complete("1", wanted(assigned("a"), TaskState.SHUTDOWN)));
