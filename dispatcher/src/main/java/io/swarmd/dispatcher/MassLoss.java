@@ -3,8 +3,10 @@ package io.swarmd.dispatcher;
 import io.swarmd.api.Node;
 import io.swarmd.dispatcher.write.WriteQueue;
 import io.swarmd.loop.Timer;
+import io.swarmd.model.release.Release;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,7 +27,15 @@ final class MassLoss {
   private static final Logger log = LoggerFactory.getLogger(MassLoss.class);
 
   private static final int MAX_HOLD_PERIODS = 24;
+  private static final int COUNTS_PER_PERIOD = 20;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /**
+   * Shared by nodes that go down in quick succession: each was already counted as silent.
+   *
+   * @param affected the nodes that are silent, or recently were
+   */
+  private record Count(long silent, long affected, long all, long validUntil) {}
 
   private final DispatcherContext context;
   private final NodeRegistry registry;
@@ -34,6 +44,7 @@ final class MassLoss {
   private final Set<String> held = new LinkedHashSet<>();
   /** When nodes went down, for as long as they count as lost together with the next one. */
   private final Map<String, Long> recentlyDown = new HashMap<>();
+  private Optional<Count> lastCount = Optional.empty();
   private OptionalLong deadline = OptionalLong.empty();
   private Timer timer = () -> { };
 
@@ -47,10 +58,29 @@ final class MassLoss {
 
   /** Whether to hold the tasks of a connected node that has just gone down and left the registry. */
   boolean holds(String nodeId, Duration period) {
+    if (!UpgradeGate.isOpen(context.store().view(), Release.FIFTH)) {
+      return false;
+    }
     long now = context.environment().monotonicNanos();
+    recentlyDown.put(nodeId, now);
+    Count count = lastCount.filter(last -> now - last.validUntil() < 0).orElseGet(() -> count(now, period));
+    lastCount = Optional.of(count);
+    if (2 * count.affected() <= count.all()) {
+      return false;
+    }
+    Duration limit = 2 * count.silent() > count.all() ? period.multipliedBy(MAX_HOLD_PERIODS) : reconnectTime(period);
+    if (held.isEmpty()) {
+      log.warn("{} of {} nodes fell silent together, so this manager may be the one that is cut off: running tasks are not "
+          + "replaced for up to {} s", count.affected(), count.all(), limit.toSeconds());
+    }
+    held.add(nodeId);
+    releaseWithin(limit);
+    return true;
+  }
+
+  private Count count(long now, Duration period) {
     long since = now - period.multipliedBy(context.settings().graceMultiplier()).toNanos();
     recentlyDown.values().removeIf(time -> time - since < 0);
-    recentlyDown.put(nodeId, now);
     long away = recentlyDown.keySet().stream().filter(id -> registry.find(id).isEmpty()).count();
     long silent = away;
     long back = 0;
@@ -61,18 +91,7 @@ final class MassLoss {
         back++;
       }
     }
-    long all = away + connected();
-    if (2 * (silent + back) <= all) {
-      return false;
-    }
-    Duration limit = 2 * silent > all ? period.multipliedBy(MAX_HOLD_PERIODS) : reconnectTime(period);
-    if (held.isEmpty()) {
-      log.warn("{} of {} nodes fell silent together, so this manager may be the one that is cut off: running tasks are not "
-          + "replaced for up to {} s", silent + back, all, limit.toSeconds());
-    }
-    held.add(nodeId);
-    releaseWithin(limit);
-    return true;
+    return new Count(silent, silent + back, away + connected(), now + period.dividedBy(COUNTS_PER_PERIOD).toNanos());
   }
 
   /** Continues the hold of an earlier leader. */
@@ -84,6 +103,7 @@ final class MassLoss {
 
   /** Once half of the nodes are back, the others get only the time that reconnecting takes. */
   void returned(String nodeId, Duration period) {
+    lastCount = Optional.empty();
     if (held.remove(nodeId) && held.size() <= connected()) {
       releaseWithin(held.isEmpty() ? Duration.ZERO : reconnectTime(period));
     }

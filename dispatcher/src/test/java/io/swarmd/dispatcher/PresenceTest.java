@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.TaskState;
@@ -12,9 +13,13 @@ import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Heartbeats, and when a node counts as ready, unknown or down. */
 class PresenceTest {
@@ -48,6 +53,24 @@ class PresenceTest {
     for (int i = 0; i < 1_000; i++) {
       assertThat(fixture.dispatcher.heartbeat("n1", id)).isBetween(Duration.ofMillis(4_500), Duration.ofMillis(5_500));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, false", "5, true"})
+  void nodesAreSilentAndHeldOnlyIfAllManagersKnowThat(int release, boolean expected) {
+    Node.Builder manager = Samples.node("m2", NodeStatus.State.READY).toBuilder().setRole(NodeRole.MANAGER);
+    manager.getDescriptionBuilder().setCanManage(true).setRelease(release);
+    fixture.commit(manager.build());
+    List<String> workers = IntStream.range(0, 40).mapToObj(number -> "w" + number).toList();
+    for (String worker : workers) {
+      fixture.commit(Samples.node(worker, NodeStatus.State.READY));
+      fixture.register(worker);
+    }
+
+    fixture.environment.runFor(Duration.ofSeconds(17));
+
+    assertThat(workers).map(fixture::status).allMatch(status ->
+        status.getState() == NodeStatus.State.DOWN && status.getSilent() == expected && status.getHeld() == expected);
   }
 
   @Test

@@ -35,7 +35,7 @@ public final class NodeItem {
     if (engine || NetworkLabels.OVERLAY.equals(labels.get(NetworkLabels.CARRIES))) {
       String given = labels.getOrDefault(NetworkLabels.ADDRESS, "");
       item.setDataAddress(given.isEmpty() ? node.getStatus().getAddr() : given).setReady(isReachable(node)).setEngine(engine);
-      item.setSilent(!isReachable(node)).setAnswersProbes(!engine && answersProbes(node));
+      item.setSilent(!isReachable(node)).setAnswersProbes(!engine && Release.FIFTH.isKnownTo(node.getDescription()));
       tunnelEnd(node, item.getDataAddress()).ifPresent(item::setTunnel);
     }
     return item.build();
@@ -47,10 +47,6 @@ public final class NodeItem {
       case READY, UNKNOWN -> true;
       case DOWN, DISCONNECTED, UNRECOGNIZED -> false;
     };
-  }
-
-  private static boolean answersProbes(Node node) {
-    return Release.of(node.getDescription()).filter(release -> !release.isBefore(Release.FIFTH)).isPresent();
   }
 
   private static List<String> ingressAddresses(Node node, Optional<String> ingressId) {

@@ -18,8 +18,7 @@ public final class AtMostOne {
 
   /** Whether the node stops the task by itself. Docker Engines and older releases do not, so replacements wait for them. */
   public static boolean isStoppedBy(Node node, Task task) {
-    return NodeLoss.of(task) == NodeLoss.AT_MOST_ONE
-        && Release.of(node.getDescription()).filter(release -> !release.isBefore(Release.FIFTH)).isPresent();
+    return NodeLoss.of(task) == NodeLoss.AT_MOST_ONE && Release.FIFTH.isKnownTo(node.getDescription());
   }
 
   /** How long an at-most-one task may run after its node has sent a heartbeat that was answered with this period. */

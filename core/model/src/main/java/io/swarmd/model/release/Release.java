@@ -62,6 +62,11 @@ public record Release(int number) implements Comparable<Release> {
     return of(node).filter(its -> its.isBefore(this)).isPresent();
   }
 
+  /** Whether the node runs a swarmd of this release or a later one. */
+  public boolean isKnownTo(NodeDescription node) {
+    return of(node).filter(its -> !its.isBefore(this)).isPresent();
+  }
+
   /** The version of the node's swarmd, which starts with that of its release. Empty for other nodes. */
   public static String versionOf(NodeDescription node) {
     if (node.getVersion().isEmpty()) {
