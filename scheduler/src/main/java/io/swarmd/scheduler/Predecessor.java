@@ -15,6 +15,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An earlier task that a pending one has to wait for (docs/reference/orchestration/lost-nodes.md, 25.3 and 25.4). Pure.
@@ -64,14 +65,22 @@ public record Predecessor(Task task, String reason, boolean lasting) {
         ? Optional.of("most nodes were lost at once; drain the node to replace its tasks now") : Optional.empty();
   }
 
-  /** A new slot may be a replica that was scaled away and comes back under another number. */
   private static Collection<Task> candidates(Task pending, NodeLoss policy, StoreView view) {
-    Slot slot = Slot.of(pending);
-    Collection<Task> inSlot = view.find(Index.TASK_BY_SLOT, Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId()));
-    if (policy == NodeLoss.REPLACE || inSlot.stream().anyMatch(Predecessor::showsEarlierUse)) {
+    Collection<Task> inSlot = view.find(Index.TASK_BY_SLOT, Index.slotKey(Slot.of(pending)));
+    if (policy == NodeLoss.REPLACE) {
       return inSlot;
     }
-    return view.find(Index.TASK_BY_SERVICE, pending.getServiceId()).stream().filter(TaskStates::leaving).toList();
+    Collection<Task> leaving = view.find(Index.LEAVING_TASK_BY_SERVICE, pending.getServiceId());
+    if (inSlot.stream().noneMatch(Predecessor::showsEarlierUse)) {
+      // A new slot may be a replica that was scaled away and comes back under another number.
+      return leaving;
+    }
+    // One removed replica must not block the restarts of all others for an unlimited time.
+    return Stream.concat(inSlot.stream(), leaving.stream().filter(task -> isStoppedByItsNode(task, view))).toList();
+  }
+
+  private static boolean isStoppedByItsNode(Task task, StoreView view) {
+    return view.get(Table.NODE, task.getNodeId()).filter(node -> AtMostOne.isStoppedBy(node, task)).isPresent();
   }
 
   private static boolean showsEarlierUse(Task task) {

@@ -1,8 +1,10 @@
 package io.swarmd.agent.lease;
 
+import io.swarmd.agent.exec.ExitFailure;
 import io.swarmd.agent.exec.ForwardingController;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.api.Task;
+import io.swarmd.loop.FailureCause;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.task.TaskName;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +68,7 @@ final class LeasedController extends ForwardingController {
     }
     mayBeRunning = true;
     lease.setWatchdog(this);
-    call = controller.start();
+    call = explainKill(controller.start());
     return call;
   }
 
@@ -76,7 +78,7 @@ final class LeasedController extends ForwardingController {
       return stopAndFail();
     }
     mayBeRunning = true;
-    call = controller.awaitEnd();
+    call = explainKill(controller.awaitEnd());
     return call;
   }
 
@@ -88,6 +90,15 @@ final class LeasedController extends ForwardingController {
   @Override
   public CompletableFuture<Void> remove() {
     return controller.remove();
+  }
+
+  private CompletableFuture<Void> explainKill(CompletableFuture<Void> step) {
+    CompletableFuture<Void> explained = step.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+        FailureCause.of(failure) instanceof ExitFailure exit && lease.wasKilled(task.getId())
+            ? new ExitFailure(exit.status(), "killed because " + REASON) : failure));
+    // Passes a cancellation on. In every other case the step is done already.
+    explained.whenComplete((_, _) -> step.cancel(false));
+    return explained;
   }
 
   private CompletableFuture<Void> stopAndFail() {

@@ -21,13 +21,20 @@ public final class ShellWatchdog implements Watchdog {
 
   private static final Logger log = LoggerFactory.getLogger(ShellWatchdog.class);
 
-  /** Sleeps briefly, because sleep does not count the time in which the machine is suspended. */
+  /**
+   * Leaves the daemon's cgroup, because "systemctl kill" signals all of it. Sleeps briefly, because sleep does not count the time
+   * in which the machine is suspended.
+   */
   private static final String SCRIPT = """
+      for root in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
+        [ -e $root/cgroup.procs ] && mkdir -p $root/swarmd-watchdog && echo $$ > $root/swarmd-watchdog/cgroup.procs
+      done
       while read -r owner deadline < "$1"; do
         [ "$owner" = "$2" ] || exit
         IFS=. read -r now _ < /proc/uptime
         if [ "$now" -ge "$deadline" ]; then
           for file in $(grep -lsE "(/|docker-|libpod-)$3" /proc/[0-9]*/cgroup); do
+            true > "$1.killed"
             pid=${file#/proc/}
             kill -KILL "${pid%/cgroup}"
           done
@@ -72,6 +79,20 @@ public final class ShellWatchdog implements Watchdog {
     } catch (IOException failure) {
       log.warn("the watchdog of task {} cannot be set: {}", taskId, failure.getMessage());
     }
+  }
+
+  @Override
+  public boolean hasKilled(String taskId) {
+    return killRecord(taskId).filter(File::exists).isPresent();
+  }
+
+  @Override
+  public void forgetKill(String taskId) {
+    killRecord(taskId).ifPresent(File::delete);
+  }
+
+  private Optional<File> killRecord(String taskId) {
+    return Optional.of(taskId).filter(TASK_ID.asMatchPredicate()).map(id -> directory.resolve(id + ".killed").toFile());
   }
 
   private static Process start(Path file, String owner, String cgroup) throws IOException {

@@ -77,9 +77,14 @@ public final class TaskLease {
     }
   }
 
+  boolean wasKilled(String taskId) {
+    return watchdog.hasKilled(taskId);
+  }
+
   /** The task has ended or was removed. Its watchdog exits at the last deadline. */
   public void release(String taskId) {
     tasks.remove(taskId);
+    watchdog.forgetKill(taskId);
   }
 
   private Duration remaining() {

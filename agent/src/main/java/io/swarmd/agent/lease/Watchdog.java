@@ -14,4 +14,12 @@ public interface Watchdog {
    * @param containerId empty if the task has no container
    */
   void killAfter(String taskId, String containerId, Duration delay);
+
+  /** Whether the task still ran at its deadline, also under an earlier agent. May be called on any thread. */
+  default boolean hasKilled(String taskId) {
+    return false;
+  }
+
+  /** Deletes the record for {@link #hasKilled}. */
+  default void forgetKill(String taskId) {}
 }

@@ -52,6 +52,14 @@ class ShellWatchdogTest {
     new ShellWatchdog(directory).killAfter("a".repeat(25), containerId, Duration.ZERO);
     Waits.await().until(() -> !container.isAlive());
     assertThat(other.isAlive()).isTrue();
+    assertThat(first.hasKilled("a".repeat(25))).isTrue();
+    assertThat(first.hasKilled("b".repeat(25))).isFalse();
+    first.forgetKill("a".repeat(25));
+    assertThat(first.hasKilled("a".repeat(25))).isFalse();
+
+    long shell = ProcessHandle.current().children()
+        .filter(child -> child.info().commandLine().orElse("").endsWith("b".repeat(25))).findAny().orElseThrow().pid();
+    Waits.await().until(() -> Files.readString(Path.of("/proc/" + shell + "/cgroup")).contains("/swarmd-watchdog"));
 
     first.killAfter("b".repeat(25), "", Duration.ZERO);
     Waits.await().until(() -> !other.isAlive() && Files.notExists(directory.resolve("b".repeat(25))));

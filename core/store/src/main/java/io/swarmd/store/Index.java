@@ -26,6 +26,8 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.task.Slot;
+import io.swarmd.model.task.TaskStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +50,9 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** Keys are made by {@link #slotKey}. */
   public static final Index<Task> TASK_BY_SLOT = new Index<>(Table.TASK, "slot",
       t -> t.getServiceId().isEmpty() ? List.of() : slotKeys(t));
+  /** Tasks that are to be removed but may still run. Others have no key. */
+  public static final Index<Task> LEAVING_TASK_BY_SERVICE = new Index<>(Table.TASK, "leaving",
+      t -> TaskStates.leaving(t) && TaskStates.onAgent(t) ? unlessEmpty(t.getServiceId()) : List.of());
   /** By the network ids in the task's spec. */
   public static final Index<Task> TASK_BY_NETWORK = new Index<>(Table.TASK, "network",
       t -> targets(t.getSpec().getNetworksList()));
@@ -119,7 +124,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
       FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE,
-      SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET);
+      SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET, LEAVING_TASK_BY_SERVICE);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a
@@ -127,6 +132,10 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
    */
   public static String slotKey(String serviceId, long slot, String nodeId) {
     return serviceId + "|" + (nodeId.isEmpty() ? Long.toUnsignedString(slot) : "@" + nodeId);
+  }
+
+  public static String slotKey(Slot slot) {
+    return slotKey(slot.serviceId(), slot.number(), slot.nodeId());
   }
 
   /** The key of a kind in {@link #RESOURCE_BY_KIND}; kinds are compared without case. */

@@ -151,7 +151,7 @@ final class WaitingReasons {
         uses = Teams.usageByTeam(view);
       }
       Slot slot = Slot.of(task);
-      List<QuotaUse> others = view.find(Index.TASK_BY_SLOT, Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId()))
+      List<QuotaUse> others = view.find(Index.TASK_BY_SLOT, Index.slotKey(slot))
           .stream().filter(other -> Teams.counts(other, view)).map(other -> QuotaUse.of(other.getSpec())).toList();
       return uses.get(team.getName()).rejection(team, QuotaUse.of(task.getSpec()).addedTo(others));
     }).map(why -> WaitingTask.newBuilder().setText(why)

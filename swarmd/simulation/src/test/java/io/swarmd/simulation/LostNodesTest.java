@@ -148,6 +148,34 @@ class LostNodesTest {
   }
 
   @Test
+  void aRestartWaitsForAReplicaThatWasScaledAwayOnALostNode() {
+    startOnFirstWorker(label(NodeLoss.LABEL, "at-most-one"));
+    swarm.update("app", spec -> spec.getReplicatedBuilder().setReplicas(2));
+    swarm.converge();
+    swarm.disconnect("w1");
+    swarm.advance(17);
+    swarm.update("app", spec -> spec.getReplicatedBuilder().setReplicas(1));
+    swarm.advance(1);
+    swarm.running("app").stream().filter(TaskStates::wanted)
+        .forEach(task -> swarm.node(task.getNodeId()).machine().kill(task.getId()));
+    swarm.advance(10);
+    assertThat(errorOfReplacement()).startsWith("waits for node w1");
+    swarm.advance(40);
+    assertThat(swarm.running("app")).hasSize(1);
+  }
+
+  @Test
+  void aTaskThatTheWatchdogKilledSaysWhy() {
+    String original = startOnFirstWorker(label(NodeLoss.LABEL, "at-most-one"));
+    swarm.crash("w1", false);
+    swarm.advance(42);
+    swarm.start("w1");
+    swarm.advance(5);
+    assertThat(swarm.view().get(Table.TASK, original).orElseThrow().getStatus().getErr())
+        .contains("(137): killed because its node lost contact with the managers");
+  }
+
+  @Test
   void removingAtMostOneStillWaitsForTheLostTask() {
     String original = startOnFirstWorker(label(NodeLoss.LABEL, "at-most-one"));
     swarm.disconnect("w1");

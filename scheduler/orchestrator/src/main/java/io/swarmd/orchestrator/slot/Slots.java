@@ -22,7 +22,7 @@ public final class Slots {
 
   /** All existing tasks of the slot, including its history. */
   public static Collection<Task> tasks(Slot slot, StoreView view) {
-    return view.find(Index.TASK_BY_SLOT, Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId()));
+    return view.find(Index.TASK_BY_SLOT, Index.slotKey(slot));
   }
 
   /** Whether the task has a node that may no longer hold it. */

@@ -244,7 +244,7 @@ public final class Worklist {
   }
 
   private static String key(Slot slot) {
-    return Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId());
+    return Index.slotKey(slot);
   }
 
   /**

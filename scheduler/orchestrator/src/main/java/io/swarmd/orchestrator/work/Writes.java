@@ -113,7 +113,7 @@ public final class Writes {
 
   /** Causes a conflict if the tasks that should run in the slot are not exactly these. */
   public static Unit.Write heldBy(Slot slot, Collection<Task> tasks) {
-    String key = Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId());
+    String key = Index.slotKey(slot);
     Set<String> ids = tasks.stream().map(Task::getId).collect(Collectors.toUnmodifiableSet());
     return new Unit.Require("slot " + key + " is held by the tasks it was", head ->
         head.find(Index.TASK_BY_SLOT, key).stream().filter(TaskStates::wanted).map(Task::getId)
@@ -122,7 +122,7 @@ public final class Writes {
 
   /** Causes a conflict if the slot has a task that should run. */
   public static Unit.Write free(Slot slot) {
-    String key = Index.slotKey(slot.serviceId(), slot.number(), slot.nodeId());
+    String key = Index.slotKey(slot);
     return new Unit.Require("slot " + key + " is free", head ->
         head.find(Index.TASK_BY_SLOT, key).stream().noneMatch(TaskStates::wanted));
   }

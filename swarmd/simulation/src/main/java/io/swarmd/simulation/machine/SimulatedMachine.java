@@ -50,6 +50,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   private final TreeMap<String, SimulatedTask> tasks = new TreeMap<>();
   private final Map<String, Timer> watchdogs = new HashMap<>();
   private UnaryOperator<Task> claimsFilter = UnaryOperator.identity();
+  private final Set<String> killedByWatchdog = new TreeSet<>();
   private TaskBehavior behavior = TaskBehavior.ROUGH;
   private Optional<Function<Task, Optional<TaskCounters>>> meter = Optional.empty();
   private Function<Task, CountedRequests> pages = task -> CountedRequests.newBuilder().setProblem("it has no page").build();
@@ -184,11 +185,24 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   public void killAfter(String taskId, String containerId, Duration delay) {
     Timer earlier = watchdogs.put(taskId, loop.schedule(delay, () -> {
       watchdogs.remove(taskId);
+      if (running().contains(taskId)) {
+        killedByWatchdog.add(taskId);
+      }
       kill(taskId);
     }));
     if (earlier != null) {
       earlier.cancel();
     }
+  }
+
+  @Override
+  public boolean hasKilled(String taskId) {
+    return killedByWatchdog.contains(taskId);
+  }
+
+  @Override
+  public void forgetKill(String taskId) {
+    killedByWatchdog.remove(taskId);
   }
 
   /** Ends a task as SIGKILL does. */
