@@ -8,9 +8,15 @@ import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.VolumeChecks;
+import io.swarmd.model.task.TaskStates;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +26,8 @@ import java.util.function.Supplier;
 public final class VolumeGuard {
   private final VolumeStamps stamps;
   private final Supplier<String> identities;
+  /** By id. */
+  private final Map<String, Task> unknownToManagers = new ConcurrentHashMap<>();
 
   /** @param identities returns a new random identity each time */
   public VolumeGuard(VolumeStamps stamps, Supplier<String> identities) {
@@ -64,12 +72,16 @@ public final class VolumeGuard {
    * Checks the volumes again, and marks them as active.
    *
    * @param first false for a restart without managers, which cannot wait for them
-   * @throws CancellationException until the leader has stored the identity of a new volume; the agent silently retries
+   * @throws CancellationException until the leader has stored the identity of a new volume, and as by
+   *     {@link #whileStopping}; the agent silently retries
    */
   public synchronized void beforeStart(Task task, boolean first) {
     beforeCreation(task);
     if (first && task.getVolumeClaimsList().stream().anyMatch(claim -> claim.getState() == VolumeClaim.State.NEW)) {
       throw new CancellationException("a volume has no identity yet");
+    }
+    if (unknownToManagers.values().stream().anyMatch(other -> !Collections.disjoint(volumes(other), volumes(task)))) {
+      throw new CancellationException("a removed task still uses a volume");
     }
     try {
       for (VolumeClaim claim : task.getVolumeClaimsList()) {
@@ -78,6 +90,22 @@ public final class VolumeGuard {
     } catch (IOException unwritten) {
       throw waiting(unwritten);
     }
+  }
+
+  /**
+   * Holds back the tasks that share a volume with one that stops although managers did not ask for that. A restored swarm does not
+   * know the task, and so does not wait for it.
+   */
+  public CompletableFuture<Void> whileStopping(Task task, CompletableFuture<Void> stopped) {
+    if (task.getVolumeClaimsCount() > 0 && TaskStates.wanted(task)) {
+      unknownToManagers.put(task.getId(), task);
+      stopped.whenComplete((_, _) -> unknownToManagers.remove(task.getId()));
+    }
+    return stopped.copy();
+  }
+
+  private static List<String> volumes(Task task) {
+    return task.getVolumeClaimsList().stream().map(VolumeClaim::getName).toList();
   }
 
   private static TemporaryFailure waiting(IOException reason) {

@@ -242,7 +242,7 @@ final class DockerController implements TaskController {
     }
     if (container.isNew() || again) {
       engineLosses = context.events().losses();
-      incoming.beforeStart(!again);
+      incoming.beforeStart(!again, context.known());
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
       context.files().ifPresent(this::fill);
@@ -453,14 +453,14 @@ final class DockerController implements TaskController {
     over = true;
     pull.cancel();
     incoming.cancel();
-    return runLocked(() -> find().filter(found -> found.isOfTask(taskId())).ifPresent(container -> {
+    return incoming.whileStopping(runLocked(() -> find().filter(found -> found.isOfTask(taskId())).ifPresent(container -> {
       if (container.hasEnded()) {
         recordStatus(container);
       } else {
         stop();
         find().ifPresent(this::recordStatus);
       }
-    }));
+    })));
   }
 
   private void stop() {

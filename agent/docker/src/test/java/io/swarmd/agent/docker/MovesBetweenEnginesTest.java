@@ -216,7 +216,12 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
         VolumeStamp.newBuilder().setIdentity("one").setGeneration(1).build().toByteArray());
     call = VolumeCall.newBuilder().setClaim(claim("a", 1).toBuilder().setMoveId("move")).setReceiverName("b").build();
     completes("b", assign("b", "a"));
-    completes("b", assign("b", "", ":", claim("b", 2)));
+    ENGINES.get("b").docker("run", "-d", "--name=left", "--network=none", "--label=com.docker.swarm.task.name=db.1.old",
+        "--volume=" + volume + ":/data", EngineImage.NAME, "sleep", "1000").orFail();
+    Task.Builder second = assign("b", "", ":", claim("b", 2));
+    await().atMost(RealEngine.TIMEOUT).until(() -> nodes.get("b").status(second).getErr().contains("docker stop left"));
+    ENGINES.get("b").docker("rm", "--force", "left").orFail();
+    completes("b", second);
 
     Task.Builder ofRestoredSwarm = assign("a", "", ":", claim("a", 1));
     waits("a", ofRestoredSwarm, "a has an old copy of volume " + volume + ", which has moved to b");

@@ -214,7 +214,7 @@ public final class SimulatedTask implements TaskController {
       // An earlier agent began a restart.
       return starting.get().thenCompose(_ -> awaitEnd());
     }
-    if (phase == Phase.ENDED && !end.isDone()) {
+    if (phase != Phase.RUNNING && !end.isDone()) {
       return CompletableFuture.failedFuture(new IllegalStateException(ENDED_WITH_MACHINE));
     }
     return end.thenAccept(SimulatedTask::checkExitCode);
@@ -251,6 +251,9 @@ public final class SimulatedTask implements TaskController {
 
   @Override
   public CompletableFuture<Void> remove() {
+    if (isRunning() && latest.getVolumeClaimsCount() > 0) {
+      return machine.data().guard().whileStopping(latest, shutdown()).thenCompose(_ -> remove());
+    }
     losePower();
     phase = Phase.ENDED;
     machine.forget(task.getId());

@@ -73,6 +73,11 @@ final class EngineVolumes {
       return labels.has("com.docker.swarm.task.id");
     }
 
+    /** Whether it is the task of a numbered slot. */
+    boolean isReplica() {
+      return labels.path("com.docker.swarm.task.name").asText().matches(".+\\.\\d+\\.\\w+");
+    }
+
     boolean isTaskOf(SlotVolume volume) {
       if (VolumeHome.isDataId(volume.getDataId())) {
         return isTask();

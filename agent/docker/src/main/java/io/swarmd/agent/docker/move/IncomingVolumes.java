@@ -11,6 +11,7 @@ import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
@@ -19,8 +20,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -224,11 +227,27 @@ public final class IncomingVolumes {
   }
 
   /** Called for every task, so that its volumes are no longer treated as copies. */
-  public void beforeStart(boolean first) {
+  public void beforeStart(boolean first, Set<String> knownTasks) {
     // An old copy that is refused keeps its record.
     moves.guard().beforeCreation(latest);
+    latest.getVolumeClaimsList().forEach(claim -> requireNoLeftover(claim.getName(), knownTasks));
     forEachVolume(moves::markInUse);
     moves.guard().beforeStart(latest, first);
+  }
+
+  /** A machine that has become a new node, as by a restore, may still run the replicas of its former self. */
+  private void requireNoLeftover(String volume, Set<String> knownTasks) {
+    for (EngineVolumes.User user : moves.volumes().users(volume)) {
+      if (user.isRunning() && user.isReplica() && !knownTasks.contains(user.labels().path("com.docker.swarm.task.id").asText())) {
+        throw new TemporaryFailure(ReasonCode.WRONG_DATA + "a container that this node does not manage runs with volume " + volume
+            + ": run \"docker stop " + user.name() + "\" there");
+      }
+    }
+  }
+
+  /** See {@link VolumeGuard#whileStopping}. */
+  public CompletableFuture<Void> whileStopping(CompletableFuture<Void> stopped) {
+    return moves.guard().whileStopping(latest, stopped);
   }
 
   private interface Step {
