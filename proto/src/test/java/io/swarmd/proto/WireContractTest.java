@@ -84,6 +84,8 @@ class WireContractTest {
         PACKAGE + "CreateServiceResponse.count_warning", PACKAGE + "UpdateServiceResponse.count_warning",
         PACKAGE + "CreateServiceRequest.check_cluster", PACKAGE + "UpdateServiceRequest.check_cluster",
         PACKAGE + "CreateServiceResponse.advice", PACKAGE + "UpdateServiceResponse.advice",
+        PACKAGE + "RemoveServiceResponse.warnings", PACKAGE + "UpdateNodeResponse.warnings",
+        PACKAGE + "RemoveNodeResponse.warnings",
         PACKAGE + "UpdateServiceRequest.rollback_to", PACKAGE + "UpdateServiceRequest.resolve_image",
         PACKAGE + "ContainerSpec.resolved_image", PACKAGE + "Service.resolved_image",
         PACKAGE + "Service.scheduled_runs", PACKAGE + "Service.limited_run",

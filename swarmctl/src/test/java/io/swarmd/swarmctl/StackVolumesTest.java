@@ -245,12 +245,25 @@ class StackVolumesTest {
   }
 
   @Test
-  void otherOptionsAndSeveralWritersAreNamed() throws IOException {
+  void otherOptionsAreNamed() throws IOException {
     copy("shop_nfs", "w1").putOptions("type", "nfs").putOptions("device", ":/old");
 
     assertThat(deploy("db: {image: db, volumes: ['data:/data', 'nfs:/nfs'], deploy: {replicas: 2}}")).isZero();
-    assertThat(line.err).contains("w1 has volume shop_nfs with a different driver or options",
-        "the replicas of shop_db run on one node and write to volume shop_data");
+    assertThat(line.err).contains("w1 has volume shop_nfs with a different driver or options");
+  }
+
+  @Test
+  void lostVolumeIsNotReportedAsKeptAndGetsNoNewService() throws IOException {
+    runs(DB);
+    home("shop_data", "w1");
+    volume("shop_data").setProblem("w1 has lost volume shop_data");
+    assertThat(deploy(DB)).isZero();
+    assertThat(line.err).contains("Warning: w1 has lost volume shop_data");
+    assertThat(line.out).doesNotContain("Keeping");
+    Service.Builder scaledDown = line.control.services.removeFirst().toBuilder();
+    scaledDown.getSpecBuilder().getReplicatedBuilder().setReplicas(0);
+    line.control.services.add(scaledDown.build());
+    assertRejected(DB, "w1 has lost volume shop_data", "Nothing was changed.");
   }
 
   @Test

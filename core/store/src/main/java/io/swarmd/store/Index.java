@@ -12,6 +12,7 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.Volume;
@@ -26,6 +27,9 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.storage.Renames;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import java.util.ArrayList;
@@ -92,6 +96,23 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** By the names of the volumes that it has labels for backups on. */
   public static final Index<Service> SERVICE_BY_BACKUP = new Index<>(Table.SERVICE, "backup",
       s -> List.copyOf(BackupLabels.of(s.getSpec()).keySet()));
+  /** By the names of the volumes and the paths of the directories that it mounts. */
+  public static final Index<Service> SERVICE_BY_MOUNT = new Index<>(Table.SERVICE, "mount",
+      s -> hasMounts(s.getSpec().getTask()) ? sources(s.getSpec()) : List.of());
+
+  /** Tasks that have not ended, by the volumes and directories that they write to. */
+  public static final Index<Task> TASK_BY_WRITABLE_MOUNT = new Index<>(Table.TASK, "writable mount",
+      t -> hasMounts(t.getSpec()) && !TaskStates.terminal(t) ? keys(VolumeWriter.of(t), w -> w.sources().getFirst()) : List.of());
+
+  /** The keys of these two are {@link Renames#patterns}. */
+  public static final Index<Service> SERVICE_BY_VOLUME_PATTERN = new Index<>(Table.SERVICE, "volume pattern",
+      s -> hasMounts(s.getSpec().getTask()) ? Renames.patterns(s.getSpec()) : List.of());
+  public static final Index<Resource> HOME_BY_VOLUME_PATTERN = new Index<>(Table.RESOURCE, "volume pattern",
+      r -> VolumeHome.of(r).map(home -> Renames.patterns(home.name())).orElse(List.of()));
+
+  public static final Index<Resource> HOME_BY_NODE = new Index<>(Table.RESOURCE, "home",
+      r -> VolumeHome.of(r).map(home -> unlessEmpty(home.nodeId())).orElse(List.of()));
+
   public static final Index<Volume> VOLUME_BY_SECRET = new Index<>(Table.VOLUME, "secret",
       v -> keys(v.getSpec().getSecretsList(), VolumeSecret::getSecret));
   /** Former secrets by the name they had; see {@link Table#isFormer}. Keys are made by {@link #nameKey}. */
@@ -124,7 +145,8 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
       FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE,
-      SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET, LEAVING_TASK_BY_SERVICE);
+      SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET, SERVICE_BY_MOUNT, TASK_BY_WRITABLE_MOUNT,
+      SERVICE_BY_VOLUME_PATTERN, HOME_BY_VOLUME_PATTERN, HOME_BY_NODE, LEAVING_TASK_BY_SERVICE);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a
@@ -167,6 +189,14 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
     List<PortConfig> asked = service.getSpec().getEndpoint().getPortsList();
     List<PortConfig> given = service.getEndpoint().getPortsList();
     return asked.isEmpty() && given.isEmpty() ? List.of() : portKeys(Stream.concat(asked.stream(), given.stream()).toList());
+  }
+
+  private static boolean hasMounts(TaskSpec spec) {
+    return spec.getContainer().getMountsCount() > 0;
+  }
+
+  private static List<String> sources(ServiceSpec spec) {
+    return VolumeWriter.mounts(spec).stream().flatMap(mount -> VolumeWriter.sources(mount, spec).stream()).distinct().toList();
   }
 
   private static List<String> ifUnreadable(Message object) {

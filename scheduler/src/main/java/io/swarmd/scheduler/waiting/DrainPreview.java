@@ -18,6 +18,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.route.LastProxy;
 import io.swarmd.store.state.StoreState;
 import java.time.Instant;
@@ -44,6 +45,7 @@ final class DrainPreview {
     if (node.isEmpty()) {
       return preview.build();
     }
+    preview.addAllDataWarnings(MountedVolumes.drainPlan(node.get(), view).drainWarnings());
     boolean keepsProxy = LastProxy.isOn(nodeId, view);
     if (keepsProxy) {
       preview.addWarnings(LastProxy.drainWarning(node.get(), view));

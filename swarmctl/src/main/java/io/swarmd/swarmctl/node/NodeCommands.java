@@ -20,6 +20,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateNodeRequest;
+import io.swarmd.api.UpdateNodeResponse;
 import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.api.v1.PreviewDrainRequest;
 import io.swarmd.model.container.NodeDevices;
@@ -98,8 +99,8 @@ public final class NodeCommands {
   }
 
   private static void remove(Invocation in) {
-    in.forEachArgument(typed -> in.control().removeNode(RemoveNodeRequest.newBuilder()
-        .setNodeId(Objects.node(in.control(), typed).getId()).setForce(in.on(FORCE.name())).build()));
+    in.forEachArgument(typed -> in.warn(in.control().removeNode(RemoveNodeRequest.newBuilder()
+        .setNodeId(Objects.node(in.control(), typed).getId()).setForce(in.on(FORCE.name())).build()).getWarningsList()));
   }
 
   /** The list of nodes (control sheet, 18.1). */
@@ -178,7 +179,7 @@ public final class NodeCommands {
       flags.addAll(LabelChanges.FLAGS);
       return Command.of("update", "Update a node", "<node ID>",
           ArgumentRule.one("node ID missing", "command takes exactly 1 argument"), flags,
-          in -> change(in, in.argument(), spec -> edited(in, spec), "No change for node %s"));
+          in -> in.warn(change(in, in.argument(), spec -> edited(in, spec), "No change for node %s")));
     }
 
     static Command activate() {
@@ -245,17 +246,19 @@ public final class NodeCommands {
           in -> in.forEachArgument(typed -> change(in, typed, edit, already)));
     }
 
-    private static void change(Invocation in, String typed, UnaryOperator<NodeSpec> edit, String unchanged) {
+    /** Returns the warnings about the node's volumes. */
+    private static List<String> change(Invocation in, String typed, UnaryOperator<NodeSpec> edit, String unchanged) {
       Node node = Objects.node(in.control(), typed);
       NodeSpec wanted = edit.apply(node.getSpec());
       if (wanted.equals(node.getSpec())) {
         throw new UsageException(unchanged.formatted(typed));
       }
-      in.control().updateNode(UpdateNodeRequest.newBuilder()
+      UpdateNodeResponse response = in.control().updateNode(UpdateNodeRequest.newBuilder()
           .setNodeId(node.getId()).setNodeVersion(node.getMeta().getVersion()).setSpec(wanted).build());
       if (wanted.getAvailability() == Availability.DRAIN && !NodeFitness.drained(node)) {
         in.warn(drainWarnings(in, node.getId()));
       }
+      return response.getWarningsList();
     }
 
     /** The drain has succeeded, so a manager that lacks this call or fails it must not fail the command. */

@@ -3,6 +3,7 @@ package io.swarmd.swarmctl.service;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.schedule.Schedule;
@@ -107,8 +108,10 @@ final class RunCommands {
       change.accept(stored, spec);
       if (!spec.build().equals(stored.getSpec())) {
         LeaderRelease.check(in, stored, spec.build());
-        changed.add(in.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(stored.getId())
-            .setServiceVersion(stored.getMeta().getVersion()).setSpec(spec).build()).getService());
+        UpdateServiceResponse response = in.control().updateService(UpdateServiceRequest.newBuilder()
+            .setServiceId(stored.getId()).setServiceVersion(stored.getMeta().getVersion()).setSpec(spec).build());
+        in.warn(response.getAdvice().getWarningsList());
+        changed.add(response.getService());
       }
       in.out().println(typed);
     }

@@ -102,7 +102,8 @@ public final class ServiceCommands {
 
   private static void remove(Invocation in, String typed) {
     Service service = Objects.service(in.control(), typed);
-    in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build());
+    in.warn(in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build())
+        .getWarningsList());
     in.out().println(typed);
   }
 
@@ -351,7 +352,9 @@ public final class ServiceCommands {
         }
         ServiceSpec.Builder spec = stored.getSpec().toBuilder();
         TaskCount.set(Long.parseLong(argument.substring(equals + 1)), spec);
-        Service changed = send(in, request(in, stored, spec.build()).setResolveImage(BoolValue.of(false))).getService();
+        UpdateServiceResponse response = send(in, request(in, stored, spec.build()).setResolveImage(BoolValue.of(false)));
+        in.warn(response.getAdvice().getWarningsList());
+        Service changed = response.getService();
         scaled.add(changed);
         in.out().println(argument.substring(0, equals) + " scaled to "
             + (changed.hasScaling() ? changed.getSpec().getReplicated().getReplicas() : argument.substring(equals + 1)));

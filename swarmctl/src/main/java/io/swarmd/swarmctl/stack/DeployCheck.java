@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.api.v1.TestDeploymentResponse;
 import io.swarmd.api.v1.TestedObject;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Finds everything that would stop a deploy halfway, before anything is created (docs/reference/compose-files/deploys.md, 11).
@@ -37,7 +37,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   private static final List<Map.Entry<String, String>> ATTRIBUTES = List.of(
       Map.entry("expanding env", "environment"), Map.entry("expanding hostname", "hostname"),
       Map.entry("update config", "deploy.update_config"), Map.entry("update-", "deploy.update_config"),
-      Map.entry(": label " + BackupLabels.SCHEDULE, "volumes"),
+      Map.entry("would corrupt", "volumes"), Map.entry(": label " + BackupLabels.SCHEDULE, "volumes"),
       Map.entry("label ", "deploy.labels"), Map.entry("constraint", "deploy.placement"), Map.entry("port '", "ports"),
       Map.entry("port published", "ports"), Map.entry("mount", "volumes"), Map.entry("secret references", "secrets"),
       Map.entry("config references", "configs"), Map.entry("HealthConfig", "healthcheck"), Map.entry(" image ", "image"));
@@ -83,8 +83,13 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
     TestDeploymentRequest.Builder request = TestDeploymentRequest.newBuilder().addAllNetworks(wanted.networks.values())
         .addAllSecrets(wanted.secrets.values()).addAllConfigs(wanted.configs.values()).addAllVolumes(wanted.volumes.values())
         .addAllServices(wanted.services.values());
-    request.getServicesBuilderList().stream().map(spec -> spec.getTaskBuilder().getContainerBuilder())
-        .filter(container -> container.getImage().isEmpty()).forEach(container -> container.setImage(project.name() + "-built"));
+    for (ServiceSpec.Builder spec : request.getServicesBuilderList()) {
+      if (spec.getTask().getContainer().getImage().isEmpty()) {
+        // Equal placeholders would look like copies of one service.
+        spec.getTaskBuilder().getContainerBuilder()
+            .setImage(project.name() + "-built" + Integer.toHexString(spec.getAnnotations().getName().hashCode()));
+      }
+    }
     if (request.build().getSerializedSize() > MAX_REQUEST_BYTES) {
       request.getConfigsBuilderList().stream().filter(config -> config.getData().size() < SentFile.CONFIG_BOUND)
           .filter(config -> stored.has(config.build()) || UploadedFileName.isUploadedFile(config.getAnnotations()))
@@ -94,11 +99,11 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   }
 
   /**
-   * Dry-runs the whole deploy on a copy of the managers' state. Returns the secrets known to keep their data.
+   * Dry-runs the whole deploy on a copy of the managers' state. Returns the result for each object.
    *
    * @param removed the services that the deploy removes first
    */
-  Set<String> testOnManagers(Invocation in, List<Service> removed) {
+  List<TestedObject> testOnManagers(Invocation in, List<Service> removed) {
     wanted.services.forEach((name, spec) -> {
       try {
         LeaderRelease.check(in, stored.services.getOrDefault(name, Service.getDefaultInstance()), spec);
@@ -107,7 +112,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
       }
     });
     if (!problems.isEmpty()) {
-      return Set.of();
+      return List.of();
     }
     TestDeploymentResponse response;
     try {
@@ -115,7 +120,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
           request().toBuilder().addAllRemovedServices(removed.stream().map(StoredStack::name).toList()).build());
     } catch (StatusRuntimeException unanswered) {
       // Early-release managers, or a stack too large to test. Each call of the deploy is still validated.
-      return Set.of();
+      return List.of();
     }
     // Managers of earlier releases neither remove services in a test nor free their ports.
     boolean knowsPorts = response.getFreesPorts() || stored.services.isEmpty();
@@ -124,8 +129,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
         .filter(object -> response.getFreesPorts() || removed.isEmpty() || !ReasonCode.OVER_QUOTA.isIn(object.getRefusal()))
         .toList();
     refused.stream().filter(object -> refused.stream().noneMatch(cause -> isCausedBy(object, cause))).forEach(this::reject);
-    return response.getObjectsList().stream().filter(TestedObject::getSameData).map(TestedObject::getName)
-        .collect(Collectors.toSet());
+    return response.getObjectsList();
   }
 
   /** Whether a service failed only because an object it needs was rejected. */

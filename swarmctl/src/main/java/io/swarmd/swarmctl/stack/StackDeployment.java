@@ -11,6 +11,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.TestDeploymentRequest;
+import io.swarmd.api.v1.TestedObject;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Deploy;
 import io.swarmd.compose.project.Project;
@@ -20,6 +21,7 @@ import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
@@ -81,7 +83,8 @@ final class StackDeployment {
     check.checkStored();
     failOnProblems();
     List<Service> removed = in.on(StackCommands.PRUNE.name()) ? orphans() : List.of();
-    Set<String> sameSecrets = check.testOnManagers(in, removed);
+    Set<String> sameSecrets = check.testOnManagers(in, removed).stream().filter(TestedObject::getSameData)
+        .map(TestedObject::getName).collect(Collectors.toSet());
     failOnProblems();
     warnOfBridges();
     binds.warnings.stream().distinct().forEach(this::warn);
@@ -94,8 +97,9 @@ final class StackDeployment {
     });
     ImageVolumes imageVolumes = new ImageVolumes(project, wanted, stored.services);
     imageVolumes.keepStored();
+    List<String> staying = removed.isEmpty() ? orphans().stream().map(StoredStack::name).toList() : List.of();
     StackVolumes volumes = new StackVolumes(in, project, wanted.services, stored.services);
-    volumes.check();
+    volumes.check(staying);
 
     boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
     ServiceImages images = new ServiceImages(in, project, !isDryRun);
@@ -103,9 +107,17 @@ final class StackDeployment {
         images.choose(wanted.source(name), spec, Optional.ofNullable(stored.services.get(name)).map(Service::getSpec)));
     // Members may not query nodes for images.
     if (allowed.isEmpty() && imageVolumes.syncMounts(in, () -> olderManager().isEmpty())) {
-      volumes.check();
+      volumes.check(staying);
     }
     imageVolumes.warnings().forEach(this::warn);
+    if (isDryRun || wanted.services.values().stream().anyMatch(spec -> !VolumeWriter.mounts(spec).isEmpty())) {
+      // Only now are the images and mounts final, which the rules for data depend on.
+      List<TestedObject> tested = check.testOnManagers(in, removed);
+      failOnProblems();
+      if (isDryRun) {
+        tested.forEach(object -> in.warn(object.getWarningsList()));
+      }
+    }
     if (isDryRun) {
       DeployPreview preview = new DeployPreview(wanted, stored, sameSecrets, images.unbuilt());
       List<String> lines = new ArrayList<>();

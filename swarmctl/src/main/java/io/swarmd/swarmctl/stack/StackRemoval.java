@@ -64,7 +64,8 @@ final class StackRemoval {
   private static List<Removal> find(Invocation in, String stack) {
     List<Removal> found = new ArrayList<>();
     StackCommands.services(in, stack).forEach(service -> found.add(new Removal("service", service.getSpec().getAnnotations(),
-        () -> in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build()))));
+        () -> in.warn(in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build())
+            .getWarningsList()))));
     in.control().listSecrets(ListSecretsRequest.newBuilder()
         .setFilters(ListSecretsRequest.Filters.newBuilder().putLabels(Stack.LABEL, stack)).build()).getSecretsList()
         .forEach(secret -> found.add(new Removal("secret", secret.getSpec().getAnnotations(),

@@ -5,14 +5,16 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.CreateHomesRequest;
-import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
-import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.PlanHomesRequest;
+import io.swarmd.api.v1.PlanHomesResponse;
+import io.swarmd.api.v1.PlannedHomes;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.storage.HomePlan;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.Destination;
@@ -24,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Gives the local volumes and data directories of a stack their homes
@@ -37,7 +38,8 @@ final class StackVolumes {
   private final Map<String, ServiceSpec> wanted;
   private final Map<String, Service> stored;
   private final Set<String> warned = new HashSet<>();
-  private List<HomePlan.Group> groups = List.of();
+  private List<PlannedHomes> groups = List.of();
+  private List<String> unusable = List.of();
 
   /** @param wanted the specs by name. Their anonymous volumes are named here, so this must be the map that is deployed. */
   StackVolumes(Invocation in, Project project, Map<String, ServiceSpec> wanted, Map<String, Service> stored) {
@@ -50,17 +52,17 @@ final class StackVolumes {
   /**
    * Queries the nodes' volumes and prints warnings. Changes nothing in the cluster. Call again if the mounts change.
    *
+   * @param orphans the services that are not in the files, and stay
    * @throws CommandException if a task could start without its data, or while another container writes to it
    */
-  void check() {
+  void check(List<String> orphans) {
     groups = List.of();
     List<String> names = wanted.values().stream().map(spec -> withNames(spec, true)).flatMap(spec -> mounts(spec).stream()
             .filter(mount -> mount.getType() == Mount.Type.VOLUME || isInProject(mount) && !isExistingReadOnlyBind(mount))
             .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()))
         .filter(VolumeNames::isValid).distinct().toList();
-    Optional<ListLocalVolumesResponse> response = names.isEmpty() ? Optional.of(ListLocalVolumesResponse.getDefaultInstance())
-        : LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().addAllNames(names));
-    String noHomes = response.map(ListLocalVolumesResponse::getNoHomes).orElse("the manager's swarmd is too old");
+    PlanHomesResponse plan = names.isEmpty() ? PlanHomesResponse.getDefaultInstance() : askManager(names, orphans);
+    String noHomes = plan.getNoHomes();
     wanted.replaceAll((_, spec) -> withNames(spec, noHomes.isEmpty()));
     wanted.values().forEach(this::warnOfAnonymousVolumes);
     if (names.isEmpty()) {
@@ -78,48 +80,22 @@ final class StackVolumes {
       }
       return;
     }
-    boolean isOnNode = Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null));
-    HomePlan plan = new HomePlan(wanted, stored, response.orElseThrow(), nodes, isOnNode,
-        in.on(StackCommands.KEEP_DATA.name()), name -> LocalVolumes.measured(in, name));
-    if (!plan.errors().isEmpty()) {
-      throw new CommandException(String.join("\n", plan.errors()) + "\nNothing was changed.");
+    if (plan.getErrorsCount() > 0) {
+      throw new CommandException(String.join("\n", plan.getErrorsList()) + "\nNothing was changed.");
     }
-    warn(plan.warnings());
-    groups = plan.groups();
-    if (groups.stream().anyMatch(group -> !group.fresh().isEmpty())) {
-      checkLeftBehind(names);
-    }
+    warn(plan.getWarningsList());
+    groups = plan.getGroupsList();
+    unusable = plan.getUnusableList();
   }
 
-  /** A volume may have been renamed, or the project moved. Its tasks would then start without data. */
-  private void checkLeftBehind(List<String> mounted) {
-    for (LocalVolume old : LocalVolumes.stored(in)) {
-      String name = old.getName();
-      if (old.getNodeId().isEmpty() || mounted.contains(name)
-          || !name.startsWith(project.name() + "_") && !name.startsWith(project.name() + ":")) {
-        continue;
-      }
-      String what = VolumeNames.describe(name) + " on " + old.getNodeName();
-      successors(name).filter(VolumeNames::isDirectory).filter(next -> VolumeNames.isDirectory(name) && groups.stream()
-          .anyMatch(group -> group.fresh().contains(next) && !group.nodeId().equals(old.getNodeId()))).findFirst()
-          .ifPresent(next -> {
-            throw new CommandException("the stack has its data in " + what + ", and would get " + VolumeNames.describe(next)
-                + " of another node: deploy from there, or copy the files and run \"swarmctl volume home " + next + " NODE\""
-                + "\nNothing was changed.");
-          });
-      if (old.getUsersList().stream().allMatch(user -> stored.containsKey(user.getServiceName()))
-          && wanted.values().stream().noneMatch(spec -> VolumeNames.of(spec).contains(name))) {
-        warn(List.of("the stack no longer mounts " + what + ", whose data stays there: \"swarmctl volume forget " + name
-            + "\" dismisses this warning"));
-      }
-    }
-  }
-
-  /** The sources that services will mount where they now mount this one. */
-  private Stream<String> successors(String name) {
-    return wanted.values().stream().flatMap(spec -> mounts(spec).stream().filter(mount -> storedMount(spec, mount.getTarget())
-        .filter(old -> VolumeNames.mounted(old, spec).contains(name)).isPresent())
-        .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()));
+  private PlanHomesResponse askManager(List<String> names, List<String> orphans) {
+    PlanHomesRequest request = PlanHomesRequest.newBuilder().setStack(project.name()).addAllNames(names).addAllOrphans(orphans)
+        .addAllServices(wanted.values().stream().map(spec -> withNames(spec, true)).toList())
+        .setKeepData(in.on(StackCommands.KEEP_DATA.name()))
+        .setOnManager(Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null))).build();
+    return LocalVolumes.plan(() -> in.localVolumes().planHomes(request),
+        () -> HomePlan.of(request, stored, in.listNodes(), query -> LocalVolumes.list(in, query)
+            .orElse(ListLocalVolumesResponse.newBuilder().setNoHomes("the manager's swarmd is too old").build())));
   }
 
   /**
@@ -188,27 +164,28 @@ final class StackVolumes {
 
   /** What {@link #storeHomes} would do, a line for each new home. */
   List<String> plan() {
-    return groups.stream().flatMap(group -> group.names().stream().filter(group.fresh()::contains)
-        .map(name -> "Would keep " + place(name, group.nodeName(), group))).toList();
+    return groups.stream().flatMap(group -> group.getNamesList().stream().filter(group.getFreshList()::contains)
+        .map(name -> "Would keep " + place(name, group.getNodeName(), group))).toList();
   }
 
   /** Stores the homes. Call this before services are stored, or their first tasks go to any node. */
   void storeHomes() {
     CreateHomesRequest.Builder request = CreateHomesRequest.newBuilder();
     // Platforms were added to the specs after the check.
-    groups.stream().filter(group -> !group.fresh().isEmpty()).forEach(group -> request.addGroupsBuilder()
-        .addAllNames(group.names()).setNodeId(group.nodeId())
-        .addAllUsers(group.nodeId().isEmpty() ? group.users().stream().map(wanted::get).toList() : List.of()));
+    groups.stream().filter(group -> !group.getFreshList().isEmpty()).forEach(group -> request.addGroupsBuilder()
+        .addAllNames(group.getNamesList()).setNodeId(group.getNodeId())
+        .addAllUsers(group.getNodeId().isEmpty() ? group.getUsersList().stream().map(wanted::get).toList() : List.of()));
     Map<String, String> made = request.getGroupsCount() == 0 ? Map.of()
         : in.volumeHomes().createHomes(request.build()).getNodesMap();
-    groups.forEach(group -> group.names().forEach(
-        name -> in.out().println("Keeping " + place(name, made.getOrDefault(name, group.nodeName()), group))));
+    groups.forEach(group -> group.getNamesList().stream().filter(name -> !unusable.contains(name)).forEach(
+        name -> in.out().println("Keeping " + place(name, made.getOrDefault(name, group.getNodeName()), group))));
     in.out().flush();
   }
 
-  private static String place(String name, String node, HomePlan.Group group) {
+  private static String place(String name, String node, PlannedHomes group) {
     return VolumeNames.describe(name) + " on "
-        + (!node.isEmpty() ? node : group.users().size() > 1 ? "one node that suits its services" : "the node of its first task");
+        + (!node.isEmpty() ? node : group.getUsersCount() > 1 ? "one node that suits its services"
+            : "the node of its first task");
   }
 
   private void warn(List<String> warnings) {

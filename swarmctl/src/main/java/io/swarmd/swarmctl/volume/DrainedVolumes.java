@@ -6,11 +6,13 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.MoveHomesRequest;
-import io.swarmd.api.v1.VolumeUser;
+import io.swarmd.api.v1.PlanDrainRequest;
+import io.swarmd.api.v1.PlanDrainResponse;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.storage.DrainPlan;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
@@ -21,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Names the local volumes that a drain affects, and moves them if it is asked to (docs/reference/control/swarmctl.md, 18.1). */
@@ -57,39 +58,29 @@ public final class DrainedVolumes {
       throw new UsageException(TO.name() + " needs " + MOVE.name());
     }
     DrainedVolumes drain = new DrainedVolumes(in, node);
-    List<LocalVolume> volumes = LocalVolumes.stored(in);
-    if (!volumes.isEmpty()) {
-      drain.check(volumes);
-    }
+    PlanDrainRequest request = PlanDrainRequest.newBuilder().setNodeId(node.getId()).setMoveData(in.on(MOVE.name())).build();
+    drain.accept(LocalVolumes.plan(() -> in.localVolumes().planDrain(request), drain::planForOlderManager));
     return drain;
   }
 
-  private void check(List<LocalVolume> volumes) {
+  private PlanDrainResponse planForOlderManager() {
+    List<LocalVolume> volumes = LocalVolumes.stored(in);
+    if (volumes.isEmpty()) {
+      return PlanDrainResponse.getDefaultInstance();
+    }
     Map<String, Sticky> modes = in.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList().stream()
         .collect(Collectors.toMap(Service::getId, service -> Sticky.of(service.getSpec())));
-    Function<VolumeUser, Sticky> mode = user -> modes.getOrDefault(user.getServiceId(), Sticky.OFF);
-    String name = NodeName.of(node);
-    Map<String, String> needed = new TreeMap<>();
-    for (LocalVolume volume : volumes) {
-      String what = VolumeNames.describe(volume.getName());
-      List<Sticky> users = volume.getUsersList().stream().map(mode).toList();
-      if (!volume.getHasHome() && volume.getUsersList().stream()
-          .anyMatch(user -> mode.apply(user) == Sticky.OFF && user.getNodeIdsList().contains(node.getId()))) {
-        warnings.add(what + " has no home: " + LocalVolumes.users(volume) + " will start elsewhere without its data, which stays"
-            + " on " + name + ". To keep it, activate the node and run \"swarmctl volume home " + volume.getName() + " " + name
-            + "\"");
-      } else if (volume.getNodeId().equals(node.getId()) && users.isEmpty()) {
-        notes.add(what + " stays on " + name + ": no service mounts it");
-      } else if (volume.getNodeId().equals(node.getId())
-          && (in.on(MOVE.name()) || users.contains(Sticky.OFF) && !users.contains(Sticky.MOVE))) {
-        needed.put(volume.getName(), what + " (" + LocalVolumes.users(volume) + ")");
-      }
+    return new DrainPlan(node, volumes, user -> modes.getOrDefault(user.getServiceId(), Sticky.OFF))
+        .evacuation(in.on(MOVE.name()));
+  }
+
+  private void accept(PlanDrainResponse plan) {
+    if (!plan.getRefusal().isEmpty()) {
+      throw new CommandException(plan.getRefusal());
     }
-    if (!needed.isEmpty() && !in.on(MOVE.name())) {
-      throw new CommandException(name + " has " + String.join(", ", needed.values()) + ". Add " + MOVE.name()
-          + " to copy the volumes to another node. To let the tasks wait for this one, run"
-          + " \"swarmctl node update --availability drain " + name + "\"");
-    }
+    warnings.addAll(plan.getWarningsList());
+    notes.addAll(plan.getNotesList());
+    Map<String, String> needed = new TreeMap<>(plan.getToMoveMap());
     if (!needed.isEmpty()) {
       request.setTargetNodeId(in.given(TO.name()) ? HomeCommands.node(in, in.text(TO.name())).getId() : "");
       in.volumeHomes().moveHomes(request.setDryRun(true).build()).getNodesMap().keySet()

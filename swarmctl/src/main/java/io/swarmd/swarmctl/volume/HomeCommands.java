@@ -10,6 +10,7 @@ import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.storage.VolumeText;
 import io.swarmd.model.volume.LocalVolumeRow;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -40,7 +41,7 @@ public final class HomeCommands {
           row -> Output.json(row.volume().toBuilder().clearCopies().addCopies(row.copy()).build()))
       .column("Name", row -> row.volume().getName())
       .column("Node", row -> row.copy().getNodeName())
-      .column("Size", row -> LocalVolumes.size(row.copy()))
+      .column("Size", row -> VolumeText.size(row.copy()))
       .column("Used By", LocalVolumeRow::users)
       .column("Status", LocalVolumeRow::status)
       .wide()
@@ -101,13 +102,13 @@ public final class HomeCommands {
         && volume.getCopiesList().stream().anyMatch(copy -> copy.hasStamp() && copy.getNodeId().equals(volume.getNodeId()));
     if (isThere && accepts) {
       in.confirm(FORCE, "Tasks will use the copy of volume " + name + " on " + NodeName.of(node) + ", which may lack data."
-          + " It is on " + LocalVolumes.copies(volume) + ".", "nothing was changed");
+          + " It is on " + VolumeText.copies(volume) + ".", "nothing was changed");
     } else if (isThere && leavesData) {
       in.err().println("Nothing is copied: the data that tasks last used stays on " + volume.getNodeName() + ".");
     } else if (!isThere && (!isHome || accepts) && VolumeNames.isValid(name)) {
       in.confirm(FORCE, "Tasks will find " + VolumeNames.describe(name) + " empty unless " + NodeName.of(node)
           + " has it, and that node has not reported it."
-          + (volume.getCopiesCount() == 0 ? "" : " It is on " + LocalVolumes.copies(volume) + "."), "nothing was changed");
+          + (volume.getCopiesCount() == 0 ? "" : " It is on " + VolumeText.copies(volume) + "."), "nothing was changed");
     }
     in.volumeHomes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(node.getId()).setAcceptData(accepts).build());
     in.out().println(VolumeNames.describe(name) + " is now pinned to " + NodeName.of(node));
@@ -139,11 +140,11 @@ public final class HomeCommands {
     LocalVolume going = volume.toBuilder().clearCopies().addAllCopies(volume.getCopiesList().stream()
         .filter(copy -> nodeId.isEmpty() || copy.getNodeId().equals(nodeId)).toList()).build();
     if (volume.getUsersCount() > 0 && (nodeId.isEmpty() || volume.getNodeId().isEmpty() || nodeId.equals(volume.getNodeId()))) {
-      throw new CommandException(VolumeNames.describe(volume.getName()) + " is in use by " + LocalVolumes.users(volume));
+      throw new CommandException(VolumeNames.describe(volume.getName()) + " is in use by " + VolumeText.users(volume));
     }
     if (!VolumeNames.isDirectory(volume.getName())) {
       in.confirm(YES, "This deletes volume " + volume.getName() + " with all its data"
-          + (going.getCopiesCount() == 0 ? "" : " on " + LocalVolumes.copies(going)) + "."
+          + (going.getCopiesCount() == 0 ? "" : " on " + VolumeText.copies(going)) + "."
           + (nodeId.isEmpty() || volume.getNodeId().isEmpty() ? "" : nodeId.equals(volume.getNodeId()) ? " That node is its home."
               : " Its home on " + volume.getNodeName() + " is kept."), "nothing was removed");
     }
@@ -153,7 +154,7 @@ public final class HomeCommands {
 
   static void print(Invocation in, LocalVolume volume) {
     Columns.properties().property("Name", volume.getName()).property("Status", volume.getState())
-        .optional("Home", volume.getNodeName()).optional("Used By", LocalVolumes.users(volume))
-        .optional("Backup", volume.getBackup()).optional("Found On", LocalVolumes.copies(volume)).print(in.out());
+        .optional("Home", volume.getNodeName()).optional("Used By", VolumeText.users(volume))
+        .optional("Backup", volume.getBackup()).optional("Found On", VolumeText.copies(volume)).print(in.out());
   }
 }

@@ -5,18 +5,15 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
-import io.swarmd.api.v1.VolumeCopy;
-import io.swarmd.api.v1.VolumeUser;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.Invocation;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.function.Supplier;
 
-/** Queries the manager for local volumes, and describes them. */
+/** Queries the manager for local volumes. */
 public final class LocalVolumes {
 
   private LocalVolumes() {}
@@ -49,18 +46,16 @@ public final class LocalVolumes {
             .filter(volume -> volume.getHasHome() || volume.getCopiesCount() > 0 || volume.getUsersCount() > 0);
   }
 
-  /** Such as "m1 (108 MiB, changed 2026-11-21T03:12:00Z) and w1 (0 B, changed ...)". */
-  public static String copies(LocalVolume volume) {
-    return volume.getCopiesList().stream().map(copy -> copy.getNodeName() + (!copy.getMeasured() ? ""
-        : " (" + size(copy) + ", changed " + Instant.ofEpochSecond(copy.getChangedSeconds()) + ")"))
-        .collect(Collectors.joining(" and "));
-  }
-
-  static String size(VolumeCopy copy) {
-    return copy.getMeasured() ? Amounts.bytes(copy.getSize()) : "";
-  }
-
-  public static String users(LocalVolume volume) {
-    return volume.getUsersList().stream().map(VolumeUser::getServiceName).collect(Collectors.joining(", "));
+  /** Returns the manager's plan. A manager before 0.5 has none, so the same rules then run here. */
+  public static <P> P plan(Supplier<P> call, Supplier<P> withOlderManager) {
+    try {
+      return call.get();
+    } catch (StatusRuntimeException refused) {
+      // An older manager denies unknown methods to all but admins. A real denial recurs in the calls that follow.
+      if (Set.of(Status.Code.UNIMPLEMENTED, Status.Code.PERMISSION_DENIED).contains(refused.getStatus().getCode())) {
+        return withOlderManager.get();
+      }
+      throw refused;
+    }
   }
 }

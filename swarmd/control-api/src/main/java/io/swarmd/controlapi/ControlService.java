@@ -237,13 +237,13 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
   @Override
   public void createService(CreateServiceRequest request, StreamObserver<CreateServiceResponse> observer) {
     calls.writeThen(observer, () -> serviceCreation.create(request, images), answer -> warnings
-        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().setAdvice(advice).build()));
+        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().mergeAdvice(advice).build()));
   }
 
   @Override
   public void updateService(UpdateServiceRequest request, StreamObserver<UpdateServiceResponse> observer) {
     calls.writeThen(observer, () -> serviceUpdate.update(request, images), answer -> warnings
-        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().setAdvice(advice).build()));
+        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().mergeAdvice(advice).build()));
   }
 
   @Override

@@ -46,6 +46,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Volumes with homes. The cluster continuously checks that no task misses a write or overlaps with the one it replaces. */
 @Tag("longer")
@@ -109,6 +111,33 @@ class VolumeHomesTest {
     assertThat(home.machine().running()).isEqualTo(old);
     advance(Duration.ofHours(1));
     assertThat(running()).isEqualTo(Map.of("db", home.nodeId()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void renamedDatabaseWaitsForTheOldServerEvenWithoutAHome(boolean prunes) {
+    start(1);
+    SimulatedWorker node = cluster.workers().getFirst();
+    ServiceSpec.Builder db = spec("db", "data");
+    db.getTaskBuilder().getContainerBuilder().setImage("postgres:17");
+    db.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==" + node.nodeId());
+    create(db);
+    advance(SETTLE_TIME);
+    node.machine().behavior(new TaskBehavior(Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofMinutes(3), 0, 0, 0, 0, 0,
+        Duration.ofSeconds(1), Duration.ofSeconds(1), 0));
+    if (prunes) {
+      remove("db");
+    } else {
+      update("db", spec -> spec.getReplicatedBuilder().setReplicas(0));
+    }
+    advance(Duration.ofMillis(200));
+    db.getAnnotationsBuilder().setName("postgres");
+    create(db);
+    advance(Duration.ofSeconds(5));
+    assertThat(running()).containsOnlyKeys("db");
+    assertThat(errors()).containsExactly("waits for the previous server on volume data to stop");
+    advance(Duration.ofMinutes(4));
+    assertThat(running()).containsOnlyKeys("postgres");
   }
 
   @Test

@@ -150,6 +150,9 @@ public final class KnownLabels {
       rollout(RolloutPolicy.KEEP_OLD, "`10m`", "how long to keep the old tasks of a blue-green update"),
       rollout(RolloutPolicy.PROMOTE, "`true`", "promotes the waiting version; is not stored"),
 
+      option(ServiceOption.SHARED_VOLUMES, SWITCH,
+          "allows a [second writer](../services/local-volumes.md#second-writers) on its volumes")
+          .since(Release.FIFTH, NOBODY).unversioned(),
       option(ServiceOption.REBALANCE, SWITCH, "moves running tasks to nodes that are new or came back"),
       option(ServiceOption.REPLACE_AT_ONCE, SWITCH, "replaces the tasks of a removed node without the restart delay"),
       option(ServiceOption.WARN_OF_UNKNOWN_LABELS, SWITCH, "warns if a constraint names a label that no node has"),

@@ -30,7 +30,9 @@ public enum ServiceOption {
   /** It has no tasks until the label is gone. */
   STOPPED("swarmd.stopped"),
   /** The service's image, if only nodes have it. Managers set it for the docker command line. */
-  BUILT_IMAGE("swarmd.built-image");
+  BUILT_IMAGE("swarmd.built-image"),
+  /** Its volumes may have several writers, even if it looks like a database. */
+  SHARED_VOLUMES("swarmd.shared-volumes");
 
   private final String label;
 

@@ -68,7 +68,8 @@ public final class SpecChange {
     Service.Builder changed = service.toBuilder().setSpec(spec).setSpecVersion(version);
     boolean waits = !StartOrder.of(spec.getAnnotations()).isEmpty()
         && (service.getWaitsForOthers() || !ServiceMode.of(service).job() && replacesTasks(service, changed.build()));
-    return changed.setWaitsForOthers(waits);
+    boolean waitsForVolume = service.getWaitsForOthers() && StartOrder.of(service.getSpec().getAnnotations()).isEmpty();
+    return changed.setWaitsForOthers(waits || waitsForVolume);
   }
 
   /** Scaling does not, so new tasks need not wait then: an outage of one service must not spread to others. */

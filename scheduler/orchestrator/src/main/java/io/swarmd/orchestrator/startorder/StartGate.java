@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
@@ -13,6 +14,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.home.MountedVolumes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -32,6 +34,9 @@ public final class StartGate extends Reconciler<String> {
   static final Duration BATCH_DELAY = Duration.ofMillis(100);
   /** Per waiting task, the minimum time between two messages that differ only in numbers. */
   static final Duration MESSAGE_INTERVAL_PER_TASK = Duration.ofMillis(10);
+
+  /** Handovers of a database are rare and short, so a timer is cheaper than waking for every task with a mount. */
+  private static final Duration HANDOVER_INTERVAL = Duration.ofMillis(250);
 
   /** The waiting services, and when their tasks may get the next message. */
   private final Map<String, Instant> waiting = new HashMap<>();
@@ -125,13 +130,20 @@ public final class StartGate extends Reconciler<String> {
     Optional<StackDeploys.Hold> hold = deploys.hold(service.get(), now);
     hold.ifPresent(held -> enqueueAt(serviceId, held.until()));
     Optional<String> missing = Readiness.missing(service.get(), view)
-        .or(() -> hold.map(held -> "waits for " + String.join(", ", held.unwritten()) + ": a deploy may be about to change it"));
+        .or(() -> hold.map(held -> "waits for " + String.join(", ", held.unwritten()) + ": a deploy may be about to change it"))
+        .or(() -> awaitHandover(service.get(), view, now));
     if (missing.isPresent()) {
       explain(serviceId, missing.get(), view, now);
     } else {
       write(serviceId, Unit.of(serviceId,
           new Unit.Update<>(Table.SERVICE, service.get().toBuilder().setWaitsForOthers(false).build())));
     }
+  }
+
+  private Optional<String> awaitHandover(Service service, StoreView view, Instant now) {
+    Optional<VolumeWriter> waits = MountedVolumes.awaitingHandover(service, view);
+    waits.ifPresent(_ -> enqueueAt(service.getId(), now.plus(HANDOVER_INTERVAL)));
+    return waits.map(writer -> "waits for the previous server on " + writer.describe() + " to stop");
   }
 
   /** Progress of a large service would otherwise change all tasks that wait for it again and again. */

@@ -20,6 +20,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfigRequest;
 import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.AdviseOnServiceResponse;
 import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.api.v1.TestDeploymentResponse;
 import io.swarmd.api.v1.TestedObject;
@@ -126,18 +127,23 @@ final class DryRunDeployment {
     ServiceSpec spec = withIds(wanted, missing);
     attempt(Table.SERVICE, name, stored.isPresent() ? Action.UPDATE : Action.CREATE, () -> {
       if (stored.isPresent()) {
-        run.write(new ServiceUpdate(environment).update(UpdateServiceRequest.newBuilder().setServiceId(stored.get().getId())
-            .setServiceVersion(stored.get().getMeta().getVersion()).setSpec(spec).build()).apply(run.view()));
+        UpdateServiceRequest update = UpdateServiceRequest.newBuilder().setServiceId(stored.get().getId())
+            .setServiceVersion(stored.get().getMeta().getVersion()).setSpec(spec).build();
+        warn(run.write(new ServiceUpdate(environment).update(update).apply(run.view())).getAdvice());
         run.freePorts(stored.get().getId());
       } else {
-        run.write(new ServiceCreation(environment).create(CreateServiceRequest.newBuilder().setSpec(spec).build())
-            .apply(run.view()));
+        warn(run.write(new ServiceCreation(environment).create(CreateServiceRequest.newBuilder().setSpec(spec).build())
+            .apply(run.view())).getAdvice());
       }
       if (!missing.isEmpty()) {
         throw Refusal.of(Status.FAILED_PRECONDITION, ReasonCode.DEPENDENCY_MISSING,
             ReasonCode.DEPENDENCY_MISSING + ", or not for this user: " + String.join(", ", missing));
       }
     });
+  }
+
+  private void warn(AdviseOnServiceResponse advice) {
+    response.getObjectsBuilderList().getLast().addAllWarnings(advice.getWarningsList());
   }
 
   private ServiceSpec withIds(ServiceSpec named, List<String> missing) {

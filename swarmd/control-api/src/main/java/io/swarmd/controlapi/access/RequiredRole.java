@@ -42,6 +42,8 @@ public enum RequiredRole {
       ANY_ROLE swarmd.v1.Capacity ListNodeCapacities
       ANY_ROLE swarmd.v1.Usage ListUsage
       ANY_ROLE swarmd.v1.LocalVolumes ListLocalVolumes
+      MEMBER swarmd.v1.LocalVolumes PlanHomes
+      VIEWER swarmd.v1.LocalVolumes PlanDrain
       MEMBER swarmd.v1.VolumeHomes CreateHomes SetHome RemoveLocalVolume
       OPERATOR swarmd.v1.VolumeHomes MoveHomes
       ANY_ROLE swarmd.v1.BackupTargets ListBackupTargets

@@ -41,13 +41,10 @@ public final class DryRun {
   }
 
   /** Throws what the real call would; the copy then stays as it was. */
-  public void write(Function<Transaction, ?> closure) {
+  public <R> R write(Function<Transaction, R> closure) {
     StateTransaction tx = new StateTransaction(state, environment.now());
-    if (rights.admin()) {
-      var _ = closure.apply(tx);
-    } else {
-      CheckedTransaction.run(closure, tx, user, rights);
-    }
+    R response = rights.admin() ? closure.apply(tx) : CheckedTransaction.run(closure, tx, user, rights);
     state = tx.result();
+    return response;
   }
 }

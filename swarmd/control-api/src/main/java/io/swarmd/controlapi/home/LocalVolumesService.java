@@ -2,23 +2,32 @@ package io.swarmd.controlapi.home;
 
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
+import io.swarmd.api.Service;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.api.v1.PlanDrainRequest;
+import io.swarmd.api.v1.PlanDrainResponse;
+import io.swarmd.api.v1.PlanHomesRequest;
+import io.swarmd.api.v1.PlanHomesResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.node.Nodes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.storage.HomePlan;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -26,6 +35,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,10 +47,13 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists local volumes from the store and from the nodes, on every manager. Members see those of their stacks. */
 public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImplBase {
+  private static final int MAX_PLANNED_SERVICES = 1000;
+
 
   private final BiFunction<String, StoreView, String> backupStatus;
   private final Calls calls;
@@ -66,6 +79,32 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
       Optional<User> user = CallingUser.current();
       return view -> list(request, view, policy.rightsOf(user, store.view()));
     });
+  }
+
+  @Override
+  public void planHomes(PlanHomesRequest request, StreamObserver<PlanHomesResponse> observer) {
+    calls.read(observer, () -> {
+      VolumeHomesService.checkNames(request.getNamesList());
+      if (request.getServicesCount() > MAX_PLANNED_SERVICES) {
+        throw Refusal.invalidArgument("services: more than " + MAX_PLANNED_SERVICES + " in one request");
+      }
+      Optional<User> user = CallingUser.current();
+      return view -> HomePlan.of(request, servicesOf(request.getStack(), view), view.all(Table.NODE),
+          query -> list(query.build(), view, policy.rightsOf(user, store.view())));
+    });
+  }
+
+  private static Map<String, Service> servicesOf(String stack, StoreView view) {
+    return view.byNamePrefix(Table.SERVICE, stack + "_").stream()
+        .filter(service -> Stack.of(service.getSpec().getAnnotations()).equals(stack))
+        .collect(Collectors.toMap(Table.SERVICE::objectName, service -> service));
+  }
+
+  @Override
+  public void planDrain(PlanDrainRequest request, StreamObserver<PlanDrainResponse> observer) {
+    // Viewers see every name, but not the driver options that count here.
+    calls.read(observer, () -> view ->
+        MountedVolumes.drainPlan(Nodes.find(view, request.getNodeId()), store.view()).evacuation(request.getMoveData()));
   }
 
   private ListLocalVolumesResponse list(ListLocalVolumesRequest request, StoreView view, Rights rights) {

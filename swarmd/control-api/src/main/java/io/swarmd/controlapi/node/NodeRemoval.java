@@ -10,6 +10,7 @@ import io.swarmd.api.RemoveNodeResponse;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.identity.authorization.Blacklist;
@@ -20,6 +21,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.home.MountedVolumes;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
@@ -43,13 +45,14 @@ public final class NodeRemoval {
       check(node, request.getForce());
       Cluster cluster = tx.byName(Table.CLUSTER, "default").stream().findFirst()
           .orElseThrow(() -> Refusal.of(Status.INTERNAL, "could not fetch cluster object"));
+      List<String> warnings = MountedVolumes.drainPlan(node, Calls.unfiltered(tx)).removalWarnings();
       Instant now = environment.now();
       tx.update(Table.CLUSTER, Blacklist.add(cluster, node, now));
       List.copyOf(tx.find(Index.TASK_BY_NODE, node.getId())).stream()
           .map(task -> task.getStatus().getStateValue() < TaskState.COMPLETE_VALUE ? orphaned(task, now) : task)
           .forEach(task -> tx.update(Table.TASK, ShownTask.ofRemovedNode(task, ObjectNames.of(node))));
       tx.delete(Table.NODE, node.getId());
-      return RemoveNodeResponse.getDefaultInstance();
+      return RemoveNodeResponse.newBuilder().addAllWarnings(warnings).build();
     };
   }
 

@@ -13,11 +13,13 @@ import io.swarmd.api.NodeSpec;
 import io.swarmd.api.RaftMemberStatus.Reachability;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateNodeResponse;
+import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.KnownValues;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.model.certificate.CertificateFields;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -25,6 +27,7 @@ import io.swarmd.store.Transaction;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
 import io.swarmd.store.group.Quorum;
+import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +83,9 @@ public final class Nodes {
         Promotion.checkRelease(tx, stored, request.getSpec());
         Node changed = stored.toBuilder().setSpec(request.getSpec())
             .setMeta(Meta.newBuilder(stored.getMeta()).setVersion(request.getNodeVersion())).build();
-        return UpdateNodeResponse.newBuilder().setNode(CertificateFields.withoutKeys(tx.update(Table.NODE, changed))).build();
+        boolean drains = NodeFitness.drained(changed) && !NodeFitness.drained(stored);
+        return UpdateNodeResponse.newBuilder().setNode(CertificateFields.withoutKeys(tx.update(Table.NODE, changed)))
+            .addAllWarnings(drains ? MountedVolumes.drainPlan(stored, Calls.unfiltered(tx)).drainWarnings() : List.of()).build();
       };
     };
   }

@@ -8,6 +8,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Version;
 import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.home.DataRules;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
@@ -79,14 +80,14 @@ public final class ServiceCreation {
         Service stored = RouteUse.checkService(tx, ServiceSpec.getDefaultInstance(),
             store(tx, service.toBuilder().setSpec(ResolvedImages.with(resolved, image)).build()));
         return CreateServiceResponse.newBuilder().setService(ResolvedImages.forClients(stored)).setCountWarning(count.warning())
-            .build();
+            .setAdvice(DataRules.check(tx, ServiceSpec.getDefaultInstance(), stored)).build();
       });
     };
   }
 
   private static Service store(Transaction tx, Service service) {
     try {
-      return tx.create(Table.SERVICE, service);
+      return tx.create(Table.SERVICE, DataRules.heldForHandover(tx, service));
     } catch (StoreException refused) {
       if (refused.reason() == StoreException.Reason.NAME_CONFLICT) {
         throw Refusal.alreadyExists("name conflicts with an existing object: service "

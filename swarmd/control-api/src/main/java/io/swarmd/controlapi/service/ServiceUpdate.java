@@ -9,6 +9,7 @@ import io.swarmd.api.Version;
 import io.swarmd.api.v1.CountSource;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.home.DataRules;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
@@ -106,7 +107,7 @@ public final class ServiceUpdate {
         : RequestedReplicas.unscaled(asked);
     UpdateServiceRequest counted = request.toBuilder().setSpec(back ? request.getSpec() : count.spec())
         .setServiceVersion(seenVersion(stored, request.getServiceVersion())).build();
-    Service changed = count.applyTo(changed(tx, stored, counted).toBuilder()).build();
+    Service changed = DataRules.heldForHandover(tx, count.applyTo(changed(tx, stored, counted).toBuilder()).build());
     NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
     Versions.keep(tx, stored, changed, environment.now());
     Service written = RouteUse.checkService(tx, stored.getSpec(), tx.update(Table.SERVICE, changed));
@@ -115,7 +116,7 @@ public final class ServiceUpdate {
       tx.update(Table.SERVICE, blocked);
     });
     return UpdateServiceResponse.newBuilder().setService(ResolvedImages.forClients(written)).setCountWarning(count.warning())
-        .build();
+        .setAdvice(DataRules.check(tx, stored.getSpec(), written)).build();
   }
 
   /**

@@ -21,6 +21,7 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.home.DataRules;
 import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.controlapi.listing.Runtimes;
 import io.swarmd.model.drift.EffectiveService;
@@ -78,10 +79,10 @@ public final class Services {
   public Function<Transaction, RemoveServiceResponse> remove(RemoveServiceRequest request) {
     Refusal.unlessGiven(request.getServiceId());
     return tx -> {
-      find(tx, request.getServiceId());
+      Service removed = find(tx, request.getServiceId());
       tx.delete(Table.SERVICE, request.getServiceId());
       Versions.deleteHistory(tx, request.getServiceId());
-      return RemoveServiceResponse.getDefaultInstance();
+      return RemoveServiceResponse.newBuilder().addAllWarnings(DataRules.ofRemoval(tx, removed).getWarningsList()).build();
     };
   }
 

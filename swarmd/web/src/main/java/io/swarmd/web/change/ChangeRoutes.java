@@ -13,6 +13,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
@@ -22,6 +23,8 @@ import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.web.detail.ManagerCallHandler;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Changes the availability of nodes and the replicas of services, promotes versions, and rolls back to earlier ones. */
 public record ChangeRoutes(Managers managers) {
@@ -86,8 +89,13 @@ public record ChangeRoutes(Managers managers) {
   }
 
   private ObjectNode resize(Service service, ServiceSpec.Builder spec) {
-    String warning = managers.control().updateService(updateOf(service).setSpec(spec)
-        .setResolveImage(BoolValue.of(false)).build()).getCountWarning();
+    return update(updateOf(service).setSpec(spec).setResolveImage(BoolValue.of(false)));
+  }
+
+  private ObjectNode update(UpdateServiceRequest.Builder request) {
+    UpdateServiceResponse response = managers.control().updateService(request.build());
+    String warning = Stream.concat(Stream.of(response.getCountWarning()), response.getAdvice().getWarningsList().stream())
+        .filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     return warning.isEmpty() ? answer : answer.put("warning", warning);
   }
@@ -98,8 +106,7 @@ public record ChangeRoutes(Managers managers) {
       throw Failure.invalid("version: a whole number from 1 is expected");
     }
     Service service = service(call);
-    managers.control().updateService(updateOf(service).setRollbackTo(wanted.longValue()).build());
-    return JsonNodeFactory.instance.objectNode();
+    return update(updateOf(service).setRollbackTo(wanted.longValue()));
   }
 
   private ObjectNode promotion(Call call) {
@@ -109,8 +116,7 @@ public record ChangeRoutes(Managers managers) {
     }
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     spec.getAnnotationsBuilder().putLabels(RolloutPolicy.PROMOTE, "true");
-    managers.control().updateService(updateOf(service).setSpec(spec).build());
-    return JsonNodeFactory.instance.objectNode();
+    return update(updateOf(service).setSpec(spec));
   }
 
   private ObjectNode rollback(Call call) {
@@ -118,8 +124,7 @@ public record ChangeRoutes(Managers managers) {
     if (!service.getRollout().hasTrial() && !service.getRollout().hasKept()) {
       throw Failure.invalid("no version of the service waits for its promotion, and no old tasks are kept");
     }
-    managers.control().updateService(updateOf(service).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build());
-    return JsonNodeFactory.instance.objectNode();
+    return update(updateOf(service).setRollback(UpdateServiceRequest.Rollback.PREVIOUS));
   }
 
   /** The service, if it still has the spec that the user saw. A second click must not undo the first. */

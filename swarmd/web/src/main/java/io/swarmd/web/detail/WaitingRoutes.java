@@ -15,6 +15,7 @@ import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.text.VisibleText;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Explains why tasks are pending, and previews which tasks would be pending after a drain. */
 public record WaitingRoutes(Managers managers) {
@@ -40,7 +41,8 @@ public record WaitingRoutes(Managers managers) {
     }
     answer.set("waiting", tasks(preview.getWaitingList()));
     preview.getEndingTaskIdsList().forEach(answer.putArray("ending")::add);
-    preview.getWarningsList().forEach(warning -> answer.withArray("warnings").add(warning));
+    Stream.concat(preview.getWarningsList().stream(), preview.getDataWarningsList().stream())
+        .forEach(warning -> answer.withArray("warnings").add(warning));
     return answer;
   }
 

@@ -39,8 +39,8 @@ export function rollout(id) {
     return make('button', {type: 'button', onclick: async event => {
       event.target.disabled = true;
       try {
-        await ask(`api/services/${id}/${change}`, {seen: shown.version ?? 0});
-        write(refusal, '');
+        const {warning} = await ask(`api/services/${id}/${change}`, {seen: shown.version ?? 0});
+        write(refusal, warning ?? '');
       } catch (refused) {
         write(refusal, refused.message);
       }

@@ -17,8 +17,8 @@ export function versions(id) {
     return make('button', {type: 'button', onclick: async event => {
       event.target.disabled = true;
       try {
-        await ask(`api/services/${id}/version`, {version: number});
-        write(refusal, '');
+        const {warning} = await ask(`api/services/${id}/version`, {version: number});
+        write(refusal, warning ?? '');
       } catch (refused) {
         write(refusal, refused.message);
       }

@@ -1,25 +1,27 @@
-package io.swarmd.swarmctl.stack;
+package io.swarmd.model.storage;
 
 import io.swarmd.api.Driver;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.UpdateConfig.UpdateOrder;
+import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.PlanHomesRequest;
+import io.swarmd.api.v1.PlanHomesResponse;
+import io.swarmd.api.v1.PlannedHomes;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeUser;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.swarmctl.volume.LocalVolumes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,60 +38,69 @@ import java.util.stream.Stream;
  * Plans the homes that a deploy creates, with errors and warnings (docs/reference/orchestration/sticky-slots-and-volume-homes.md,
  * 24.10). Changes nothing.
  */
-final class HomePlan {
-
-  /**
-   * Volumes that need one node.
-   *
-   * @param fresh those that get a home, or a node
-   * @param users the names of the services that mount them
-   * @param nodeId empty if any node will do
-   */
-  record Group(List<String> names, List<String> fresh, List<String> users, String nodeId, String nodeName) {}
-
-  private final Map<String, ServiceSpec> wanted;
+public final class HomePlan {
+  private final PlanHomesRequest request;
+  private final Map<String, ServiceSpec> wanted = new LinkedHashMap<>();
   private final Map<String, Service> stored;
+  private final Function<ListLocalVolumesRequest.Builder, ListLocalVolumesResponse> list;
   private final ListLocalVolumesResponse response;
   private final Map<String, Node> nodes;
-  private final boolean runsOnManager;
-  private final boolean keepData;
-  private final Function<String, Optional<LocalVolume>> measured;
   private final Map<String, LocalVolume> volumes;
-  private final List<Group> groups = new ArrayList<>();
+  private final List<PlannedHomes> groups = new ArrayList<>();
   private final Set<String> errors = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
+
+  private HomePlan(PlanHomesRequest request, Map<String, Service> stored, Collection<Node> nodes,
+      Function<ListLocalVolumesRequest.Builder, ListLocalVolumesResponse> list) {
+    this.request = request;
+    request.getServicesList().forEach(spec -> wanted.put(name(spec), spec));
+    this.stored = stored;
+    this.list = list;
+    this.response = request.getNamesCount() == 0 ? ListLocalVolumesResponse.getDefaultInstance()
+        : list.apply(ListLocalVolumesRequest.newBuilder().addAllNames(request.getNamesList()));
+    this.nodes = nodes.stream().collect(Collectors.toMap(Node::getId, node -> node));
+    this.volumes = response.getVolumesList().stream().collect(Collectors.toMap(LocalVolume::getName, volume -> volume));
+  }
 
   /**
    * Computes the plan.
    *
-   * @param response covers all volumes and directories of the stack
-   * @param keepData whether volumes already in use get homes too
-   * @param measured measures a volume's copies, which is slow
+   * @param stored the services of the stack, by name
+   * @param list lists volumes as the caller sees them
    */
-  HomePlan(Map<String, ServiceSpec> wanted, Map<String, Service> stored, ListLocalVolumesResponse response, List<Node> nodes,
-      boolean runsOnManager, boolean keepData, Function<String, Optional<LocalVolume>> measured) {
-    this.wanted = wanted;
-    this.stored = stored;
-    this.response = response;
-    this.nodes = nodes.stream().collect(Collectors.toMap(Node::getId, node -> node));
-    this.runsOnManager = runsOnManager;
-    this.keepData = keepData;
-    this.measured = measured;
-    this.volumes = response.getVolumesList().stream().collect(Collectors.toMap(LocalVolume::getName, volume -> volume));
+  public static PlanHomesResponse of(PlanHomesRequest request, Map<String, Service> stored, Collection<Node> nodes,
+      Function<ListLocalVolumesRequest.Builder, ListLocalVolumesResponse> list) {
+    return new HomePlan(request, stored, nodes, list).plan();
+  }
+
+  private PlanHomesResponse plan() {
+    PlanHomesResponse.Builder plan = PlanHomesResponse.newBuilder().setNoHomes(response.getNoHomes());
+    if (!response.getNoHomes().isEmpty()) {
+      return plan.build();
+    }
     response.getVolumesList().forEach(this::checkCopies);
+    response.getVolumesList().stream().filter(volume -> !volume.getProblem().isEmpty()).forEach(volume -> {
+      (getsNewUser(volume) ? errors : warnings).add(volume.getProblem());
+      plan.addUnusable(volume.getName());
+    });
     VolumeNames.groups(wanted.values(), this::mayHaveHome).forEach(names -> decide(names.stream().map(volumes::get).toList()));
+    plan.addAllGroups(groups).addAllErrors(errors).addAllWarnings(warnings);
+    StackLeftovers leftovers = new StackLeftovers(request, stored, plan);
+    leftovers.checkServices();
+    if (groups.stream().anyMatch(group -> group.getFreshCount() > 0)) {
+      list.apply(ListLocalVolumesRequest.newBuilder().setStoredOnly(true)).getVolumesList().forEach(leftovers::checkVolume);
+    }
+    return plan.build();
   }
 
-  List<Group> groups() {
-    return groups;
+  private boolean getsNewUser(LocalVolume volume) {
+    Predicate<ServiceSpec> uses = spec -> VolumeWriter.isActive(spec) && VolumeNames.of(spec).contains(volume.getName());
+    return wanted.values().stream().filter(uses).anyMatch(spec -> storedSpec(spec).filter(uses).isEmpty());
   }
 
-  List<String> errors() {
-    return List.copyOf(errors);
-  }
-
-  List<String> warnings() {
-    return List.copyOf(warnings);
+  /** Measuring is slow, so it is done only for a message. */
+  private Optional<LocalVolume> measured(String name) {
+    return list.apply(ListLocalVolumesRequest.newBuilder().addNames(name).setMeasure(true)).getVolumesList().stream().findFirst();
   }
 
   private static String name(ServiceSpec spec) {
@@ -204,7 +216,7 @@ final class HomePlan {
     List<ServiceSpec> users = wanted.values().stream().filter(spec -> !Collections.disjoint(VolumeNames.of(spec), names))
         .toList();
     List<LocalVolume> old = group.stream().filter(this::isUsedWithoutHome).toList();
-    if (!old.isEmpty() && !keepData && !areSticky(old, group)) {
+    if (!old.isEmpty() && !request.getKeepData() && !areSticky(old, group)) {
       leaveAlone(group, users);
       return;
     }
@@ -235,11 +247,15 @@ final class HomePlan {
               || !constraints(storedSpec(spec).orElseThrow()).equals(constraints(spec)))
           .forEach(spec -> checkConstraints(spec, places.get(nodeId), nodeId));
     }
-    users.forEach(spec -> group.forEach(volume -> warnOfWriters(spec, volume)));
-    groups.add(new Group(group.stream().filter(LocalVolume::getOwned).map(LocalVolume::getName).toList(),
-        group.stream().filter(volume -> volume.getOwned() && volume.getNodeId().isEmpty()
-            && (!volume.getHasHome() || !nodeId.isEmpty() || users.size() > 1)).map(LocalVolume::getName).toList(),
-        users.stream().map(HomePlan::name).toList(), nodeId, nodeId.isEmpty() ? "" : nodeName(nodeId)));
+    PlannedHomes.Builder planned = PlannedHomes.newBuilder().addAllUsers(users.stream().map(HomePlan::name).toList())
+        .setNodeId(nodeId).setNodeName(nodeId.isEmpty() ? "" : nodeName(nodeId));
+    group.stream().filter(LocalVolume::getOwned).forEach(volume -> {
+      planned.addNames(volume.getName());
+      if (volume.getNodeId().isEmpty() && (!volume.getHasHome() || !nodeId.isEmpty() || users.size() > 1)) {
+        planned.addFresh(volume.getName());
+      }
+    });
+    groups.add(planned.build());
   }
 
   /** A home for any volume of the group could take a service away from the data that it has. */
@@ -251,7 +267,7 @@ final class HomePlan {
           .forEach(nodeId -> checkConstraints(spec, volume, nodeId)));
       if (nodes.values().stream().filter(node -> users.stream().anyMatch(spec -> allows(spec, node))).count() > 1) {
         warnings.add(label(volume) + " has no home, so a task may start on a node that lacks its data: deploy once with "
-            + StackCommands.KEEP_DATA.name() + " to keep it where it is used"
+            + "--keep-data to keep it where it is used"
             + (VolumeNames.isDirectory(volume.getName()) ? "" : ", or give it the label " + VolumeNames.LABEL + "=false"));
       }
     }
@@ -270,8 +286,8 @@ final class HomePlan {
           + chooseHomeHint(volume) + ", or delete it with \"swarmctl volume rm " + volume.getName() + "\"");
     } else if (volume.getUsersCount() == 0 && volume.getCopiesCount() > 1) {
       // Compose may have run the project on another machine since the stack was removed.
-      measured.apply(volume.getName()).filter(HomePlan::hasNewerCopy).ifPresent(sized -> warnings.add(label(volume)
-          + " has its home on " + volume.getNodeName() + ", but another copy is newer. It is on " + LocalVolumes.copies(sized)
+      measured(volume.getName()).filter(HomePlan::hasNewerCopy).ifPresent(sized -> warnings.add(label(volume)
+          + " has its home on " + volume.getNodeName() + ", but another copy is newer. It is on " + VolumeText.copies(sized)
           + ": to use that, stop its services and " + chooseHomeHint(volume)));
     }
   }
@@ -283,7 +299,7 @@ final class HomePlan {
   }
 
   private String copies(LocalVolume volume) {
-    return LocalVolumes.copies(measured.apply(volume.getName()).orElse(volume));
+    return VolumeText.copies(measured(volume.getName()).orElse(volume));
   }
 
   private static String chooseHomeHint(LocalVolume volume) {
@@ -331,7 +347,7 @@ final class HomePlan {
 
   /** A directory next to the Compose file is on this machine. If no task can run here, the user has put it on their nodes. */
   private Optional<String> localNode(LocalVolume directory, List<ServiceSpec> users) {
-    Optional<Node> own = Optional.ofNullable(nodes.get(response.getNodeId())).filter(node -> runsOnManager
+    Optional<Node> own = Optional.ofNullable(nodes.get(response.getNodeId())).filter(node -> request.getOnManager()
         && allAllow(users, node) && !NodeFitness.drained(node) && !NetworkCarrier.runsProcesses(node.getDescription()));
     if (own.isEmpty()) {
       warnings.add(label(directory)
@@ -355,22 +371,5 @@ final class HomePlan {
           + ", and no node meets the constraints of all: change them, or give the volume the label " + VolumeNames.LABEL
           + "=false, so that each node has its own");
     }
-  }
-
-  /** Warns only when the condition first arises. */
-  private void warnOfWriters(ServiceSpec spec, LocalVolume volume) {
-    if (writers(spec, volume).isPresent()
-        && (!volume.getHasHome() || storedSpec(spec).flatMap(old -> writers(old, volume)).isEmpty())) {
-      warnings.add(writers(spec, volume).orElseThrow() + " of " + name(spec) + " run on one node and write to " + label(volume)
-          + " at the same time, which can corrupt a database");
-    }
-  }
-
-  private static Optional<String> writers(ServiceSpec spec, LocalVolume volume) {
-    boolean overlaps = spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
-        || spec.getAnnotations().containsLabels(RolloutPolicy.UPDATE);
-    return mountsOf(spec, volume).filter(mount -> !mount.getReadonly() && VolumeNames.followsHome(mount, spec)).findFirst()
-        .map(mount -> Sticky.hasSeveralSlots(spec) && !VolumeNames.isPerSlot(mount) ? "the replicas"
-            : overlaps ? "old and new tasks" : null);
   }
 }
