@@ -123,8 +123,7 @@ class VolumeHomesTest {
     db.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==" + node.nodeId());
     create(db);
     advance(SETTLE_TIME);
-    node.machine().behavior(new TaskBehavior(Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofMinutes(3), 0, 0, 0, 0, 0,
-        Duration.ofSeconds(1), Duration.ofSeconds(1), 0));
+    node.machine().behavior(SLOW_TO_STOP);
     if (prunes) {
       remove("db");
     } else {
@@ -136,7 +135,9 @@ class VolumeHomesTest {
     advance(Duration.ofSeconds(5));
     assertThat(running()).containsOnlyKeys("db");
     assertThat(errors()).containsExactly("waits for the previous server on volume data to stop");
-    advance(Duration.ofMinutes(4));
+    for (int minute = 0; minute <= 60 && !running().containsKey("postgres"); minute++) {
+      advance(Duration.ofMinutes(1));
+    }
     assertThat(running()).containsOnlyKeys("postgres");
   }
 

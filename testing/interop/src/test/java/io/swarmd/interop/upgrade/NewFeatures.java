@@ -26,7 +26,7 @@ final class NewFeatures {
   private static final List<String> ALWAYS = List.of(
       "config create settingROUND --file WORKDIR/old",
       "secret create wordROUND --file WORKDIR/old",
-      "service create --name usedROUND --config settingROUND --secret wordROUND" + TASK,
+      "service create --name usedROUND --config settingROUND --secret wordROUND --label swarmd.shared-volumes=true" + TASK,
       "service update usedROUND --env A=B",
       "service create --name failsROUND --image host --args false --restart-max-attempts 2 --restart-delay 100ms",
       "service create --name undoneROUND --update-order start-first --update-on-failure rollback" + TASK,
