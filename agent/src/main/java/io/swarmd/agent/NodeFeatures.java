@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +36,7 @@ public final class NodeFeatures {
   private volatile Optional<Path> savedLogs = Optional.empty();
   private volatile Watchdog watchdog = Watchdog.NONE;
   private volatile Supplier<Map<String, String>> labels = Map::of;
+  private volatile Predicate<String> keptVolumes = _ -> false;
 
   public NodeFeatures(DispatcherConnections managers) {
     this.managers = managers;
@@ -72,6 +74,16 @@ public final class NodeFeatures {
   /** Adds engine labels to each description of the node. The executor's own labels take precedence. */
   public void reportLabels(Supplier<Map<String, String>> source) {
     labels = source;
+  }
+
+  /** Sets the test for {@link #keepsVolume}. */
+  public void keepVolumes(Predicate<String> byName) {
+    keptVolumes = byName;
+  }
+
+  /** Whether a local volume holds data of the swarm, even if no container uses it. Blocks. */
+  public boolean keepsVolume(String name) {
+    return keptVolumes.test(name);
   }
 
   void addLabelsTo(NodeDescription.Builder node) {

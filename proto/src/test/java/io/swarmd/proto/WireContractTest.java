@@ -82,6 +82,7 @@ class WireContractTest {
         PACKAGE + "Task.gave_way", PACKAGE + "Task.waits_for_others", PACKAGE + "Service.waits_for_others",
         PACKAGE + "Service.scaling", PACKAGE + "CreateServiceRequest.count_source", PACKAGE + "UpdateServiceRequest.count_source",
         PACKAGE + "CreateServiceResponse.count_warning", PACKAGE + "UpdateServiceResponse.count_warning",
+        PACKAGE + "UpdateServiceRequest.keep_generated_mounts",
         PACKAGE + "CreateServiceRequest.check_cluster", PACKAGE + "UpdateServiceRequest.check_cluster",
         PACKAGE + "CreateServiceResponse.advice", PACKAGE + "UpdateServiceResponse.advice",
         PACKAGE + "RemoveServiceResponse.warnings", PACKAGE + "UpdateNodeResponse.warnings",

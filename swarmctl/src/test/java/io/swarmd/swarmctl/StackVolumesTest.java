@@ -300,7 +300,7 @@ class StackVolumesTest {
   }
 
   @Test
-  void volumeOfTheImageGetsAHomeAndKeepsItWhileTheImageHasIt() throws IOException {
+  void volumeOfTheImageGetsAHomeAndKeepsIt() throws IOException {
     declared.put("db:latest", List.of("/data/", "/tmp", "/var/log/db"));
     assertThat(deploy("db: {image: db}")).isZero();
     List<Mount> mounts = created().getTask().getContainer().getMountsList();
@@ -316,7 +316,7 @@ class StackVolumesTest {
 
     declared.put("db:without", List.of());
     assertThat(deploy("db: {image: 'db:without'}")).isZero();
-    assertThat(updatedMounts()).isEmpty();
+    assertThat(updatedMounts()).isEqualTo(mounts);
   }
 
   @Test
@@ -326,7 +326,7 @@ class StackVolumesTest {
     assertThat(deploy("a: {image: db, tmpfs: /data/}\nb: {image: db, deploy: {mode: replicated-job}}")).isZero();
 
     assertThat(made).isEmpty();
-    assertThat(line.err).doesNotContain("has an image with");
+    assertThat(line.err).doesNotContain("a VOLUME of its image");
   }
 
   @Test
@@ -337,6 +337,6 @@ class StackVolumesTest {
     assertThat(deploy("db: {image: db, user: a}")).isZero();
 
     assertThat(updatedMounts()).isEmpty();
-    assertThat(line.err).contains("compose.yaml:2: services.db has an image with the volume /data, which is empty for each new");
+    assertThat(line.err).contains("each new task of shop_db has an empty volume at /data (a VOLUME of its image)");
   }
 }

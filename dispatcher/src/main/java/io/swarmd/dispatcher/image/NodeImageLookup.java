@@ -3,6 +3,7 @@ package io.swarmd.dispatcher.image;
 import io.grpc.Status;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeSpec;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.ImageCall;
@@ -18,8 +19,10 @@ import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.PullFailureKind;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.mount.DeclaredVolumes;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.service.ServiceOption;
@@ -42,6 +45,7 @@ public final class NodeImageLookup implements ImageLookup {
   /** An update may query the registry once and all nodes twice, within the 20 s that the Docker API waits for it. */
   private static final Duration ALL_NODES_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration REGISTRY_TIMEOUT_IN_CREATE = Duration.ofSeconds(3);
+  private static final Duration WARNING_TIMEOUT = Duration.ofMillis(1500);
   /** How long calls skip a registry after it timed out. */
   private static final Duration TIMEOUT_COOLDOWN = Duration.ofMinutes(1);
 
@@ -66,6 +70,39 @@ public final class NodeImageLookup implements ImageLookup {
   @Override
   public CompletableFuture<Optional<Missing>> findMissing(ServiceSpec spec, String managerId) {
     return search(spec, managerId, false).map(Search::findMissing).orElseGet(NodeImageLookup::nothing);
+  }
+
+  @Override
+  public CompletableFuture<DeclaredVolumes> findVolumes(ServiceSpec spec, String managerId) {
+    return findVolumesOn(spec, List.of(managerId)).thenCompose(own -> own.isFound() ? CompletableFuture.completedFuture(own)
+        : queryVolumes(spec, store.view().all(Table.NODE).stream(), TIMEOUT));
+  }
+
+  @Override
+  public CompletableFuture<DeclaredVolumes> findVolumesOn(ServiceSpec spec, List<String> nodeIds) {
+    return queryVolumes(spec, nodeIds.stream().distinct().flatMap(id -> store.view().get(Table.NODE, id).stream()),
+        WARNING_TIMEOUT);
+  }
+
+  private CompletableFuture<DeclaredVolumes> queryVolumes(ServiceSpec spec, Stream<Node> candidates, Duration timeout) {
+    // Earlier releases describe an image without its volumes.
+    List<Node> queried = candidates
+        .filter(node -> NodeQuery.isQueryable(node) && !Release.FOURTH.isUnknownTo(node.getDescription())).toList();
+    return describing(ResolvedImages.exactReference(spec.getTask().getContainer()), timeout)
+        .queryAll(queried.stream().map(Node::getId).toList(), nodes).thenApply(outcomes -> volumes(queried, outcomes));
+  }
+
+  private static DeclaredVolumes volumes(List<Node> queried, Map<String, Outcome<ImageDescription>> outcomes) {
+    List<Node> withImages = queried.stream().filter(node -> !offersNoImages(outcomes.get(node.getId()))).toList();
+    // Only active nodes count, so that an operator can pause a node that hangs.
+    List<String> silent = withImages.stream().filter(node -> node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE)
+        .filter(node -> !outcomes.get(node.getId()).isAnswer()).map(NodeName::of).sorted().toList();
+    return withImages.isEmpty() ? DeclaredVolumes.NOT_QUERIED : DeclaredVolumes.of(TagChoice.found(outcomes).values(), silent);
+  }
+
+  /** The response of a node with a remote Engine or a custom executor, in all releases. */
+  private static boolean offersNoImages(Outcome<?> outcome) {
+    return !outcome.isAnswer() && String.valueOf(outcome.failure().getMessage()).contains("this node has no images");
   }
 
   /** Empty if no node can be queried. */

@@ -2,6 +2,8 @@ package io.swarmd.dispatcher.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.RegistryAnswer;
@@ -9,6 +11,8 @@ import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.mount.DeclaredVolumes;
+import io.swarmd.store.Table;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
@@ -126,5 +130,18 @@ class NodeImageLookupTest {
     nodes.forget("n2");
     store.commit(Samples.node("stock", NodeStatus.State.READY));
     assertThat(missing()).as("a stock Engine may have it").isEmpty();
+  }
+
+  @Test
+  void volumesAreUnknownWhileAnActiveNodeIsSilent() {
+    assertThat(lookup.findVolumes(spec(TAG), "n1").resultNow()).isEqualTo(DeclaredVolumes.of(List.of(), List.of()));
+    nodes.away.addAll(List.of("n2", "n3"));
+    Node.Builder paused = store.get(Table.NODE, "n3").toBuilder();
+    paused.getSpecBuilder().setAvailability(NodeSpec.Availability.PAUSE);
+    store.commit(paused.build());
+    assertThat(lookup.findVolumes(spec(TAG), "n1").resultNow().silentNodes()).containsExactly("n2");
+    nodes.away.remove("n3");
+    nodes.put("n3", TAG, ScriptedNodes.image("pulled", true, 1).toBuilder().addVolumes("/data").build());
+    assertThat(lookup.findVolumes(spec(TAG), "n1").resultNow().paths()).containsExactly("/data");
   }
 }

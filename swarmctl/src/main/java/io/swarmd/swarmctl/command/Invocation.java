@@ -21,6 +21,7 @@ import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.api.v1.StackMountsGrpc;
 import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
@@ -149,6 +150,10 @@ public final class Invocation {
   /** Changes the homes of volumes; managers of earlier releases do not have this service. */
   public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
     return VolumeHomesGrpc.newBlockingStub(connect());
+  }
+
+  public StackMountsGrpc.StackMountsBlockingStub stackMounts() {
+    return StackMountsGrpc.newBlockingStub(connect());
   }
 
   /** Managers of earlier releases do not have this service. */

@@ -21,6 +21,7 @@ import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.constraint.UnknownLabels;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.label.AdviceRule;
+import io.swarmd.model.mount.ServiceMounts;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.visibility.VisibleFields;
@@ -370,8 +371,10 @@ public final class ServiceCommands {
 
     private static UpdateServiceRequest.Builder request(Invocation in, Service stored, ServiceSpec spec) {
       LeaderRelease.check(in, stored, spec);
-      return UpdateServiceRequest.newBuilder().setServiceId(stored.getId())
+      UpdateServiceRequest.Builder request = UpdateServiceRequest.newBuilder().setServiceId(stored.getId())
           .setServiceVersion(stored.getMeta().getVersion()).setSpec(spec);
+      boolean changesMounts = !new ServiceMounts(spec).all().equals(new ServiceMounts(stored.getSpec()).all());
+      return changesMounts ? request.setKeepGeneratedMounts(BoolValue.of(false)) : request;
     }
   }
 

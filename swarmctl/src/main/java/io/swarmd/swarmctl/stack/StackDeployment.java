@@ -95,8 +95,8 @@ final class StackDeployment {
         warn(changed);
       }
     });
-    ImageVolumes imageVolumes = new ImageVolumes(project, wanted, stored.services);
-    imageVolumes.keepStored();
+    StackMounts mounts = new StackMounts(in, wanted.services, new OlderManagerMounts(in, stored.services));
+    mounts.addKnown();
     List<String> staying = removed.isEmpty() ? orphans().stream().map(StoredStack::name).toList() : List.of();
     StackVolumes volumes = new StackVolumes(in, project, wanted.services, stored.services);
     volumes.check(staying);
@@ -105,11 +105,9 @@ final class StackDeployment {
     ServiceImages images = new ServiceImages(in, project, !isDryRun);
     wanted.services.replaceAll((name, spec) ->
         images.choose(wanted.source(name), spec, Optional.ofNullable(stored.services.get(name)).map(Service::getSpec)));
-    // Members may not query nodes for images.
-    if (allowed.isEmpty() && imageVolumes.syncMounts(in, () -> olderManager().isEmpty())) {
+    if (mounts.addAll()) {
       volumes.check(staying);
     }
-    imageVolumes.warnings().forEach(this::warn);
     if (isDryRun || wanted.services.values().stream().anyMatch(spec -> !VolumeWriter.mounts(spec).isEmpty())) {
       // Only now are the images and mounts final, which the rules for data depend on.
       List<TestedObject> tested = check.testOnManagers(in, removed);
@@ -130,13 +128,14 @@ final class StackDeployment {
       (lines.isEmpty() ? List.of("Nothing would change") : lines).forEach(in.out()::println);
       return;
     }
-    StackWriter writer = new StackWriter(in, wanted, stored);
+    StackWriter writer = new StackWriter(in, wanted, stored, mounts.printedWarnings());
     removed.forEach(writer::remove);
     writer.putObjects();
     volumes.storeHomes();
     List<Service> deployed = writer.putServices();
     writer.removeUnusedFiles();
     StackProgress.follow(in, project.name(), deployed);
+    mounts.checkPulledImages();
   }
 
   private void failOnProblems() {

@@ -10,9 +10,6 @@ import io.swarmd.api.v1.PlanHomesRequest;
 import io.swarmd.api.v1.PlanHomesResponse;
 import io.swarmd.api.v1.PlannedHomes;
 import io.swarmd.compose.project.Project;
-import io.swarmd.model.schedule.Schedule;
-import io.swarmd.model.sticky.SlotVolumes;
-import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.storage.HomePlan;
 import io.swarmd.swarmctl.command.CommandException;
@@ -23,7 +20,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -41,7 +37,7 @@ final class StackVolumes {
   private List<PlannedHomes> groups = List.of();
   private List<String> unusable = List.of();
 
-  /** @param wanted the specs by name. Their anonymous volumes are named here, so this must be the map that is deployed. */
+  /** @param wanted the specs by name */
   StackVolumes(Invocation in, Project project, Map<String, ServiceSpec> wanted, Map<String, Service> stored) {
     this.in = in;
     this.project = project;
@@ -57,14 +53,12 @@ final class StackVolumes {
    */
   void check(List<String> orphans) {
     groups = List.of();
-    List<String> names = wanted.values().stream().map(spec -> withNames(spec, true)).flatMap(spec -> mounts(spec).stream()
+    List<String> names = wanted.values().stream().flatMap(spec -> mounts(spec).stream()
             .filter(mount -> mount.getType() == Mount.Type.VOLUME || isInProject(mount) && !isExistingReadOnlyBind(mount))
             .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()))
         .filter(VolumeNames::isValid).distinct().toList();
     PlanHomesResponse plan = names.isEmpty() ? PlanHomesResponse.getDefaultInstance() : askManager(names, orphans);
     String noHomes = plan.getNoHomes();
-    wanted.replaceAll((_, spec) -> withNames(spec, noHomes.isEmpty()));
-    wanted.values().forEach(this::warnOfAnonymousVolumes);
     if (names.isEmpty()) {
       return;
     }
@@ -90,7 +84,7 @@ final class StackVolumes {
 
   private PlanHomesResponse askManager(List<String> names, List<String> orphans) {
     PlanHomesRequest request = PlanHomesRequest.newBuilder().setStack(project.name()).addAllNames(names).addAllOrphans(orphans)
-        .addAllServices(wanted.values().stream().map(spec -> withNames(spec, true)).toList())
+        .addAllServices(wanted.values())
         .setKeepData(in.on(StackCommands.KEEP_DATA.name()))
         .setOnManager(Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null))).build();
     return LocalVolumes.plan(() -> in.localVolumes().planHomes(request),
@@ -115,41 +109,6 @@ final class StackVolumes {
     // A project in the root directory contains all paths, which then refer to the nodes.
     return mount.getType() == Mount.Type.BIND && project.directory().getNameCount() > 0
         && Path.of(mount.getSource()).startsWith(project.directory());
-  }
-
-  /**
-   * Compose keeps an anonymous volume when it replaces a container; a swarm does not. A running service keeps its anonymous
-   * volume: naming it would cause a restart and lose the data.
-   */
-  private ServiceSpec withNames(ServiceSpec spec, boolean alsoNew) {
-    if (!spec.hasReplicated() || Schedule.isSet(spec.getAnnotations())
-        || mounts(spec).stream().noneMatch(SlotVolumes::isAnonymous)) {
-      return spec;
-    }
-    ServiceSpec.Builder named = spec.toBuilder();
-    for (Mount.Builder mount : named.getTaskBuilder().getContainerBuilder().getMountsBuilderList()) {
-      String name = SlotVolumes.template(spec.getAnnotations().getName(), mount.getTarget());
-      if (SlotVolumes.isAnonymous(mount.build()) && !VolumeNames.hasOptedOut(mount.build())
-          && storedMount(spec, mount.getTarget())
-          .map(old -> old.getSource().equals(name) || alsoNew && !SlotVolumes.isAnonymous(old)).orElse(alsoNew)) {
-        mount.setSource(name);
-      }
-    }
-    return named.build();
-  }
-
-  private Optional<Mount> storedMount(ServiceSpec spec, String target) {
-    return Optional.ofNullable(stored.get(spec.getAnnotations().getName())).stream()
-        .flatMap(service -> mounts(service.getSpec()).stream()).filter(mount -> mount.getTarget().equals(target)).findFirst();
-  }
-
-  private void warnOfAnonymousVolumes(ServiceSpec spec) {
-    if (spec.hasReplicated() && !Schedule.isSet(spec.getAnnotations()) && !Sticky.isOn(spec)) {
-      warn(mounts(spec).stream().filter(mount -> SlotVolumes.isAnonymous(mount) && !VolumeNames.hasOptedOut(mount)
-              && storedMount(spec, mount.getTarget()).isPresent())
-          .map(mount -> "each new task of " + spec.getAnnotations().getName() + " has an empty volume at " + mount.getTarget()
-              + ": back up its contents, and give the volume a name").toList());
-    }
   }
 
   /** Paths next to the Compose file exist on this machine only. Where they get no home, the tasks may run on others. */

@@ -38,10 +38,15 @@ import io.swarmd.swarmctl.registry.Registry;
 import io.swarmd.swarmctl.service.ServiceCommands.ManagerWarnings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
-/** Makes the calls of a deploy, and prints a line for each. */
-record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
+/**
+ * Makes the calls of a deploy, and prints a line for each.
+ *
+ * @param printedWarnings those of the plan, which managers may repeat when a service is created
+ */
+record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, Set<String> printedWarnings) {
 
   /** Managers write to services all the time, but never so often that this many updates in a row fail. */
   private static final int MAX_ATTEMPTS = 20;
@@ -123,7 +128,8 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored) {
       CreateServiceResponse created = withFreePorts(() -> in.control().createService(CreateServiceRequest.newBuilder()
           .setSpec(withLogin(spec)).setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build()));
       ManagerWarnings.print(in, created.getCountWarning());
-      in.warn(created.hasAdvice() ? created.getAdvice().getWarningsList() : ofOlderLeader(created.getService()));
+      List<String> warnings = created.hasAdvice() ? created.getAdvice().getWarningsList() : ofOlderLeader(created.getService());
+      in.warn(warnings.stream().filter(warning -> !printedWarnings.contains(warning)).toList());
       return created.getService();
     }
     print("Updating service " + name + " (id: " + service.getId() + ")");

@@ -99,6 +99,7 @@ import io.swarmd.controlapi.network.NetworkRemoval;
 import io.swarmd.controlapi.network.Networks;
 import io.swarmd.controlapi.node.NodeRemoval;
 import io.swarmd.controlapi.node.Nodes;
+import io.swarmd.controlapi.service.MountAdvice;
 import io.swarmd.controlapi.service.ServiceCreation;
 import io.swarmd.controlapi.service.ServiceUpdate;
 import io.swarmd.controlapi.service.ServiceWarnings;
@@ -130,6 +131,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
   private final ServiceCreation serviceCreation;
   private final ServiceUpdate serviceUpdate;
   private final ImageLookup images;
+  private final Store store;
   private final Tasks tasks = new Tasks();
   private final Networks networks;
   private final NetworkRemoval networkRemoval = new NetworkRemoval();
@@ -173,6 +175,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
       ExternalAuthorities externals, Function<Service, CompletableFuture<List<String>>> clusterAdvice,
       Function<String, CompletableFuture<Boolean>> secretDrivers, ImageLookup images) {
     this.images = images;
+    this.store = store;
     this.secretDrivers = secretDrivers;
     this.warnings = new ServiceWarnings(clusterAdvice, workers);
     this.calls = new Calls(environment, store, managers, workers);
@@ -236,14 +239,18 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
 
   @Override
   public void createService(CreateServiceRequest request, StreamObserver<CreateServiceResponse> observer) {
+    MountAdvice mounts = new MountAdvice(images, store.view());
     calls.writeThen(observer, () -> serviceCreation.create(request, images), answer -> warnings
-        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().mergeAdvice(advice).build()));
+        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().mergeAdvice(advice).build())
+        .thenCompose(advised -> mounts.addTo(advised, request)));
   }
 
   @Override
   public void updateService(UpdateServiceRequest request, StreamObserver<UpdateServiceResponse> observer) {
+    MountAdvice mounts = new MountAdvice(images, store.view());
     calls.writeThen(observer, () -> serviceUpdate.update(request, images), answer -> warnings
-        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().mergeAdvice(advice).build()));
+        .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().mergeAdvice(advice).build())
+        .thenCompose(advised -> mounts.addTo(advised, request)));
   }
 
   @Override

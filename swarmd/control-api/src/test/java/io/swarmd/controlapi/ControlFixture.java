@@ -32,6 +32,7 @@ import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
+import io.swarmd.controlapi.service.StackMountsService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
@@ -82,6 +83,7 @@ public final class ControlFixture implements AutoCloseable {
           .addService(new VolumeHomesService(environment, store.store(), managers, Runnable::run, this::askNodes))
           .fallbackHandlerRegistry(added)
           .addService(new FarewellService(environment, store.store(), managers, Runnable::run))
+          .addService(new StackMountsService(environment, store.store(), managers, Runnable::run, images))
           .addService(new WatchService(environment, store.store()))
           .addService(streams.logs()).addService(streams.connections())
           .intercept(new AccessCheck(environment, store.store()))

@@ -21,6 +21,7 @@ import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.local.Passage;
 import io.swarmd.dockerapi.local.TaskProxy;
 import io.swarmd.dockerapi.local.ViewerRoutes;
+import io.swarmd.dockerapi.local.VolumePruning;
 import io.swarmd.dockerapi.local.WithoutEngine;
 import io.swarmd.dockerapi.log.LogRoutes;
 import io.swarmd.dockerapi.login.CallGateway;
@@ -35,6 +36,7 @@ import io.swarmd.dockerapi.swarm.Swarm;
 import io.swarmd.dockerapi.system.Program;
 import io.swarmd.dockerapi.system.SystemRoutes;
 import io.swarmd.dockerapi.task.Tasks;
+import io.swarmd.dockerapi.volume.VolumeRemoval;
 import io.swarmd.dockerapi.volume.Volumes;
 import io.swarmd.proto.AuditReporter;
 import java.io.IOException;
@@ -99,6 +101,8 @@ public final class EngineApi implements AutoCloseable {
     BuiltImages built = new BuiltImages();
     new ImageDigests(node, managers, engine, built).routes(routes);
     new EventRoutes(events, engine).routes(routes);
+    new VolumePruning(engine, node::keepsVolume).routes(routes);
+    new VolumeRemoval(managers, engine, node::keepsVolume).routes(routes);
     return withObjects(routes, managers, engine, built);
   }
 

@@ -22,6 +22,7 @@ import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.controlapi.login.LoginService;
+import io.swarmd.controlapi.service.StackMountsService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.DispatcherSettings;
@@ -160,6 +161,7 @@ final class ManagerParts implements AutoCloseable {
         new ControlService(longLived, store, group, workers, externalCas, waiting::adviseOn, self.secretDrivers()::has, images),
         new AccessService(longLived, store, group, workers),
         watches,
+        new StackMountsService(longLived, store, group, workers, images),
         new LoginService(longLived, store, group, workers),
         new ResourceAllocatorService(longLived, store, group, workers),
         new RootService(store),

@@ -93,6 +93,7 @@ public final class Node implements AutoCloseable {
   private final Renewer renewer;
   private final ManagerSupervisor manager;
   private final Networks networks;
+  private final NodeFeatures features;
   private final TaskExecutor executor;
   private final NodeStorage storage;
   private final AgentEventHandler agentEvents;
@@ -152,14 +153,14 @@ public final class Node implements AutoCloseable {
     RocksLibrary.load(); // before the manager's store, which would make RocksDB load it in its own way
     CompletableFuture<Void> managing = manager.begin(!known || data.holdsMember() || managers.all().isEmpty());
     networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity));
-    NodeFeatures features = new NodeFeatures(ManagerConnections.of(manager::channel, managers, identity));
+    features = new NodeFeatures(ManagerConnections.of(manager::channel, managers, identity));
     standby.ifPresent(StandbyDriver::close);
     executor = resources.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()
         : choice.open(directory.path(), engine, identity.current().nodeId(), networks, features));
     storage = resources.keep(CsiPlugins.find(environment, options, choice));
     agentEvents = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
         renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
-    agent = newAgent(options, features);
+    agent = newAgent(options);
     measuring.exportUsage(agent::usage, environment::now, directory.path());
     try {
       // Start the agent while the manager starts: tasks that kept running wait for DNS answers.
@@ -216,7 +217,7 @@ public final class Node implements AutoCloseable {
     renewer.renewNow(Optional.empty());
   }
 
-  private Agent newAgent(Options options, NodeFeatures features) {
+  private Agent newAgent(Options options) {
     AgentSettings settings = AgentSettings.defaults().withTlsInfo(() -> TlsInfo.of(identity.current()))
         .whenJoining(!options.joinAddress.isEmpty()).withGenericResources(options.genericResources());
     if (!options.hostname.isEmpty()) {
@@ -316,6 +317,11 @@ public final class Node implements AutoCloseable {
 
   public OverlayMembers overlayMembers(String networkId) {
     return networks.members(networkId);
+  }
+
+  /** Whether a local volume holds data of the swarm. */
+  public boolean keepsVolume(String name) {
+    return features.keepsVolume(name);
   }
 
   /** The cluster's login for the registry of an image, if this is a manager. */

@@ -348,6 +348,15 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   }
 
   @Override
+  public boolean keepsVolume(String name) {
+    return switch (state) {
+      case Running running -> running.node().keepsVolume(name);
+      case Inactive _ -> false;
+      default -> throw new Failure(503, "this node is starting or locked, so it cannot tell which volumes have a home");
+    };
+  }
+
+  @Override
   public Optional<String> registryLogin(String image) {
     return state instanceof Running(Node node, List<String> flags, CompletableFuture<Void> gone) ? node.registryLogin(image)
         : Optional.empty();

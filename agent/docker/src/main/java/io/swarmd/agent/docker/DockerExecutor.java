@@ -7,6 +7,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.docker.engine.NetworkEvents;
 import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.move.KeptVolumes;
 import io.swarmd.agent.docker.move.LocalVolumeCalls;
 import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.move.VolumeSteps;
@@ -229,6 +230,7 @@ public final class DockerExecutor implements TaskExecutor {
         images -> features.handle(ToCase.IMAGE, (request, answer) -> images.handle(request.getImage(), answer)));
     volumes().ifPresent(
         volumes -> features.handle(ToCase.VOLUME, (request, answer) -> volumes.send(request.getVolume(), answer)));
+    features.keepVolumes(new KeptVolumes(context.moves()));
     LocalVolumeCalls local = new LocalVolumeCalls(engine, context.moves());
     features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> local.handle(request.getLocalVolumes()).writeTo(answer));
     VolumeSteps steps = new VolumeSteps(engine, context.moves(), features.managers());

@@ -55,11 +55,12 @@ public final class SlotVolumes {
     return String.join(".", serviceName, VolumeNames.SLOT_TEMPLATE, part(path), hash(path));
   }
 
-  private static String plainPath(String target) {
+  /** Removes repeated and trailing slashes. */
+  public static String plainPath(String target) {
     return target.replaceAll("/+", "/").replaceAll("/$", "");
   }
 
-  static String hash(String text) {
+  public static String hash(String text) {
     CRC32 sum = new CRC32();
     sum.update(text.getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().toHexDigits((int) sum.getValue());

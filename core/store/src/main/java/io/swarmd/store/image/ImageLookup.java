@@ -2,6 +2,8 @@ package io.swarmd.store.image;
 
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ResolvedImage;
+import io.swarmd.model.mount.DeclaredVolumes;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,4 +44,14 @@ public interface ImageLookup {
 
   /** Returns empty if the spec's image is available, or if that is unknown. */
   CompletableFuture<Optional<Missing>> findMissing(ServiceSpec spec, String managerId);
+
+  /** Reads the {@code VOLUME} paths of the spec's image on the manager, or else on all other nodes. */
+  default CompletableFuture<DeclaredVolumes> findVolumes(ServiceSpec spec, String managerId) {
+    return CompletableFuture.completedFuture(DeclaredVolumes.NOT_QUERIED);
+  }
+
+  /** Like {@link #findVolumes}, for warnings: queries only these nodes, with a short timeout. */
+  default CompletableFuture<DeclaredVolumes> findVolumesOn(ServiceSpec spec, List<String> nodeIds) {
+    return CompletableFuture.completedFuture(DeclaredVolumes.NOT_QUERIED);
+  }
 }

@@ -55,6 +55,7 @@ public enum RequiredRole {
       ANY_ROLE swarmd.v1.Problems ListHiddenProblems
       MEMBER swarmd.v1.Audit ReadAudit
       ANYBODY swarmd.v1.Access GetRights
+      MEMBER swarmd.v1.StackMounts PlanMounts
       MEMBER swarmd.v1.Access TestDeployment
       """);
 

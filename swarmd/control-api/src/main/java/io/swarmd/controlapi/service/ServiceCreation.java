@@ -61,7 +61,7 @@ public final class ServiceCreation {
     return snapshot -> {
       RequestedReplicas count = UpgradeGate.isOpen(snapshot, Release.THIRD) ? RequestedReplicas.first(spec, request.getCountSource())
           : RequestedReplicas.unscaled(spec);
-      Service service = count.applyTo(EffectiveService.withRuns(asked)).build();
+      Service service = PreservedMounts.in(count.applyTo(EffectiveService.withRuns(asked)).build(), snapshot);
       NetworkUse.checkNotIngress(snapshot, spec);
       PortUse.check(snapshot, spec, service.getId());
       if (Ingress.neededBy(spec.getEndpoint())) {

@@ -52,7 +52,7 @@ public final class ServiceUpdate {
     Refusal.unlessGiven(given.hasServiceVersion());
     SpecRules.check(given.hasSpec(), given.getSpec());
     return snapshot -> {
-      UpdateServiceRequest request = Versions.resolve(given, snapshot);
+      UpdateServiceRequest request = PreservedMounts.in(Versions.resolve(given, snapshot), snapshot);
       ServiceSpec spec = request.getSpec();
       NetworkUse.checkNotIngress(snapshot, spec);
       Service seen = Services.find(snapshot, request.getServiceId());

@@ -101,7 +101,7 @@ final class TagResolution {
     return !running.isEmpty() && !running.contains(image);
   }
 
-  private static boolean hasImage(ServiceSpec spec) {
+  static boolean hasImage(ServiceSpec spec) {
     String image = spec.getTask().getContainer().getImage();
     return !image.isEmpty() && !ImageName.of(image).isOfRepository(HOST);
   }

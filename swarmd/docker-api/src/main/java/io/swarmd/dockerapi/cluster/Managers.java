@@ -15,6 +15,7 @@ import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.proto.CallingUser;
 import java.util.concurrent.TimeUnit;
@@ -100,6 +101,10 @@ public record Managers(Supplier<Channel> channel) {
   /** Only managers of swarmd have this service. */
   public RoutesGrpc.RoutesBlockingStub routes() {
     return RoutesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  }
+
+  public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
+    return VolumeHomesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
   }
 
   public ProblemsGrpc.ProblemsBlockingStub problems() {

@@ -6,6 +6,7 @@ import io.swarmd.dockerapi.swarm.NodeLife;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -19,6 +20,7 @@ public final class Passage extends Handler.Abstract {
 
   private final LocalEngine engine;
   private final EngineRequests requests;
+  private final Predicate<Request> intercepted;
   private final Routes local = new Routes();
 
   public Passage(LocalEngine engine) {
@@ -27,17 +29,19 @@ public final class Passage extends Handler.Abstract {
 
   /** @param node has the networks of the cluster */
   public Passage(LocalEngine engine, NodeLife node) {
-    this(engine, new NetworkedContainers(engine, node::admit, new PodmanNetworks(engine, node::enter)));
+    this(engine, new NetworkedContainers(engine, node::admit, new PodmanNetworks(engine, node::enter)),
+        new VolumePruning(engine, node::keepsVolume)::intercepts);
   }
 
   /**
    * @param cluster copies a network to the Engine, by id or name, and returns its name; empty when the cluster does not have it
    */
   public Passage(LocalEngine engine, Function<String, Optional<String>> cluster) {
-    this(engine, new NetworkedContainers(engine, cluster));
+    this(engine, new NetworkedContainers(engine, cluster), _ -> false);
   }
 
-  private Passage(LocalEngine engine, NetworkedContainers containers) {
+  private Passage(LocalEngine engine, NetworkedContainers containers, Predicate<Request> intercepted) {
+    this.intercepted = intercepted;
     this.engine = engine;
     this.requests = new EngineRequests(engine, containers);
     WithoutEngine.routes(local, engine);
@@ -46,7 +50,7 @@ public final class Passage extends Handler.Abstract {
   @Override
   public boolean handle(Request request, Response response, Callback callback) throws IOException {
     Target target = Target.of(request);
-    if (!local.has(request.getMethod(), target.path())) {
+    if (!local.has(request.getMethod(), target.path()) || intercepted.test(request)) {
       return false;
     }
     Optional<EngineExchange> connected = engine.connect();

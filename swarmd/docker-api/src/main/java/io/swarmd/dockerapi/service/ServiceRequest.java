@@ -85,7 +85,7 @@ final class ServiceRequest {
     return wasReadBack(body) ? CountSource.COUNT_BY_HAND : CountSource.COUNT_OF_FILE;
   }
 
-  private static boolean wasReadBack(JsonNode body) {
+  static boolean wasReadBack(JsonNode body) {
     return Member.find(body, "TaskTemplate").flatMap(task -> Member.find(task, "Runtime"))
         .filter(runtime -> !runtime.asText().isEmpty()).isPresent();
   }

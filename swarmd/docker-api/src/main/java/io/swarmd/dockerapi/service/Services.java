@@ -133,6 +133,7 @@ public final class Services {
     } else {
       request.setSpec(requests.changed(call, service));
       request.setCountSource(ServiceRequest.countSource(call, request.getSpec()));
+      request.setKeepGeneratedMounts(BoolValue.of(!ServiceRequest.wasReadBack(call.body())));
       if (ServiceRequest.keepsImage(call, service)) {
         request.setResolveImage(BoolValue.of(false));
       }

@@ -96,4 +96,9 @@ public final class NodeGate implements NodeLife {
   public OverlayMembers overlayMembers(String networkId) {
     return node.overlayMembers(networkId);
   }
+
+  @Override
+  public boolean keepsVolume(String name) {
+    return node.keepsVolume(name);
+  }
 }

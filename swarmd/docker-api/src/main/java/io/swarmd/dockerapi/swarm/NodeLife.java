@@ -119,4 +119,9 @@ public interface NodeLife {
   default OverlayMembers overlayMembers(String networkId) {
     return OverlayMembers.NONE;
   }
+
+  /** Whether a volume of this node's Engine holds data of the swarm, even if no container uses it. Refuses if that is unknown. */
+  default boolean keepsVolume(String name) {
+    return false;
+  }
 }

@@ -105,7 +105,7 @@ public final class Volumes {
     return find(call).<Reply>map(volume -> Reply.ok(VolumeShapes.toJson(volume))).or(() -> own).orElseThrow(() -> missing(call));
   }
 
-  private static boolean isMissing(Reply reply) {
+  static boolean isMissing(Reply reply) {
     return reply instanceof Reply.Json(int status, JsonNode body) && status == 404;
   }
 
@@ -167,7 +167,7 @@ public final class Volumes {
   }
 
   /** Looks for the Engine's volume first: with force, an Engine also succeeds if there is none. */
-  private Reply remove(Call call) {
+  Reply remove(Call call) {
     boolean isOwn = engine.askForWork("GET", call.target().replaceFirst("\\?.*", ""), Optional.empty())
         .filter(reply -> !isMissing(reply)).isPresent();
     Optional<Volume> volume = isOwn ? Optional.empty() : find(call);

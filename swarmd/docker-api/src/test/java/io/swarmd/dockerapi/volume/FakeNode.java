@@ -20,6 +20,13 @@ import io.swarmd.api.RemoveVolumeResponse;
 import io.swarmd.api.UpdateVolumeRequest;
 import io.swarmd.api.UpdateVolumeResponse;
 import io.swarmd.api.Volume;
+import io.swarmd.api.v1.ListLocalVolumesRequest;
+import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.api.v1.SetHomeResponse;
+import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.HttpEndpoint;
@@ -33,8 +40,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 
@@ -48,6 +56,8 @@ final class FakeNode implements AutoCloseable {
   final Set<String> engine = new CopyOnWriteArraySet<>();
   /** The write requests that the managers received. */
   final List<Object> changes = new CopyOnWriteArrayList<>();
+  /** By the volume's name. This node is m1. */
+  final Map<String, LocalVolume> homes = new ConcurrentHashMap<>();
   volatile boolean isManager = true;
   volatile boolean hasLeader = true;
 
@@ -60,7 +70,8 @@ final class FakeNode implements AutoCloseable {
 
   FakeNode(boolean hasEngine) throws IOException {
     String name = InProcessServerBuilder.generateName();
-    server = InProcessServerBuilder.forName(name).addService(new Control()).build().start();
+    server = InProcessServerBuilder.forName(name).addService(new Control()).addService(new HomeLists())
+        .addService(new HomeChanges()).build().start();
     channel = InProcessChannelBuilder.forName(name).build();
     played = hasEngine ? Optional.of(HttpEndpoint.start(listeners("engine"), engineRoutes(), Map.of("Api-Version", "1.51")))
         : Optional.empty();
@@ -71,8 +82,9 @@ final class FakeNode implements AutoCloseable {
       }
       return channel;
     });
-    new Volumes(managers, hasEngine ? LocalEngine.at("unix://" + directory.resolve("engine")) : LocalEngine.none())
-        .routes(routes);
+    LocalEngine local = hasEngine ? LocalEngine.at("unix://" + directory.resolve("engine")) : LocalEngine.none();
+    new VolumeRemoval(managers, local, homes::containsKey).routes(routes);
+    new Volumes(managers, local).routes(routes);
     endpoint = HttpEndpoint.start(listeners("s"), routes, Map.of());
   }
 
@@ -136,6 +148,24 @@ final class FakeNode implements AutoCloseable {
     Files.delete(directory);
   }
 
+  private final class HomeLists extends LocalVolumesGrpc.LocalVolumesImplBase {
+
+    @Override
+    public void listLocalVolumes(ListLocalVolumesRequest request, StreamObserver<ListLocalVolumesResponse> observer) {
+      respond(observer, ListLocalVolumesResponse.newBuilder().setNodeId("m1")
+          .addVolumes(homes.getOrDefault(request.getNames(0), LocalVolume.getDefaultInstance())).build());
+    }
+  }
+
+  private final class HomeChanges extends VolumeHomesGrpc.VolumeHomesImplBase {
+
+    @Override
+    public void setHome(SetHomeRequest request, StreamObserver<SetHomeResponse> observer) {
+      homes.remove(request.getName());
+      respond(observer, SetHomeResponse.getDefaultInstance());
+    }
+  }
+
   private final class Control extends ControlGrpc.ControlImplBase {
 
     @Override
@@ -170,14 +200,14 @@ final class FakeNode implements AutoCloseable {
       changes.add(request);
       respond(observer, RemoveVolumeResponse.getDefaultInstance());
     }
+  }
 
-    private <T> void respond(StreamObserver<T> observer, T response) {
-      if (hasLeader) {
-        observer.onNext(response);
-        observer.onCompleted();
-      } else {
-        observer.onError(Status.UNAVAILABLE.withDescription("the managers have no leader").asRuntimeException());
-      }
+  private <T> void respond(StreamObserver<T> observer, T response) {
+    if (hasLeader) {
+      observer.onNext(response);
+      observer.onCompleted();
+    } else {
+      observer.onError(Status.UNAVAILABLE.withDescription("the managers have no leader").asRuntimeException());
     }
   }
 }

@@ -10,6 +10,8 @@ import io.swarmd.api.RemoveVolumeRequest;
 import io.swarmd.api.UpdateVolumeRequest;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeSpec;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.VolumeUser;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -209,5 +211,28 @@ class VolumesTest {
         .startsWith("201");
     assertThat(node.engine).containsExactly("near", "b");
     assertThat(node.changes).isEmpty();
+  }
+
+  @Test
+  void removalOnTheHomeRemovesTheHomeUnlessAServiceMountsIt() throws IOException {
+    LocalVolume unused = LocalVolume.newBuilder().setNodeId("m1").build();
+    node.homes.put("near", unused.toBuilder().addUsers(VolumeUser.newBuilder().setServiceName("db")).build());
+    assertThat(node.request("DELETE /volumes/near?force=1"))
+        .isEqualTo("409 {'message':'remove near: volume is in use - [service db]'}");
+    node.homes.put("near", unused);
+    node.hasLeader = false;
+    assertThat(node.request("DELETE /volumes/near")).startsWith("503");
+    assertThat(node.engine).contains("near");
+    node.hasLeader = true;
+    assertThat(node.request("DELETE /volumes/near")).startsWith("204");
+    assertThat(node.engine).isEmpty();
+    assertThat(node.homes).isEmpty();
+  }
+
+  @Test
+  void removalOfACopyKeepsTheHome() throws IOException {
+    node.homes.put("near", LocalVolume.newBuilder().setNodeId("w1").build());
+    assertThat(node.request("DELETE /volumes/near")).startsWith("204");
+    assertThat(node.homes).containsKey("near");
   }
 }
