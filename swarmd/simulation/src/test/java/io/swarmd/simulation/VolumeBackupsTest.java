@@ -302,6 +302,19 @@ class VolumeBackupsTest {
   }
 
   @Test
+  void failedUndoKeepsTheFilesForAnotherDay() {
+    startWithBackup();
+    complete(api()::restoreVolume, request());
+    nodes.errors().put(Step.SWAP, "no space left");
+    call(api()::undoVolumeRestore, request());
+    endRetention();
+    advance(SETTLE_TIME);
+
+    assertThat(status()).isEqualTo("the undo failed: no space left");
+    assertThat(VolumeBackup.canUndo(state())).isTrue();
+  }
+
+  @Test
   void oldHomeIsDeletedAfterADayAndOnlyIfTheNewOneIsSound() {
     startWithBackup();
     call(api()::restoreVolume, request().setNodeId(other));

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Duration;
 import io.swarmd.agent.database.MemoryTaskDatabase;
 import io.swarmd.agent.docker.move.VolumeMoves;
+import io.swarmd.agent.docker.move.VolumeSteps;
 import io.swarmd.agent.move.RemoteVolumes;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
@@ -15,7 +16,10 @@ import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.api.v1.VolumeClaim;
+import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeStamp;
+import io.swarmd.api.v1.VolumeStepAnswer;
+import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
@@ -267,6 +271,46 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   /** Sends half of the parts, and then nothing until it is closed. */
+  @Test
+  void repeatedOrCancelledSwapChangesNothingAfterARestart() {
+    ENGINES.get("b").docker("volume", "create", volume).orFail();
+    in("b", "echo current > rows");
+    VolumeRun cancelled = downloaded("cancelled");
+    assertThat(stepAfterRestart(cancelled.toBuilder().setCancelReason("enough").build()).getError()).isEqualTo("enough");
+    assertThat(stepAfterRestart(cancelled).getError()).contains("gave up");
+
+    VolumeRun restore = downloaded("backup");
+    assertThat(stepAfterRestart(restore).getStamp()).isEqualTo(restore.getStamp());
+    assertThat(stepAfterRestart(restore.toBuilder().setStep(VolumeRun.Step.FETCH).build()).getError()).isEmpty();
+    assertThat(stepAfterRestart(restore).getStamp()).isEqualTo(restore.getStamp());
+    assertThat(in("b", "cat rows")).isEqualTo("backup");
+
+    VolumeRun undo = restore.toBuilder().setId("undo").setUndo(VolumeClaim.newBuilder().setName(restore.getSpare())).build();
+    for (VolumeRun run : List.of(undo, restore, undo)) {
+      assertThat(stepAfterRestart(run).getStamp().getGeneration()).isEqualTo(3);
+      assertThat(in("b", "cat rows ../../" + restore.getSpare() + "/_data/rows")).isEqualTo("current\nbackup");
+    }
+  }
+
+  /** A restore at its swap, whose download holds its id. */
+  private VolumeRun downloaded(String id) {
+    String spare = volume + ".before-" + id;
+    ENGINES.get("b").docker("volume", "create", spare).orFail();
+    in("b", "cd ../../" + spare + "; mkdir -p fetched/_data; echo " + id + " > fetched/_data/rows");
+    return VolumeRun.newBuilder().setId(id).setStep(VolumeRun.Step.SWAP).setSnapshot("any").setSpare(spare)
+        .setStamp(VolumeStamp.newBuilder().setIdentity("restored").setGeneration(2)).build();
+  }
+
+  private VolumeStepAnswer stepAfterRestart(VolumeRun run) {
+    try (var engine = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("b").address());
+        VolumeMoves moves = new VolumeMoves(engine)) {
+      moves.open(records("b"));
+      VolumeSteps steps = new VolumeSteps(engine, moves, null);
+      VolumeStepCall step = VolumeStepCall.newBuilder().setVolume(volume).setRun(run).build();
+      return await().atMost(RealEngine.TIMEOUT).until(() -> steps.handle(step), VolumeStepAnswer::getDone);
+    }
+  }
+
   private static InputStream stuckHalfway(byte[] parts, CountDownLatch halfway) {
     return new SequenceInputStream(new ByteArrayInputStream(parts, 0, parts.length / 2), new InputStream() {
       private final CountDownLatch closed = new CountDownLatch(1);

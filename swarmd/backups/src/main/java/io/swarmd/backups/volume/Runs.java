@@ -188,6 +188,10 @@ final class Runs {
           .setDisposable(true);
     } else if (run.hasUndo() && run.getOutcomeUnknown()) {
       dropReplaced(state, run.getNodeId(), run.getSpare());
+    } else if (run.hasUndo() && !error.isEmpty()) {
+      // The user wants these files, and needs time for another attempt.
+      state.getReplacedBuilderList().stream().filter(data -> data.getVolume().equals(run.getSpare()))
+          .forEach(data -> data.setUntil(WireTime.timestamp(now.plus(RETENTION))));
     }
   }
 

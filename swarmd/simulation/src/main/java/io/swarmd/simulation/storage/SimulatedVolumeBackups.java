@@ -151,7 +151,7 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
           () -> result.complete(failed(VolumeBackup.downtimeExceeded(call.getRun()))));
     }
     loop.schedule(stepTime, () -> {
-      if (result.isDone() || !result.equals(steps.get(key))) {
+      if (result.isDone() || steps.get(key) != result) {
         return;
       }
       if (!disks.isUp(call.getRun().getNodeId())) {

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Daemon;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
+import io.swarmd.testtools.program.BuiltProgram;
+import io.swarmd.testtools.program.ReleasedBuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** PostgreSQL under load on three machines with real Engines, backed up to SeaweedFS, through the launcher of swarmctl. */
 @Tag("soak")
@@ -187,6 +192,8 @@ class VolumeBackupsSoakTest {
     deploy("@every 20s", "pg_dumpall").orFail();
     await().atMost(LONG).until(() -> swarmctl("volume", "backups", "shop_db").text().contains("dump"));
     deploy(NEVER, "stop").orFail();
+    // A dump is much smaller than the files.
+    await().atMost(LONG).until(() -> swarmctl("volume", "accept", "shop_db").succeeded());
     Path dump = kept.resolve("dump.sql");
     machines.running().machine().run("sh", "-c", Checkout.file("bin/swarmctl") + " --socket " + machines.running().socket()
         + " volume restore shop_db > " + dump).orFail();
@@ -214,6 +221,49 @@ class VolumeBackupsSoakTest {
     lostObjectIsFound();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void backupsContinueThroughAnUpgrade(boolean managerFirst) throws Exception {
+    Machine.needPrograms();
+    Tools.need("restic");
+    BuiltProgram released = ReleasedBuild.program(Release.FOURTH.commit(), "swarmd");
+    engines = new Engines(_ -> List.of("dockerd"));
+    machines = MachineSwarm.start(1, 2, new MachineSwarm.Executors() {
+      @Override
+      public List<String> prepare(Machine machine, Path directory) {
+        return engines.prepare(machine, directory);
+      }
+
+      @Override
+      public BuiltProgram program() {
+        return released;
+      }
+    });
+    swarmctl("node", "pause", "m1").orFail();
+    swarmctl("backup", "target", "add", "attic", "node:m1:" + kept.resolve("attic")).orFail();
+    swarmctl("cluster", "backups", "--now").orFail();
+    deployFiles("10m");
+    onFiles("echo saved > rows");
+    swarmctl("volume", "backup", "shop_files").orFail();
+    String first = backups("shop_files").getFirst();
+
+    for (Swarmd node : managerFirst ? machines.nodes() : machines.nodes().reversed()) {
+      node.stop();
+      node.upgrade();
+      node.start();
+      await().atMost(LONG).ignoreExceptions().until(() -> machines.swarm().ready(node.machine().name())
+          .flatMap(its -> Release.of(its.getDescription())), Optional.of(Release.CURRENT)::equals);
+      machines.awaitReady();
+      assertThat(swarmctl("volume", "backup", "shop_files").orFail()).doesNotContain("Warning");
+      onFiles("echo lost > rows");
+      report(swarmctl("volume", "restore", "-f", "shop_files").orFail());
+      assertThat(onFiles("cat rows")).isEqualTo("saved");
+      container("shop_db");
+      assertThat(backups("shop_files")).hasSize(2);
+    }
+    assertThat(report(swarmctl("volume", "backups", "shop_files").orFail())).doesNotContain(first);
+  }
+
   private void deployFiles(String maxDowntime) throws IOException {
     swarmctl("stack", "deploy", "--wait", "--resolve-image", "never", "-c", Files.writeString(kept.resolve("compose.yaml"), """
         services:
@@ -224,7 +274,7 @@ class VolumeBackupsSoakTest {
   }
 
   private String onFiles(String line) {
-    Swarmd node = machines.running();
+    Swarmd node = machines.nodes().getLast();
     String files = engines.of(node).docker("volume", "inspect", "--format", "{{.Mountpoint}}", "shop_files").orFail();
     return node.machine().run("sh", "-ec", "cd " + files + "; " + line).orFail();
   }
@@ -437,7 +487,8 @@ class VolumeBackupsSoakTest {
     Files.writeString(kept.resolve("s3.json"), """
         {"identities": [{"name": "shop", "credentials": [{"accessKey": "the-key", "secretKey": "the-secret"}],
           "actions": ["Admin", "Read", "Write", "List"]},
-          {"name": "reader", "credentials": [{"accessKey": "reader", "secretKey": "the-secret"}], "actions": ["Read", "List"]}]}""");
+          {"name": "reader", "credentials": [{"accessKey": "reader", "secretKey": "the-secret"}],
+          "actions": ["Read", "List"]}]}""");
     client("mkdir -p s3 saved && mount -t tmpfs -o size=400m tmpfs s3 && cp -a saved/. s3 && rm -r saved").orFail();
     startWeed();
   }
