@@ -155,6 +155,7 @@ class DataRulesTest {
       a_one postgres                        | b_two postgis/postgis -N 50          | /srv/pg | /var/lib/postgresql/
       a_one own sh -c x; exec postgres -D /p/x | a_two own /usr/bin/postgres -D /p/x | v      | /p
       a_one own                             | a_two own                            | v       | /var/lib/mysql
+      a_one own setpriv postgres -D /p      | a_two own nice postgres -D /p        | v       | /p
       a_one redis PGDATA=/p                 | a_two valkey/valkey valkey-server    | v       | /data
       a_db own:1 serve                      | a_main own:2 serve                   | v       | /srv
       """)
@@ -174,6 +175,7 @@ class DataRulesTest {
       a_db postgres              | a_dump postgres pg_dump -h postgres -Fc postgres | /var/lib/postgresql/data
       a_db postgres              | a_backup-db pgbackrest                    | /var/lib/postgresql/data
       a_one postgres             | a_two postgres                            | /var/lib/postgresql/archive
+      a_db postgres              | a_copy postgres pg_basebackup -U postgres -D /data | /data
       a_db a-db                  | a_backup a-backup                         | /var/lib/mysql
       a_one postgres PGDATA=/p/1 | a_two postgres PGDATA=/p/2                | /p
       """)

@@ -58,12 +58,17 @@ final class Database {
 
   /** "postgres" is also a user, a host and a database, so its position counts. */
   private boolean isServerProgram(int at) {
-    return PROGRAMS.contains(baseName(word(at))) && (at == 0 || word(at).contains("bin/")
+    return PROGRAMS.contains(baseName(word(at))) && (at == 0 || word(at).contains("bin/") || takesDirectory(at)
         || BEFORE_PROGRAM.matcher(word(at - 1)).matches() || Set.of("gosu", "su-exec").contains(word(at - 2)));
   }
 
+  /** Finds the server behind any wrapper, but not in {@code pg_basebackup -U postgres -D /copy}. */
+  private boolean takesDirectory(int at) {
+    return DIRECTORY_FLAGS.contains(word(at + 1)) && !word(at - 1).matches("-[Uhd]|--(user|username|host|dbname)");
+  }
+
   private String word(int at) {
-    return at < 0 ? "" : words.get(at);
+    return at < 0 || at >= words.size() ? "" : words.get(at);
   }
 
   private static String baseName(String path) {
