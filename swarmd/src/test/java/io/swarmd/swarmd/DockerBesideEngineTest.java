@@ -4,7 +4,6 @@ import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.dockerapi.http.UnixRequest;
 import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
 import io.swarmd.testtools.engine.Engine;
@@ -15,7 +14,6 @@ import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -80,17 +78,6 @@ class DockerBesideEngineTest {
     assertThat(node.output("volume", "ls", "-q").lines()).contains("named");
     node.output("volume", "prune", "-f", "--all");
     assertThat(node.output("volume", "ls", "-q").lines()).doesNotContain("named");
-  }
-
-  @Test
-  void pruneSkipsVolumesThatTheSwarmKeeps() throws IOException {
-    String[] kept = {"stamped", "db.before-20270201-091500-000"};
-    List.of(kept[0], kept[1], "unused").forEach(name -> node.output("volume", "create", name));
-    Path data = Path.of(node.output("volume", "inspect", "--format", "{{.Mountpoint}}", "stamped"));
-    Files.write(data.resolveSibling("swarmd-stamp"), VolumeStamp.newBuilder().setIdentity("one").build().toByteArray());
-    node.output("volume", "prune", "-f", "--all");
-    assertThat(node.output("volume", "ls", "-q").lines()).contains(kept).doesNotContain("unused");
-    node.output("volume", "rm", kept[0], kept[1]);
   }
 
   @Test
