@@ -216,7 +216,12 @@ public final class SessionLoop implements Session.Listener {
   private void sessionLost(Status failure) {
     session = Optional.empty();
     timeouts += !announced && failure.getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
-    reports.undelivered();
+    if (failure.getCode() == Status.Code.PERMISSION_DENIED) {
+      // A restored swarm may have given one of the tasks to another node. The next session reports those that are still here.
+      reports.discard();
+    } else {
+      reports.undelivered();
+    }
     log.info("no session with a manager: {}", ConnectionFailure.reason(failure));
     Optional<RuntimeException> end = owner.sessionFailed(failure, everRegistered);
     if (end.isPresent()) {
@@ -390,6 +395,11 @@ public final class SessionLoop implements Session.Listener {
     }
 
     void delivered() {
+      underWay = Map.of();
+    }
+
+    void discard() {
+      pending.clear();
       underWay = Map.of();
     }
 
