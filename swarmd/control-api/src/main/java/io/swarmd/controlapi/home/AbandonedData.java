@@ -5,6 +5,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.Sticky;
@@ -19,6 +20,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.MountedVolumes;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -96,11 +98,17 @@ record AbandonedData(StoreView view, Service service) {
 
   private Stream<Candidate> ofSimilarServices(String pattern, VolumeWriter writer) {
     return view.find(Index.SERVICE_BY_VOLUME_PATTERN, pattern).stream()
-        .filter(other -> Renames.mayBeRenamed(writer.spec(), other.getSpec()))
+        .filter(other -> Renames.mayBeRenamed(writer.spec(), other.getSpec()) && hasRun(other))
         .flatMap(other -> VolumeWriter.mounts(other.getSpec()).stream()
             .filter(mount -> mount.getTarget().equals(writer.mount().getTarget()))
             .flatMap(mount -> Renames.firstVolume(mount, other.getSpec()).stream())
             .filter(name -> nodeOf(name, other).isPresent()).map(name -> new Candidate(name, other)));
+  }
+
+  /** A service that the same deploy has just created has no data yet. */
+  private boolean hasRun(Service other) {
+    Collection<Task> tasks = view.find(Index.TASK_BY_SERVICE, other.getId());
+    return tasks.isEmpty() || tasks.stream().anyMatch(task -> TaskStates.observed(task) >= TaskState.RUNNING_VALUE);
   }
 
   private Optional<String> nameOf(Mount mount) {

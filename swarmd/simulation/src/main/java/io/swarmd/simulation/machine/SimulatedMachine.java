@@ -231,6 +231,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   @Override
   public void sweep(Set<String> knownTaskIds) {
     observer.agentStarted(nodeId);
+    data.agentStarted();
     tasks.values().stream().filter(task -> !knownTaskIds.contains(task.id())).toList().forEach(SimulatedTask::remove);
   }
 }

@@ -13,8 +13,8 @@ import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.store.home.Homes;
 import io.swarmd.simulation.observe.Observer;
+import io.swarmd.store.home.Homes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -39,14 +39,22 @@ public final class SlotData implements VolumeStamps {
   private final Map<String, VolumeStamp> stamps = new HashMap<>();
   private final String nodeId;
   private final Observer observer;
-  private final VolumeGuard guard;
+  private VolumeGuard guard;
   private Function<Task, CompletableFuture<Contents>> remoteReader = _ -> new CompletableFuture<>();
   private int identities;
 
   SlotData(String nodeId, Observer observer) {
     this.nodeId = nodeId;
     this.observer = observer;
-    this.guard = new VolumeGuard(this, () -> nodeId + "-" + ++identities);
+    this.guard = newGuard();
+  }
+
+  private VolumeGuard newGuard() {
+    return new VolumeGuard(this, () -> nodeId + "-" + ++identities);
+  }
+
+  void agentStarted() {
+    guard = newGuard();
   }
 
   /** @param reader reads the data that a task copies; may fail or never complete */

@@ -239,7 +239,7 @@ public final class IncomingVolumes {
   private void requireNoLeftover(String volume, Set<String> knownTasks) {
     for (EngineVolumes.User user : moves.volumes().users(volume)) {
       if (user.isRunning() && user.isReplica() && !knownTasks.contains(user.labels().path("com.docker.swarm.task.id").asText())) {
-        throw new TemporaryFailure(ReasonCode.WRONG_DATA + "a container that this node does not manage runs with volume " + volume
+        throw new TemporaryFailure(ReasonCode.WRONG_DATA + "a container of an earlier node on its machine uses volume " + volume
             + ": run \"docker stop " + user.name() + "\" there");
       }
     }
