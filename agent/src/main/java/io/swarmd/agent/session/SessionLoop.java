@@ -216,7 +216,7 @@ public final class SessionLoop implements Session.Listener {
   private void sessionLost(Status failure) {
     session = Optional.empty();
     timeouts += !announced && failure.getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
-    if (failure.getCode() == Status.Code.PERMISSION_DENIED) {
+    if (failure.getCode() == Status.Code.PERMISSION_DENIED && reports.isUnderWay()) {
       // A restored swarm may have given one of the tasks to another node. The next session reports those that are still here.
       reports.discard();
     } else {

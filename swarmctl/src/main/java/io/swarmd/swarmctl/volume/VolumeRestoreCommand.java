@@ -84,7 +84,7 @@ final class VolumeRestoreCommand {
       throw new CommandException(all.getNoLatest());
     }
     List<BackupSnapshot> own = all.getSnapshotsList().stream().filter(each -> !isForeign(each, all)).toList();
-    boolean anyOrigin = own.isEmpty() || at.filter(VolumeRestoreCommand::isId).isPresent();
+    boolean anyOrigin = own.isEmpty() || at.isEmpty() || at.filter(VolumeRestoreCommand::isId).isPresent();
     return (anyOrigin ? all.getSnapshotsList() : own).reversed().stream()
         .filter(at.map(VolumeRestoreCommand::wanted).orElse(each -> each.getId().startsWith(all.getLatest()))).findFirst();
   }

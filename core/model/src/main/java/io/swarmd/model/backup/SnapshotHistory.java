@@ -123,6 +123,11 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
     if (list.getSnapshotsCount() == 0) {
       return list.setNoLatest("the target has no backup of volume " + volume);
     }
+    List<String> origins = backups().stream().map(SnapshotTags::swarm).filter(id -> !id.isEmpty()).distinct().toList();
+    if (origins.size() == 1 && !origins.contains(swarmId)) {
+      // A new swarm takes over from the only one that has backed the volume up.
+      return new SnapshotHistory(volume, origins.getFirst(), repository).list(review).setSwarmId(swarmId);
+    }
     return doubt(review)
         .map(why -> list.setNoLatest(why + ": choose one from \"swarmctl volume backups " + volume + "\" with --at"))
         .orElseGet(() -> list.setLatest(candidates().getLast().getId()));
@@ -130,10 +135,10 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
 
   private Optional<String> doubt(BackupReview review) {
     if (candidates().isEmpty()) {
-      return Optional.of("all backups of volume " + volume + " are from another swarm");
+      return Optional.of("all backups of volume " + volume + " are from several other swarms");
     }
     BackupSnapshot newest = candidates().getLast();
-    if (!isOwn(newest) && isShared()) {
+    if (!isOwn(newest) && isShared() && !backups().stream().allMatch(each -> SnapshotTags.swarm(each).isEmpty())) {
       return Optional.of("the last backup of volume " + volume + " may be from another swarm");
     }
     // The stored anomaly may have sizes that the list lacks. A later backup that resembles the one before it is good again.

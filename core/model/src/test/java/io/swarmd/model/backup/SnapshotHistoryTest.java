@@ -64,7 +64,9 @@ class SnapshotHistoryTest {
   @CsvSource(delimiter = '|', textBlock = """
       A8 A4 A2                | -1 | 0 1 | 2
       !A9 A9 A9 !A9           | -1 | 1   | 2
-      !A9 !A9                 | -1 | ''  | all backups of volume db are from another swarm
+      !A9 !A9                 | -1 | ''  | 1
+      old !A9                 | -1 | ''  | 1
+      !A9 !A1                 | -1 | ''  | the data shrank from 9 B to 1 B after backup 0
       A9 !pre pre             | -1 | 2   | 0
       A9 A4 A4 A4             | -1 | ''  | the data shrank from 9 B to 4 B after backup 0
       A9 A4 A9                | -1 | ''  | 2
@@ -75,7 +77,8 @@ class SnapshotHistoryTest {
       A9 A9 B9 B9             | 2  | 2   | 3
       A9 B9 A9                | -1 | ''  | 2
       old old                 | -1 | ''  | 1
-      !state old              | -1 | ''  | the last backup of volume db may be from another swarm
+      !state old              | -1 | ''  | 1
+      !state A9 old           | -1 | ''  | the last backup of volume db may be from another swarm
       old old A9              | -1 | ''  | 2
       state old old A9        | -1 | 1   | 3
       state !state old old A9 | -1 | ''  | 4

@@ -473,8 +473,7 @@ class VolumeBackupsSoakTest {
     startSwarm(1);
     keys = keys.replace("the-key", "reader");
     swarmctl("backup", "target", "add", "offsite", repository(), "--keys", keysFile(), "--read-only").orFail();
-    assertThat(swarmctl("volume", "restore", "shop_db").text()).contains("are from another swarm", "--at");
-    report(swarmctl("volume", "restore", "shop_db", "--at", backups("shop_db").getLast()).orFail());
+    assertThat(swarmctl("volume", "restore", "shop_db").text()).contains("is from another swarm", "was restored");
     assertThat(swarmctl("volume", "backup", "shop_db").text()).contains("target offsite is read-only");
     assertThat(swarmctl("cluster", "backups", "--now").orFail()).doesNotContain("offsite");
     deploy(NEVER, "stop").orFail();
