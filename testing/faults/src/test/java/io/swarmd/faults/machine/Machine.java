@@ -100,12 +100,17 @@ record Machine(int number, Map<String, String> settings) {
     awaitSuccess(script, TIMEOUT);
   }
 
-  void install(Path deb) {
+  /** Runs a command with a file of this host as its input. */
+  void feed(Path file, String line) {
     try {
-      execute(command("on", "cat > /root/swarmd.deb"), Files.readAllBytes(deb)).orFail();
+      execute(command("on", line), Files.readAllBytes(file)).orFail();
     } catch (IOException unread) {
       throw new UncheckedIOException(unread);
     }
+  }
+
+  void install(Path deb) {
+    feed(deb, "cat > /root/swarmd.deb");
     run("DEBIAN_FRONTEND=noninteractive apt-get install -y -qq /root/swarmd.deb; rm /root/swarmd.deb");
   }
 
