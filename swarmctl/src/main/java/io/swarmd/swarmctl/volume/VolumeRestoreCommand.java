@@ -40,7 +40,7 @@ final class VolumeRestoreCommand {
   private static final Flag AT = Flag.text("--at",
       "use the last backup up to this time, such as 2027-01-31T03:00:00Z or 2027-01-31 (UTC), or the one with this ID");
   private static final Flag NODE = Flag.text("--node", "restore on this node and pin the volume to it");
-  private static final Flag FROM = Flag.text("--from", "use a backup of this other volume, which is not changed");
+  private static final Flag FROM = Flag.text("--from", "use a backup of this other volume, or with --undo the files in it");
   private static final Flag UNDO = Flag.toggle("--undo", "put back the files that the last restore replaced");
 
   private VolumeRestoreCommand() {}
@@ -169,14 +169,16 @@ final class VolumeRestoreCommand {
   }
 
   private static void undo(Invocation in) {
-    Stream.of(AT, FROM, NODE, TARGET).filter(flag -> in.given(flag.name())).findFirst().ifPresent(flag -> {
+    Stream.of(AT, NODE, TARGET).filter(flag -> in.given(flag.name())).findFirst().ifPresent(flag -> {
       throw new UsageException(UNDO.name() + " cannot be combined with " + flag.name());
     });
     if (!in.on(FORCE.name()) && !in.confirms("This stops the tasks of volume " + in.argument()
-        + ", and puts back its files from before the last restore. The current files are kept for a day.")) {
+        + ", and puts back its files from " + (in.given(FROM.name()) ? in.text(FROM.name()) : "before the last restore")
+        + ". The current files are kept for a day.")) {
       throw new CommandException("nothing was changed");
     }
-    VolumeRun run = LeaderRelease.call(in, Need.UNDO_RESTORE, () -> in.volumeBackups().undoVolumeRestore(request(in).build()));
+    VolumeRun run = LeaderRelease.call(in, Need.UNDO_RESTORE,
+        () -> in.volumeBackups().undoVolumeRestore(request(in).setSourceVolume(in.text(FROM.name())).build()));
     in.out().println(restored(in, VolumeRunWatch.awaitSuccess(in, run)) + " has its previous files again");
   }
 }

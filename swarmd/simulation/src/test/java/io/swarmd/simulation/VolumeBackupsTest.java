@@ -315,6 +315,18 @@ class VolumeBackupsTest {
   }
 
   @Test
+  void undoReachesTheFilesFromBeforeARepeatedRestore() {
+    startWithBackup();
+    complete(api()::restoreVolume, request());
+    String original = state().getLastRestore().getSpare();
+    complete(api()::restoreVolume, request());
+
+    assertThatThrownBy(() -> call(api()::undoVolumeRestore, request().setSourceVolume("other"))).hasMessageContaining("has left");
+    complete(api()::undoVolumeRestore, request().setSourceVolume(original));
+    assertThat(data(home)).isEqualTo(data(150, "first", 4));
+  }
+
+  @Test
   void oldHomeIsDeletedAfterADayAndOnlyIfTheNewOneIsSound() {
     startWithBackup();
     call(api()::restoreVolume, request().setNodeId(other));

@@ -11,6 +11,7 @@ import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.DumpPart;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
+import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupRequest;
@@ -232,8 +233,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
           throw Refusal.failedPrecondition(why);
         });
         VolumeBackupState.Builder state = state(all, request.getVolume());
-        VolumeClaim undo = state.getUndo();
-        if (!VolumeBackup.canUndo(state.build())) {
+        VolumeClaim undo = request.getSourceVolume().isEmpty() ? state.getUndo() : earlierFiles(request, state, all);
+        if (request.getSourceVolume().isEmpty() && !VolumeBackup.canUndo(state.build())) {
           throw Refusal.failedPrecondition("volume " + request.getVolume()
               + " has no restore to undo: replaced files are kept for a day");
         }
@@ -246,6 +247,17 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
             .setSnapshot(state.getLastRestore().getSnapshot()).build());
       };
     });
+  }
+
+  /** The user has named the files, so their stamp is not checked. They continue the volume's identity. */
+  private static VolumeClaim earlierFiles(VolumeBackupRequest request, VolumeBackupState.Builder state, StoreView all) {
+    String name = request.getSourceVolume();
+    ReplacedData files = state.getReplacedList().stream()
+        .filter(data -> data.getVolume().equals(name) && !name.equals(state.getVolume()) && !data.getDisposable()).findFirst()
+        .orElseThrow(() -> Refusal.failedPrecondition("no restore of volume " + state.getVolume() + " has left volume " + name
+            + ": see \"swarmctl volume ls --local\""));
+    return VolumeClaim.newBuilder().setName(name).setNodeId(files.getNodeId())
+        .setIdentity(Runs.claim(state.getVolume(), all).getIdentity()).build();
   }
 
   @Override
