@@ -8,6 +8,7 @@ import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.VolumeChecks;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import java.io.IOException;
 import java.util.Collections;
@@ -27,7 +28,7 @@ public final class VolumeGuard {
   private final VolumeStamps stamps;
   private final Supplier<String> identities;
   /** By id. */
-  private final Map<String, Task> unknownToManagers = new ConcurrentHashMap<>();
+  private final Map<String, Task> stopping = new ConcurrentHashMap<>();
 
   /** @param identities returns a new random identity each time */
   public VolumeGuard(VolumeStamps stamps, Supplier<String> identities) {
@@ -75,13 +76,13 @@ public final class VolumeGuard {
    * @throws CancellationException until the leader has stored the identity of a new volume, and as by
    *     {@link #whileStopping}; the agent silently retries
    */
-  public synchronized void beforeStart(Task task, boolean first) {
+  public void beforeStart(Task task, boolean first) {
     beforeCreation(task);
     if (first && task.getVolumeClaimsList().stream().anyMatch(claim -> claim.getState() == VolumeClaim.State.NEW)) {
       throw new CancellationException("a volume has no identity yet");
     }
-    if (unknownToManagers.values().stream().anyMatch(other -> !Collections.disjoint(volumes(other), volumes(task)))) {
-      throw new CancellationException("a removed task still uses a volume");
+    if (stopping.values().stream().anyMatch(other -> isInTheWay(other, task))) {
+      throw new CancellationException("a stopping task still uses a volume");
     }
     try {
       for (VolumeClaim claim : task.getVolumeClaimsList()) {
@@ -92,16 +93,24 @@ public final class VolumeGuard {
     }
   }
 
-  /**
-   * Holds back the tasks that share a volume with one that stops although managers did not ask for that. A restored swarm does not
-   * know the task, and so does not wait for it.
-   */
+  /** Holds back the successors of a task until it has stopped. A restored swarm may not know it, and then does not wait. */
   public CompletableFuture<Void> whileStopping(Task task, CompletableFuture<Void> stopped) {
-    if (task.getVolumeClaimsCount() > 0 && TaskStates.wanted(task)) {
-      unknownToManagers.put(task.getId(), task);
-      stopped.whenComplete((_, _) -> unknownToManagers.remove(task.getId()));
+    if (task.getSpec().getContainer().getMountsCount() > 0) {
+      stopping.put(task.getId(), task);
+      stopped.whenComplete((_, _) -> stopping.remove(task.getId()));
     }
     return stopped.copy();
+  }
+
+  /** One that managers have stopped may be sharing the volume on purpose, and take long. */
+  private static boolean isInTheWay(Task stopping, Task next) {
+    boolean sharesVolume = !Collections.disjoint(volumes(stopping), volumes(next));
+    return VolumeWriter.corrupt(stopping, next)
+        || (sharesVolume && (TaskStates.wanted(stopping) || isInSameSlot(stopping, next)));
+  }
+
+  private static boolean isInSameSlot(Task one, Task other) {
+    return one.getServiceId().equals(other.getServiceId()) && one.getSlot() == other.getSlot();
   }
 
   private static List<String> volumes(Task task) {

@@ -20,6 +20,7 @@ import io.swarmd.model.image.PullFailureKind;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.mount.DeclaredVolumes;
+import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -92,12 +93,17 @@ public final class NodeImageLookup implements ImageLookup {
         .queryAll(queried.stream().map(Node::getId).toList(), nodes).thenApply(outcomes -> volumes(queried, outcomes));
   }
 
-  private static DeclaredVolumes volumes(List<Node> queried, Map<String, Outcome<ImageDescription>> outcomes) {
+  private DeclaredVolumes volumes(List<Node> queried, Map<String, Outcome<ImageDescription>> outcomes) {
     List<Node> withImages = queried.stream().filter(node -> !offersNoImages(outcomes.get(node.getId()))).toList();
+    // A node whose Engine has hung for a while is down, and so was not queried.
+    Stream<Node> hung = store.view().all(Table.NODE).stream()
+        .filter(node -> ExecutorFailure.of(node.getDescription()).isPresent());
     // Only active nodes count, so that an operator can pause a node that hangs.
-    List<String> silent = withImages.stream().filter(node -> node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE)
-        .filter(node -> !outcomes.get(node.getId()).isAnswer()).map(NodeName::of).sorted().toList();
-    return withImages.isEmpty() ? DeclaredVolumes.NOT_QUERIED : DeclaredVolumes.of(TagChoice.found(outcomes).values(), silent);
+    List<String> silent = Stream.concat(hung, withImages.stream().filter(node -> !outcomes.get(node.getId()).isAnswer()))
+        .filter(node -> node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE).map(NodeName::of).distinct().sorted()
+        .toList();
+    return withImages.isEmpty() && silent.isEmpty() ? DeclaredVolumes.NOT_QUERIED
+        : DeclaredVolumes.of(TagChoice.found(outcomes).values(), silent);
   }
 
   /** The response of a node with a remote Engine or a custom executor, in all releases. */

@@ -14,6 +14,7 @@ import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.Records;
@@ -194,14 +195,19 @@ final class TaskData {
   }
 
   /**
-   * A volume is copied once no task uses it. Otherwise a task waits only for those it replaces: stopping tasks of its service,
-   * and tasks of removed services.
+   * A volume is copied once no task uses it. Otherwise a task waits only for those it replaces: stopping tasks of its service
+   * or of its database, and tasks of removed services.
    */
   private Optional<Task> user(VolumeHome home, boolean copies) {
-    return Homes.tasksOn(home, view).stream()
-        .filter(other -> copies || (other.getServiceId().equals(task.getServiceId()) ? !TaskStates.wanted(other)
-            : view.get(Table.SERVICE, other.getServiceId()).isEmpty()))
-        .findFirst();
+    return Homes.tasksOn(home, view).stream().filter(other -> copies || replaces(other)).findFirst();
+  }
+
+  private boolean replaces(Task other) {
+    if (other.getServiceId().equals(task.getServiceId())) {
+      return !TaskStates.wanted(other);
+    }
+    return view.get(Table.SERVICE, other.getServiceId()).isEmpty()
+        || (!TaskStates.wanted(other) && VolumeWriter.corrupt(other, task));
   }
 
   /** A stopping task on a lost node has no relevant data, unless that node is the home, which the slot waits for anyway. */

@@ -10,6 +10,7 @@ import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.ShownHome;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
@@ -100,10 +101,11 @@ public final class StickySlots {
 
   private static void forget(Invocation in, String typed) {
     Released slot = released(in, typed);
+    boolean hasData = !ReasonCode.WRONG_DATA.isIn(slot.shown().text());
     in.confirm(FORCE, typed + " may then start on another node, with empty volumes or an older copy"
-        + " that is there. Its data stays on " + slot.shown().node() + ".", "nothing was forgotten");
+        + " that is there." + (hasData ? " Its data stays on " + slot.shown().node() + "." : ""), "nothing was forgotten");
     change(in, slot, slot.shown().home().forgotten().resource(Optional.empty()), "");
-    in.out().println(typed + " is forgotten; its data stays on " + slot.shown().node());
+    in.out().println(typed + " is forgotten" + (hasData ? "; its data stays on " + slot.shown().node() : ""));
   }
 
   private static void setHome(Invocation in) {

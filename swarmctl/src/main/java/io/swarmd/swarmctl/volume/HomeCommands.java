@@ -139,7 +139,7 @@ public final class HomeCommands {
     String nodeId = in.given(NODE.name()) ? node(in, in.text(NODE.name())).getId() : "";
     LocalVolume going = volume.toBuilder().clearCopies().addAllCopies(volume.getCopiesList().stream()
         .filter(copy -> nodeId.isEmpty() || copy.getNodeId().equals(nodeId)).toList()).build();
-    if (volume.getUsersCount() > 0 && (nodeId.isEmpty() || volume.getNodeId().isEmpty() || nodeId.equals(volume.getNodeId()))) {
+    if (volume.getUsersCount() > 0 && (nodeId.isEmpty() || nodeId.equals(volume.getNodeId()))) {
       throw new CommandException(VolumeNames.describe(volume.getName()) + " is in use by " + VolumeText.users(volume));
     }
     if (!VolumeNames.isDirectory(volume.getName())) {

@@ -35,6 +35,8 @@ import io.swarmd.api.v1.VolumeHomesGrpc.VolumeHomesFutureStub;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.sticky.HomeData;
+import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.Table;
@@ -137,6 +139,32 @@ class LocalVolumesTest {
     assertThatThrownBy(() -> create(HomeGroup.newBuilder().addNames("db"))).hasMessageContaining(VolumeHome.id("db"));
     set("db", "a");
     assertThat(home("db").map(VolumeHome::nodeId)).contains("a");
+  }
+
+  @Test
+  void moveIsRefusedBeforeTasksStopIfTheTargetHasOtherData() {
+    control.create(on("!=c", spec("db", "data")));
+    set("data", "a");
+    control.disks.put("b", List.of(copy("data")));
+    assertThat(move("a", true)).containsEntry("data", "b");
+
+    control.disks.put("b", List.of(copy("data").toBuilder().setIrreplaceable(true).build()));
+
+    assertThatThrownBy(() -> move("a", true)).hasMessageContainingAll("FAILED_PRECONDITION", "swarmctl volume rm data --node b");
+  }
+
+  @Test
+  void volumeOfAStickySlotIsListedWithItsProblemAndOnlyOtherCopiesAreRemoved() {
+    ServiceSpec.Builder spec = spec("db", "data");
+    spec.getAnnotationsBuilder().putLabels(Sticky.LABEL, "true");
+    Resource slot = new SlotHome(control.create(spec).getId(), 1, "a", "a").resource(Optional.empty());
+    control.store.commit(SlotHome.EXTENSION);
+    control.store.commit(HomeData.confirmed("one", 1).inSlot(slot, "data"));
+    control.disks.put("b", List.of(copy("data")));
+
+    assertThat(list("data").getVolumes(0).getProblem()).contains("a has lost volume data", "service forget db.1");
+    assertThatThrownBy(() -> remove("data", "a")).hasMessageContaining("a service mounts volume data");
+    assertThat(remove("data", "b")).containsExactly("b");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.swarmd.agent.docker.access.ContainerAccess;
 import io.swarmd.agent.docker.device.EngineDevices;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.move.IncomingVolumes;
+import io.swarmd.agent.docker.move.PostgresServers;
 import io.swarmd.agent.docker.request.HostPorts;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.VolumeMounts;
@@ -242,6 +243,7 @@ final class DockerController implements TaskController {
     }
     if (container.isNew() || again) {
       engineLosses = context.events().losses();
+      new PostgresServers(context.engine()).requireNoTwin(wanted.task(), container.id());
       incoming.beforeStart(!again, context.known());
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));

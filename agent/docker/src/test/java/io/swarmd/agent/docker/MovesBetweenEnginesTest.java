@@ -361,7 +361,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     // An agent that has lost the task's status prepares it again.
     nodes.get("b").controller(moved).prepare().join();
     assertThat(reads).hasValue(1);
-    waits("b", assign("b", "a"), "this node has other data under that name: save it, then run \"docker volume rm " + volume);
+    waits("b", assign("b", "a"), "this node has other data under that name: save it, then run \"swarmctl volume rm ");
     assertThat(in("b", "cat new")).isEqualTo("written");
 
     // The node gave the volume away, but the slot ran there again.

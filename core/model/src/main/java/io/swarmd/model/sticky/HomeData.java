@@ -97,7 +97,7 @@ public record HomeData(VolumeClaim.State state, String identity, long generation
 
   /** The state from before {@link #unverified}. */
   public HomeData verified() {
-    return identity.isEmpty() ? reset() : confirmed(identity, generation);
+    return identity.isEmpty() ? reset() : new HomeData(VolumeClaim.State.CONFIRMED, identity, generation, moveId, "");
   }
 
   public HomeData blockedBy(String reason) {

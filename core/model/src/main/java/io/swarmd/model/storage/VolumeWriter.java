@@ -113,6 +113,11 @@ public record VolumeWriter(ServiceSpec spec, Mount mount, List<String> sources) 
         && Renames.isCopy(spec, other.spec);
   }
 
+  /** Whether two tasks on one node would be two servers of one database. */
+  public static boolean corrupt(Task one, Task other) {
+    return of(one).stream().anyMatch(writer -> of(other).stream().anyMatch(writer::corrupts));
+  }
+
   /** Whether the overlap runs two servers of one database. */
   public boolean corrupts(Overlap overlap) {
     return hasDatabaseFiles() && (overlap == Overlap.REPLICAS || new Database(spec).isServer());

@@ -37,6 +37,10 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
     if (isAwayFromHome() && !volume.getProblem().isEmpty()) {
       return "may be the latest copy" + (copy.hasStamp() ? " (generation " + copy.getStamp().getGeneration() + ")" : "");
     }
+    if (volume.getProblem().isEmpty() && volume.getCopiesList().stream().anyMatch(any -> !any.getSlot().isEmpty())) {
+      return (copy.getSlot().isEmpty() ? "of no sticky slot" : "kept by sticky slot " + copy.getSlot())
+          + (volume.getBackup().isEmpty() ? "" : "; " + volume.getBackup());
+    }
     return isAwayFromHome() ? "unused copy; its home is " + volume.getNodeName()
         : volume.getState() + (volume.getBackup().isEmpty() ? "" : "; " + volume.getBackup());
   }

@@ -211,7 +211,7 @@ final class Runs {
     String spare = state.getLastRestore().getSpare();
     Optional<Resource> stored = view.get(Table.RESOURCE, VolumeHome.id(volume));
     VolumeHome before = stored.flatMap(VolumeHome::of).orElse(VolumeHome.undecided(volume));
-    VolumeClaim.Builder undo = before.with(before.data().verified()).claim().toBuilder().setMoveId(before.data().moveId());
+    VolumeClaim.Builder undo = before.with(before.data().verified()).claim().toBuilder();
     dropReplaced(state, node.getId(), spare);
     dropReplaced(state, node.getId(), volume);
     if (!spare.equals(volume)) {

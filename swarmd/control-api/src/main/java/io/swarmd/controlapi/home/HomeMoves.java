@@ -14,6 +14,7 @@ import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,7 +38,7 @@ final class HomeMoves {
    * @throws StatusRuntimeException if another volume cannot move, or if all have to stay
    */
   static Map<String, Node> plan(Node source, String wanted, StoreView view) {
-    Map<String, VolumeHome> homes = VolumeHomesService.homes(view).stream().filter(home -> !home.isForgotten())
+    Map<String, VolumeHome> homes = Homes.all(view).stream().filter(home -> !home.isForgotten())
         .collect(Collectors.toMap(VolumeHome::name, home -> home));
     List<ServiceSpec> specs = view.all(Table.SERVICE).stream().map(Service::getSpec).toList();
     HomeChoice choice = new HomeChoice(view);

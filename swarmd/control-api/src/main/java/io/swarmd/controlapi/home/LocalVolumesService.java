@@ -14,6 +14,7 @@ import io.swarmd.api.v1.PlanDrainResponse;
 import io.swarmd.api.v1.PlanHomesRequest;
 import io.swarmd.api.v1.PlanHomesResponse;
 import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
@@ -130,28 +131,32 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
     }
     names.addAll(copies.keySet());
     VolumeUses uses = new VolumeUses(view);
+    Predicate<String> responded = nodeId -> !request.getStoredOnly()
+        && response.getUnaskedList().stream().noneMatch(node -> node.getNodeId().equals(nodeId));
     for (String name : names) {
       LocalVolume.Builder volume = uses.describe(name).addAllCopies(copies.getOrDefault(name, List.of()))
           .setBackup(backupStatus.apply(name, view)).setOwned(rights.owns(VolumeNames.owner(name)));
-      boolean homeResponded = !request.getStoredOnly()
-          && response.getUnaskedList().stream().noneMatch(node -> node.getNodeId().equals(volume.getNodeId()));
-      Homes.named(name, view).flatMap(home -> problem(home, homeResponded, volume.getCopiesList(), view))
+      volume.getCopiesBuilderList().forEach(copy -> uses.slots(name).stream()
+          .filter(claim -> claim.getNodeId().equals(copy.getNodeId())).forEach(claim -> copy.setSlot(claim.getSlot())));
+      Stream.concat(Homes.named(name, view).map(VolumeHome::claim).stream(), uses.slots(name).stream())
+          .flatMap(claim -> problem(claim, responded.test(claim.getNodeId()), volume.getCopiesList(), view).stream()).findFirst()
           .ifPresent(problem -> volume.setProblem(problem).setState(problem).setMoving(false));
       response.addVolumes(volume);
     }
     return response.build();
   }
 
-  private static Optional<String> problem(VolumeHome home, boolean homeResponded, List<VolumeCopy> copies, StoreView view) {
-    if (view.get(Table.NODE, home.nodeId()).filter(node -> VolumeChecks.areMadeBy(node) && !NodeFitness.down(node)).isEmpty()) {
+  private static Optional<String> problem(VolumeClaim home, boolean homeResponded, List<VolumeCopy> copies, StoreView view) {
+    if (view.get(Table.NODE, home.getNodeId()).filter(VolumeChecks::areMadeBy).filter(node -> !NodeFitness.down(node))
+        .isEmpty()) {
       return Optional.empty();
     }
-    return !homeResponded ? VolumeChecks.obstacle(home.claim())
-        : VolumeChecks.problem(home.claim(), copies.stream().filter(copy -> copy.getNodeId().equals(home.nodeId())).findFirst());
+    return !homeResponded ? VolumeChecks.obstacle(home)
+        : VolumeChecks.problem(home, copies.stream().filter(copy -> copy.getNodeId().equals(home.getNodeId())).findFirst());
   }
 
   private static List<String> storedNames(StoreView view) {
-    return Stream.concat(VolumeHomesService.homes(view).stream().map(VolumeHome::name), view.all(Table.SERVICE).stream()
+    return Stream.concat(Homes.all(view).stream().map(VolumeHome::name), view.all(Table.SERVICE).stream()
         .flatMap(service -> VolumeNames.of(service.getSpec()).stream()).filter(name -> !VolumeNames.isDirectory(name))).toList();
   }
 

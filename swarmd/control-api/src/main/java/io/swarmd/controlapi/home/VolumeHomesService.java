@@ -44,6 +44,7 @@ import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
@@ -83,11 +84,6 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
       throw Refusal.denied(user.orElseThrow(), "change " + VolumeNames.describe(name)
           + ": it does not belong to any of their teams' stacks");
     });
-  }
-
-  static List<VolumeHome> homes(StoreView view) {
-    return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeHome.KIND)).stream()
-        .flatMap(resource -> VolumeHome.of(resource).stream()).toList();
   }
 
   private static Node node(StoreView view, String id) {
@@ -193,14 +189,14 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
 
   @Override
   public void moveHomes(MoveHomesRequest request, StreamObserver<MoveHomesResponse> observer) {
-    calls.writeWithSnapshot(observer, () -> visible -> {
+    calls.writeAsync(observer, () -> visible -> {
       Node source = node(visible, request.getNodeId());
       if (!request.getTargetNodeId().isEmpty()) {
         node(visible, request.getTargetNodeId());
       }
       // Operators do not see all of a spec, and its driver options count here.
       Map<String, Node> targets = HomeMoves.plan(source, request.getTargetNodeId(), store.view());
-      return tx -> {
+      return requireFreeNames(targets).thenApply(_ -> tx -> {
         if (!request.getDryRun() && !NodeFitness.drained(node(tx, source.getId()))) {
           throw Refusal.failedPrecondition("node " + NodeName.of(source) + " is not drained");
         }
@@ -213,8 +209,22 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
               }
             }));
         return response.build();
-      };
+      });
     });
+  }
+
+  /** A destination would refuse the copy only after the tasks have stopped. */
+  private CompletableFuture<Void> requireFreeNames(Map<String, Node> targets) {
+    List<String> asked = targets.values().stream().filter(VolumeChecks::areMadeBy).map(Node::getId).distinct().toList();
+    return nodes.query(asked, LocalVolumesCall.newBuilder().addAllNames(targets.keySet()).build()).thenAccept(responses ->
+        targets.forEach((name, target) -> {
+          if (responses.getOrDefault(target.getId(), NodeVolumes.getDefaultInstance()).getVolumesList().stream()
+              .anyMatch(copy -> copy.getName().equals(name) && copy.getIrreplaceable())) {
+            throw Refusal.failedPrecondition("volume " + name + " cannot move: " + NodeName.of(target) + " has other data under "
+                + "that name. Choose another node with --to, or run \"swarmctl volume rm " + name + " --node "
+                + NodeName.of(target) + "\"");
+          }
+        }));
   }
 
   @Override
@@ -240,7 +250,9 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
   /** @param whole false if only a copy outside the home is deleted */
   private static List<Node> toClear(RemoveLocalVolumeRequest request, Optional<VolumeHome> home, boolean whole, StoreView view) {
     String name = request.getName();
-    if ((whole || home.filter(its -> !its.isForgotten()).isEmpty()) && !new VolumeUses(view).services(name).isEmpty()) {
+    VolumeUses uses = new VolumeUses(view);
+    boolean isPinnedElsewhere = home.map(its -> !its.isForgotten()).orElseGet(() -> uses.slotsAvoid(name, request.getNodeId()));
+    if ((whole || !isPinnedElsewhere) && !uses.services(name).isEmpty()) {
       throw Refusal.failedPrecondition("a service mounts volume " + name + ": \"swarmctl volume ls\" shows which");
     }
     List<Node> wanted = request.getNodeId().isEmpty() ? VolumeNodes.withEngines(view) : List.of(node(view, request.getNodeId()));

@@ -7,10 +7,13 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
@@ -20,12 +23,14 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.home.PinnedVolume;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The services and tasks that mount each local volume and directory, in one state of the store. Reads all services. Immutable.
@@ -36,9 +41,12 @@ public final class VolumeUses {
   /** Services by name, for each name of a volume. */
   private final Map<String, Map<String, Service>> services = new HashMap<>();
   private final Map<String, List<Task>> tasks = new HashMap<>();
+  private final Map<String, List<PinnedVolume>> slots;
 
   public VolumeUses(StoreView view) {
     this.view = view;
+    this.slots = view.find(Index.RESOURCE_BY_KIND, Index.kindKey(SlotHome.KIND)).stream()
+        .flatMap(slot -> PinnedVolume.in(slot, view).stream()).collect(Collectors.groupingBy(PinnedVolume::name));
     for (Service service : view.all(Table.SERVICE)) {
       ServiceSpec spec = service.getSpec();
       if (!ServiceMode.of(spec).everyNode() && (hasMounts(spec) || hasMounts(service.getPreviousSpec()))) {
@@ -64,6 +72,24 @@ public final class VolumeUses {
 
   List<Service> services(String name) {
     return List.copyOf(services.getOrDefault(name, Map.of()).values());
+  }
+
+  /** The claims of the sticky slots that stand for a volume without a home. */
+  List<VolumeClaim> slots(String name) {
+    return slots.getOrDefault(name, List.of()).stream().map(volume -> volume.claim(view)).toList();
+  }
+
+  /** Whether only sticky slots use the volume, and all have their data on other nodes. */
+  boolean slotsAvoid(String name, String nodeId) {
+    return slots.containsKey(name) && services(name).stream().allMatch(service -> Sticky.isOn(service.getSpec())
+        && SlotHome.of(view.byIdPrefix(Table.RESOURCE, SlotHome.prefix(service.getId()))).stream()
+            .filter(home -> home.isForgotten() || home.nodeId().equals(nodeId))
+            .noneMatch(home -> mounts(service.getSpec(), home.slot(), name)));
+  }
+
+  private static boolean mounts(ServiceSpec spec, long slot, String name) {
+    return spec.getTask().getContainer().getMountsList().stream()
+        .anyMatch(mount -> VolumeNames.mounted(mount, spec.getAnnotations(), slot).filter(name::equals).isPresent());
   }
 
   /** Says which constraint would keep a service down if the node were the home; empty if none would. */
@@ -103,7 +129,7 @@ public final class VolumeUses {
         .setServiceName(service.getSpec().getAnnotations().getName()).addAllNodeIds(nodesOf(service, name)));
     Optional<VolumeHome> home = Homes.named(name, view);
     if (home.isEmpty()) {
-      return volume.setState("no home");
+      return volume.setState(slots.containsKey(name) ? "kept by a sticky slot" : "no home");
     }
     volume.setHasHome(true).setNodeId(home.get().nodeId())
         .setNodeName(NodeName.of(view.get(Table.NODE, home.get().nodeId()), home.get().nodeName()));

@@ -123,7 +123,7 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
 
   @Override
   protected void reconcile(Key key, StoreView view, Instant now) {
-    // A copy that is under way would lack the stamp, so such a volume is stamped where it ends up.
+    // A copy in progress would lack the stamp, so such a volume is stamped where it ends up.
     Optional<PinnedVolume> found = PinnedVolume.find(key.volume(), key.homeId(), view)
         .filter(volume -> !volume.isIn(CONFIRMED) && !(volume.isIn(NEW) && volume.isCarried(view)));
     if (queries.containsKey(key) && !found.map(PinnedVolume::stored).equals(Optional.of(queries.get(key).home()))) {

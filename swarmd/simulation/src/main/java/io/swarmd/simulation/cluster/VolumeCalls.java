@@ -61,7 +61,8 @@ final class VolumeCalls {
     String source = task.getCopyFromNodeId();
     Optional<List<VolumeCall>> calls = managers.stream().flatMap(manager -> manager.store().stream()).findFirst()
         .flatMap(store -> calls(task, store.view()));
-    return network.call(task.getNodeId(), source, () -> machine(source).flatMap(machine -> calls.map(machine.data()::send))
+    return network.call(task.getNodeId(), source, () -> machine(source).flatMap(machine -> calls
+            .filter(all -> all.stream().noneMatch(call -> machine.uses(call.getVolume().getName()))).map(machine.data()::send))
         .orElseGet(() -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException())));
   }
 

@@ -21,7 +21,7 @@ public final class SimulatedTask implements TaskController {
   /** The error of a task that ended when its machine lost power. */
   public static final String ENDED_WITH_MACHINE = "the task does not run here any more";
 
-  private static final Duration LONGEST_COPY = Duration.ofSeconds(10);
+  private static final Duration MAX_COPY_TIME = Duration.ofSeconds(10);
 
   private enum Phase { NEW, PREPARED, RUNNING, ENDED }
 
@@ -100,7 +100,7 @@ public final class SimulatedTask implements TaskController {
         machine.runLater(machine.behavior().prepare(), () -> finishPreparing(prepared));
       } else {
         CompletableFuture<SlotData.Contents> copy = machine.data().beginCopy(task);
-        machine.runLater(LONGEST_COPY, () -> finishCopying(prepared, copy));
+        machine.runLater(MAX_COPY_TIME, () -> finishCopying(prepared, copy));
       }
     }
     return preparing.get().copy();
@@ -166,7 +166,8 @@ public final class SimulatedTask implements TaskController {
       return;
     }
     starting = Optional.empty();
-    if (!passes(machine.data()::create, started) || !passes(now -> machine.data().guard().beforeStart(now, !restarted), started)) {
+    if (!passes(machine.data()::create, started)
+        || !passes(now -> machine.data().guard().beforeStart(now, !restarted), started)) {
       return;
     }
     phase = Phase.RUNNING;
@@ -238,7 +239,7 @@ public final class SimulatedTask implements TaskController {
       stopping = Optional.of(stopped);
       machine.runLater(machine.behavior().stop(), () -> finishStopping(stopped));
     }
-    return stopping.get().copy();
+    return machine.data().guard().whileStopping(latest, stopping.get());
   }
 
   private void finishStopping(CompletableFuture<Void> stopped) {
@@ -252,7 +253,7 @@ public final class SimulatedTask implements TaskController {
   @Override
   public CompletableFuture<Void> remove() {
     if (isRunning() && latest.getVolumeClaimsCount() > 0) {
-      return machine.data().guard().whileStopping(latest, shutdown()).thenCompose(_ -> remove());
+      return shutdown().thenCompose(_ -> remove());
     }
     losePower();
     phase = Phase.ENDED;

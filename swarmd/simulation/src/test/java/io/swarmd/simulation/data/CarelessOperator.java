@@ -90,7 +90,8 @@ final class CarelessOperator {
 
   private void start() {
     if (disabled.contains(Protection.IDENTITY)) {
-      swarm.cluster().workers().forEach(node -> node.machine().filterClaims(task -> task.toBuilder().clearVolumeClaims().build()));
+      swarm.cluster().workers()
+          .forEach(node -> node.machine().filterClaims(task -> task.toBuilder().clearVolumeClaims().build()));
     }
     swarm.cluster().start();
     advance(Duration.ofSeconds(3));
@@ -224,7 +225,11 @@ final class CarelessOperator {
     advance(Duration.ofSeconds(30));
     act(Action.ACTIVATE, App.DATABASE, "");
     commands.remove(App.DATABASE);
-    Stream.of(App.values()).forEach(app -> commands.deploy(app.spec(true)));
+    for (App app : App.values()) {
+      ServiceSpec.Builder spec = app.spec(true);
+      spec.getTaskBuilder().setForceUpdate(1);
+      commands.deploy(spec);
+    }
     advance(Duration.ofSeconds(5));
     for (App app : App.values()) {
       if (!starts(app) && doubtful.contains(app)) {

@@ -5,6 +5,7 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.task.TaskName;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.simulation.check.Violations;
 import io.swarmd.simulation.machine.SlotData;
@@ -138,14 +139,15 @@ final class DataLedger implements Observer {
     if (Homes.mountedBy(task).isEmpty() && latest(app) != 0) {
       violation(app + " starts on a new anonymous volume");
     }
-    if (writers.put(app + nodeId, task.getId()) != null && app == App.DATABASE) {
-      violation(app + " has two writers on " + nodeId);
+    String other = writers.put(app + nodeId, TaskName.of(task));
+    if (other != null && app == App.DATABASE) {
+      violation(app + " has two writers on " + nodeId + " at " + environment.now() + ": " + other + " and " + TaskName.of(task));
     }
   }
 
   @Override
   public void taskEnds(Task task, String nodeId) {
-    writers.remove(App.of(task.getSpec()) + nodeId, task.getId());
+    writers.remove(App.of(task.getSpec()) + nodeId, TaskName.of(task));
   }
 
   @Override
@@ -168,9 +170,14 @@ final class DataLedger implements Observer {
 
   /** A restored swarm cannot know of data that was written after its backup and has been deleted. */
   private boolean isExcused(App app, String nodeId, long found) {
-    return (open.containsKey(app) && List.of("", nodeId).contains(open.get(app).node()))
+    return (open.containsKey(app) && isChosen(app, open.get(app).node(), nodeId, found))
         || (app == App.DATABASE && swapped.values().remove(found))
         || (idleSinceSwarmRestore.contains(app) && nodeWithLatest(app).isEmpty());
+  }
+
+  /** The chosen copy may have moved since. */
+  private boolean isChosen(App app, String chosenNode, String nodeId, long found) {
+    return List.of("", nodeId).contains(chosenNode) || disks.apply(chosenNode).all().getOrDefault(app.volume(), 0L) == found;
   }
 
   /** A node that was lost when the operator took the home from it goes on with its tasks until it hears from a manager. */

@@ -130,8 +130,7 @@ public final class IncomingVolumes {
       throw new IOException("on this node " + EngineVolumes.NOT_LOCAL);
     }
     if (here.isPresent() && known.filter(this::belongsToSlot).isEmpty()) {
-      throw new IOException("this node has other data under that name: save it, then run \"docker volume rm "
-          + mount.getSource() + "\" there");
+      throw new IOException("this node has other data under that name: " + removalHint(mount));
     }
     try (InputStream parts = moves.remoteVolumes().read(
         ReadVolumeRequest.newBuilder().setTaskId(task.getId()).setMount(position).build())) {
@@ -141,12 +140,11 @@ public final class IncomingVolumes {
       VolumeStream.Reader stream = new VolumeStream.Reader(parts);
       if (stream.begin().getAbsent() && known.filter(IncomingVolumes::hasData).isPresent()) {
         throw new IOException("node " + stream.begin().getNodeName() + " has lost it, and this node has an older copy: "
-            + "save that, then run \"docker volume rm " + mount.getSource() + "\" there");
+            + removalHint(mount));
       }
       if (known.filter(record -> hasData(record) && !record.getVolume().getDataId().equals(stream.begin().getDataId()))
           .isPresent()) {
-        throw new IOException("this node has data from before the slot was forgotten: save it, then run \"docker volume rm "
-            + mount.getSource() + "\" there");
+        throw new IOException("this node has data from before the slot was forgotten: " + removalHint(mount));
       }
       if (known.isPresent()) {
         moves.discard(known.get());
@@ -155,6 +153,11 @@ public final class IncomingVolumes {
     } finally {
       reading = Optional.empty();
     }
+  }
+
+  /** The Engine would refuse as long as it keeps the containers of old tasks. */
+  private String removalHint(Mount mount) {
+    return "save it, then run \"swarmctl volume rm " + mount.getSource() + " --node " + task.getNodeId() + "\"";
   }
 
   private boolean isCompleteCopy(VolumeRecord record) {

@@ -60,6 +60,7 @@ public final class LocalVolumeCalls {
         moves.guard().adopt(copy.getName(), call.getAdoptGeneration());
       }
       moves.stamps().read(copy.getName()).ifPresent(copy::setStamp);
+      copy.setIrreplaceable(moves.isOpen() && moves.records().find(copy.getName()).isEmpty());
       copy.setInUse(withWriters(copy.getName(), byIsTask.get(true)).getContainersCount() > 0);
       if (call.getMeasure() && engine.isOnThisMachine() && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())) {
         // A huge volume leaves time for the others.

@@ -1,0 +1,79 @@
+package io.swarmd.agent.docker.move;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.api.Mount;
+import io.swarmd.api.Task;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.service.ServiceOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps a second PostgreSQL server off a volume where managers cannot tell from the spec that an image runs one. Its lock file
+ * holds a process ID, which means nothing in another container. Calls block.
+ */
+public record PostgresServers(Engine engine) {
+  private static final String LOCK_FILE = "postmaster.pid";
+
+  /**
+   * Checks a container that is about to start.
+   *
+   * @throws TemporaryFailure if another one with its command runs PostgreSQL on files that it would write to
+   */
+  public void requireNoTwin(Task task, String containerId) {
+    if (ServiceOption.SHARED_VOLUMES.isOn(task.getServiceAnnotations())) {
+      return;
+    }
+    for (Mount mount : task.getSpec().getContainer().getMountsList()) {
+      if (mount.getType() == Mount.Type.VOLUME && !mount.getSource().isEmpty() && !mount.getReadonly()) {
+        new EngineVolumes(engine).users(mount.getSource()).stream()
+            .filter(user -> user.isRunning() && !user.id().equals(containerId) && isTwin(user.id(), containerId, mount))
+            .findFirst().ifPresent(twin -> {
+              throw new TemporaryFailure(ReasonCode.WRONG_DATA + "PostgreSQL already runs on volume " + mount.getSource()
+                  + ", in container " + twin.name() + ": run one server, and update it stop-first");
+            });
+      }
+    }
+  }
+
+  private boolean isTwin(String otherId, String ownId, Mount mount) {
+    Optional<JsonNode> other = EngineRefusal.ifFound(() -> inspect(otherId));
+    return other.isPresent() && engine.isOnThisMachine() && command(other.get()).equals(command(inspect(ownId)))
+        && ProcessHandle.of(other.get().at("/State/Pid").asLong()).stream().flatMap(ProcessHandle::descendants)
+            .anyMatch(process -> isServerIn(process, mount, other.get()));
+  }
+
+  private JsonNode inspect(String container) {
+    return engine.json("/containers/" + container + "/json");
+  }
+
+  private static List<Object> command(JsonNode container) {
+    return List.of(container.path("Path"), container.path("Args"), container.at("/Config/Env").valueStream()
+        .map(JsonNode::asText).filter(variable -> variable.startsWith("PGDATA=")).toList());
+  }
+
+  /** All processes of a server have its data directory as their working directory. */
+  private static boolean isServerIn(ProcessHandle process, Mount mount, JsonNode container) {
+    Path link = Path.of("/proc", Long.toString(process.pid()), "cwd");
+    try {
+      Path directory = Files.readSymbolicLink(link);
+      return directory.startsWith(mount.getTarget()) && mount.getVolumeOptions().getSubpath().isEmpty()
+          && volumeAt(directory, container).equals(mount.getSource()) && Files.exists(link.resolve(LOCK_FILE));
+    } catch (IOException endedOrHidden) {
+      return false;
+    }
+  }
+
+  private static String volumeAt(Path directory, JsonNode container) {
+    return container.path("Mounts").valueStream().filter(mount -> directory.startsWith(mount.path("Destination").asText()))
+        .max(Comparator.comparingInt(mount -> mount.path("Destination").asText().length()))
+        .map(mount -> mount.path("Name").asText()).orElse("");
+  }
+}
