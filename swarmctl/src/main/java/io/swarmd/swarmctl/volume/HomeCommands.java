@@ -6,6 +6,7 @@ import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.RemoveLocalVolumeRequest;
 import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -100,7 +101,9 @@ public final class HomeCommands {
     boolean accepts = isHome && !volume.getProblem().isEmpty();
     boolean leavesData = !isHome && volume.getProblem().isEmpty()
         && volume.getCopiesList().stream().anyMatch(copy -> copy.hasStamp() && copy.getNodeId().equals(volume.getNodeId()));
-    if (isThere && accepts) {
+    boolean isOldCopy = !isHome && volume.getCopiesList().stream()
+        .anyMatch(copy -> copy.getNodeId().equals(node.getId()) && copy.getStamp().getState() == VolumeStamp.State.SENT);
+    if (isOldCopy || (isThere && accepts)) {
       in.confirm(FORCE, "Tasks will use the copy of volume " + name + " on " + NodeName.of(node) + ", which may lack data."
           + " It is on " + VolumeText.copies(volume) + ".", "nothing was changed");
     } else if (isThere && leavesData) {
@@ -145,11 +148,18 @@ public final class HomeCommands {
     if (!VolumeNames.isDirectory(volume.getName())) {
       in.confirm(YES, "This deletes volume " + volume.getName() + " with all its data"
           + (going.getCopiesCount() == 0 ? "" : " on " + VolumeText.copies(going)) + "."
-          + (nodeId.isEmpty() || volume.getNodeId().isEmpty() ? "" : nodeId.equals(volume.getNodeId()) ? " That node is its home."
-              : " Its home on " + volume.getNodeName() + " is kept."), "nothing was removed");
+          + (nodeId.isEmpty() || volume.getNodeId().isEmpty() ? "" : homeNotice(volume, nodeId)), "nothing was removed");
     }
     in.volumeHomes().removeLocalVolume(RemoveLocalVolumeRequest.newBuilder().setName(volume.getName()).setNodeId(nodeId).build());
     in.out().println(volume.getName());
+  }
+
+  private static String homeNotice(LocalVolume volume, String nodeId) {
+    if (nodeId.equals(volume.getNodeId())) {
+      return " That node is its home.";
+    }
+    return LocalVolumeRow.isIntactOnHome(volume) ? " Its home on " + volume.getNodeName() + " is kept."
+        : " Its home has not reported the data, so this may be the only copy.";
   }
 
   static void print(Invocation in, LocalVolume volume) {

@@ -152,6 +152,7 @@ final class VolumeRestoreCommand {
   private static void printDump(Invocation in, VolumeBackupRequest request, Instant time) {
     if (in.given(NODE.name())) {
       throw new CommandException("the backup of " + time + " is a dump, which needs a running database: if its node is lost, "
+          + "delete any old copy on the new one, "
           + "start it empty with \"swarmctl volume home " + in.argument() + " " + in.text(NODE.name()) + "\", then omit "
           + NODE.name() + " and redirect the output to the database client");
     }

@@ -86,8 +86,8 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
   /** Members see those of their volumes, and viewers see no reasons. */
   private static Stream<Problem> ofVolumeBackups(StoreView visible, Instant now) {
     return BackedUpVolumes.resources(visible).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
-        .flatMap(state -> VolumeBackup.problem(state, now)
-            .map(text -> ProblemRules.of("backup", state.getVolume(), "volume " + state.getVolume(), text).build()).stream());
+        .flatMap(state -> VolumeBackup.problems(state, now).entrySet().stream()
+            .map(each -> ProblemRules.of("backup", each.getKey(), "volume " + state.getVolume(), each.getValue()).build()));
   }
 
   /** Only admins see the record. Ids contain a space, which volume names cannot. */

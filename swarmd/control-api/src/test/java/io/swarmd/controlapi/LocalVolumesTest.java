@@ -32,6 +32,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc.VolumeHomesFutureStub;
+import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.release.Release;
@@ -39,6 +40,7 @@ import io.swarmd.model.sticky.HomeData;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.volume.LocalVolumeRow;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
 import java.util.List;
@@ -165,6 +167,17 @@ class LocalVolumesTest {
     assertThat(list("data").getVolumes(0).getProblem()).contains("a has lost volume data", "service forget db.1");
     assertThatThrownBy(() -> remove("data", "a")).hasMessageContaining("a service mounts volume data");
     assertThat(remove("data", "b")).containsExactly("b");
+  }
+
+  @Test
+  void copyOnARejoinedHomeIsNotTakenForAnUnusedOne() {
+    set("data", "a");
+    change("a", node -> node.getStatusBuilder().setState(NodeStatus.State.DOWN));
+    change("b", node -> node.getDescriptionBuilder().setHostname("a"));
+    control.disks.put("b", List.of(copy("data").toBuilder().setStamp(VolumeStamp.newBuilder().setGeneration(1)).build()));
+
+    assertThat(LocalVolumeRow.of(list("data").getVolumes(0)).getLast().status()).startsWith("may be the latest copy");
+    assertThatThrownBy(() -> remove("data", "b")).hasMessageContaining("may be the only copy");
   }
 
   @Test

@@ -582,7 +582,7 @@ class VolumeBackupsTest {
 
   private Optional<String> problem(Instant now) {
     return BackupsFeature.withoutStorage().problems(store().view(), store().view(), now)
-        .filter(problem -> problem.getId().equals("data")).map(problem -> problem.getName() + ": " + problem.getText()).findAny();
+        .filter(problem -> problem.getId().startsWith("data")).map(each -> each.getName() + ": " + each.getText()).findAny();
   }
 
   private Service service() {

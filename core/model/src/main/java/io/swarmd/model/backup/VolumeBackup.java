@@ -16,10 +16,11 @@ import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Reads and interprets the resource with one volume's backups and restores. Pure. */
 public final class VolumeBackup {
@@ -135,12 +136,21 @@ public final class VolumeBackup {
 
   /** The problem with a volume's backups, if any. The text is stable while the problem lasts. */
   public static Optional<String> problem(VolumeBackupState state, Instant now) {
+    return Optional.of(String.join("; ", problems(state, now).values())).filter(text -> !text.isEmpty());
+  }
+
+  /** Each has an id of its own, so that an open alert hides no other. Volume names contain no space. */
+  public static Map<String, String> problems(VolumeBackupState state, Instant now) {
+    String id = state.getVolume();
     if (isRestore(state.getRun()) && state.getRun().hasUnreachableSince()) {
-      return Optional.of("a restore " + describeStep(state.getRun()));
+      return Map.of(id + " restore", "a restore " + describeStep(state.getRun()));
     }
-    List<String> all = Stream.of(restoreProblem(state), scheduleProblem(state, now), reviewProblem(state))
-        .flatMap(Optional::stream).toList();
-    return all.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", all));
+    Map<String, String> all = new LinkedHashMap<>();
+    restoreProblem(state).ifPresent(text -> all.put(id + " restore", text));
+    scheduleProblem(state, now).ifPresent(text -> all.put(id, text));
+    boolean damaged = state.getReviewsMap().values().stream().anyMatch(review -> !review.getDamage().isEmpty());
+    reviewProblem(state).ifPresent(text -> all.put(id + (damaged ? " repository" : " contents"), text));
+    return all;
   }
 
   /** The next backup replaces this problem with the result of a check. */

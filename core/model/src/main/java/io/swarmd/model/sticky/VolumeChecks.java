@@ -13,6 +13,9 @@ import java.util.Optional;
 
 /** Decides whether a copy of a volume holds the data of its home (docs/reference/orchestration/volume-identity.md). Pure. */
 public final class VolumeChecks {
+  /** The file beside a volume's {@code _data}. */
+  public static final String STAMP_FILE = "swarmd-stamp";
+
   private VolumeChecks() {}
 
   /** Whether the node stamps and checks its volumes. */
@@ -32,7 +35,7 @@ public final class VolumeChecks {
     }
     String name = claim.getName();
     String node = claim.getNodeName();
-    String restore = claim.getSlot().isEmpty() ? ": run " + command("restore", claim, "") + ", or " : ": run ";
+    String restore = claim.getSlot().isEmpty() ? ": run " + command("restore", claim, "") + " if it has a backup, or " : ": run ";
     if (copy.isEmpty()) {
       return Optional.of(node + " has lost volume " + name + restore + command("forget", claim, "") + " to start without it");
     }

@@ -22,6 +22,12 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
     return rows;
   }
 
+  /** Whether the home has reported the volume, and nothing is known against it. */
+  public static boolean isIntactOnHome(LocalVolume volume) {
+    return volume.getProblem().isEmpty()
+        && volume.getCopiesList().stream().anyMatch(copy -> copy.getNodeId().equals(volume.getNodeId()));
+  }
+
   private boolean isAwayFromHome() {
     return !volume.getNodeId().isEmpty() && !volume.getNodeId().equals(copy.getNodeId());
   }
@@ -34,8 +40,8 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
   }
 
   public String status() {
-    if (isAwayFromHome() && !volume.getProblem().isEmpty()) {
-      return "may be the latest copy" + (copy.hasStamp() ? " (generation " + copy.getStamp().getGeneration() + ")" : "");
+    if (isAwayFromHome() && copy.hasStamp() && !isIntactOnHome(volume)) {
+      return "may be the latest copy (generation " + copy.getStamp().getGeneration() + ")";
     }
     if (volume.getProblem().isEmpty() && volume.getCopiesList().stream().anyMatch(any -> !any.getSlot().isEmpty())) {
       return (copy.getSlot().isEmpty() ? "of no sticky slot" : "kept by sticky slot " + copy.getSlot())

@@ -24,6 +24,7 @@ class ReasonCodeTest {
         WAITING [waits]
         HELD_BY_BACKUP [waits for the backup of volume ]
         HELD_BY_RESTORE [waits for the restore of volume ]
+        WRONG_DATA [waits for its data: ]
         NOT_HEALTHY_YET [not healthy yet: ]
         STOPPING_WITH_NODE [stopping with its node]
         NOT_SERVING [not serving: ]

@@ -27,7 +27,9 @@ class VisibleFieldsTest {
   private static final Set<String> HIDDEN = Set.of(
       "CAConfig.signing_ca_cert", "CAConfig.signing_ca_key", "ContainerSpec.PullOptions.registry_auth",
       "EncryptionKey.key", "EncryptionKey.subsystem", "RootCA.ca_key", "RootRotation.ca_key",
-      "UserCA.certificate", "UserCA.key", "UserCA.provider_digest", "SecretSpec.data");
+      "UserCA.certificate", "UserCA.key", "UserCA.provider_digest", "SecretSpec.data",
+      "VolumeClaim.identity", "VolumeClaim.move_id", "VolumeClaim.name", "VolumeClaim.node_id", "VolumeClaim.node_name",
+      "VolumeClaim.obstacle", "VolumeClaim.slot");
 
   /** If this fails for a new field, add the field to a list of {@link VisibleFields}, or to the hidden ones above. */
   @Test

@@ -255,6 +255,10 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     if ((whole || !isPinnedElsewhere) && !uses.services(name).isEmpty()) {
       throw Refusal.failedPrecondition("a service mounts volume " + name + ": \"swarmctl volume ls\" shows which");
     }
+    home.filter(its -> !whole && hasRejoined(its, node(view, request.getNodeId()), view)).ifPresent(its -> {
+      throw Refusal.failedPrecondition("this may be the only copy of volume " + name + ": its home is an earlier node with the "
+          + "name " + its.nodeName() + ". To use it, run \"swarmctl volume home " + name + " " + its.nodeName() + "\"");
+    });
     List<Node> wanted = request.getNodeId().isEmpty() ? VolumeNodes.withEngines(view) : List.of(node(view, request.getNodeId()));
     Predicate<Node> needed = node -> !request.getNodeId().isEmpty()
         || home.map(VolumeHome::nodeId).orElse("").equals(node.getId());
@@ -263,6 +267,10 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
           + ". Run \"docker volume rm\" there; \"swarmctl volume forget\" removes the home");
     });
     return wanted.stream().filter(node -> VolumeNodes.skipReason(node).isEmpty()).toList();
+  }
+
+  private static boolean hasRejoined(VolumeHome home, Node node, StoreView view) {
+    return home.nodeName().equals(NodeName.of(node)) && view.get(Table.NODE, home.nodeId()).map(NodeFitness::down).orElse(true);
   }
 
   /** The names of the nodes that had the volume. */

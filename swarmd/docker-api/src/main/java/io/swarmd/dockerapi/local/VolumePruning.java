@@ -11,8 +11,11 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.http.Target;
+import io.swarmd.model.sticky.VolumeChecks;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,10 +48,16 @@ public record VolumePruning(LocalEngine engine, Predicate<String> kept) {
       return false;
     }
     try {
-      return list("/volumes").stream().map(VolumePruning::name).anyMatch(kept);
+      return list("/volumes").stream().anyMatch(this::isKept);
     } catch (Failure unknown) {
       return true;
     }
+  }
+
+  /** A machine that has left its swarm runs no agent, and may rejoin with its data. */
+  private boolean isKept(JsonNode volume) {
+    return Files.exists(Path.of(volume.path("Mountpoint").asText()).resolveSibling(VolumeChecks.STAMP_FILE))
+        || kept.test(name(volume));
   }
 
   private Reply prune(Call call) {
@@ -57,7 +66,7 @@ public record VolumePruning(LocalEngine engine, Predicate<String> kept) {
     Filters filters = Filters.of(call, FILTERS);
     boolean all = call.version().before(1, 42) || includesNamed(filters);
     List<String> names = list(UNUSED).stream().filter(volume -> isPlainLocal(volume) && matches(volume, filters, all))
-        .map(VolumePruning::name).filter(kept.negate()).toList();
+        .filter(volume -> !isKept(volume)).map(VolumePruning::name).toList();
     Map<String, Long> sizes = names.isEmpty() ? Map.of() : sizes();
     ObjectNode report = JsonNodeFactory.instance.objectNode();
     ArrayNode deleted = report.putArray("VolumesDeleted");

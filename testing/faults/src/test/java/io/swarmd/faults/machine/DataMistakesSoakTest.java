@@ -249,4 +249,13 @@ class DataMistakesSoakTest {
 
     assertThat(MANAGER.run(SNAPSHOTS + "moved_db")).contains(production, "2 snapshots");
   }
+
+  @Test
+  @Order(Order.DEFAULT + 3)
+  void machineThatHasLeftKeepsItsVolumesInAPrune() {
+    home(start("left", NAMED)).run("""
+        docker swarm leave --force; docker container prune -f; docker volume create other; docker volume prune -af
+        docker volume inspect left_db; test -z "$(docker volume ls -qf name=other)"
+        """);
+  }
 }

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.digest.Sha256;
+import io.swarmd.model.sticky.VolumeChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * If this process cannot write there, the stamp is in the state directory, and a recreated volume may pass for the old one.
  */
 final class StampFiles implements VolumeStamps {
-  private static final String NAME = "swarmd-stamp";
+  private static final String NAME = VolumeChecks.STAMP_FILE;
 
   private final VolumeMoves moves;
 
