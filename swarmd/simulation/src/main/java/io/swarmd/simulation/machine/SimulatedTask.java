@@ -34,6 +34,7 @@ public final class SimulatedTask implements TaskController {
   private Task latest;
   private Phase phase = Phase.NEW;
   private boolean restarted;
+  private int runs;
   /** Operations in progress. A repeated call waits for them and does not start a new one. */
   private Optional<CompletableFuture<Void>> preparing = Optional.empty();
   private Optional<CompletableFuture<Void>> starting = Optional.empty();
@@ -172,6 +173,7 @@ public final class SimulatedTask implements TaskController {
     }
     phase = Phase.RUNNING;
     end = new CompletableFuture<>();
+    runs++;
     machine.started(task, restarted);
     if (machine.chance(broken ? machine.behavior().failBroken() : machine.behavior().failToStart())) {
       end(1);
@@ -189,9 +191,9 @@ public final class SimulatedTask implements TaskController {
       machine.runLater(behavior.work(), () -> end(code));
     } else if (machine.chance(behavior.end())) {
       int code = machine.chance(0.5) ? 1 : 0;
-      CompletableFuture<Integer> ofThisRun = end;
+      int thisRun = runs;
       machine.runLater(behavior.lifetime(), () -> {
-        if (end.equals(ofThisRun)) {
+        if (runs == thisRun) {
           end(code);
         }
       });
