@@ -223,8 +223,11 @@ class ProcessExecutorContextTest {
     controller.prepare().join();
     controller.start().join();
     controller.remove().join();
-    try (Stream<Path> groups = Files.walk(Path.of("/sys/fs/cgroup"), 4)) {
-      assertThat(groups.filter(group -> group.endsWith("swarmd/grouped"))).isEmpty();
+    // A walk would fail when another test removes one of its groups.
+    Path root = Path.of("/sys/fs/cgroup");
+    try (Stream<Path> hierarchies = Files.list(root)) {
+      assertThat(root.resolve("swarmd/grouped")).doesNotExist();
+      assertThat(hierarchies.map(hierarchy -> hierarchy.resolve("swarmd/grouped")).filter(Files::exists)).isEmpty();
     }
   }
 
