@@ -32,6 +32,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.image.ImageLookup;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,28 +77,29 @@ public final class NodeImageLookup implements ImageLookup {
   @Override
   public CompletableFuture<DeclaredVolumes> findVolumes(ServiceSpec spec, String managerId) {
     return findVolumesOn(spec, List.of(managerId)).thenCompose(own -> own.isFound() ? CompletableFuture.completedFuture(own)
-        : queryVolumes(spec, store.view().all(Table.NODE).stream(), TIMEOUT));
+        : queryVolumes(spec, store.view().all(Table.NODE), TIMEOUT));
   }
 
   @Override
   public CompletableFuture<DeclaredVolumes> findVolumesOn(ServiceSpec spec, List<String> nodeIds) {
-    return queryVolumes(spec, nodeIds.stream().distinct().flatMap(id -> store.view().get(Table.NODE, id).stream()),
+    return queryVolumes(spec, nodeIds.stream().distinct().flatMap(id -> store.view().get(Table.NODE, id).stream()).toList(),
         WARNING_TIMEOUT);
   }
 
-  private CompletableFuture<DeclaredVolumes> queryVolumes(ServiceSpec spec, Stream<Node> candidates, Duration timeout) {
+  private CompletableFuture<DeclaredVolumes> queryVolumes(ServiceSpec spec, Collection<Node> candidates, Duration timeout) {
     // Earlier releases describe an image without its volumes.
-    List<Node> queried = candidates
+    List<Node> queried = candidates.stream()
         .filter(node -> NodeQuery.isQueryable(node) && !Release.FOURTH.isUnknownTo(node.getDescription())).toList();
     return describing(ResolvedImages.exactReference(spec.getTask().getContainer()), timeout)
-        .queryAll(queried.stream().map(Node::getId).toList(), nodes).thenApply(outcomes -> volumes(queried, outcomes));
+        .queryAll(queried.stream().map(Node::getId).toList(), nodes)
+        .thenApply(outcomes -> volumes(candidates, queried, outcomes));
   }
 
-  private DeclaredVolumes volumes(List<Node> queried, Map<String, Outcome<ImageDescription>> outcomes) {
+  private static DeclaredVolumes volumes(Collection<Node> candidates, List<Node> queried,
+      Map<String, Outcome<ImageDescription>> outcomes) {
     List<Node> withImages = queried.stream().filter(node -> !offersNoImages(outcomes.get(node.getId()))).toList();
     // A node whose Engine has hung for a while is down, and so was not queried.
-    Stream<Node> hung = store.view().all(Table.NODE).stream()
-        .filter(node -> ExecutorFailure.of(node.getDescription()).isPresent());
+    Stream<Node> hung = candidates.stream().filter(node -> ExecutorFailure.of(node.getDescription()).isPresent());
     // Only active nodes count, so that an operator can pause a node that hangs.
     List<String> silent = Stream.concat(hung, withImages.stream().filter(node -> !outcomes.get(node.getId()).isAnswer()))
         .filter(node -> node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE).map(NodeName::of).distinct().sorted()

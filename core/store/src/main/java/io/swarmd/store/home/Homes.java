@@ -63,14 +63,14 @@ public final class Homes {
 
   /** The tasks on a home's node that use its data and have not ended. */
   public static List<Task> tasksOn(DataHome home, StoreView view) {
-    return home.isForgotten() ? List.of() : view.find(Index.TASK_BY_NODE, home.nodeId()).stream()
-        .filter(task -> TaskStates.onAgent(task) && uses(task, home)).toList();
-  }
-
-  private static boolean uses(Task task, DataHome home) {
+    if (home.isForgotten()) {
+      return List.of();
+    }
     return switch (home) {
-      case VolumeHome volume -> mountedBy(task).contains(volume.name());
-      case SlotHome slot -> task.getServiceId().equals(slot.serviceId()) && task.getSlot() == slot.slot();
+      case VolumeHome volume -> view.find(Index.TASK_BY_NODE, home.nodeId()).stream()
+          .filter(task -> TaskStates.onAgent(task) && mountedBy(task).contains(volume.name())).toList();
+      case SlotHome slot -> view.find(Index.TASK_BY_SLOT, Index.slotKey(slot.serviceId(), slot.slot(), "")).stream()
+          .filter(task -> TaskStates.onAgent(task) && task.getNodeId().equals(home.nodeId())).toList();
     };
   }
 
