@@ -6,6 +6,7 @@ import io.swarmd.api.v1.DoorConfig;
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.route.Header;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
@@ -88,7 +89,10 @@ final class ProxyItems {
         route.users().isEmpty() ? Optional.of(List.of()) : read(table, route.users(), RouteSecrets::logins);
     return logins.map(digests -> NetworkChange.newBuilder().setRoute(DoorRoute.newBuilder().setName(route.name())
         .setServiceId(entry.service().getId()).addAllNetworkIds(entry.networkIds()).setPort(entry.port()).setStrip(route.strip())
-        .setPlain(route.plain()).setH2C(route.h2c()).setRedirect(route.redirect()).addAllLogins(digests)).build());
+        .setPlain(route.plain()).setH2C(route.h2c()).setRedirect(route.redirect()).addAllLogins(digests)
+        .setHsts(route.options().hsts()).setLog(route.options().log()).setCompress(route.options().compress())
+        .addAllRequestHeaders(route.options().requestHeaders().stream().map(Header::toWire).toList())
+        .addAllResponseHeaders(route.options().responseHeaders().stream().map(Header::toWire).toList())).build());
   }
 
   private static <T> Optional<T> read(RouteTable table, String secret, Function<byte[], T> parser) {

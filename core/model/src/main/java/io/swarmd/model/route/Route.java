@@ -3,7 +3,6 @@ package io.swarmd.model.route;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.schedule.Schedule;
-import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.VisibleText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One route of the label {@code swarmd.route}: {@code HOST[:PORT][/PATH] [OPTION...]} (docs/reference/routes.md, 1). Its texts
- * are written to HAProxy's socket, so they have only letters, digits and {@code .-_/*~}. Pure.
+ * One route of the label {@code swarmd.route}: {@code HOST[:PORT][/PATH] [OPTION...]} (docs/reference/routes.md, 1). Hosts and
+ * paths are written to HAProxy's socket, so they have only letters, digits and {@code .-_/*~}. Pure.
  *
  * @param port of the tasks; 0 for the usual one
  * @param path empty, or with a slash at its start and none at its end
@@ -25,7 +24,7 @@ import java.util.stream.Stream;
  * @param cert the name of a secret; empty for none, as with {@code users}
  */
 public record Route(String host, int port, String path, boolean strip, boolean plain, boolean h2c, String redirect, String cert,
-    String users) {
+    String users, RouteOptions options) {
 
   public static final String LABEL = "swarmd.route";
   public static final int MAX_ROUTES_PER_SERVICE = 100;
@@ -41,6 +40,10 @@ public record Route(String host, int port, String path, boolean strip, boolean p
   private static final String REDIRECT = "redirect=";
   private static final String CERT = "cert=";
   private static final String USERS = "users=";
+  private static final List<String> SINGLE =
+      List.of(STRIP, PLAIN, H2C, REDIRECT, CERT, USERS, RouteOptions.HSTS, RouteOptions.LOG, RouteOptions.COMPRESS);
+  private static final List<String> REPEATABLE =
+      List.of(RouteOptions.ALLOW, RouteOptions.REQUEST_HEADER, RouteOptions.RESPONSE_HEADER);
 
   /** Host and path. No two routes have the same. */
   public String name() {
@@ -50,6 +53,11 @@ public record Route(String host, int port, String path, boolean strip, boolean p
   /** The names of the secrets that it needs. */
   public List<String> secrets() {
     return Stream.of(cert, users).filter(name -> !name.isEmpty()).toList();
+  }
+
+  /** Whether it limits who may use its host, by password or by address. */
+  public boolean restrictsAccess() {
+    return !users.isEmpty() || !options.hashedUsers().isEmpty() || !options.allowed().isEmpty();
   }
 
   /** Empty for a service without the label, or with one that an older manager stored unchecked. */
@@ -75,40 +83,40 @@ public record Route(String host, int port, String path, boolean strip, boolean p
 
   /** @throws IllegalArgumentException with a sentence for users */
   public static List<Route> parseAll(String label) {
-    List<String> texts = Stream.of(label.split(",", -1)).map(PastedText::trimmed).filter(text -> !text.isEmpty()).toList();
+    List<List<String>> texts = RouteWords.split(label);
     require(texts.size() <= MAX_ROUTES_PER_SERVICE, "a service may have at most " + MAX_ROUTES_PER_SERVICE + " routes, not "
         + texts.size());
     List<Route> routes = new ArrayList<>();
-    for (String text : texts) {
-      Route route = parse(text);
+    for (List<String> words : texts) {
+      Route route = parse(words);
       require(routes.stream().noneMatch(other -> other.name().equals(route.name())), route.name() + " is listed twice");
       routes.add(route);
     }
     return List.copyOf(routes);
   }
 
-  private static Route parse(String text) {
-    require(text.lines().count() == 1, "a route has a line break: put commas between routes");
-    List<String> words = List.of(text.split("[\\s\\h]+", -1));
+  private static Route parse(List<String> words) {
     require(!words.getFirst().contains("://"), "write the host name without http:// or https://");
     Matcher address = ADDRESS.matcher(words.getFirst());
     require(address.matches(), "'" + VisibleText.value(words.getFirst()) + "' is not HOST[:PORT][/PATH]");
-    Map<String, String> options = options(words.subList(1, words.size()));
+    Map<String, List<String>> options = byOption(words.subList(1, words.size()));
     Route route = new Route(HostNames.parse(address.group(1)), address.group(2) == null ? 0 : port(address.group(2)),
         address.group(3) == null ? "" : path(address.group(3)), options.containsKey(STRIP), options.containsKey(PLAIN),
-        options.containsKey(H2C), options.containsKey(REDIRECT) ? HostNames.parse(options.get(REDIRECT)) : "",
-        secret(options, CERT), secret(options, USERS));
+        options.containsKey(H2C), options.containsKey(REDIRECT) ? HostNames.parse(options.get(REDIRECT).getFirst()) : "",
+        secret(options, CERT), secret(options, USERS), RouteOptions.parse(options));
     route.checkOptions();
     return route;
   }
 
-  private static Map<String, String> options(List<String> words) {
-    Map<String, String> options = new HashMap<>();
+  private static Map<String, List<String>> byOption(List<String> words) {
+    Map<String, List<String>> options = new HashMap<>();
     for (String word : words) {
       String key = word.contains("=") ? word.substring(0, word.indexOf('=') + 1) : word;
-      require(List.of(STRIP, PLAIN, H2C, REDIRECT, CERT, USERS).contains(key), "'" + VisibleText.value(word)
-          + "' is not one of strip, plain, h2c, redirect=HOST, cert=SECRET or users=SECRET; put commas between routes");
-      require(options.put(key, word.substring(key.length())) == null, key + " is listed twice");
+      require(SINGLE.contains(key) || REPEATABLE.contains(key), "'" + VisibleText.value(word)
+          + "' is not one of strip, plain, h2c, hsts, log, compress, redirect=HOST, cert=SECRET, users=SECRET, allow=SUBNET, "
+          + "request-header=\"NAME: VALUE\" or response-header=\"NAME: VALUE\"; put commas between routes");
+      require(!options.containsKey(key) || REPEATABLE.contains(key), key + " is listed twice");
+      options.computeIfAbsent(key, _ -> new ArrayList<>()).add(word.substring(key.length()));
     }
     return options;
   }
@@ -128,8 +136,8 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     return path;
   }
 
-  private static String secret(Map<String, String> options, String key) {
-    String name = options.getOrDefault(key, "");
+  private static String secret(Map<String, List<String>> options, String key) {
+    String name = options.getOrDefault(key, List.of("")).getFirst();
     require(!options.containsKey(key) || SECRET.matcher(name).matches(), key + " needs the name of a secret");
     return name;
   }
@@ -137,30 +145,31 @@ public record Route(String host, int port, String path, boolean strip, boolean p
   private void checkOptions() {
     require(!strip || path.lastIndexOf('/') == 0, "strip needs a path with one part, as in " + host + "/api");
     // Applications treat /%61dmin as /admin.
-    require(users.isEmpty() || path.isEmpty(), "users= protects whole hosts only, as a path can be written in many ways: give "
-        + path + " a host name of its own");
+    require(!restrictsAccess() || path.isEmpty(), (users.isEmpty() ? RouteOptions.ALLOW : USERS)
+        + " protects whole hosts only, as a path can be written in many ways: give " + path + " a host name of its own");
+    require(!plain || !options.hsts(), "plain has no TLS, so it cannot have hsts");
     require(!plain || cert.isEmpty(), "plain has no TLS, so it cannot have cert=");
     require(redirect.isEmpty() || (port == 0 && !strip && !h2c && users.isEmpty()),
         "redirect= reaches no task, so it cannot have a port, strip, h2c or users=");
     require(!HostNames.isWildcard(redirect) && (!redirect.equals(host) || plain), "redirect= needs one other host name");
   }
 
-  private static void require(boolean condition, String message) {
+  static void require(boolean condition, String message) {
     if (!condition) {
       throw new IllegalArgumentException(message);
     }
   }
 
   public Route with(int otherPort, String otherCert, String otherUsers) {
-    return new Route(host, otherPort, path, strip, plain, h2c, redirect, otherCert, otherUsers);
+    return new Route(host, otherPort, path, strip, plain, h2c, redirect, otherCert, otherUsers, options);
   }
 
   /** In label syntax. */
   @Override
   public String toString() {
-    return Stream.of(host + (port == 0 ? "" : ":" + port) + path, strip ? STRIP : "", plain ? PLAIN : "", h2c ? H2C : "",
-            redirect.isEmpty() ? "" : REDIRECT + redirect, cert.isEmpty() ? "" : CERT + cert, users.isEmpty() ? "" : USERS
-                + users)
-        .filter(word -> !word.isEmpty()).collect(Collectors.joining(" "));
+    Stream<String> words = Stream.of(host + (port == 0 ? "" : ":" + port) + path, strip ? STRIP : "", plain ? PLAIN : "",
+        h2c ? H2C : "", redirect.isEmpty() ? "" : REDIRECT + redirect, cert.isEmpty() ? "" : CERT + cert,
+        users.isEmpty() ? "" : USERS + users);
+    return Stream.concat(words, options.words()).filter(word -> !word.isEmpty()).collect(Collectors.joining(" "));
   }
 }

@@ -91,7 +91,7 @@ public final class TraefikLabels {
     }
     int port = labels.containsKey(server + "port") ? Route.port(labels.get(server + "port")) : 0;
     return new Rule(labels.getOrDefault(own + "rule", "")).matches().stream().map(match -> new Route(match.host(), port,
-        match.path(), strips(own, match.path()), !tls, scheme.equals("h2c"), "", "", "")).toList();
+        match.path(), strips(own, match.path()), !tls, scheme.equals("h2c"), "", "", "", RouteOptions.NONE)).toList();
   }
 
   private String service(String router) {
