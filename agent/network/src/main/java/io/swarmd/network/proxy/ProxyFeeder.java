@@ -1,7 +1,6 @@
 package io.swarmd.network.proxy;
 
 import io.swarmd.api.Task;
-import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.DoorCounters;
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.RouteCounters;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +35,6 @@ final class ProxyFeeder {
   private static final Duration RESYNC_INTERVAL = Duration.ofMinutes(1);
   /** One network that a new proxy cannot join must not keep it from serving the others. */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
-  private static final int STATUS_CLASSES = 5;
 
   private final NodeNetworks networks;
   private final Path directory;
@@ -173,16 +169,13 @@ final class ProxyFeeder {
     DoorCounters.Builder counters = DoorCounters.newBuilder();
     try {
       for (Map.Entry<String, Served> route : served.entrySet()) {
-        List<Map<String, String>> rows = socket.table("show stat " + route.getValue().backend() + " 6 -1", ",");
-        List<Map<String, String>> tasks =
-            rows.stream().filter(row -> !Set.of("BACKEND", Haproxy.WAITING_SERVER).contains(row.get("svname"))).toList();
-        boolean answered = tasks.stream().flatMap(row -> responseCounts(row).stream()).anyMatch(count -> count > 0);
-        String problem = answered || !route.getValue().problem().isEmpty() ? route.getValue().problem()
-            : closedPort(tasks, route.getValue().port());
+        BackendStats stats = BackendStats.read(socket, route.getValue().backend());
+        String problem = stats.answered() || !route.getValue().problem().isEmpty() ? route.getValue().problem()
+            : closedPort(stats, route.getValue().port());
         ReasonCode reason = route.getValue().problem().isEmpty() ? ReasonCode.ROUTE_PORT_CLOSED : ReasonCode.OTHER;
         RouteCounters state = RouteCounters.newBuilder().setName(route.getKey()).setProblem(problem)
-            .setReason(problem.isEmpty() ? "" : reason.name()).setAnswered(answered).build();
-        rows.forEach(row -> add(state, row, counters));
+            .setReason(problem.isEmpty() ? "" : reason.name()).build();
+        stats.addTo(counters, state);
       }
       return closed || !configured.isDone() ? Optional.empty() : Optional.of(counters.build());
     } catch (IOException silent) {
@@ -191,37 +184,9 @@ final class ProxyFeeder {
   }
 
   /** A wrong port shows only when a request comes. Empty if no task has refused a connection. */
-  private static String closedPort(List<Map<String, String>> tasks, int port) {
-    return tasks.stream().anyMatch(row -> number(row, "econ") + number(row, "wredis") + number(row, "wretr") > 0)
+  private static String closedPort(BackendStats stats, int port) {
+    return stats.refused()
         ? ReasonCode.ROUTE_PORT_CLOSED.toString() + port
             + ": specify the correct port as HOST:PORT, and make sure the program listens on 0.0.0.0" : "";
-  }
-
-  private static List<Long> responseCounts(Map<String, String> row) {
-    return IntStream.rangeClosed(1, STATUS_CLASSES).mapToObj(digit -> number(row, "hrsp_" + digit + "xx")).toList();
-  }
-
-  private static void add(RouteCounters route, Map<String, String> row, DoorCounters.Builder counters) {
-    List<Long> answers = responseCounts(row);
-    String server = row.get("svname");
-    if (server.equals("BACKEND")) {
-      counters.addRoutes(route.toBuilder().addAllAnswers(answers).setResponseMillis((int) number(row, "rtime")));
-    } else if (!server.equals(Haproxy.WAITING_SERVER)) {
-      // Aborted responses and failed connections have no status but count as failures.
-      long broken = number(row, "eresp") + number(row, "econ") + number(row, "wredis");
-      if (row.get("status").startsWith("DOWN") && answers.stream().allMatch(count -> count == 0)) {
-        // It gets no more requests that could fail, so each second counts as one.
-        broken += number(row, "downtime");
-      }
-      String taskId = ProxyPlan.Server.taskOf(server);
-      CountedRequests others = counters.getTasksOrDefault(taskId, CountedRequests.getDefaultInstance());
-      counters.putTasks(taskId, CountedRequests.newBuilder().setBad(others.getBad() + answers.getLast() + broken)
-          .setAll(others.getAll() + answers.stream().mapToLong(Long::longValue).sum() + broken).build());
-    }
-  }
-
-  private static long number(Map<String, String> row, String column) {
-    String text = row.getOrDefault(column, "");
-    return text.isEmpty() ? 0 : Long.parseLong(text);
   }
 }
