@@ -21,6 +21,9 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.CountChange;
+import io.swarmd.api.v1.DoorKeys;
+import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.Team;
@@ -106,6 +109,13 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(VolumeRun.getDescriptor(), "unreachable_since", Release.FIFTH),
       write(VolumeRun.getDescriptor(), "outcome_unknown", Release.FIFTH),
       write(ReplacedData.getDescriptor(), "disposable", Release.FIFTH),
+      write(DoorKeys.getDescriptor(), "default_certificate", Release.FIFTH),
+      write(IssuedChain.getDescriptor(), "secret", Release.FIFTH),
+      write(HostCertificate.getDescriptor(), "preferred", Release.FIFTH),
+      write(HostCertificate.getDescriptor(), "covered", Release.FIFTH),
+      write(HostCertificate.getDescriptor(), "dns_fallback", Release.FIFTH),
+      write(HostCertificate.getDescriptor(), "scheduled_try", Release.FIFTH),
+      write(HostCertificate.getDescriptor(), "limited_until", Release.FIFTH),
       write(NodeStatus.getDescriptor(), "held", Release.FIFTH),
       write(TaskStatus.getDescriptor(), "loss", Release.FIFTH),
       write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),
