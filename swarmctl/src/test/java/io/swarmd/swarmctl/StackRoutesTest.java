@@ -30,13 +30,17 @@ class StackRoutesTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       x-route: Shop.Test                                            | shop.test
       x-route: [shop.test/api strip, www.test redirect=shop.test]   | shop.test/api strip, www.test redirect=shop.test
       x-route: shop.test, expose: [3000, 53/udp]                    | shop.test:3000
       x-route: shop.test, expose: [3000, 4000]                      | shop.test
       x-route: 'shop.test:81', expose: [3000]                       | shop.test:81
       x-route: shop.test users=staff                                | shop.test users=shop_staff
+      x-route: [a.test, {host: b.test, port: 81, path: /api, strip: true, log: false}] | a.test, b.test:81/api strip
+      x-route: {host: a.test, users: staff, allow: [10.0.0.1]}      | a.test users=shop_staff allow=10.0.0.1/32
+      x-route: {host: a.test, request_headers: {A: 1100, B: null}}  | a.test request-header=A:1100 request-header=B:
+      x-route: {host: a.test, response_headers: {A: 'b, c.test'}}   | a.test response-header="A:b, c.test"
       x-route: a.test, deploy: {labels: {swarmd.route: 'B.test'}}   | B.test
       """)
   void fileCompletesTheRoute(String attributes, String label) throws IOException {
@@ -48,7 +52,15 @@ class StackRoutesTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      x-route: {host: shop.test}   | write a route such as shop.example.com
+      x-route: {port: 80}          | host needs one value
+      x-route: {host: a.test plain} | is not a host name
+      x-route: {host: a.test, user: staff} | is not one of host
+      x-route: {host: a.test, users: ''} | users needs one value
+      x-route: {host: a.test, allow: []} | allow needs one value
+      x-route: {host: a.test, hsts: 600} | hsts must be true or false
+      x-route: {host: a.test, path: api} | is not a path
+      x-route: {host: a.test, request_headers: [A]} | request_headers must be a mapping
+      x-route: {host: a.test, request_headers: {A: 1.10}} | request_headers.A needs quotes
       x-route: 80                  | write a route such as shop.example.com
       x-route: shop.test;stop      | is not a host name
       x-route: shop.test strpi     | is not one of strip

@@ -90,7 +90,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final String ROUTED = "routed";
   /** Services with routes, also those in Traefik's labels. Others have no key. */
   public static final Index<Service> SERVICE_BY_ROUTE = new Index<>(Table.SERVICE, "route",
-      s -> s.getSpec().getAnnotations().containsLabels(Route.LABEL) || TraefikLabels.isEnabled(s.getSpec().getAnnotations())
+      s -> s.getSpec().getAnnotations().containsLabels(Route.LABEL) || TraefikLabels.arePresent(s.getSpec())
           ? List.of(ROUTED) : List.of());
 
   /** By the names of the volumes that it has labels for backups on. */

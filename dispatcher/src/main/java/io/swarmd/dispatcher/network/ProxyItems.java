@@ -7,6 +7,7 @@ import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.Header;
+import io.swarmd.model.route.Passwords;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
@@ -86,7 +87,8 @@ final class ProxyItems {
   private static Optional<NetworkChange> route(RouteTable.Entry entry, RouteTable table) {
     Route route = entry.route();
     Optional<List<String>> logins =
-        route.users().isEmpty() ? Optional.of(List.of()) : read(table, route.users(), RouteSecrets::logins);
+        route.users().isEmpty() ? Optional.of(List.of()) : read(table, route.users(), Passwords::read).map(Passwords::logins)
+            .filter(digests -> !digests.isEmpty());
     return logins.map(digests -> NetworkChange.newBuilder().setRoute(DoorRoute.newBuilder().setName(route.name())
         .setServiceId(entry.service().getId()).addAllNetworkIds(entry.networkIds()).setPort(entry.port()).setStrip(route.strip())
         .setPlain(route.plain()).setH2C(route.h2c()).setRedirect(route.redirect()).addAllLogins(digests)

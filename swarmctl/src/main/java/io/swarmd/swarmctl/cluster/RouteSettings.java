@@ -17,15 +17,18 @@ final class RouteSettings {
 
   private static final Flag URL = Flag.text("--acme-url", "ACME directory URL for routes; empty for Let's Encrypt");
   private static final Flag CA = Flag.text("--acme-ca", "root certificate file for verifying the ACME server (PEM)");
-  private static final Flag EMAIL = Flag.text("--acme-email", "contact email for a new ACME account");
+  private static final Flag EMAIL = Flag.text("--acme-email", "contact email of the ACME account");
   private static final Flag EAB = Flag.text("--acme-eab", "ACME external account binding: KEY-ID:KEY");
-  private static final Flag HOOK = Flag.text("--acme-dns-hook", "URL that receives the DNS records for wildcard routes");
+  private static final Flag HOOK = Flag.text("--acme-dns-hook", "URL that receives the records for DNS challenges");
   private static final Flag PROXIES =
       Flag.text("--trusted-proxies", "comma-separated addresses or subnets whose X-Forwarded headers are trusted");
+  private static final Flag PROXY_PROTOCOL =
+      Flag.text("--proxy-protocol-from", "comma-separated addresses or subnets of load balancers that send the PROXY protocol");
+  private static final Flag HEALTH = Flag.text("--route-health-path", "path for health checks of a load balancer, such as /up");
   private static final Flag PORTS = Flag.text("--route-ports", "80,443", "HTTP and HTTPS ports for routes");
   private static final Flag TRAEFIK = Flag.toggle("--traefik-labels", "also serve the Host rules in Traefik's labels");
 
-  static final List<Flag> FLAGS = List.of(URL, CA, EMAIL, EAB, HOOK, PROXIES, PORTS, TRAEFIK);
+  static final List<Flag> FLAGS = List.of(URL, CA, EMAIL, EAB, HOOK, PROXIES, PROXY_PROTOCOL, HEALTH, PORTS, TRAEFIK);
 
   private RouteSettings() {}
 
@@ -38,6 +41,7 @@ final class RouteSettings {
     }
     DoorSettings.Builder settings = DoorSettings.newBuilder().setAcmeUrl(word(in, URL)).setAcmeEmail(word(in, EMAIL))
         .setAcmeEab(word(in, EAB)).setAcmeDnsHook(word(in, HOOK)).addAllTrustedProxies(items(in, PROXIES))
+        .addAllProxyProtocolFrom(items(in, PROXY_PROTOCOL)).setRouteHealthPath(word(in, HEALTH))
         .setTraefikLabels(in.on(TRAEFIK.name()));
     for (String port : items(in, PORTS)) {
       if (!port.matches("\\d{1,5}")) {
@@ -48,7 +52,7 @@ final class RouteSettings {
     if (!word(in, CA).isEmpty()) {
       settings.setAcmeCaBytes(certificates(in, CA));
     }
-    var _ = LeaderRelease.call(in, Need.ROUTES, () -> in.routes()
+    var _ = LeaderRelease.call(in, Need.of(settings.build()), () -> in.routes()
         .updateDoorSettings(UpdateDoorSettingsRequest.newBuilder().setSettings(settings).addAllFields(fields)
             .build()));
   }

@@ -5,6 +5,7 @@ import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
 import io.swarmd.model.route.Route;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,10 +47,12 @@ final class RouteLabel {
 
   private static String text(Object written) {
     List<?> items = written instanceof List<?> list ? list : List.of(written);
-    if (!items.stream().allMatch(String.class::isInstance)) {
-      throw new IllegalArgumentException("write a route such as shop.example.com, or a list of them");
-    }
-    return items.stream().map(String::valueOf).collect(Collectors.joining(","));
+    return items.stream().map(item -> switch (item) {
+      case String route -> route;
+      case Map<?, ?> route -> RouteMapping.toLabel(route);
+      case null, default ->
+          throw new IllegalArgumentException("write a route such as shop.example.com, a mapping with host, or a list of them");
+    }).collect(Collectors.joining(","));
   }
 
   /** Managers know the published ports, but not those of {@code expose}. */

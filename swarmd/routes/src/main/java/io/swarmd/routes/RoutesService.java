@@ -27,6 +27,7 @@ import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
@@ -51,7 +52,7 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
 
   private static final int MAX_PORT = 65_535;
   private static final int MAX_SETTINGS_BYTES = 256 << 10;
-  private static final int MAX_TRUSTED_PROXIES = 1000;
+  private static final int MAX_SUBNETS = 1000;
   private static final String SET = "set";
 
   private final Environment environment;
@@ -164,16 +165,9 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     List<Integer> ports = requested.getRoutePortsList();
     require(ports.isEmpty() || (ports.size() == 2 && ports.stream().filter(port -> port >= 1 && port <= MAX_PORT).distinct()
         .count() == 2), "route-ports", "needs two ports, for HTTP and for HTTPS, as in 8080,8443");
-    require(requested.getTrustedProxiesCount() <= MAX_TRUSTED_PROXIES, "trusted-proxies", "may have at most "
-        + MAX_TRUSTED_PROXIES
-        + " entries");
-    DoorSettings.Builder checked = requested.toBuilder().clearTrustedProxies();
-    for (String proxy : requested.getTrustedProxiesList()) {
-      Optional<String> parsed = Subnet.parse(proxy).map(Subnet::toString)
-          .or(() -> IpAddress.parse(proxy).map(IpAddress::toString));
-      require(parsed.isPresent(), "trusted-proxies", "has '" + VisibleText.value(proxy) + "', which is not an address or subnet");
-      checked.addTrustedProxies(parsed.orElseThrow());
-    }
+    DoorSettings.Builder checked = requested.toBuilder().setRouteHealthPath(healthPath(requested.getRouteHealthPath()))
+        .clearTrustedProxies().addAllTrustedProxies(subnets("trusted-proxies", requested.getTrustedProxiesList()))
+        .clearProxyProtocolFrom().addAllProxyProtocolFrom(subnets("proxy-protocol-from", requested.getProxyProtocolFromList()));
     try {
       checked.setAcmeCaBytes(CertificateText.require(requested.getAcmeCaBytes()));
     } catch (IllegalArgumentException wrong) {
@@ -181,6 +175,25 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     }
     require(requested.getAcmeCa().isEmpty() || !checked.getAcmeCa().isEmpty(), "acme-ca", "holds no certificate in PEM form");
     return checked.build();
+  }
+
+  private static List<String> subnets(String name, List<String> texts) {
+    require(texts.size() <= MAX_SUBNETS, name, "may have at most " + MAX_SUBNETS + " entries");
+    return texts.stream().map(text -> Subnet.parse(text).map(Subnet::toString)
+        .or(() -> IpAddress.parse(text).map(IpAddress::toString)).orElseThrow(() ->
+            Refusal.invalidArgument(name + " has '" + VisibleText.value(text) + "', which is not an address or subnet")))
+        .toList();
+  }
+
+  private static String healthPath(String text) {
+    try {
+      if (!text.isEmpty()) {
+        var _ = Route.path(text);
+      }
+      return text;
+    } catch (IllegalArgumentException wrong) {
+      throw Refusal.invalidArgument("route-health-path: " + wrong.getMessage());
+    }
   }
 
   /** The message does not repeat the address, which may hold a password. */

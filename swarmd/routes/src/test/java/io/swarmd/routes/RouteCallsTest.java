@@ -140,10 +140,12 @@ class RouteCallsTest {
     DoorKeys keys = LocalHostAuthority.create(control.environment.now()).build();
     String good = LocalHostAuthority.issue(keys, "a.test", control.environment.now());
     String id = secret("good", "\ufeff" + good.replace("\n", "\r\n"));
+    secret("joined", good.replace("-----\n-----BEGIN", "----------BEGIN"));
     secret("mixed", good.replaceFirst("(?s)-----BEGIN [A-Z ]*KEY.*", "") + keys.getLocalCaKey());
 
     assertThatThrownBy(() -> create("web", "a.test cert=mixed")).hasMessageContaining("has a key that does not match");
     assertThatThrownBy(() -> create("web", "b.test cert=good")).hasMessageContaining("not valid for b.test");
+    assertThatThrownBy(() -> create("web", "b.test cert=joined")).hasMessageContaining("not valid for b.test");
     create("web", "a.test cert=good");
     assertThatThrownBy(() -> control.call(stub -> stub.removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build())))
         .hasMessageContaining("in use by a route of service web");

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** A part of PEM text: a block, or text around blocks. */
 public sealed interface PemPiece {
@@ -59,6 +60,9 @@ public sealed interface PemPiece {
     /** The byte-order mark of UTF-8, one character per byte. */
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
+    /** Where a file without a final line break was concatenated with the next. */
+    private static final Pattern JOINT = Pattern.compile("(?<=" + DASHES + ")(?=(" + BYTE_ORDER_MARK + ")?" + BEGIN + ")");
+
     private final List<PemPiece> pieces = new ArrayList<>();
     /** The label of the open block; empty outside of blocks. */
     private String label = "";
@@ -69,8 +73,8 @@ public sealed interface PemPiece {
 
     static List<PemPiece> read(byte[] bytes) {
       PemReader reader = new PemReader();
-      new String(SavedText.inUtf8(bytes), StandardCharsets.ISO_8859_1).lines().map(PemReader::withoutBom)
-          .forEach(reader::parseLine);
+      new String(SavedText.inUtf8(bytes), StandardCharsets.ISO_8859_1).lines().flatMap(JOINT::splitAsStream)
+          .map(PemReader::withoutBom).forEach(reader::parseLine);
       reader.abortBlock();
       return reader.pieces;
     }

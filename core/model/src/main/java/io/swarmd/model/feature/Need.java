@@ -11,6 +11,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
@@ -21,9 +22,15 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.route.ProxySecrets;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteOptions;
+import io.swarmd.model.route.RouteWords;
 import io.swarmd.model.schedule.Schedule;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +57,10 @@ public record Need(Release release, String feature) {
   public static final Need SWARM_BACKUPS = new Need(Release.FOURTH, "an automatic swarm backup");
 
   public static final Need ROUTES = new Need(Release.FOURTH, "a setting for routes");
+  /** An older manager would send its proxies no such route or setting. */
+  public static final Need HASHED_PASSWORDS = new Need(Release.FIFTH, "a hashed password for a route");
+  public static final Need LOAD_BALANCER = new Need(Release.FIFTH, "a health path or the PROXY protocol for routes");
+
   public static final Need BACKUPS = new Need(Release.FOURTH, "a backup to a target");
 
   /** An older leader would write to it, and prune it. */
@@ -76,11 +87,16 @@ public record Need(Release release, String feature) {
           Optional.of(new Need(Release.FOURTH, "the driver of secret " + secret.getSpec().getAnnotations().getName()));
       case Secret secret when TargetSecrets.is(secret) && TargetSecrets.of(secret).filter(BackupTarget::getReadOnly).isPresent()
           -> Optional.of(READ_ONLY_TARGET);
+      case Secret secret when hasLoadBalancerSettings(secret) -> Optional.of(LOAD_BALANCER);
       case Volume volume when !((Volume) before).hasSpec() ->
           third("cluster volume " + volume.getSpec().getAnnotations().getName());
       case Resource resource when resource.getId().equals(Policy.ID) -> ofPolicy(Policy.of(resource).message());
       default -> Optional.empty();
     };
+  }
+
+  public static Need of(DoorSettings settings) {
+    return settings.getRouteHealthPath().isEmpty() && settings.getProxyProtocolFromCount() == 0 ? ROUTES : LOAD_BALANCER;
   }
 
   /** The error for users, naming the managers that lack the release. Empty if none does. */
@@ -111,15 +127,30 @@ public record Need(Release release, String feature) {
   /** The feature that a new spec's labels require. Those of the previous spec are not new, so a rollback is always possible. */
   public static Optional<Need> ofLabels(Service before, ServiceSpec spec) {
     Annotations requested = spec.getAnnotations();
+    if (hasNewRouteOptions(spec) && !hasNewRouteOptions(before.getSpec()) && !hasNewRouteOptions(before.getPreviousSpec())) {
+      return Optional.of(new Need(Release.FIFTH, "an option in label " + Route.LABEL + " of service " + requested.getName()));
+    }
     return KnownLabels.in(requested).filter(label -> label.neededBy() != Label.NeededBy.NOBODY)
         .filter(label -> differs(label, before.getSpec().getAnnotations(), requested)
             && differs(label, before.getPreviousSpec().getAnnotations(), requested))
-        .findFirst().map(label -> new Need(label.since(), "label " + label.name() + " of service " + requested.getName()))
+        .max(Comparator.comparing(Label::since))
+        .map(label -> new Need(label.since(), "label " + label.name() + " of service " + requested.getName()))
         .map(need -> hasZoneForHelper(requested) && need.release().isBefore(Release.FOURTH)
             ? new Need(Release.FOURTH, "label " + Schedule.ZONE + " combined with swarm-cronjob labels") : need)
-        .filter(_ -> !addsBackups(before, spec))
+        .filter(need -> Release.FOURTH.isBefore(need.release()) || !addsBackups(before, spec))
         .or(() -> Optional.of(new Need(Release.FOURTH, "label " + BackupLabels.SCHEDULE + " of a volume of service "
             + requested.getName())).filter(_ -> addsBackups(before, spec)));
+  }
+
+  private static boolean hasNewRouteOptions(ServiceSpec spec) {
+    return RouteWords.hasQuotedValue(spec.getAnnotations().getLabelsOrDefault(Route.LABEL, ""))
+        || Route.of(spec.getAnnotations()).stream().anyMatch(route -> !route.options().equals(RouteOptions.NONE));
+  }
+
+  private static boolean hasLoadBalancerSettings(Secret secret) {
+    return secret.getId().equals(ProxySecrets.SETTINGS)
+        && UnreadableRecordException.skipping(() -> of(ProxySecrets.settings(Optional.of(secret))))
+            .filter(LOAD_BALANCER::equals).isPresent();
   }
 
   private static boolean addsBackups(Service before, ServiceSpec spec) {

@@ -22,6 +22,7 @@ import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.CountChange;
 import io.swarmd.api.v1.DoorKeys;
+import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.api.v1.OidcProvider;
@@ -116,6 +117,8 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(HostCertificate.getDescriptor(), "dns_fallback", Release.FIFTH),
       write(HostCertificate.getDescriptor(), "scheduled_try", Release.FIFTH),
       write(HostCertificate.getDescriptor(), "limited_until", Release.FIFTH),
+      write(DoorSettings.getDescriptor(), "route_health_path", Release.FIFTH),
+      write(DoorSettings.getDescriptor(), "proxy_protocol_from", Release.FIFTH),
       write(NodeStatus.getDescriptor(), "held", Release.FIFTH),
       write(TaskStatus.getDescriptor(), "loss", Release.FIFTH),
       write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),

@@ -2,6 +2,7 @@ package io.swarmd.model.route;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.address.Subnet;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.text.VisibleText;
 import java.util.ArrayList;
@@ -88,6 +89,8 @@ public record Route(String host, int port, String path, boolean strip, boolean p
         + texts.size());
     List<Route> routes = new ArrayList<>();
     for (List<String> words : texts) {
+      require(Subnet.parse(words.getFirst()).isEmpty(),
+          "a comma starts another route: repeat allow= for " + VisibleText.value(words.getFirst()));
       Route route = parse(words);
       require(routes.stream().noneMatch(other -> other.name().equals(route.name())), route.name() + " is listed twice");
       routes.add(route);
@@ -121,13 +124,14 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     return options;
   }
 
-  static int port(String text) {
+  public static int port(String text) {
     int port = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
     require(port >= 1 && port <= MAX_PORT, "'" + VisibleText.value(text) + "' is not a port from 1 to " + MAX_PORT);
     return port;
   }
 
-  static String path(String text) {
+  /** Validates a path, and returns it without a final slash. */
+  public static String path(String text) {
     require(text.length() <= MAX_PATH_LENGTH, "a path may have at most " + MAX_PATH_LENGTH + " characters, but this one has "
         + text.length());
     String path = text.replaceFirst("/$", "");

@@ -1,17 +1,18 @@
 package io.swarmd.model.route;
 
-import io.swarmd.api.Annotations;
+import static io.swarmd.model.route.TraefikSettings.unsupported;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.route.TraefikRule.Match;
 import io.swarmd.model.text.VisibleText;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Reads a service's routes from Traefik's labels (docs/reference/routes.md, 5). An unsupported setting may protect the service,
@@ -19,187 +20,198 @@ import java.util.stream.Stream;
  */
 public final class TraefikLabels {
 
-  private static final String ENABLE = "traefik.enable";
-  private static final String ROUTERS = "traefik.http.routers.";
-  private static final String SERVICES = "traefik.http.services.";
-  private static final String MIDDLEWARES = "traefik.http.middlewares.";
-  private static final int MAX_RULE_LENGTH = 2000;
-  private static final int MAX_DEPTH = 10;
-  private static final Pattern CALL = Pattern.compile("(\\w++)\\s*+\\(([^()]*+)\\)");
-  private static final Pattern QUOTED = Pattern.compile("`([^`]*+)`|\"([^\"]*+)\"");
+  static final String ENABLE = "enable";
+
+  private static final String PREFIX = "traefik.";
+  private static final String ACCESS_LOGS = "observability.accesslogs";
   private static final List<String> FOR_HTTP = List.of("web", "http");
-  private static final List<String> FOR_HTTPS = List.of("websecure", "web-secure", "https");
+  private static final List<String> FOR_HTTPS = List.of("websecure", "web-secure", "websecured", "web-secured", "https");
+  private static final String ROUTER_KEYS =
+      "rule(syntax)?|entrypoints|middlewares|service|priority|observability\\..+|tls(\\.(certresolver|domains.*))?";
 
-  /** Traefik's label names are case-insensitive. */
-  private final Map<String, String> labels = new TreeMap<>();
+  /** Routers and middlewares are checked where they are used. The others tell Traefik how to find tasks. */
+  private static final String SERVICE_KEYS = ENABLE + "|(docker|swarm)\\.(network|lbswarm)|constraint-label|tags"
+      + "|http\\.(routers|middlewares)\\..+|http\\.services\\.[^.]+\\.loadbalancer\\.(server\\.(port|scheme)|passhostheader)";
 
-  private TraefikLabels(Annotations service) {
-    service.getLabelsMap().forEach((name, value) -> labels.put(name.toLowerCase(Locale.ROOT), value.strip()));
+  /** @param warnings name each label that is neither used nor harmless */
+  public record Result(List<Route> routes, List<String> warnings) {}
+
+  private final Service service;
+  private final TraefikMiddlewares middlewares;
+  private final TraefikSettings labels;
+  private final Map<String, Route> routes = new LinkedHashMap<>();
+  private final Set<String> warnings = new TreeSet<>();
+
+  private TraefikLabels(Service service, TraefikMiddlewares middlewares) {
+    this.service = service;
+    this.middlewares = middlewares;
+    this.labels = TraefikSettings.of(service.getSpec().getAnnotations().getLabelsMap());
   }
 
-  /** Whether the service is meant for Traefik. Without the label, that depends on settings that only Traefik knows. */
-  public static boolean isEnabled(Annotations service) {
-    return service.containsLabels(ENABLE) && service.getLabelsOrThrow(ENABLE).strip().equalsIgnoreCase("true");
+  /** Whether the service or its containers have a label for Traefik. */
+  public static boolean arePresent(ServiceSpec spec) {
+    return arePresent(spec.getAnnotations().getLabelsMap()) || arePresent(spec.getTask().getContainer().getLabelsMap());
   }
 
-  /** @throws IllegalArgumentException with the router and what is not understood */
-  public static List<Route> routes(Annotations service) {
-    TraefikLabels read = new TraefikLabels(service);
-    Map<String, Route> routes = new LinkedHashMap<>();
-    for (String router : read.names(ROUTERS)) {
+  private static boolean arePresent(Map<String, String> labels) {
+    return !labels.isEmpty() && labels.keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
+  }
+
+  /** @throws IllegalArgumentException with the reason why no router is served, and the fix */
+  public static Result read(Service service, TraefikMiddlewares middlewares) {
+    TraefikLabels reader = new TraefikLabels(service, middlewares);
+    if (reader.isEnabled()) {
       try {
-        // Many services have one router for HTTPS, and one that redirects to it.
-        read.routesOf(router).forEach(route -> routes.merge(route.name(), route, (one, other) -> one.plain() ? other : one));
+        reader.readRouters();
       } catch (IllegalArgumentException unknown) {
-        throw new IllegalArgumentException("Traefik's router " + VisibleText.value(router) + ": " + unknown.getMessage());
+        throw new IllegalArgumentException("give the service the label " + Route.LABEL + ": " + unknown.getMessage(), unknown);
       }
     }
-    if (routes.size() > Route.MAX_ROUTES_PER_SERVICE) {
-      throw new IllegalArgumentException("a service may have at most " + Route.MAX_ROUTES_PER_SERVICE + " routes");
+    return new Result(List.copyOf(reader.routes.values()), List.copyOf(reader.warnings));
+  }
+
+  /** Without {@code traefik.enable}, that depends on settings that only Traefik knows. */
+  private boolean isEnabled() {
+    TraefikSettings ofContainer = TraefikSettings.of(service.getSpec().getTask().getContainer().getLabelsMap());
+    TraefikSettings deciding = labels.values().containsKey(ENABLE) ? labels : ofContainer;
+    if (deciding.values().containsKey(ENABLE) && !deciding.isOn(ENABLE)) {
+      return false;
     }
-    return List.copyOf(routes.values());
-  }
-
-  private List<String> keys(String prefix) {
-    return labels.keySet().stream().filter(key -> key.startsWith(prefix)).map(key -> key.substring(prefix.length())).toList();
-  }
-
-  private List<String> names(String prefix) {
-    return keys(prefix).stream().map(key -> key.split("\\.", 2)[0]).distinct().toList();
-  }
-
-  /** The items of a list, without the names of Traefik's providers for containers. */
-  private List<String> items(String label) {
-    return Stream.of(labels.getOrDefault(label, "").toLowerCase(Locale.ROOT).split(",", -1)).map(String::strip)
-        .filter(item -> !item.isEmpty()).map(item -> item.replaceFirst("@(docker|swarm)$", "")).toList();
-  }
-
-  private List<Route> routesOf(String router) {
-    String own = ROUTERS + router + ".";
-    keys(own).stream()
-        .filter(key -> !key.matches("rule|entrypoints|middlewares|service|priority|tls(\\.(certresolver|domains.*))?"))
-        .findFirst().ifPresent(key -> reject("the setting " + key));
-    List<String> entries = items(own + "entrypoints");
-    entries.stream().filter(entry -> !FOR_HTTP.contains(entry) && !FOR_HTTPS.contains(entry)).findFirst()
-        .ifPresent(entry -> reject("the entry point " + entry + ", which may not be public,"));
-    boolean tls = entries.stream().anyMatch(FOR_HTTPS::contains) || !keys(own + "tls.").isEmpty()
-        || Boolean.parseBoolean(labels.get(own + "tls"));
-    String server = SERVICES + service(own) + ".loadbalancer.server.";
-    String scheme = labels.getOrDefault(server + "scheme", "http");
-    if (!List.of("http", "h2c").contains(scheme)) {
-      reject("the scheme " + scheme);
+    if (!labels.values().entrySet().containsAll(ofContainer.values().entrySet())) {
+      String advice = "Traefik labels of containers are ignored: move them from labels to deploy.labels";
+      Route.require(labels.isOn(ENABLE) && !routers().names().isEmpty(), advice);
+      warnings.add(advice);
     }
-    int port = labels.containsKey(server + "port") ? Route.port(labels.get(server + "port")) : 0;
-    return new Rule(labels.getOrDefault(own + "rule", "")).matches().stream().map(match -> new Route(match.host(), port,
-        match.path(), strips(own, match.path()), !tls, scheme.equals("h2c"), "", "", "", RouteOptions.NONE)).toList();
+    Route.require(labels.isOn(ENABLE), "its Traefik labels are ignored: add traefik.enable=true, or traefik.enable=false");
+    return true;
   }
 
-  private String service(String router) {
-    List<String> own = names(SERVICES);
-    Optional<String> named = items(router + "service").stream().findFirst();
+  private TraefikSettings routers() {
+    return labels.below("http.routers");
+  }
+
+  private void readRouters() {
+    labels.labelsOtherThan(SERVICE_KEYS).forEach(this::ignore);
+    TraefikSettings routers = routers();
+    if (routers.names().isEmpty()) {
+      labels.requireOnly(SERVICE_KEYS);
+      Route.require(!labels.below("http.middlewares").names().isEmpty(), "its Traefik labels have no router");
+    }
+    // Routers with HTTPS come first, as they replace those without.
+    Comparator<TraefikSettings> httpsFirst = Comparator.comparing(TraefikLabels::isHttpOnly).thenComparing(one -> !hasTls(one));
+    for (String name : routers.names().stream().sorted(Comparator.comparing(routers::below, httpsFirst)).toList()) {
+      try {
+        readRouter(routers.below(name));
+      } catch (IllegalArgumentException unknown) {
+        throw new IllegalArgumentException("Traefik's router " + VisibleText.value(name) + ": " + unknown.getMessage(), unknown);
+      }
+      Route.require(routes.size() <= Route.MAX_ROUTES_PER_SERVICE,
+          "a service may have at most " + Route.MAX_ROUTES_PER_SERVICE + " routes");
+    }
+    routes.values().stream().filter(route -> !route.path().isEmpty()).forEach(this::checkAccessOfPath);
+  }
+
+  private void ignore(String label) {
+    warnings.add(TraefikSettings.ignored(label));
+  }
+
+  private static boolean hasTls(TraefikSettings router) {
+    return router.references("entrypoints").stream().anyMatch(FOR_HTTPS::contains) || router.isOn("tls")
+        || !router.below("tls").names().isEmpty();
+  }
+
+  /** A router without entry points uses all, and TLS is often set there. */
+  private static boolean isHttpOnly(TraefikSettings router) {
+    return !router.references("entrypoints").isEmpty() && !hasTls(router);
+  }
+
+  private void readRouter(TraefikSettings router) {
+    router.requireOnly(ROUTER_KEYS);
+    for (String name : router.references("entrypoints")) {
+      if (!FOR_HTTP.contains(name) && !FOR_HTTPS.contains(name)) {
+        throw unsupported("the entry point " + name + ", which may not be public,");
+      }
+    }
+    boolean isHttpOnly = isHttpOnly(router);
+    // The proxy redirects such requests to HTTPS, so their middlewares do not matter.
+    List<Match> matches = new TraefikRule(router.text("rule")).matches().stream()
+        .filter(match -> !(isHttpOnly && isServedByHttps(match))).toList();
+    if (matches.isEmpty()) {
+      return;
+    }
+    if (router.values().containsKey("priority")) {
+      ignore(router.prefix() + "priority");
+    }
+    TraefikChain chain = new TraefikChain(this::middleware, warnings::add);
+    router.references("middlewares").forEach(chain::add);
+    TraefikSettings server = server(router);
+    int port = server.values().containsKey("port") ? Route.port(server.text("port")) : 0;
+    List<String> httpsHosts = routes.values().stream().filter(route -> !route.plain()).map(Route::host).toList();
+    for (Match match : matches) {
+      if (isHttpOnly && chain.redirectsToHttps() && httpsHosts.contains(match.host())) {
+        // It only redirects. Serving it would expose paths that the routers for HTTPS leave out.
+        continue;
+      }
+      add(new Route(match.host(), port, match.path(), chain.strips(match.path()), isHttpOnly && !chain.redirectsToHttps(),
+          server.text("scheme").equals("h2c"), "", "", "", chain.options(router.isOn(ACCESS_LOGS))), router);
+    }
+  }
+
+  private boolean isServedByHttps(Match match) {
+    Route route = routes.get(match.host() + match.path());
+    return route != null && !route.plain();
+  }
+
+  private void add(Route route, TraefikSettings router) {
+    Route earlier = routes.putIfAbsent(route.name(), route);
+    if (earlier == null || earlier.equals(route)) {
+      return;
+    }
+    if (route.restrictsAccess() && !hasSameAccess(route, earlier)) {
+      throw unsupported("a second router for " + route.name() + " with another password or allow list");
+    }
+    warnings.add("the label " + VisibleText.value(router.prefix()) + "rule is ignored for " + route.name()
+        + ", which another router serves");
+  }
+
+  private TraefikSettings middleware(String name) {
+    TraefikMiddlewares.Definition found = middlewares.find(name, service);
+    if (found.isOfTraefikItself()) {
+      warnings.add("copy the labels of the middleware " + VisibleText.value(name) + " to this service before you remove Traefik");
+    }
+    return found.settings();
+  }
+
+  private TraefikSettings server(TraefikSettings router) {
+    List<String> own = labels.below("http.services").names();
+    Optional<String> named = router.references("service").stream().findFirst();
     if (named.isPresent() ? !own.contains(named.get()) : own.size() > 1) {
-      reject(named.map(name -> "the service " + name + " defined elsewhere").orElse("a choice among several services"));
+      throw unsupported(named.map(one -> "the service " + one + " defined elsewhere").orElse("a choice among several services"));
     }
-    return named.orElse(own.isEmpty() ? "" : own.getFirst());
-  }
-
-  /** Also checks the other middlewares. Proxies redirect to HTTPS anyway, and a client does not depend on compression. */
-  private boolean strips(String router, String path) {
-    boolean strips = false;
-    for (String name : items(router + "middlewares")) {
-      String own = MIDDLEWARES + name + ".";
-      List<String> kinds = names(own);
-      if (kinds.equals(List.of("stripprefix")) && path.lastIndexOf('/') == 0
-          && List.of(path, path + "/").contains(labels.getOrDefault(own + "stripprefix.prefixes", ""))) {
-        strips = true;
-      } else if (!kinds.equals(List.of("redirectscheme")) && !kinds.equals(List.of("compress"))) {
-        reject("the middleware " + name);
-      }
+    String name = named.or(() -> own.stream().findFirst()).orElse("");
+    TraefikSettings balancer = labels.below("http.services." + name + ".loadbalancer");
+    if (balancer.values().containsKey("passhostheader") && !balancer.isOn("passhostheader")) {
+      ignore(balancer.prefix() + "passhostheader");
     }
-    return strips;
+    if (!List.of("", "http", "h2c").contains(balancer.text("server.scheme"))) {
+      throw unsupported("the scheme " + balancer.text("server.scheme"));
+    }
+    return balancer.below("server");
   }
 
-  private static void reject(String what) {
-    throw new IllegalArgumentException(VisibleText.value(what) + " is not supported");
-  }
-
-  /** An empty part is unconstrained. */
-  private record Match(String host, String path) {
-
-    Match and(Match other) {
-      if ((!host.isEmpty() && !other.host.isEmpty()) || (!path.isEmpty() && !other.path.isEmpty())) {
-        reject("a rule that needs two hosts or paths at once");
-      }
-      return new Match(host + other.host, path + other.path);
+  /** Traefik protects routers, but a proxy protects hosts. */
+  private void checkAccessOfPath(Route route) {
+    Optional<Route> root = Optional.ofNullable(routes.get(route.host())).filter(Route::restrictsAccess);
+    if (route.restrictsAccess() && root.filter(other -> hasSameAccess(route, other)).isEmpty()) {
+      throw unsupported("a password or allow list for only " + route.name());
+    }
+    if (!route.restrictsAccess() && root.isPresent()) {
+      warnings.add("the password or allow list of " + route.host() + " also covers " + route.path());
     }
   }
 
-  /** Parses a rule of {@code Host}, {@code PathPrefix}, {@code &&}, {@code ||} and parentheses. */
-  private static final class Rule {
-    private String rest;
-
-    Rule(String text) {
-      this.rest = text;
-    }
-
-    List<Match> matches() {
-      if (rest.length() > MAX_RULE_LENGTH) {
-        reject("a rule of more than " + MAX_RULE_LENGTH + " characters");
-      }
-      List<Match> all = parseOr(0);
-      if (!rest.isBlank() || all.stream().anyMatch(match -> match.host().isEmpty())) {
-        reject(rest.isBlank() ? "a rule without Host" : "the rule at " + rest.strip());
-      }
-      return all;
-    }
-
-    private boolean consume(String word) {
-      rest = rest.stripLeading();
-      boolean found = rest.startsWith(word);
-      rest = found ? rest.substring(word.length()) : rest;
-      return found;
-    }
-
-    private List<Match> parseOr(int depth) {
-      List<Match> all = new ArrayList<>(parseAnd(depth));
-      while (consume("||")) {
-        all.addAll(parseAnd(depth));
-      }
-      return all;
-    }
-
-    private List<Match> parseAnd(int depth) {
-      List<Match> all = parseTerm(depth);
-      while (consume("&&")) {
-        List<Match> more = parseTerm(depth);
-        if (all.size() * more.size() > Route.MAX_ROUTES_PER_SERVICE) {
-          reject("a rule for more than " + Route.MAX_ROUTES_PER_SERVICE + " routes");
-        }
-        all = all.stream().flatMap(one -> more.stream().map(one::and)).toList();
-      }
-      return all;
-    }
-
-    private List<Match> parseTerm(int depth) {
-      if (depth < MAX_DEPTH && consume("(")) {
-        List<Match> inner = parseOr(depth + 1);
-        if (!consume(")")) {
-          reject("a rule without its closing parenthesis");
-        }
-        return inner;
-      }
-      Matcher call = CALL.matcher(rest);
-      if (!call.lookingAt() || !List.of("Host", "PathPrefix").contains(call.group(1))) {
-        reject(rest.isEmpty() ? "a rule without Host" : "the rule at " + rest);
-      }
-      boolean isHost = call.group(1).equals("Host");
-      List<Match> found = QUOTED.matcher(call.group(2)).results().map(word -> word.group(word.group(1) != null ? 1 : 2))
-          .map(text -> isHost ? new Match(HostNames.parse(text), "") : new Match("", Route.path(text))).toList();
-      if (found.isEmpty()) {
-        reject("the rule at " + rest);
-      }
-      rest = rest.substring(call.end());
-      return found;
-    }
+  private static boolean hasSameAccess(Route one, Route other) {
+    return one.options().hashedUsers().equals(other.options().hashedUsers())
+        && one.options().allowed().equals(other.options().allowed());
   }
 }

@@ -15,6 +15,7 @@ import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.route.TraefikLabels;
+import io.swarmd.model.route.TraefikMiddlewares;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
@@ -62,6 +63,7 @@ public final class RouteTable {
   private final DoorSettings settings;
   private final List<Entry> entries = new ArrayList<>();
   private final Map<Service, String> unreadable = new HashMap<>();
+  private final Map<String, List<String>> warningsByServiceId = new HashMap<>();
   private final Map<String, List<Entry>> servedByHost = new HashMap<>();
   private final Map<String, Integer> servedByTeam = new HashMap<>();
   private int served;
@@ -73,8 +75,11 @@ public final class RouteTable {
         .sorted(Comparator.comparing((Service service) -> service.getId().equals(lastServiceId))
             .thenComparing(service -> WireTime.instant(service.getMeta().getCreatedAt()))).toList();
     services.stream().filter(service -> labels(service).containsLabels(Route.LABEL)).forEach(this::addOwn);
-    services.stream().filter(service -> settings.getTraefikLabels() && !labels(service).containsLabels(Route.LABEL))
-        .forEach(this::addTraefikRoutes);
+    if (settings.getTraefikLabels()) {
+      TraefikMiddlewares middlewares = new TraefikMiddlewares(services, service -> Teams.of(service, view).map(Team::getName));
+      services.stream().filter(service -> !labels(service).containsLabels(Route.LABEL))
+          .forEach(service -> addTraefikRoutes(service, middlewares));
+    }
   }
 
   /** If two services claim one name, the older wins. */
@@ -128,13 +133,15 @@ public final class RouteTable {
   }
 
   /** Members may write any such label, so their hosts are checked here. */
-  private void addTraefikRoutes(Service service) {
+  private void addTraefikRoutes(Service service, TraefikMiddlewares middlewares) {
     try {
-      TraefikLabels.routes(labels(service)).forEach(route -> add(route, service, Teams.of(service, view)
+      TraefikLabels.Result read = TraefikLabels.read(service, middlewares);
+      warningsByServiceId.put(service.getId(), read.warnings());
+      read.routes().forEach(route -> add(route, service, Teams.of(service, view)
           .filter(team -> team.getHostsList().stream().noneMatch(allowed -> HostNames.includes(allowed, route.host())))
           .map(team -> "add " + route.host() + " to the hosts of team " + team.getName() + " in the access policy")));
     } catch (IllegalArgumentException unknown) {
-      unreadable.put(service, "give the service the label " + Route.LABEL + ": " + unknown.getMessage());
+      unreadable.put(service, unknown.getMessage());
     }
   }
 
@@ -215,6 +222,11 @@ public final class RouteTable {
   /** The services whose labels for Traefik are not understood, with the reason. */
   public Map<Service, String> unreadable() {
     return Map.copyOf(unreadable);
+  }
+
+  /** Names the Traefik labels without which the service is served. */
+  public List<String> warnings(Service service) {
+    return warningsByServiceId.getOrDefault(service.getId(), List.of());
   }
 
   /** The networks that proxies have to be in. */

@@ -14,6 +14,7 @@ import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.Passwords;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.route.RouteSecrets;
@@ -143,7 +144,7 @@ public final class RouteUse {
     byte[] data = secret.getSpec().getData().toByteArray();
     try {
       if (name.equalsIgnoreCase(route.users())) {
-        var _ = RouteSecrets.logins(data);
+        var _ = Passwords.read(data);
       }
       if (name.equalsIgnoreCase(route.cert())) {
         checkCertificate(route.host(), data);

@@ -3,6 +3,7 @@ package io.swarmd.architecture.fuzz;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.AccessPolicy;
@@ -19,6 +20,7 @@ import io.swarmd.model.access.PolicyRules;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.TraefikLabels;
+import io.swarmd.model.route.TraefikMiddlewares;
 import io.swarmd.model.schedule.Cron;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.InvalidScheduleException;
@@ -37,6 +39,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The fuzzed parsers. Each parses its input or rejects it in its own way; anything else is a finding. */
@@ -48,7 +51,7 @@ public enum Target {
   CRON(InvalidScheduleException.class, input -> Cron.parse(text(input), ZoneOffset.UTC)
       .latest(Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-11-01T00:00:00Z"), Instant.EPOCH)),
   LABELS(StatusRuntimeException.class, Target::labels),
-  TRAEFIK(IllegalArgumentException.class, input -> TraefikLabels.routes(annotations(input))),
+  TRAEFIK(IllegalArgumentException.class, Target::traefikLabels),
   POLICY(CommandException.class, input -> PolicyRules.errors(
       (AccessPolicy) invokeNonPublic("io.swarmd.swarmctl.access.PolicyFile", "read", input, "policy.yml"))),
   TAR(IOException.class, input ->
@@ -154,5 +157,10 @@ public enum Target {
     } catch (InvocationTargetException failed) {
       throw failed.getCause() instanceof Exception own ? own : failed;
     }
+  }
+
+  private static Object traefikLabels(byte[] input) {
+    Service service = Service.newBuilder().setSpec(ServiceSpec.newBuilder().setAnnotations(annotations(input))).build();
+    return TraefikLabels.read(service, new TraefikMiddlewares(List.of(service), _ -> Optional.empty()));
   }
 }

@@ -69,8 +69,9 @@ final class NewFeatures {
           "secret create drivenROUND --driver vault",
           "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
           .map(command -> new Feature(Release.FOURTH, command)),
-      Stream.of(new Feature(Release.FIFTH,
-          "service create --name singleROUND --replicas 0 --label swarmd.on-node-loss=at-most-one" + TASK)))
+      Stream.of("service create --name singleROUND --replicas 0 --label swarmd.on-node-loss=at-most-one" + TASK,
+          "service create --name strictROUND --replicas 0 --label swarmd.route=sROUND.test\thsts\tredirect=a.test" + TASK,
+          "cluster update default --route-health-path /upROUND").map(command -> new Feature(Release.FIFTH, command)))
       .flatMap(features -> features).toList();
 
   private final Path directory;

@@ -1,0 +1,2 @@
+/** Verifies hashed passwords for proxies. */
+package io.swarmd.network.password;

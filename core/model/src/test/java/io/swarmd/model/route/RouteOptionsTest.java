@@ -1,0 +1,83 @@
+package io.swarmd.model.route;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.feature.Need;
+import io.swarmd.model.release.Release;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.CharRange;
+import net.jqwik.api.constraints.Chars;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RouteOptionsTest {
+
+  @Property
+  void headerValueStaysText(@ForAll @CharRange(from = ' ', to = '~') @Chars({'"', '\\', ',', ' '}) String value) {
+    List<Route> routes = Route.parseAll("a.test response-header=" + RouteWords.quote("X-A: " + value) + " log, b.test");
+
+    assertThat(routes).extracting(Route::host).containsExactly("a.test", "b.test");
+    assertThat(routes.getFirst().options().responseHeaders()).containsExactly(new Header("X-A", value));
+    assertThat(Route.parseAll(routes.getFirst().toString())).containsExactly(routes.getFirst());
+  }
+
+  /** Compose keeps the quotes of {@code - swarmd.route="..."}. */
+  @Test
+  void ignoresQuotesAroundTheLabel() {
+    assertThat(Route.parseAll("\"a.test plain, b.test\"")).hasToString("[a.test plain, b.test]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+      a.test response-header="A: b | a double quote is not closed
+      a.test response-header=A: b | 'b' is not one of
+      a.test response-header=A | write "NAME: VALUE"
+      a.test response-header="A B: c" | is not a header name
+      a.test response-header=A:\u00fc | printable ASCII
+      a.test response-header=A:LONG | at most 4096 bytes
+      a.test request-header=Content-Length:0 | cannot be set
+      a.test request-header=A:1 request-header=a:2 | listed twice
+      a.test allow= | not an address or subnet
+      a.test allow=10.0.0.0/8,192.168.0.0/16 | repeat allow=
+      a.test/admin allow=10.0.0.0/8 | allow= protects whole hosts only
+      a.test plain hsts | cannot have hsts
+      a.test response-header="A: b"log | after its closing quote
+      """)
+  void rejectsInvalidOption(String label, String message) {
+    assertThatThrownBy(() -> Route.parseAll(label.replace("LONG", "x".repeat(5000))))
+        .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a.test users=staff, 4", "a.test hsts, 5", "a.test users=\"staff\", 5"})
+  void labelNeedsManagersThatCanReadIt(String label, int release) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().putLabels(Route.LABEL, label).putLabels("swarmd.sticky", "true");
+
+    assertThat(Need.ofLabels(Service.getDefaultInstance(), spec.build()).map(Need::release)).contains(new Release(release));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"zL4yEcLFUVjIM", "$$apr1$$LJqgzUfl$$wzKtaVnAzMfN5y8DOdssC/", "{SSHA}mKVD6hreJ59IoaTixveowdbFQiEabcde"})
+  void warnsOfPasswordThatLooksLikeAnUnsupportedHash(String password) {
+    Passwords read = Passwords.read(("bob:tea\nann:" + password).getBytes(StandardCharsets.UTF_8));
+
+    assertThat(read.logins()).hasSize(2);
+    assertThat(read.warnings()).singleElement().asString().contains("line 2").doesNotContain(password);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$apr1$LJqgzUfl", "$2y$31$xnhBHCog9LOyHGN7RPxdT.8qnGZ5nIr6ZjZxvzeqIrc8Sa1DwYgvq"})
+  void rejectsTruncatedOrExpensiveHash(String hash) {
+    assertThatThrownBy(() -> Passwords.read(("ann:" + hash).getBytes(StandardCharsets.UTF_8)))
+        .hasMessageStartingWith("has an invalid hash in line 1");
+  }
+}
