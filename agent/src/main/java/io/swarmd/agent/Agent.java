@@ -1,6 +1,7 @@
 package io.swarmd.agent;
 
 import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import io.swarmd.agent.connection.TaskConnections;
 import io.swarmd.agent.database.TaskDatabase;
 import io.swarmd.agent.dispatch.DispatcherClient;
@@ -27,7 +28,6 @@ import io.swarmd.api.TasksMessage;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.OpenConnection.ToCase;
-import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.csi.ControllerCalls;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.loop.Environment;
@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
@@ -129,9 +130,8 @@ public final class Agent implements AutoCloseable {
           }
         }),
         this::fatal);
-    this.usage = new UsageReporter(environment, report -> CompletableFuture.supplyAsync(
-        () -> session.<ReportUsageResponse>call((client, answer) -> client.reportUsage(report, answer)), sessionLoop)
-        .thenCompose(answer -> answer));
+    this.usage = new UsageReporter(environment, report -> callLeader((client, answer) -> client.reportUsage(report, answer)),
+        checks -> callLeader((client, answer) -> client.reportProxyChecks(checks, answer)));
     worker.watch(TaskWatcher.both(TaskWatcher.both(logs, this.connections), usage));
     this.lease = new TaskLease(workerLoop, environment, features.watchdog());
     worker.useLease(lease);
@@ -266,6 +266,10 @@ public final class Agent implements AutoCloseable {
     logs.close();
     connections.close();
     usage.close();
+  }
+
+  private <A> CompletableFuture<A> callLeader(BiConsumer<DispatcherClient, StreamObserver<A>> method) {
+    return CompletableFuture.supplyAsync(() -> session.call(method), sessionLoop).thenCompose(answer -> answer);
   }
 
   private void require(Phase needed, String text) {

@@ -8,7 +8,9 @@ import io.swarmd.api.v1.ListRoutesRequest;
 import io.swarmd.api.v1.ListRoutesResponse;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.model.route.RouteChecks;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,5 +39,16 @@ class RouteCommandsTest {
   void onlyCertificateProblemsShowTheNextTry(String reason, String problem, boolean shown) {
     route.setReason(reason).setProblem(problem);
     assertThat(line.shows("route", "ls").strip()).endsWith(problem + (shown ? "; next try at 1970-01-01T00:01:00Z" : ""));
+  }
+
+  @Test
+  void routeIsOkOnlyAfterAllChecks() {
+    assertThat(line.shows("route", "ls")).contains("unchecked", "the leader's release does not check routes");
+    route.addChecks(RouteChecks.ok("free")).addChecks(RouteChecks.unknown("not checked yet"));
+    assertThat(line.shows("route", "ls")).contains("unchecked", "not checked yet");
+    route.setChecks(1, RouteChecks.ok("served")).addWarnings("a label is ignored");
+    assertThat(line.run("route", "ls")).isZero();
+    assertThat(line.out).contains(" ok");
+    assertThat(line.err).contains("certificate: a label is ignored");
   }
 }

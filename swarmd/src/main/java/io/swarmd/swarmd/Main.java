@@ -3,6 +3,7 @@ package io.swarmd.swarmd;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.swarmd.agent.exec.MachineDescription;
+import io.swarmd.agent.system.OsRelease;
 import io.swarmd.dockerapi.EngineApi;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.system.Program;
@@ -35,8 +36,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -228,9 +227,6 @@ public final class Main {
   /** Describes this program and its machine to docker clients. */
   static final class RunningProgram {
 
-    private static final Path SYSTEM = Path.of("/etc/os-release");
-    private static final String NAME = "PRETTY_NAME=";
-
     private RunningProgram() {}
 
     static Program describe(String version, Options options) {
@@ -248,12 +244,7 @@ public final class Main {
     }
 
     private static String system() {
-      try {
-        return Files.readAllLines(SYSTEM).stream().filter(line -> line.startsWith(NAME))
-            .map(line -> line.substring(NAME.length()).replace("\"", "")).findFirst().orElse("Linux");
-      } catch (IOException unknown) {
-        return "Linux";
-      }
+      return OsRelease.field(OsRelease.FILE, "PRETTY_NAME").orElse("Linux");
     }
   }
 }

@@ -74,6 +74,7 @@ final class NetworkReconciler {
   private final DownTasks down = new DownTasks();
   private Optional<SavedNetworks> saved = Optional.empty();
   private final PeerMonitor peers;
+  private final BusyPorts busyPorts;
   private final CompletableFuture<Void> published = new CompletableFuture<>();
   /** Includes messages that are incomplete: more parts follow. */
   private ClusterNetworks incomplete = ClusterNetworks.NOTHING;
@@ -99,7 +100,8 @@ final class NetworkReconciler {
   private Duration retryDelay = INITIAL_RETRY_DELAY;
 
   NetworkReconciler(EventLoop loop, NetworkNamespace own, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays,
-      VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, NetworkServices helpers, PeerMonitor peers) {
+      VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, NetworkServices helpers, PeerMonitor peers,
+      BusyPorts busyPorts) {
     this.loop = loop;
     this.own = own;
     this.underlay = underlay;
@@ -111,6 +113,7 @@ final class NetworkReconciler {
     this.unclaimedLinks = new UnclaimedLinks(own);
     this.helpers = helpers;
     this.peers = peers;
+    this.busyPorts = busyPorts;
     peers.onVerdictChange(this::scheduleWrite);
     this.withdrawals = new Withdrawals(loop);
     this.adoption = new Adoption(loop, this::scheduleWrite);
@@ -253,6 +256,7 @@ final class NetworkReconciler {
 
   private void writePorts(ClusterNetworks view) {
     helpers.ports().apply(view, node, localTasks());
+    busyPorts.update();
     Map<PortKey, Set<String>> avoided = new HashMap<>();
     state.shares().forEach((port, shares) -> shares.keySet().stream().filter(id -> !view.shares().get(port).containsKey(id))
         .forEach(id -> avoided.computeIfAbsent(port, _ -> new HashSet<>()).add(id)));

@@ -34,6 +34,7 @@ import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -117,7 +118,8 @@ public final class NodeNetworks implements TaskNetworks {
         new NamespacePool(environment, loop, kernel, overlays, virtualIps, helpers));
     this.ingress = new IngressLeg(own, overlays);
     this.peers = new PeerMonitor(environment, loop, nodeId, new OverlayProbes(overlays), () -> changed.run());
-    this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers, peers);
+    this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers, peers,
+        new BusyPorts(loop, helpers.ports(), () -> changed.run()));
     if (isFirstDaemon) {
       loop.execute(reconciler::skipAdoption);
     }
@@ -131,6 +133,8 @@ public final class NodeNetworks implements TaskNetworks {
     tunnel.report().ifPresent(carrying::setTunnel);
     helpers.ports().problem().lines().findFirst()
         .ifPresent(words -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_MISSING, words));
+    BusyPorts.toLabel(helpers.ports().busy())
+        .ifPresent(ports -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_BUSY, ports));
     PathFault.toLabel(peers.brokenPaths())
         .ifPresent(paths -> carrying.getEngineBuilder().putLabels(NetworkLabels.BROKEN_PATHS, paths));
     return carrying.build();
@@ -248,6 +252,16 @@ public final class NodeNetworks implements TaskNetworks {
       reconciler.scheduleCleanup();
       return tasks.connectProxy(proxy);
     });
+  }
+
+  /** Opens an unconnected IPv4 socket in a task's network namespace. Blocks. */
+  public SocketChannel socketOf(String taskId) throws IOException {
+    try {
+      OpenTask task = onLoop(() -> tasks.get(taskId)).orElseThrow(() -> new IOException("the task's network is not open"));
+      return task.namespace().stream(new InetSocketAddress("0.0.0.0", 0));
+    } catch (IllegalStateException | KernelException gone) {
+      throw new IOException(gone.getMessage(), gone);
+    }
   }
 
   @Override

@@ -62,6 +62,14 @@ public interface PublishedPorts extends AutoCloseable {
     return "";
   }
 
+  /** Returns the published ports that other programs use. Thread-safe; does not block. */
+  default Set<PortKey> busy() {
+    return Set.of();
+  }
+
+  /** Publishes the busy ports that have become free. */
+  default void retryBusy() {}
+
   /** Removes all rules, when the node leaves its cluster. */
   void erase();
 

@@ -24,6 +24,8 @@ import io.swarmd.api.UpdateVolumeStatusRequest;
 import io.swarmd.api.UpdateVolumeStatusResponse;
 import io.swarmd.api.v1.ConnectionRequest;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.ReportProxyChecksRequest;
+import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.WatchNetworksRequest;
@@ -86,6 +88,12 @@ public interface DispatcherClient {
   /** Opens the stream of requests for connections to tasks. SwarmKit's managers and early releases do not have this call. */
   default Call listenForConnections(StreamObserver<ConnectionRequest> requests) {
     requests.onError(Status.UNIMPLEMENTED.asRuntimeException());
+    return () -> {};
+  }
+
+  /** Sends the checks of a proxy. Managers before release 0.5 do not have this call. */
+  default Call reportProxyChecks(ReportProxyChecksRequest request, StreamObserver<ReportProxyChecksResponse> answer) {
+    answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
     return () -> {};
   }
 

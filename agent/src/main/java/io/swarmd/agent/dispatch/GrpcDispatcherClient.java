@@ -33,6 +33,8 @@ import io.swarmd.api.v1.ConnectionRequestsGrpc;
 import io.swarmd.api.v1.ListenForConnectionsRequest;
 import io.swarmd.api.v1.NetworksGrpc;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.ReportProxyChecksRequest;
+import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.UsageReportsGrpc;
@@ -133,6 +135,11 @@ public final class GrpcDispatcherClient implements DispatcherClient {
   @Override
   public Call listenForConnections(StreamObserver<ConnectionRequest> requests) {
     return call(ListenForConnectionsRequest.getDefaultInstance(), requests, connections::listen);
+  }
+
+  @Override
+  public Call reportProxyChecks(ReportProxyChecksRequest request, StreamObserver<ReportProxyChecksResponse> answer) {
+    return call(request, answer, usage::reportProxyChecks);
   }
 
   @Override

@@ -4,12 +4,16 @@ import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.ReportProxyChecksRequest;
+import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.reason.ReasonCode;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A controller that decorates another one's steps and delegates all queries about the task. */
 public abstract class ForwardingController implements TaskController {
@@ -53,6 +57,11 @@ public abstract class ForwardingController implements TaskController {
   @Override
   public Optional<TaskAccess> access() {
     return controller.access();
+  }
+
+  @Override
+  public void reportChecksTo(Function<ReportProxyChecksRequest, CompletableFuture<ReportProxyChecksResponse>> leader) {
+    controller.reportChecksTo(leader);
   }
 
   @Override

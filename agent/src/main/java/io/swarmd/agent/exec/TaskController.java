@@ -6,6 +6,8 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.ReportProxyChecksRequest;
+import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.rollout.ErrorCounters;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Controls one task (dispatch sheet, 4.1). Every call is idempotent: if its work is done already, it completes at once. The
@@ -84,6 +87,9 @@ public interface TaskController {
   default Optional<TaskAccess> access() {
     return Optional.empty();
   }
+
+  /** Gives the controller of a proxy the call that sends its checks. Any thread may use it. */
+  default void reportChecksTo(Function<ReportProxyChecksRequest, CompletableFuture<ReportProxyChecksResponse>> leader) {}
 
   /** Whether {@link #counters} can have a result while the task runs. */
   default boolean isMeasured() {

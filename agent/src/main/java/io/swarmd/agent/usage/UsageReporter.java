@@ -6,6 +6,8 @@ import io.swarmd.agent.worker.TaskWatcher;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.ReportProxyChecksRequest;
+import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.TaskCounters;
@@ -35,6 +37,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   private final Environment environment;
   private final EventLoop loop;
   private final Function<ReportUsageRequest, CompletableFuture<ReportUsageResponse>> leader;
+  private final Function<ReportProxyChecksRequest, CompletableFuture<ReportProxyChecksResponse>> checks;
   private final Map<String, Watched> tasks = new LinkedHashMap<>();
 
   /** The scraped counts for the next report, by task id. */
@@ -47,15 +50,18 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   private record Watched(Task task, TaskController controller) {}
 
   /** @param leader sends a report; fails with a gRPC status */
-  public UsageReporter(Environment environment, Function<ReportUsageRequest, CompletableFuture<ReportUsageResponse>> leader) {
+  public UsageReporter(Environment environment, Function<ReportUsageRequest, CompletableFuture<ReportUsageResponse>> leader,
+      Function<ReportProxyChecksRequest, CompletableFuture<ReportProxyChecksResponse>> checks) {
     this.environment = environment;
     this.loop = environment.newLoop("agent-usage");
     this.leader = leader;
+    this.checks = checks;
     this.quietUntilNanos = environment.monotonicNanos();
   }
 
   @Override
   public void taken(Task task, TaskController controller) {
+    controller.reportChecksTo(checks);
     if (controller.isMeasured()) {
       loop.execute(() -> {
         tasks.put(task.getId(), new Watched(task, controller));

@@ -5,6 +5,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
+import io.swarmd.api.v1.ReportProxyChecksRequest;
+import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.UsageGrpc;
@@ -24,6 +26,11 @@ public final class UsageServices {
       @Override
       public void report(ReportUsageRequest request, StreamObserver<ReportUsageResponse> observer) {
         Responses.sendLater(observer, tracker.report(Caller.current().nodeId(), request));
+      }
+
+      @Override
+      public void reportProxyChecks(ReportProxyChecksRequest request, StreamObserver<ReportProxyChecksResponse> observer) {
+        Responses.sendLater(observer, tracker.reportChecks(Caller.current().nodeId(), request));
       }
     };
   }

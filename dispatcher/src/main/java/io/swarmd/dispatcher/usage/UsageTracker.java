@@ -3,6 +3,8 @@ package io.swarmd.dispatcher.usage;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
+import io.swarmd.api.v1.ReportProxyChecksRequest;
+import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.TaskCounters;
@@ -82,6 +84,15 @@ public final class UsageTracker implements TaskUse {
     return CompletableFuture.supplyAsync(() -> {
       update(nodeId, report);
       return requests.update(nodeId, report, store.view());
+    }, loop);
+  }
+
+  /** Records the checks of a proxy, if it runs on that node. */
+  CompletableFuture<ReportProxyChecksResponse> reportChecks(String nodeId, ReportProxyChecksRequest report) {
+    return CompletableFuture.supplyAsync(() -> {
+      boolean isOwn = store.view().get(Table.TASK, report.getTaskId())
+          .filter(task -> RouteProxy.is(task) && task.getNodeId().equals(nodeId)).isPresent();
+      return ReportProxyChecksResponse.newBuilder().setResend(isOwn && !proxies.updateChecks(report)).build();
     }, loop);
   }
 

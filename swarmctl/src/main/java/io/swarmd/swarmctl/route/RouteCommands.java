@@ -11,6 +11,7 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
+import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
@@ -28,6 +29,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /** The commands for routes. Routes themselves are labels of services. */
 public final class RouteCommands {
@@ -41,7 +43,7 @@ public final class RouteCommands {
       .column("Tasks", route -> Integer.toString(route.getTasks()))
       .column("Certificate", route -> route.getIssuer().isEmpty() ? "none" : route.getIssuer())
       .column("Until", route -> route.hasExpiresAt() ? formatTime(route.getExpiresAt()).substring(0, DATE_LENGTH) : "")
-      .column("Status", route -> route.getProblem().isEmpty() ? "ok" : "problem")
+      .column("Status", RouteCommands::status)
       .wide()
       .column("Requests", route -> route.hasRates() ? perSecond(route.getRates().getRequests()) : "")
       .column("Errors", route -> route.hasRates() ? perSecond(route.getRates().getErrors()) : "")
@@ -74,8 +76,22 @@ public final class RouteCommands {
       return response.get().getRoutesList();
     }, routes -> explain(in, routes));
     if (OutputFormat.of(in) instanceof OutputFormat.Table) {
-      in.warn(response.get().getWarningsList().stream().map(VisibleText::value).toList());
+      in.warn(warnings(response.get()));
     }
+  }
+
+  private static String status(RouteStatus route) {
+    if (!route.getProblem().isEmpty()) {
+      return "problem";
+    }
+    return RouteChecks.whyUnchecked(route).isPresent() ? "unchecked" : "ok";
+  }
+
+  /** The routes of a service share most of their warnings. */
+  private static List<String> warnings(ListRoutesResponse response) {
+    Stream<String> ofRoutes = response.getRoutesList().stream()
+        .flatMap(route -> route.getWarningsList().stream().map(warning -> route.getServiceName() + ": " + warning));
+    return Stream.concat(ofRoutes, response.getWarningsList().stream()).distinct().map(VisibleText::value).toList();
   }
 
   private static String formatTime(Timestamp time) {
@@ -87,14 +103,15 @@ public final class RouteCommands {
   }
 
   private static void explain(Invocation in, List<RouteStatus> routes) {
-    List<RouteStatus> failing = routes.stream().filter(route -> !route.getProblem().isEmpty()).toList();
+    List<RouteStatus> failing = routes.stream().filter(route -> !status(route).equals("ok")).toList();
     if (!failing.isEmpty()) {
       in.out().println();
     }
     for (RouteStatus route : failing) {
       boolean isOfOrder = route.hasNextTry() && ReasonCode.CERTIFICATE.matches(route.getReason(), route.getProblem());
       in.out().println(VisibleText.value((route.getTarget().isEmpty() ? route.getServiceName() : route.getName()) + ": "
-          + route.getProblem() + (isOfOrder ? "; next try at " + formatTime(route.getNextTry()) : "")));
+          + RouteChecks.whyUnchecked(route).orElse(route.getProblem())
+          + (isOfOrder ? "; next try at " + formatTime(route.getNextTry()) : "")));
     }
   }
 
@@ -129,6 +146,8 @@ public final class RouteCommands {
         .optional("ACME Email", settings.getAcmeEmail()).optional("ACME EAB", settings.getAcmeEab())
         .optional("ACME DNS Hook", settings.getAcmeDnsHook())
         .optional("Trusted Proxies", String.join(",", settings.getTrustedProxiesList()))
+        .optional("PROXY Protocol From", String.join(",", settings.getProxyProtocolFromList()))
+        .optional("Health Path", settings.getRouteHealthPath())
         .property("Traefik Labels", Boolean.toString(settings.getTraefikLabels())).print(in.out());
   }
 }

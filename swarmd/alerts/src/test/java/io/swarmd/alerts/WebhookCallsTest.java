@@ -24,6 +24,7 @@ import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.routes.RoutesFeature;
 import io.swarmd.routes.certificate.AcmeAuthorities;
+import io.swarmd.store.route.ProxyReports;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ class WebhookCallsTest {
 
   private final ControlFixture control = new ControlFixture().serving(new AlertsFeature(
       (to, _, _) -> CompletableFuture.completedFuture(Optional.of("status 404").filter(_ -> to.getUrl().endsWith("404"))),
-      List.of(new RoutesFeature(new AcmeAuthorities(), route -> route)))::services);
+      List.of(new RoutesFeature(new AcmeAuthorities(), ProxyReports.NONE)))::services);
   private final ProblemsGrpc.ProblemsFutureStub problems = ProblemsGrpc.newFutureStub(control.channel);
 
   @AfterEach

@@ -1,24 +1,22 @@
 package io.swarmd.routes;
 
-import io.swarmd.api.Node;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.api.v1.RouteCheck;
 import io.swarmd.api.v1.RouteStatus;
-import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.feature.InternalRecord;
-import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.route.RouteSecrets;
 import io.swarmd.model.task.TaskStates;
@@ -26,20 +24,20 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.route.LastProxy;
+import io.swarmd.store.route.ProxyReports;
 import io.swarmd.store.route.RouteTable;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reports the health of each route. Each problem includes its fix (docs/reference/routes.md, 6). Pure. */
+/** Reports the health of each route. Each problem includes its fix (docs/reference/route-status.md). Pure. */
 public final class RouteHealth {
 
   /** Nobody renews a user's own certificate. */
@@ -49,15 +47,23 @@ public final class RouteHealth {
   private final Instant now;
   private final RouteTable table;
   private final Map<String, String> certificates;
-  private final List<Task> proxies;
+  private final ProxyReports reports;
+  private final ProxyHealth proxies;
+  private final Map<List<Integer>, RouteCheck> portChecks = new HashMap<>();
+  private final Map<String, List<Task>> tasksByService = new HashMap<>();
 
+  /** Without reports, so no route passes all checks. */
   public RouteHealth(StoreView view, Instant now) {
+    this(view, now, ProxyReports.NONE);
+  }
+
+  public RouteHealth(StoreView view, Instant now, ProxyReports reports) {
     this.view = view;
     this.now = now;
     this.table = RouteTable.of(view);
     this.certificates = table.certificates();
-    this.proxies = RouteTable.proxy(view).stream().flatMap(proxy -> view.find(Index.TASK_BY_SERVICE, proxy.getId()).stream())
-        .toList();
+    this.reports = reports;
+    this.proxies = new ProxyHealth(view, reports, now);
   }
 
   /** Warnings for the deploy of a service. */
@@ -74,105 +80,98 @@ public final class RouteHealth {
         && routes.stream().anyMatch(route -> !route.plain() && route.cert().isEmpty() && !HostNames.isLocal(route.host()))
         && view.byIdPrefix(Table.SECRET, ProxySecrets.HOST_PREFIX).stream()
             .allMatch(stored -> ProxySecrets.certificate(Optional.of(stored)).getIssued().getAcmeUrl().isEmpty());
-    Optional<String> noProxy = noNodeForProxies(view).filter(_ -> LastProxy.onDrainedNodes(view).findAny().isEmpty());
-    return Stream.concat(noProxy.stream(), !isFirstOrder ? Stream.empty() : Stream.of(
+    return Stream.concat(ProxyHealth.obstacles(view).stream(), !isFirstOrder ? Stream.empty() : Stream.of(
         "certificates are ordered from Let's Encrypt; by using it you accept its terms: https://letsencrypt.org/repository/"));
-  }
-
-  private static Optional<String> noNodeForProxies(StoreView view) {
-    ServiceConstraints constraints = ServiceConstraints.of(RouteTable.proxy(view).map(Service::getSpec)
-        .orElseGet(() -> RouteProxy.spec(RouteTable.settings(view))).getTask());
-    List<Node> nodes = view.all(Table.NODE).stream().filter(NodeFitness::holdsGlobalTasks).filter(constraints::met).toList();
-    if (nodes.isEmpty()) {
-      return Optional.of("no active node can run a proxy: activate a manager, or choose other nodes with \"docker service "
-          + "update --constraint-rm node.role==manager " + RouteProxy.NAME + "\"");
-    }
-    return nodes.stream().anyMatch(node -> RouteProxy.canRunOn(node.getDescription())) ? Optional.empty()
-        : Optional.of(RouteProxy.INSTALL + " on " + nodes.stream().map(NodeName::of).sorted().limit(5)
-            .collect(Collectors.joining(", "))
-            + ": routes need it");
   }
 
   /** In the order of their names. */
   public List<RouteStatus> routes() {
-    Optional<String> proxyProblem = table.served().isEmpty() || proxies.stream().anyMatch(this::isOpen) ? Optional.empty()
-        : noNodeForProxies(view).or(() -> Optional.of("no proxy is running" + lastError(proxies) + "; see \"docker service ps "
-            + RouteProxy.NAME
-            + "\""));
     List<RouteStatus> all = new ArrayList<>();
-    table.entries().forEach(entry -> all.add(status(entry, proxyProblem)));
+    table.entries().forEach(entry -> all.add(status(entry)));
     table.unreadable().forEach((service, why) ->
         all.add(withProblem(of(service).setName("-"), ReasonCode.ROUTE_NOT_SERVED, ReasonCode.ROUTE_NOT_SERVED + why)));
     all.sort(Comparator.comparing(RouteStatus::getName).thenComparing(RouteStatus::getServiceName));
     return all;
   }
 
-  /** Warns if all routes depend on one node although the swarm has others. Stock Docker Engines cannot run a proxy. */
   public Optional<String> singleProxyWarning() {
-    List<String> nodeIds = proxies.stream().filter(this::isOpen).map(Task::getNodeId).distinct().toList();
-    if (nodeIds.size() != 1) {
-      return Optional.empty();
-    }
-    Node node = view.get(Table.NODE, nodeIds.getFirst()).orElseThrow();
-    if (NodeFitness.drained(node)) {
-      return Optional.of(LastProxy.drainWarning(node, view));
-    }
-    boolean hasOtherNodes = view.all(Table.NODE).stream()
-        .anyMatch(other -> !other.getId().equals(node.getId()) && NetworkCarrier.of(other) != NetworkCarrier.DOCKER_ENGINE);
-    return !hasOtherNodes ? Optional.empty() : Optional.of(
-        "only node " + NodeName.of(node) + " runs a proxy, and all routes fail if it stops; " + LastProxy.advice(view));
+    return proxies.singleProxyWarning();
   }
 
-  private boolean isOpen(Task proxy) {
-    return RouteProxy.isOpen(proxy) && isOnLiveNode(proxy);
-  }
-
-  private boolean isOnLiveNode(Task task) {
-    return view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent();
-  }
-
-  private static String lastError(List<Task> tasks) {
-    return tasks.stream().filter(task -> !task.getStatus().getErr().isEmpty())
-        .max(Comparator.comparingLong(task -> task.getMeta().getVersion().getIndex()))
-        .map(task -> ": " + task.getStatus().getErr()).orElse(" yet");
+  /** Of nodes that cannot run their proxy, while others do. */
+  List<String> nodeWarnings() {
+    return proxies.nodeWarnings();
   }
 
   private static RouteStatus.Builder of(Service service) {
     return RouteStatus.newBuilder().setServiceId(service.getId()).setServiceName(service.getSpec().getAnnotations().getName());
   }
 
-  private RouteStatus status(RouteTable.Entry entry, Optional<String> proxyProblem) {
+  private RouteStatus status(RouteTable.Entry entry) {
     Route route = entry.route();
     RouteStatus.Builder status = of(entry.service()).setName(route.name())
         .setTarget(route.redirect().isEmpty() ? "port " + entry.port() : "redirect to " + route.redirect());
     if (!entry.problem().isEmpty()) {
       return withProblem(status, ReasonCode.ROUTE_NOT_SERVED, ReasonCode.ROUTE_NOT_SERVED + entry.problem());
     }
-    Optional<String> ofTasks = route.redirect().isEmpty() ? addTasks(entry, status) : Optional.empty();
-    Optional<String> ofCertificate = route.plain() ? Optional.empty() : certificates.get(route.host()).isEmpty()
-        ? addOrdered(route.host(), status) : addOwn(certificates.get(route.host()), status);
-    ReasonCode taskReason = status.getTasks() == 0 ? ReasonCode.ROUTE_WITHOUT_TASK : ReasonCode.OTHER;
-    return proxyProblem.map(text -> withProblem(status, ReasonCode.OTHER, text))
-        .or(() -> ofTasks.map(text -> withProblem(status, taskReason, text)))
-        .or(() -> ofCertificate.map(text -> withProblem(status, ReasonCode.CERTIFICATE, text))).orElseGet(status::build);
+    List<Integer> ports = RouteProxy.ports(table.settings());
+    add(status, "published port", ReasonCode.OTHER,
+        portChecks.computeIfAbsent(route.plain() ? ports.subList(0, 1) : ports, used -> PublishedPortCheck.of(used, view)));
+    add(status, "proxy", ReasonCode.OTHER, proxies.check(entry));
+    addTasks(entry, status);
+    add(status, "certificate", ReasonCode.CERTIFICATE, route.plain() ? RouteChecks.ok("not needed") : certificate(route, status));
+    return reports.addTo(status.build());
+  }
+
+  /** The first failed check is the route's problem. */
+  private static void add(RouteStatus.Builder status, String name, ReasonCode reason, RouteCheck check) {
+    status.addChecks(check.toBuilder().setName(name));
+    if (check.getState() == RouteCheck.State.FAILED && status.getProblem().isEmpty()) {
+      status.setReason(reason.name()).setProblem(check.getDetail());
+    }
   }
 
   private static RouteStatus withProblem(RouteStatus.Builder status, ReasonCode reason, String text) {
     return status.setReason(reason.name()).setProblem(text).build();
   }
 
-  private Optional<String> addTasks(RouteTable.Entry entry, RouteStatus.Builder status) {
-    Service service = entry.service();
-    status.setTasks((int) view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
-        .filter(task -> task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task) && isOnLiveNode(task)
-            && TaskRole.of(service, task).getsTraffic()).count());
-    if (status.getTasks() == 0) {
-      return Optional.of(ReasonCode.ROUTE_WITHOUT_TASK + "see \"docker service ps " + status.getServiceName() + "\"");
+  private void addTasks(RouteTable.Entry entry, RouteStatus.Builder status) {
+    String name = "task port";
+    if (!entry.route().redirect().isEmpty()) {
+      add(status, name, ReasonCode.OTHER, RouteChecks.ok("not needed"));
+      return;
     }
-    String networkId = entry.networkIds().getFirst();
-    return proxies.stream().filter(this::isOpen).allMatch(proxy -> proxy.getNetworksList().stream()
-        .anyMatch(attachment -> attachment.getNetwork().getId().equals(networkId))) ? Optional.empty()
-        : Optional.of("a proxy is waiting for an address in the service's network: if this persists, choose a larger subnet");
+    List<Task> tasks = tasksByService.computeIfAbsent(entry.service().getId(), _ -> servingTasks(entry.service()));
+    status.setTasks(tasks.size());
+    if (tasks.isEmpty()) {
+      add(status, name, ReasonCode.ROUTE_WITHOUT_TASK, isStarting(entry.service()) ? RouteChecks.unknown("a task is starting")
+          : RouteChecks.failed(ReasonCode.ROUTE_WITHOUT_TASK + "see \"docker service ps " + status.getServiceName() + "\""));
+    } else {
+      TaskPortCheck port = new TaskPortCheck(tasks, entry.port(), proxies.reports(), now);
+      add(status, name, port.isClosed() ? ReasonCode.ROUTE_PORT_CLOSED : ReasonCode.OTHER,
+          port.of(status.getName(), status.getServiceName()));
+    }
+  }
+
+  private List<Task> servingTasks(Service service) {
+    return view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)
+            && TaskRole.of(service, task).getsTraffic())
+        .filter(task -> view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent()).toList();
+  }
+
+  /** Whether a deploy has just created a task. Restarts after failures do not count. */
+  private boolean isStarting(Service service) {
+    List<Task> current = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> task.getSpecVersion().equals(service.getSpecVersion())).toList();
+    return current.stream().noneMatch(TaskStates::terminal) && current.stream().anyMatch(task -> TaskStates.wanted(task)
+        && now.isBefore(WireTime.instant(task.getMeta().getCreatedAt()).plus(TaskPortCheck.START_PERIOD)));
+  }
+
+  private RouteCheck certificate(Route route, RouteStatus.Builder status) {
+    return (certificates.get(route.host()).isEmpty() ? addOrdered(route.host(), status)
+        : addOwn(certificates.get(route.host()), status)).map(RouteChecks::failed)
+        .orElseGet(() -> RouteChecks.ok("from " + status.getIssuer()));
   }
 
   private Optional<String> addOwn(String secret, RouteStatus.Builder status) {

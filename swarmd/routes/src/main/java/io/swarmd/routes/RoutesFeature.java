@@ -2,7 +2,6 @@ package io.swarmd.routes;
 
 import io.grpc.BindableService;
 import io.swarmd.api.v1.Problem;
-import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
@@ -14,13 +13,13 @@ import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.route.ProxyReports;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** @param reports adds what proxies have reported about a route */
-public record RoutesFeature(HostAuthorities authorities, UnaryOperator<RouteStatus> reports) implements ManagerFeature {
+/** The managers' side of routes. */
+public record RoutesFeature(HostAuthorities authorities, ProxyReports reports) implements ManagerFeature {
 
   /** They need no release: routes cannot be stored while there are older managers. */
   @Override
@@ -37,9 +36,8 @@ public record RoutesFeature(HostAuthorities authorities, UnaryOperator<RouteStat
   /** A service without tasks has a problem of its own. */
   @Override
   public Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
-    return new RouteHealth(all, now).routes().stream()
+    return new RouteHealth(all, now, reports).routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
-        .map(route -> route.getProblem().isEmpty() ? reports.apply(route) : route)
         .filter(route -> !route.getProblem().isEmpty() && !ReasonCode.ROUTE_WITHOUT_TASK.name().equals(route.getReason()))
         .map(route -> ProblemRules.of("route", route.getServiceId() + " " + route.getName(),
             route.getTarget().isEmpty() ? route.getServiceName() : route.getName(), route.getProblem()).build());

@@ -9,7 +9,6 @@ import io.swarmd.api.v1.ListRoutesRequest;
 import io.swarmd.api.v1.ListRoutesResponse;
 import io.swarmd.api.v1.RetryCertificateRequest;
 import io.swarmd.api.v1.RetryCertificateResponse;
-import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.UpdateDoorSettingsRequest;
 import io.swarmd.api.v1.UpdateDoorSettingsResponse;
@@ -24,7 +23,6 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.certificate.CertificateText;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
@@ -39,13 +37,13 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.access.VisibleObjects;
+import io.swarmd.store.route.ProxyReports;
 import io.swarmd.store.route.RouteTable;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** The calls for routes (docs/reference/routes.md, 6). Members see the routes of their services. */
 public final class RoutesService extends RoutesGrpc.RoutesImplBase {
@@ -58,11 +56,10 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
   private final Environment environment;
   private final Calls calls;
   private final Store store;
-  private final UnaryOperator<RouteStatus> reports;
+  private final ProxyReports reports;
   private final StoredPolicy policy = new StoredPolicy();
 
-  /** @param reports adds what proxies have reported of a route */
-  public RoutesService(ManagerContext manager, UnaryOperator<RouteStatus> reports) {
+  public RoutesService(ManagerContext manager, ProxyReports reports) {
     this.environment = manager.environment();
     this.calls = manager.newCalls();
     this.store = manager.store();
@@ -82,13 +79,12 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
     StoreView visible = VisibleObjects.of(all, rights);
     ListRoutesResponse.Builder response = ListRoutesResponse.newBuilder()
         .setLocalCa(ProxySecrets.keys(all.get(Table.SECRET, ProxySecrets.KEYS)).getLocalCa());
-    RouteHealth health = new RouteHealth(all, environment.now());
+    RouteHealth health = new RouteHealth(all, environment.now(), reports);
     health.routes().stream()
         .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
-        // An unserved route may have the same name as another owner's route.
-        .forEach(route -> response.addRoutes(ReasonCode.ROUTE_NOT_SERVED.name().equals(route.getReason()) ? route
-            : reports.apply(route)));
+        .forEach(response::addRoutes);
     if (rights.admin()) {
+      response.addAllWarnings(health.nodeWarnings());
       health.singleProxyWarning().ifPresent(response::addWarnings);
       DoorSettings settings = RouteTable.settings(all);
       response.setSettings(settings.toBuilder().setAcmeEab(settings.getAcmeEab().isEmpty() ? "" : SET)

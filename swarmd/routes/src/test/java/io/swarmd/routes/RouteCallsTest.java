@@ -197,6 +197,6 @@ class RouteCallsTest {
 
     assertThat(RouteHealth.advice(web, control.store.store().view())).singleElement().asString().contains("apt install haproxy");
     assertThat(new RouteHealth(control.store.store().view(), control.environment.now()).routes().getFirst().getProblem())
-        .contains("apt install haproxy", "on m1");
+        .contains("apt install haproxy", "node m1 has none");
   }
 }

@@ -11,6 +11,7 @@ import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.network.KnownPeer;
 import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.kernel.linux.LinuxKernel;
+import io.swarmd.network.proxy.HaproxyDetector;
 import io.swarmd.swarmd.flags.InstalledOptions;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.NodeSocket;
@@ -75,6 +76,9 @@ public final class CheckCommand {
     show(out, new Firewalls(ProgramOutput::of).check(ports));
     if (!hasNetworks && !Sockets.isServed(NodeSocket.in(options.stateDirectory))) {
       show(out, LocalChecks.freePorts(ports));
+    }
+    if (!options.dataPath().isOff()) {
+      show(out, List.of(LocalChecks.haproxy(new HaproxyDetector().detect())));
     }
     show(out, List.of(LocalChecks.clock(), LocalChecks.disk(options.stateDirectory)));
     show(out, checkInParallel(managers, manager -> RemoteChecks.manager(manager, datagrams)));

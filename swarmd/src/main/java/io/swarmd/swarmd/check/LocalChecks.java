@@ -5,6 +5,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.process.ProcessExecutor;
 import io.swarmd.agent.system.ProgramOutput;
+import io.swarmd.model.route.HaproxyInstallation;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.kernel.linux.WireGuards;
@@ -113,6 +114,11 @@ final class LocalChecks {
     } catch (IOException inUse) {
       return false;
     }
+  }
+
+  static Finding haproxy(HaproxyInstallation found) {
+    return found.isUsable() ? Finding.ok("HAProxy", "version " + found.version() + " can serve routes")
+        : Finding.warn("HAProxy", found.shortfall("this machine"), found.fix());
   }
 
   static Finding clock() {

@@ -64,6 +64,7 @@ import io.swarmd.scheduler.waiting.WaitingService;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.route.ProxyReports;
 import io.swarmd.volumes.DriverControllers;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -146,11 +147,15 @@ final class ManagerParts implements AutoCloseable {
     });
     this.networks = new NetworkFeed(sharedThread, store, NetworkLimits.standard());
     this.usage = new UsageTracker(longLived, store);
-    RoutesFeature routes = new RoutesFeature(new AcmeAuthorities(), usage.proxies()::addTo);
+    RoutesFeature routes = new RoutesFeature(new AcmeAuthorities(), usage.proxies());
     HomesFeature homes = new HomesFeature(volumeNodes);
     this.features = List.of(routes, backups, homes, new AlertsFeature(new HttpWebhook(workers), List.of(routes, backups, homes)));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
+  }
+
+  ProxyReports proxyReports() {
+    return usage.proxies();
   }
 
   /** The services of both the remote port and the control socket. */

@@ -23,6 +23,7 @@ import io.swarmd.routes.RouteHealth;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.route.ProxyReports;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -40,11 +41,11 @@ import java.util.stream.Stream;
 public final class SwarmCollector implements MultiCollector {
 
   /** The parts of a node's own manager that are needed here. */
-  public record ManagerState(StoreView cluster, boolean isLeader, SwarmTally tally) {
+  public record ManagerState(StoreView cluster, boolean isLeader, SwarmTally tally, ProxyReports proxies) {
 
     /** Without a tally that follows the cluster. */
     public static ManagerState once(StoreView cluster, boolean isLeader) {
-      return new ManagerState(cluster, isLeader, SwarmTally.of(cluster));
+      return new ManagerState(cluster, isLeader, SwarmTally.of(cluster), ProxyReports.NONE);
     }
   }
 
@@ -67,7 +68,8 @@ public final class SwarmCollector implements MultiCollector {
     List<ServiceTally.Reading> services = isLeader ? tally.services() : List.of();
     Optional<StoreView> led = cluster.filter(view -> isLeader);
     List<RouteStatus> routes = led
-        .flatMap(view -> UnreadableRecordException.skipping(() -> new RouteHealth(view, Instant.now()).routes()))
+        .flatMap(view -> UnreadableRecordException.skipping(() ->
+            new RouteHealth(view, Instant.now(), now.orElseThrow().proxies()).routes()))
         .orElse(List.of());
     List<BackupPlace> backups = SwarmBackupRecord.read(led.flatMap(view -> view.get(Table.RESOURCE, SwarmBackupRecord.ID))
         .filter(stored -> !InternalRecord.isUnreadable(stored))).getPlacesList();

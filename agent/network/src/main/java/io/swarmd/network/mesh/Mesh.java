@@ -169,6 +169,21 @@ public final class Mesh implements PublishedPorts {
     return routing.problem();
   }
 
+  @Override
+  public Set<PortKey> busy() {
+    return reservedPorts.unavailable();
+  }
+
+  @Override
+  public void retryBusy() {
+    locked(() -> {
+      if (busy().stream().anyMatch(reservedPorts::reserve)) {
+        write();
+      }
+      return null;
+    });
+  }
+
   private void write() {
     IngressTopology now = IngressTopology.of(last.state, last.node, last.tasks, hostPorts.gateways());
     if (!topology.equals(Optional.of(now))) {

@@ -38,7 +38,7 @@ final class ReservedPorts implements AutoCloseable {
   /** Published ports that cannot be bound because a program uses them as the source port of outgoing connections. */
   private final Set<PortKey> sourcePorts = new HashSet<>();
   /** Published ports that another program uses. */
-  private Set<PortKey> unavailable = Set.of();
+  private volatile Set<PortKey> unavailable = Set.of();
 
   /** @param ended completes when the port is no longer served */
   private record Reservation(NetworkChannel channel, CompletableFuture<Void> ended) {}
@@ -129,6 +129,11 @@ final class ReservedPorts implements AutoCloseable {
     return free;
   }
 
+  /** Any thread may call this. */
+  Set<PortKey> unavailable() {
+    return unavailable;
+  }
+
   private void keepOnly(Predicate<PortKey> wanted) {
     sourcePorts.removeIf(wanted.negate());
     Set.copyOf(reservations.keySet()).stream().filter(key -> !wanted.test(key)).forEach(this::release);
@@ -145,6 +150,7 @@ final class ReservedPorts implements AutoCloseable {
 
   @Override
   public void close() {
+    unavailable = Set.of();
     keepOnly(key -> false);
   }
 }

@@ -6,11 +6,11 @@ import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.agent.process.ProcessExecutor;
-import io.swarmd.agent.process.Programs;
-import io.swarmd.agent.system.ProgramOutput;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.ReportProxyChecksRequest;
+import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.network.NetworkTraits;
@@ -26,9 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,13 +40,11 @@ public final class ProxyExecutor implements TaskExecutor {
   private static final Logger log = LoggerFactory.getLogger(ProxyExecutor.class);
 
   private static final Path RUNTIME_DIR = Path.of("/run/swarmd/doors");
-  private static final Pattern VERSION = Pattern.compile("version (\\d{1,3})\\.(\\d{1,3})");
-  private static final int MIN_MAJOR = 2;
-  private static final int MIN_MINOR = 6;
 
   private final TaskExecutor others;
   private final NodeNetworks networks;
   private final Path records;
+  private final HaproxyDetector detector = new HaproxyDetector();
   /** Opened for the first proxy. */
   private Optional<ProcessExecutor> processes = Optional.empty();
 
@@ -58,14 +55,9 @@ public final class ProxyExecutor implements TaskExecutor {
     this.records = records;
   }
 
-  private static Optional<Path> program() {
-    return Programs.find("haproxy", Programs.DEFAULT_PATH);
-  }
-
   @Override
   public CompletableFuture<NodeDescription> describe() {
-    return others.describe().thenApply(node -> program().isEmpty() ? node
-        : node.toBuilder().setEngine(node.getEngine().toBuilder().putLabels(RouteProxy.HAPROXY_LABEL, "true")).build());
+    return others.describe().thenApplyAsync(node -> detector.detect().addTo(node), Thread::startVirtualThread);
   }
 
   @Override
@@ -126,6 +118,7 @@ public final class ProxyExecutor implements TaskExecutor {
   private final class ProxyController extends ForwardingController {
     private final Supplier<TaskController> fastStop;
     private final ProxyFiles files;
+    private final CheckReporter checks;
     private volatile ProxyFeeder feeder;
     private volatile Task task;
 
@@ -135,7 +128,8 @@ public final class ProxyExecutor implements TaskExecutor {
       this.task = task;
       this.fastStop = fastStop;
       this.files = files;
-      this.feeder = new ProxyFeeder(task, networks, files.directory());
+      this.checks = new CheckReporter(task.getId());
+      this.feeder = new ProxyFeeder(task, networks, files.directory(), checks);
     }
 
     @Override
@@ -152,11 +146,9 @@ public final class ProxyExecutor implements TaskExecutor {
     /** If HAProxy is missing, the task waits until it is installed. */
     private CompletableFuture<Void> writeConfig() {
       return CompletableFuture.runAsync(() -> {
-        Matcher version = VERSION.matcher(program().flatMap(path -> ProgramOutput.of(List.of(path.toString(), "-v"))).orElse(""));
-        int major = version.find() ? Integer.parseInt(version.group(1)) : 0;
-        if (major < MIN_MAJOR || (major == MIN_MAJOR && Integer.parseInt(version.group(2)) < MIN_MINOR)) {
-          throw new TemporaryFailure(RouteProxy.INSTALL + ": this node has " + (major == 0 ? "none" : version.group()));
-        }
+        detector.detect().problem("this node").ifPresent(problem -> {
+          throw new TemporaryFailure(problem);
+        });
         try {
           files.write();
         } catch (IOException unwritable) {
@@ -178,7 +170,7 @@ public final class ProxyExecutor implements TaskExecutor {
     @Override
     public CompletableFuture<Void> restart() {
       feeder.close();
-      feeder = new ProxyFeeder(task, networks, files.directory());
+      feeder = new ProxyFeeder(task, networks, files.directory(), checks);
       warnWithoutRoutes();
       return startAndFeed(controller::restart);
     }
@@ -239,6 +231,11 @@ public final class ProxyExecutor implements TaskExecutor {
           throw new UncheckedIOException(left);
         }
       }, Thread::startVirtualThread);
+    }
+
+    @Override
+    public void reportChecksTo(Function<ReportProxyChecksRequest, CompletableFuture<ReportProxyChecksResponse>> leader) {
+      checks.sendTo(leader);
     }
 
     @Override

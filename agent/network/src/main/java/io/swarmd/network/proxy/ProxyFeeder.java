@@ -39,6 +39,7 @@ final class ProxyFeeder {
   private final NodeNetworks networks;
   private final Path directory;
   private final HaproxySocket socket;
+  private final ProxyMonitor monitor;
   private final Semaphore changeSignal = new Semaphore(0);
   private final CompletableFuture<Void> configured = new CompletableFuture<>();
   private volatile Task task;
@@ -56,9 +57,10 @@ final class ProxyFeeder {
   /** @param problem empty if there is none */
   private record Served(String backend, int port, String problem) {}
 
-  ProxyFeeder(Task task, NodeNetworks networks, Path directory) {
+  ProxyFeeder(Task task, NodeNetworks networks, Path directory, CheckReporter checks) {
     this.task = task;
     this.networks = networks;
+    this.monitor = new ProxyMonitor(() -> networks.socketOf(task.getId()), checks);
     this.directory = directory;
     this.socket = new HaproxySocket(directory.resolve("api.sock"));
   }
@@ -67,6 +69,7 @@ final class ProxyFeeder {
   synchronized CompletableFuture<Void> start() {
     if (!started) {
       started = true;
+      var _ = configured.thenRun(monitor::start);
       Thread.ofVirtual().name("door").start(this::run);
     }
     return configured.copy();
@@ -79,6 +82,7 @@ final class ProxyFeeder {
 
   void close() {
     closed = true;
+    monitor.close();
     changeSignal.release();
   }
 
@@ -125,9 +129,12 @@ final class ProxyFeeder {
           networkProblems.keySet().stream().filter(id -> networkProblems.get(id).isEmpty()).collect(Collectors.toSet());
       Haproxy proxy = haproxy.isPresent() ? haproxy.get() : new Haproxy(socket, directory);
       haproxy = Optional.empty();
-      boolean settled = proxy.write(ProxyPlan.of(known, joined));
+      ProxyPlan plan = ProxyPlan.of(known, joined);
+      boolean settled = proxy.write(plan);
       haproxy = Optional.of(proxy);
       served = served(proxy, known);
+      monitor.configured(plan,
+          served.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, route -> route.getValue().problem())));
       lastFailure = "";
       if (isLate || hasAll(known, joined)) {
         configured.complete(null);
@@ -177,13 +184,14 @@ final class ProxyFeeder {
             .setReason(problem.isEmpty() ? "" : reason.name()).build();
         stats.addTo(counters, state);
       }
+      monitor.counted(counters.build());
       return closed || !configured.isDone() ? Optional.empty() : Optional.of(counters.build());
     } catch (IOException silent) {
       return Optional.empty();
     }
   }
 
-  /** A wrong port shows only when a request comes. Empty if no task has refused a connection. */
+  /** For leaders of release 0.4, which take no checks. Empty if no task has refused a connection. */
   private static String closedPort(BackendStats stats, int port) {
     return stats.refused()
         ? ReasonCode.ROUTE_PORT_CLOSED.toString() + port

@@ -32,6 +32,7 @@ import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.ranking.NodeRanking;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.route.HaproxyInstallation;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.scaling.Scaling;
@@ -183,6 +184,7 @@ public final class KnownLabels {
       reported(NetworkLabels.CARRIES, "`overlay` if the node supports overlay networks, else `none`"),
       reported(NetworkLabels.MISSING, "why it supports no overlay networks"),
       reported(NetworkLabels.PORTS_MISSING, "why published ports may be unreachable"),
+      reported(NetworkLabels.PORTS_BUSY, "the published ports that other programs use"),
       reported(NetworkLabels.BROKEN_PATHS, "the ready nodes that its probes do not reach"),
       reported(NetworkLabels.ENCRYPTS, "`wireguard` if it can encrypt networks, else `none`"),
       reported(NetworkLabels.ENCRYPTS_MISSING, "why it cannot encrypt"),
@@ -201,6 +203,8 @@ public final class KnownLabels {
       reported(NodeDevices.CDI, "its CDI devices"),
       reported(DockerSocketMount.LABEL, "the socket that tasks get in place of Docker's"),
       reported(RouteProxy.HAPROXY_LABEL, "`true` if HAProxy is installed"),
+      reported(HaproxyInstallation.VERSION_LABEL, "its HAProxy version"),
+      reported(HaproxyInstallation.DISTRIBUTION_LABEL, "its Linux distribution, such as `debian 12`"),
       reported(VolumeBackup.RESTIC_LABEL, "`true` if it can back volumes up with restic"),
       reported(Sticky.COPIES_LABEL, "`true` if it can move volumes"),
       new Label(ShownTask.REMOVED_NODE, Target.TASK, "", "the name of its node, after that was removed"),

@@ -12,6 +12,9 @@ public final class NetworkLabels {
   /** Why published ports may be unreachable on the node; absent otherwise. */
   public static final String PORTS_MISSING = "swarmd.network.ports.missing";
 
+  /** The published ports that other programs of the machine use, such as {@code 80/tcp,443/tcp}. */
+  public static final String PORTS_BUSY = "swarmd.network.ports.busy";
+
   /** The ready nodes that its probes do not reach, as written by {@link PathFault#toLabel}; absent if there are none. */
   public static final String BROKEN_PATHS = "swarmd.network.broken-paths";
 

@@ -2,7 +2,6 @@ package io.swarmd.model.route;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.EndpointSpec;
-import io.swarmd.api.NodeDescription;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.ServiceSpec;
@@ -26,7 +25,6 @@ public final class RouteProxy {
   public static final String LABEL = "swarmd.door";
   /** The engine label of a node that has HAProxy. */
   public static final String HAPROXY_LABEL = "swarmd.haproxy";
-  public static final String INSTALL = "install HAProxy 2.6 or newer (apt install haproxy, or dnf install haproxy)";
   /** The default constraint. */
   public static final String MANAGERS_ONLY = "node.role==manager";
   public static final int HTTP = 80;
@@ -53,8 +51,9 @@ public final class RouteProxy {
     return is(task) && task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task);
   }
 
-  public static boolean canRunOn(NodeDescription node) {
-    return node.getEngine().containsLabels(HAPROXY_LABEL);
+  /** The key of a task's port in the checks of a proxy. */
+  public static String portKey(String taskId, int port) {
+    return taskId + ":" + port;
   }
 
   /** The published ports for HTTP and HTTPS. */

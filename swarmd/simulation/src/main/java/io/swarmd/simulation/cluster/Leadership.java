@@ -53,7 +53,7 @@ final class Leadership {
     this.nodeId = nodeId;
     this.observer = observer;
     Secrets secrets = new Secrets(environment.random());
-    RoutesFeature routes = new RoutesFeature(hosts, usage.proxies()::addTo);
+    RoutesFeature routes = new RoutesFeature(hosts, usage.proxies());
     BackupsFeature backups = new BackupsFeature(volumes, keepers, Optional.empty(), secrets);
     HomesFeature homes = new HomesFeature(volumeNodes);
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(

@@ -7,6 +7,7 @@ import io.swarmd.api.v1.ListRoutesRequest;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.text.VisibleText;
 
 /** Serves the routes of the services that the user may see, with their metrics. */
@@ -28,6 +29,7 @@ public record HostRoutes(Managers managers) {
     entry.put("name", route.getName()).put("service", route.getServiceId()).put("serviceName", route.getServiceName())
         .put("target", route.getTarget()).put("tasks", route.getTasks()).put("issuer", route.getIssuer())
         .put("problem", VisibleText.value(route.getProblem()));
+    RouteChecks.whyUnchecked(route).ifPresent(why -> entry.put("unchecked", VisibleText.value(why)));
     if (route.hasExpiresAt()) {
       entry.put("expires", route.getExpiresAt().getSeconds());
     }

@@ -32,6 +32,9 @@ export function followRoutes(isShown, changed) {
 }
 
 function status(route) {
+  if (route.unchecked) {
+    return `Unchecked: ${route.unchecked}`;
+  }
   return route.problem ? route.problem + (route.nextTry ? `; next attempt at ${moment(route.nextTry)}` : '') : 'OK';
 }
 
