@@ -73,9 +73,8 @@ class BackupTargetsTest {
     assertThat(add("a", "RESTIC_PASSWORD='$a # \\' # 'b'")).isEqualTo("$a # \\");
     assertThat(add("a", "RESTIC_PASSWORD=\"\\$a\\\"\"")).isEqualTo("$a\"");
     for (String value : List.of("pa$s", "\"pa$s\"", "two words", "'open", "a;b")) {
-      line.typed = "RESTIC_PASSWORD=" + value;
-      line.fails("--keys: line 1 has a space or a special character: put its value in single quotes",
-          "backup", "target", "add", "a", "node:m2:/srv/backups", "--keys", "-");
+      assertThat(add("a", "RESTIC_PASSWORD=" + value)).isEqualTo(value.replace("\"", ""));
+      assertThat(line.err).contains("--keys: line 1 is taken literally").doesNotContain(value);
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads the keys of a target from a {@code .env} file. At a recovery a shell reads the same file, so a value that it would read
- * differently is rejected.
+ * differently gets a warning.
  */
 final class KeysFile {
 
@@ -57,7 +58,9 @@ final class KeysFile {
       if (heading.matches()) {
         section = sections.computeIfAbsent(heading.group(1), _ -> new HashMap<>());
       } else if (parts.length == 2 && VARIABLES.contains(parts[0])) {
-        section.put(parts[0], value(parts[1], at + 1));
+        String text = parts[1];
+        int number = at + 1;
+        section.put(parts[0], shellValue(text).orElseGet(() -> literalValue(in, text, number)));
       } else if (!line.isEmpty() && !line.startsWith("#") && !IGNORED.contains(parts[0])) {
         throw new CommandException(FLAG + ": line " + (at + 1) + " sets none of " + String.join(", ", VARIABLES));
       }
@@ -70,7 +73,14 @@ final class KeysFile {
     return keys;
   }
 
-  private static String value(String text, int line) {
+  private static String literalValue(Invocation in, String text, int line) {
+    in.warn(List.of(FLAG + ": line " + line + " is taken literally, but a shell would read it differently: put its value in "
+        + "single quotes"));
+    return text.replaceFirst("^([\"'])(.*)\\1$", "$2");
+  }
+
+  /** Empty if a shell would expand or split the text. */
+  private static Optional<String> shellValue(String text) {
     StringBuilder value = new StringBuilder();
     Matcher part = PART.matcher(text);
     int end = 0;
@@ -79,9 +89,6 @@ final class KeysFile {
           : Stream.of(part.group(1), part.group(3), part.group(4)).filter(Objects::nonNull).findFirst().orElseThrow());
       end = part.end();
     }
-    if (!text.substring(end).matches("(\\s+#.*)?")) {
-      throw new CommandException(FLAG + ": line " + line + " has a space or a special character: put its value in single quotes");
-    }
-    return value.toString();
+    return text.substring(end).matches("(\\s+#.*)?") ? Optional.of(value.toString()) : Optional.empty();
   }
 }
