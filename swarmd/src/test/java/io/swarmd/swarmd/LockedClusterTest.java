@@ -299,6 +299,8 @@ class LockedClusterTest {
     awaitLocked("m1");
     awaitLocked("m2");
     byte[] third = awaitDataKeyOtherThan(second, "m1", "m2");
+    // A manager fetches a key that it missed when it gets the first entry sealed with it.
+    update(true, false);
     restart("m3", key);
     awaitLocked("m3");
     assertThat(awaitDataKeyOtherThan(second, "m1", "m2", "m3")).isEqualTo(third);
