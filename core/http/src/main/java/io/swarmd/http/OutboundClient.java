@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -45,8 +47,25 @@ public final class OutboundClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
   private static final int MAX_SHOWN_LENGTH = 300;
+  private static final int PROXY_LOGIN_REQUIRED = 407;
 
-  public record Response(int status, String body) {}
+  /** @param retryAfter how long the server wants no further request */
+  public record Response(int status, String body, Instant receivedAt, Optional<Duration> retryAfter) {
+
+    public static Response of(HttpResponse<?> response, String body) {
+      Instant now = Instant.now();
+      return new Response(response.statusCode(), body, now, RetryAfter.of(response.headers(), now));
+    }
+
+    public Optional<Instant> retryAt() {
+      return retryAfter.map(receivedAt::plus);
+    }
+
+    /** The status for a message, such as {@code 429 (retry after 120 s)}. */
+    public String describeStatus() {
+      return status + retryAfter.map(delay -> " (retry after " + delay.toSeconds() + " s)").orElse("");
+    }
+  }
 
   private final HttpClient client;
   private final Optional<HttpsProxy> proxy;
@@ -58,7 +77,11 @@ public final class OutboundClient implements AutoCloseable {
    * @param caPem PEM of the server's CAs; empty for the system CAs
    */
   public OutboundClient(String caPem) throws IOException {
-    this(trustingClient(caPem), HttpsProxy.of(System::getenv), TIMEOUT);
+    this(caPem, System::getenv);
+  }
+
+  OutboundClient(String caPem, Function<String, String> environment) throws IOException {
+    this(trustingClient(caPem), HttpsProxy.of(environment), TIMEOUT);
   }
 
   private OutboundClient(HttpClient.Builder builder, Optional<HttpsProxy> proxy, Duration timeout) {
@@ -88,7 +111,7 @@ public final class OutboundClient implements AutoCloseable {
     return new OutboundClient(trustingClient(caPem), Optional.empty(), LEADER_TIMEOUT.plus(TIMEOUT));
   }
 
-  /** For a library that makes its own requests, with the same CAs and proxy. */
+  /** For a library that requires one. Its requests must still use {@link #open}, which logs in at the proxy. */
   public HttpClient http() {
     return client;
   }
@@ -153,16 +176,54 @@ public final class OutboundClient implements AutoCloseable {
     return send(url, HttpRequest.newBuilder().header("Content-Type", type).POST(BodyPublishers.ofString(body)));
   }
 
-  /** Posts JSON and returns the status. The URL's user and password are sent as basic authentication. */
-  public int postToHook(URI url, Map<String, String> headers, String json, Duration limit)
+  /** Posts JSON and discards the response body. The URL's user and password are sent as basic authentication. */
+  public Response postToHook(URI url, Map<String, String> headers, String json, Duration limit)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(url).timeout(limit).header("Content-Type", "application/json").POST(BodyPublishers.ofString(json));
     headers.forEach(request::header);
     basicAuthorization(url).ifPresent(login -> request.header("Authorization", login));
-    HttpResponse<InputStream> response = client.send(request.build(), BodyHandlers.ofInputStream());
+    HttpResponse<InputStream> response = open(url, request);
     response.body().close();
-    return response.statusCode();
+    return Response.of(response, "");
+  }
+
+  /** Returns when the headers have arrived. The caller sets the timeout and closes the body. No message has the URL. */
+  public HttpResponse<InputStream> open(URI url, HttpRequest.Builder request) throws IOException, InterruptedException {
+    HttpResponse<InputStream> response;
+    try {
+      response = client.send(withProxyLogin(url, request), BodyHandlers.ofInputStream());
+    } catch (ConnectException failed) {
+      // Without a cause, as callers show the innermost message.
+      throw proxyFor(url).map(used -> new IOException("cannot reach the proxy " + used + ": " + rootCause(failed)))
+          .orElse(failed);
+    }
+    checkProxyLogin(url, response);
+    return response;
+  }
+
+  private Optional<HttpsProxy> proxyFor(URI url) {
+    return proxy.filter(given -> given.isFor(url));
+  }
+
+  /** For HTTPS, Java sends the header with CONNECT and not to the server. The launchers enable that for basic logins. */
+  private HttpRequest withProxyLogin(URI url, HttpRequest.Builder request) {
+    proxyFor(url).flatMap(HttpsProxy::authorization).ifPresent(login -> request.setHeader("Proxy-Authorization", login));
+    return request.uri(url).build();
+  }
+
+  /** Java reports a rejected CONNECT as a response whose body is null. */
+  private void checkProxyLogin(URI url, HttpResponse<?> response) throws IOException {
+    Optional<HttpsProxy> used = proxyFor(url);
+    if (response.statusCode() != PROXY_LOGIN_REQUIRED || used.isEmpty()) {
+      return;
+    }
+    if (response.body() instanceof InputStream body) {
+      body.close();
+    }
+    throw new IOException("the proxy " + used.get() + (used.get().authorization().isPresent()
+        ? " rejects the login (status 407): check the user and password in HTTPS_PROXY"
+        : " needs a login (status 407): set HTTPS_PROXY to http://USER:PASSWORD@" + used.get()));
   }
 
   static Optional<String> basicAuthorization(URI url) {
@@ -176,14 +237,13 @@ public final class OutboundClient implements AutoCloseable {
 
   /** Fails unless the whole response arrives within the client's timeout and the size limit. */
   public Response send(URI url, HttpRequest.Builder request, int maxBytes) throws IOException {
-    Optional<HttpsProxy> used = proxy.filter(given -> given.isFor(url));
-    used.flatMap(HttpsProxy::authorization).ifPresent(login -> request.header("Proxy-Authorization", login));
-    String destination = url + used.map(given -> " (through the proxy " + given + ")").orElse("");
-    var sent = client.sendAsync(request.uri(url).build(),
+    String destination = url + proxyFor(url).map(given -> " (through the proxy " + given + ")").orElse("");
+    var sent = client.sendAsync(withProxyLogin(url, request),
         BodyHandlers.limiting(BodyHandlers.ofString(StandardCharsets.UTF_8), maxBytes));
     try {
       HttpResponse<String> response = sent.get(timeout.toSeconds(), TimeUnit.SECONDS);
-      return new Response(response.statusCode(), response.body());
+      checkProxyLogin(url, response);
+      return Response.of(response, response.body());
     } catch (TimeoutException late) {
       throw new IOException(destination + " did not respond within " + timeout.toSeconds() + " s", late);
     } catch (InterruptedException stopped) {
@@ -219,7 +279,8 @@ public final class OutboundClient implements AutoCloseable {
       return "the host is not known";
     }
     if (last.getMessage() != null) {
-      return shown(last.getMessage()).replace("Connection refused", "connection refused");
+      return shown(last.getMessage()).replace("Connection refused", "connection refused")
+          .replace("Tunnel failed, got:", "the proxy of HTTPS_PROXY responded with status");
     }
     return causes.stream().anyMatch(ConnectException.class::isInstance) ? "connection refused" : last.getClass().getSimpleName();
   }

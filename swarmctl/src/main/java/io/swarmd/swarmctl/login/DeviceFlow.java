@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 
 /** Gets an ID token for a user who confirms a code in a browser, on any machine (RFC 8628). */
@@ -31,6 +33,8 @@ final class DeviceFlow {
   private final OutboundClient client;
   /** For PKCE, which some providers require here too. The others ignore it. */
   private final String verifier;
+  /** Of the last response. */
+  private Duration retryAfter = Duration.ZERO;
 
   private DeviceFlow(Invocation in, LoginProvider provider, OutboundClient client) {
     this.in = in;
@@ -74,7 +78,10 @@ final class DeviceFlow {
     long end = in.nanos() + seconds(code, "expires_in", DEFAULT_VALIDITY).toNanos();
     int failures = 0;
     while (in.nanos() - end < 0) {
-      in.sleep(interval);
+      if (retryAfter.toNanos() > end - in.nanos()) {
+        throw new CommandException("the provider is busy: log in again in " + retryAfter.toSeconds() + " s");
+      }
+      in.sleep(Collections.max(List.of(interval, retryAfter)));
       try {
         Struct response = post(provider.getTokenEndpoint(), Map.of("grant_type", "urn:ietf:params:oauth:grant-type:device_code",
             "device_code", DockerContext.text(code, "device_code"), "code_verifier", verifier));
@@ -116,15 +123,20 @@ final class DeviceFlow {
 
   private Struct post(String url, Map<String, String> form) throws IOException {
     OutboundClient.Response response = client.post(url, OutboundClient.asClient(provider, form));
+    retryAfter = response.retryAfter().orElse(Duration.ZERO);
     try {
       Struct json = DockerContext.parse(response.body());
-      if (response.status() == 200 || (response.status() < 500 && json.containsFields("error"))) {
+      if (response.status() == 200 || (response.status() < 500 && json.containsFields("error") && !isThrottled(response, json))) {
         return json;
       }
     } catch (InvalidProtocolBufferException other) {
-      throw new IOException(url + " returned status " + response.status() + " and no JSON", other);
+      throw new IOException(url + " returned status " + response.describeStatus() + " and no JSON", other);
     }
-    throw new IOException(url + " returned status " + response.status());
+    throw new IOException(url + " returned status " + response.describeStatus());
+  }
+
+  private static boolean isThrottled(OutboundClient.Response response, Struct json) {
+    return response.status() == 429 && !DockerContext.text(json, "error").equals("slow_down");
   }
 
   private static Duration seconds(Struct json, String name, Duration fallback) {

@@ -3,6 +3,7 @@ package io.swarmd.alerts;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarmd.alerts.WebhookSender.DeliveryError;
 import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.WebhookSettings;
@@ -27,7 +28,7 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
   }
 
   @Override
-  public CompletableFuture<Optional<String>> send(WebhookSettings to, String text, List<Notice> notices) {
+  public CompletableFuture<Optional<DeliveryError>> send(WebhookSettings to, String text, List<Notice> notices) {
     return CompletableFuture.supplyAsync(() -> post(to, body(to, text, notices)), workers);
   }
 
@@ -51,7 +52,7 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
   }
 
   /** The response body is not read: it may echo the URL. */
-  private Optional<String> post(WebhookSettings to, String body) {
+  private Optional<DeliveryError> post(WebhookSettings to, String body) {
     URI url = URI.create(to.getUrl());
     Map<String, String> headers = Map.of(
         // Discord may block the default names of HTTP libraries.
@@ -59,15 +60,16 @@ public record HttpWebhook(Executor workers, Duration timeout) implements Webhook
         // With these, ntfy shows the member "message" and not all of the JSON.
         "X-Template", "yes", "X-Message", "{{.message}}");
     try (OutboundClient client = new OutboundClient(to.getCa())) {
-      int status = client.postToHook(url, headers, body, timeout);
-      return status / 100 == 2 ? Optional.empty() : Optional.of(url.getHost() + " responded with status " + status);
+      OutboundClient.Response response = client.postToHook(url, headers, body, timeout);
+      return response.status() / 100 == 2 ? Optional.empty() : Optional.of(new DeliveryError(
+          url.getHost() + " responded with status " + response.describeStatus(), response.retryAfter().orElse(Duration.ZERO)));
     } catch (HttpTimeoutException late) {
-      return Optional.of(url.getHost() + " did not respond within " + timeout.toSeconds() + " s");
+      return Optional.of(new DeliveryError(url.getHost() + " did not respond within " + timeout.toSeconds() + " s"));
     } catch (IOException failed) {
-      return Optional.of(url.getHost() + ": " + OutboundClient.reason(failed));
+      return Optional.of(new DeliveryError(url.getHost() + ": " + OutboundClient.reason(failed)));
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      return Optional.of("the manager is stopping");
+      return Optional.of(new DeliveryError("the manager is stopping"));
     }
   }
 }

@@ -130,7 +130,8 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
   public void testWebhook(TestWebhookRequest request, StreamObserver<TestWebhookResponse> observer) {
     calls.read(observer, () -> view -> {
       WebhookSettings settings = required(view);
-      Optional<String> error = sender.send(settings, Webhook.testText(settings), List.of()).join();
+      Optional<String> error = sender.send(settings, Webhook.testText(settings), List.of()).join()
+          .map(WebhookSender.DeliveryError::message);
       if (error.isPresent()) {
         throw Refusal.failedPrecondition("webhook delivery failed: " + error.get());
       }

@@ -1,5 +1,6 @@
 package io.swarmd.alerts;
 
+import io.swarmd.alerts.WebhookSender.DeliveryError;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.Problem;
@@ -131,7 +132,7 @@ public final class QuorumAlert {
     List<Notice> notices = Webhook.nextMessage(to, pending);
     // The message of an exception may contain the URL, which is a secret.
     var _ = sender.send(to, Webhook.text(to, notices), notices)
-        .exceptionally(failure -> Optional.of(FailureCause.of(failure).getClass().getSimpleName()))
+        .exceptionally(failure -> Optional.of(new DeliveryError(FailureCause.of(failure).getClass().getSimpleName())))
         .thenAcceptAsync(error -> error.ifPresentOrElse(this::retryLater, () -> delivered(notices)), loop);
   }
 
@@ -144,11 +145,11 @@ public final class QuorumAlert {
     }
   }
 
-  private void retryLater(String error) {
+  private void retryLater(DeliveryError error) {
     if (retryDelay.equals(FIRST_RETRY_DELAY)) {
-      log.warn("webhook delivery failed: {}", error);
+      log.warn("webhook delivery failed: {}", error.message());
     }
-    loop.schedule(retryDelay, this::send);
+    loop.schedule(Collections.max(List.of(retryDelay, error.retryAfter())), this::send);
     retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
   }
 

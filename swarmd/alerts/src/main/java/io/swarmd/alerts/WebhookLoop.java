@@ -1,5 +1,6 @@
 package io.swarmd.alerts;
 
+import io.swarmd.alerts.WebhookSender.DeliveryError;
 import io.swarmd.api.Node;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
@@ -37,6 +38,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -245,6 +247,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     WebhookSettings settings = Webhook.settings(view.get(Table.SECRET, Webhook.SETTINGS));
     if (response.isPresent() && !response.get().to().equals(settings)) {
       response = Optional.empty();
+      nextSend = Instant.MIN;
       delivery.resetBackoff();
     }
     Optional<Secret> stored = view.get(Table.SECRET, Webhook.STATE);
@@ -326,20 +329,32 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     List<Notice> notices = Webhook.nextMessage(to, state.getPendingList());
     String message = Webhook.text(to, notices);
     delivery.start(now, () -> sender.send(to, message, notices).thenCompose(WebhookLoop::failOnError), (result, at) -> {
-      Optional<String> error = result.fold(_ -> Optional.empty(), failure -> Optional.of(reason(failure)));
+      Optional<String> error = result.fold(_ -> Optional.empty(), failure -> Optional.of(errorOf(failure).message()));
       error.filter(text -> !text.equals(state.getError())).ifPresent(text -> log.warn("webhook delivery failed: {}", text));
       response = Optional.of(new Response(to, notices.getLast().getNumber(), error));
-      nextSend = at.plus(BATCH_DELAY);
+      Duration requested = result.fold(_ -> Duration.ZERO, failure -> errorOf(failure).retryAfter());
+      nextSend = at.plus(Collections.max(List.of(BATCH_DELAY, requested)));
     });
   }
 
-  private static CompletableFuture<Void> failOnError(Optional<String> error) {
+  private static CompletableFuture<Void> failOnError(Optional<DeliveryError> error) {
     return error.isEmpty() ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.failedFuture(new IOException(error.get()));
+        : CompletableFuture.failedFuture(new DeliveryException(error.get()));
   }
 
   /** The message of any other exception may contain the URL, which is a secret. */
-  private static String reason(Throwable failure) {
-    return failure instanceof IOException ? failure.getMessage() : failure.getClass().getSimpleName();
+  private static DeliveryError errorOf(Throwable failure) {
+    return failure instanceof DeliveryException known ? known.error : new DeliveryError(failure.getClass().getSimpleName());
+  }
+
+  private static final class DeliveryException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private final transient DeliveryError error;
+
+    DeliveryException(DeliveryError error) {
+      super(error.message());
+      this.error = error;
+    }
   }
 }

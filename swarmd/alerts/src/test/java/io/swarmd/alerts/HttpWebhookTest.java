@@ -34,7 +34,8 @@ class HttpWebhookTest {
   private final ObjectMapper json = new ObjectMapper();
 
   private static Optional<String> send(String url, Duration timeout) {
-    return new HttpWebhook(Runnable::run, timeout).send(WebhookSettings.newBuilder().setUrl(url).build(), TEXT, NOTICES).join();
+    return new HttpWebhook(Runnable::run, timeout).send(WebhookSettings.newBuilder().setUrl(url).build(), TEXT, NOTICES).join()
+        .map(WebhookSender.DeliveryError::message);
   }
 
   private static Optional<String> send(String url) {

@@ -2,6 +2,7 @@ package io.swarmd.alerts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.alerts.WebhookSender.DeliveryError;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.problem.Webhook;
@@ -32,7 +33,7 @@ class QuorumAlertTest {
   private SimulatedEnvironment environment;
   private StoreView store = StoreState.EMPTY.with(
       InternalSecrets.with(Webhook.SETTINGS, WebhookSettings.newBuilder().setUrl("http://chat.test").build(), Optional.empty()));
-  private Optional<String> deliveryError = Optional.empty();
+  private Optional<DeliveryError> deliveryError = Optional.empty();
   private int attempts;
   @TempDir
   private Path directory;
@@ -77,13 +78,22 @@ class QuorumAlertTest {
 
   @Test
   void retriesUntilTheReceiverIsReachable() {
-    deliveryError = Optional.of("unreachable");
+    deliveryError = Optional.of(new DeliveryError("unreachable"));
     runWithoutLeader(600);
     runWithLeader(20);
     assertThat(attempts).isBetween(10, 15);
     deliveryError = Optional.empty();
     runWithLeader(600);
     assertThat(lines).containsExactly(PROBLEM, RESOLVED);
+  }
+
+  @Test
+  void waitsForRetryAfterUpToAnHour() {
+    deliveryError = Optional.of(new DeliveryError("429", Duration.ofDays(1)));
+    runWithoutLeader(3600);
+    assertThat(attempts).isEqualTo(1);
+    runWithoutLeader(60);
+    assertThat(attempts).isEqualTo(2);
   }
 
   @Test

@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WebhookCallsTest {
 
   private final ControlFixture control = new ControlFixture().serving(new AlertsFeature(
-      (to, _, _) -> CompletableFuture.completedFuture(Optional.of("status 404").filter(_ -> to.getUrl().endsWith("404"))),
+      (to, _, _) -> CompletableFuture.completedFuture(Optional.of(new WebhookSender.DeliveryError("status 404"))
+          .filter(_ -> to.getUrl().endsWith("404"))),
       List.of(new RoutesFeature(new AcmeAuthorities(), ProxyReports.NONE)))::services);
   private final ProblemsGrpc.ProblemsFutureStub problems = ProblemsGrpc.newFutureStub(control.channel);
 

@@ -3,6 +3,7 @@ package io.swarmd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.swarmd.alerts.WebhookSender.DeliveryError;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NodeDescription;
@@ -73,11 +74,11 @@ class ProblemsTest {
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
   private final List<String> lines = new ArrayList<>();
   private final List<Integer> tries = new ArrayList<>();
-  private Optional<String> refusal = Optional.empty();
+  private Optional<DeliveryError> refusal = Optional.empty();
   private final Cluster cluster = new Cluster(environment, 3,
       ProblemsTest::swarmd, LogFaults.NONE, new Observer() {
         @Override
-        public CompletableFuture<Optional<String>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
+        public CompletableFuture<Optional<DeliveryError>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
           tries.add(text.length());
           if (refusal.isEmpty()) {
             lines.addAll(text.lines().toList());
@@ -260,8 +261,18 @@ class ProblemsTest {
   }
 
   @Test
+  void deliveryWaitsForRetryAfter() {
+    refusal = Optional.of(new DeliveryError("429", Duration.ofMinutes(10)));
+    create("web", spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.labels.a==b"));
+    advance(600);
+    assertThat(tries).hasSize(1);
+    advance(600);
+    assertThat(tries).hasSize(2);
+  }
+
+  @Test
   void receiverThatWasDownGetsEverythingInOrder() {
-    refusal = Optional.of("down");
+    refusal = Optional.of(new DeliveryError("down"));
     int services = 150;
     for (int number = 0; number < services; number++) {
       create("s" + number, spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.labels.a==b"));

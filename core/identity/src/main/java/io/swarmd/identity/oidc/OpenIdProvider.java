@@ -176,7 +176,7 @@ public final class OpenIdProvider {
 
   private static JsonNode json(String url, OutboundClient.Response response) throws IOException {
     if (response.status() != 200) {
-      throw new IOException(url + " returned status " + response.status());
+      throw new IOException(url + " returned status " + response.describeStatus());
     }
     try {
       return IdToken.JSON.readTree(response.body());

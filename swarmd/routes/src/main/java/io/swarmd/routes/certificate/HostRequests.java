@@ -54,9 +54,9 @@ final class HostRequests {
     URI url = URI.create(hook.replaceFirst("/$", "") + "/" + action);
     String json = new JSONBuilder().put("fqdn", name).put("value", value).toString();
     try (OutboundClient client = new OutboundClient("")) {
-      int status = client.postToHook(url, Map.of(), json, HOOK_TIMEOUT);
-      if (status / 100 != 2) {
-        throw new Failure("the DNS hook returned " + status, true, Optional.empty());
+      OutboundClient.Response response = client.postToHook(url, Map.of(), json, HOOK_TIMEOUT);
+      if (response.status() / 100 != 2) {
+        throw new Failure("the DNS hook returned " + response.describeStatus(), true, response.retryAt());
       }
     } catch (IOException | InterruptedException unanswered) {
       throw new Failure("cannot reach the DNS hook: " + OutboundClient.rootCause(unanswered), true, Optional.empty());

@@ -1,5 +1,6 @@
 package io.swarmd.simulation.observe;
 
+import io.swarmd.alerts.WebhookSender.DeliveryError;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworksMessage;
@@ -51,7 +52,7 @@ public interface Observer {
   default void commandRuns(String taskId, String job) {}
 
   /** A leader posts a message to the webhook. Returns the delivery error, if any. */
-  default CompletableFuture<Optional<String>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
+  default CompletableFuture<Optional<DeliveryError>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
 
