@@ -1,39 +1,37 @@
 package io.swarmd.dispatcher.network;
 
-import io.swarmd.api.Secret;
 import io.swarmd.api.v1.DoorCertificate;
 import io.swarmd.api.v1.DoorConfig;
+import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorRoute;
+import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.NetworkChange;
+import io.swarmd.api.v1.RouteAccess;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.Header;
-import io.swarmd.model.route.Passwords;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
-import io.swarmd.model.route.RouteSecrets;
 import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.route.RouteHost;
 import io.swarmd.store.route.RouteTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The routes, certificates and settings that proxies need. Only nodes with a proxy get them (docs/reference/routes.md, 2.2). */
 final class ProxyItems {
 
-  private static final Logger log = LoggerFactory.getLogger(ProxyItems.class);
+  /** No header has this digest, so nodes of release 0.4, which ignore {@link RouteAccess}, admit nobody. */
+  private static final String NO_LOGIN = "0".repeat(64);
 
   private final Topics topics;
-  /** As {@link RouteTable#certificates}. */
-  private Map<String, String> certificates = Map.of();
+  private Map<String, RouteHost> hosts = Map.of();
 
   ProxyItems(Topics topics) {
     this.topics = topics;
@@ -44,18 +42,13 @@ final class ProxyItems {
   }
 
   void apply(List<? extends Change<?>> changes, StoreView after) {
-    boolean changesTable = false;
-    for (Change<?> change : changes) {
-      if (areChangedBy(change, after)) {
-        Optional<String> host = ProxySecrets.hostOf(change.id());
-        changesTable |= host.isEmpty();
-        host.filter(name -> "".equals(certificates.get(name))).flatMap(name -> ordered(name, after))
-            .ifPresent(item -> topics.publish(topics.proxy(), item, false));
-      }
-    }
-    if (changesTable) {
+    List<Optional<String>> changedHosts =
+        changes.stream().filter(change -> areChangedBy(change, after)).map(change -> ProxySecrets.hostOf(change.id())).toList();
+    if (changedHosts.contains(Optional.empty())) {
       replace(after);
     }
+    changedHosts.forEach(name -> name.map(hosts::get).flatMap(host -> certificate(host, after))
+        .ifPresent(item -> topics.publish(topics.proxy(), item, false)));
   }
 
   /** While the settings are unreadable, the published items stay as they are. A manager that has none uses the defaults. */
@@ -66,54 +59,49 @@ final class ProxyItems {
   }
 
   private void replace(RouteTable table, StoreView view) {
-    certificates = table.certificates();
-    List<NetworkChange> items = new ArrayList<>();
-    items.add(NetworkChange.newBuilder().setDoor(DoorConfig.newBuilder()
-        .setThumbprint(UnreadableRecordException
-            .skipping(() -> ProxySecrets.keys(view.get(Table.SECRET, ProxySecrets.KEYS)).getThumbprint()).orElse(""))
-        .addAllTrustedProxies(table.settings().getTrustedProxiesList()).setHttpsPort(RouteProxy.ports(table.settings())
-            .getLast()))
-        .build());
-    table.served().forEach(entry -> route(entry, table).ifPresent(items::add));
-    certificates.forEach((host, secret) -> (secret.isEmpty() ? ordered(host, view)
-        : read(table, secret, RouteSecrets::pem).map(pem -> certificate(host, pem, false))).ifPresent(items::add));
+    hosts = table.hosts();
+    List<NetworkChange> items = new ArrayList<>(List.of(config(table.settings(), view)));
+    for (RouteHost host : hosts.values()) {
+      host.paths().forEach(path -> items.add(route(path, host)));
+      certificate(host, view).ifPresent(items::add);
+    }
     Set<NetworkChange> kept = items.stream().map(Removals::of).collect(Collectors.toSet());
     topics.proxy().items().all().stream().map(Removals::of).filter(removal -> !kept.contains(removal)).toList()
         .forEach(removal -> topics.publish(topics.proxy(), removal, false));
     items.forEach(item -> topics.publish(topics.proxy(), item, false));
   }
 
-  /** Empty if its passwords cannot be read: it must not be open to all. */
-  private static Optional<NetworkChange> route(RouteTable.Entry entry, RouteTable table) {
+  private static NetworkChange config(DoorSettings settings, StoreView view) {
+    DoorKeys keys = UnreadableRecordException.skipping(() -> ProxySecrets.keys(view.get(Table.SECRET, ProxySecrets.KEYS)))
+        .orElse(DoorKeys.getDefaultInstance());
+    return NetworkChange.newBuilder().setDoor(DoorConfig.newBuilder().setThumbprint(keys.getThumbprint())
+        .setDefaultCertificate(keys.getDefaultCertificate().getPem()).addAllTrustedProxies(settings.getTrustedProxiesList())
+        .setHttpsPort(RouteProxy.ports(settings).getLast()).setHealthPath(settings.getRouteHealthPath())
+        .addAllProxyProtocolFrom(settings.getProxyProtocolFromList())).build();
+  }
+
+  private static NetworkChange route(RouteTable.Entry entry, RouteHost host) {
     Route route = entry.route();
-    Optional<List<String>> logins =
-        route.users().isEmpty() ? Optional.of(List.of()) : read(table, route.users(), Passwords::read).map(Passwords::logins)
-            .filter(digests -> !digests.isEmpty());
-    return logins.map(digests -> NetworkChange.newBuilder().setRoute(DoorRoute.newBuilder().setName(route.name())
+    DoorRoute.Builder item = DoorRoute.newBuilder().setName(route.name())
         .setServiceId(entry.service().getId()).addAllNetworkIds(entry.networkIds()).setPort(entry.port()).setStrip(route.strip())
-        .setPlain(route.plain()).setH2C(route.h2c()).setRedirect(route.redirect()).addAllLogins(digests)
-        .setHsts(route.options().hsts()).setLog(route.options().log()).setCompress(route.options().compress())
+        .setPlain(route.plain()).setH2C(route.h2c()).setRedirect(route.redirect())
+        .setHsts(host.hsts() && !route.plain()).setLog(route.options().log()).setCompress(route.options().compress())
         .addAllRequestHeaders(route.options().requestHeaders().stream().map(Header::toWire).toList())
-        .addAllResponseHeaders(route.options().responseHeaders().stream().map(Header::toWire).toList())).build());
-  }
-
-  private static <T> Optional<T> read(RouteTable table, String secret, Function<byte[], T> parser) {
-    try {
-      return table.secret(secret).map(Secret::getSpec).map(spec -> parser.apply(spec.getData().toByteArray()));
-    } catch (IllegalArgumentException wrong) {
-      log.warn("a route is not served: secret {} {}", secret, wrong.getMessage());
-      return Optional.empty();
+        .addAllResponseHeaders(route.options().responseHeaders().stream().map(Header::toWire).toList());
+    // A redirect reaches no task and may be plain, so it asks for no password.
+    RouteAccess access =
+        route.redirect().isEmpty() ? host.access() : host.access().toBuilder().clearLogins().clearHashedUsers().build();
+    if (access.getAllowedCount() > 0 || access.getHashedUsersCount() > 0) {
+      item.setAccess(access).addLogins(NO_LOGIN);
+    } else {
+      item.addAllLogins(access.getLoginsList());
     }
+    return NetworkChange.newBuilder().setRoute(item).build();
   }
 
-  private static Optional<NetworkChange> ordered(String host, StoreView view) {
-    return UnreadableRecordException
-        .skipping(() -> ProxySecrets.certificate(view.get(Table.SECRET, ProxySecrets.idOf(host))).getIssued().getPem())
-        .filter(pem -> !pem.isEmpty()).map(pem -> certificate(host, pem, true));
-  }
-
-  private static NetworkChange certificate(String host, String pem, boolean ordered) {
-    return NetworkChange.newBuilder().setCertificate(DoorCertificate.newBuilder().setHost(host).setPem(pem).setOrdered(ordered))
-        .build();
+  private static Optional<NetworkChange> certificate(RouteHost host, StoreView view) {
+    return UnreadableRecordException.skipping(() -> host.served(view)).flatMap(served -> served).filter(_ -> host.hasTls())
+        .map(chain -> NetworkChange.newBuilder().setCertificate(DoorCertificate.newBuilder().setHost(host.name())
+            .setPem(chain.getPem()).setOrdered(host.hasManagedCertificate())).build());
   }
 }

@@ -3,14 +3,22 @@ package io.swarmd.dispatcher.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.swarmd.api.Network;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.NetworkChange;
+import io.swarmd.api.v1.Team;
+import io.swarmd.model.access.Policy;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.store.route.RouteTable;
 import io.swarmd.store.state.StoreState;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,5 +42,84 @@ class ProxyItemsTest {
 
     assertThat(topics.proxy().items().all()).anyMatch(item -> item.getRoute().getName().equals("a.test"))
         .anyMatch(item -> item.getDoor().getHttpsPort() == httpsPort);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      a.x.test users=plain          | a.x.test/docs       | by password
+      *.x.test users=plain          | a.x.test/docs       | by password
+      *.x.test users=plain          | *.x.test/docs       | by password
+      *.x.test users=plain,a.x.test | a.x.test/docs       | open
+      *.test users=plain            | a.x.test/docs       | open
+      a.x.test users=hashed         | a.x.test/docs       | by access
+      a.x.test allow=192.0.2.1      | a.x.test/docs plain | by access
+      a.x.test plain users=plain    | a.x.test/docs plain | by password
+      a.x.test users=plain          | a.x.test/docs plain | would be sent without TLS
+      a.x.test users=missing        | a.x.test/docs       | route a.x.test restricts access
+      *.x.test users=broken         | a.x.test/docs       | route *.x.test restricts access
+      a.x.test cert=missing         | a.x.test/docs       | open
+      """)
+  void rootRouteProtectsThePathsOfOtherServices(String root, String path, String expected) {
+    assertThat(accessToDocs(swarm(root, path))).contains(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"one, restricts access", "two, open"})
+  void rejectedRouteClosesOnlyTheHostsOfItsTeam(String ownerOfPath, String expected) {
+    AccessPolicy.Builder policy = AccessPolicy.newBuilder().addAdmins("erin");
+    Team.Builder one = policy.addTeamsBuilder().setName("one").addStacks("root").addHosts("a.test");
+    (ownerOfPath.equals("one") ? one : policy.addTeamsBuilder().setName("two")).addStacks("path");
+    StoreState view =
+        swarm("a.test users=missing", "a.test/docs").with(new Policy(policy.build()).toResource(Optional.empty()));
+
+    assertThat(accessToDocs(view)).contains(expected);
+    assertThat(RouteTable.of(view.with(service("root_web", "*.test"))).hosts().get("a.test").wildcard().isPresent())
+        .as("uses the wildcard's certificate").isEqualTo(ownerOfPath.equals("one"));
+  }
+
+  @Test
+  void hstsCoversTheHost() {
+    assertThat(docs(swarm("a.test hsts", "a.test/docs")).orElseThrow().getHsts()).isTrue();
+    assertThat(docs(swarm("b.test hsts", "a.test/docs")).orElseThrow().getHsts()).isFalse();
+  }
+
+  private static String accessToDocs(StoreState view) {
+    Optional<DoorRoute> route = docs(view);
+    if (route.isEmpty()) {
+      return RouteTable.of(view).entries().stream().filter(entry -> !entry.route().path().isEmpty()).findFirst().orElseThrow()
+          .problem();
+    }
+    if (route.get().hasAccess()) {
+      assertThat(route.get().getLoginsList()).containsExactly("0".repeat(64));
+      return "by access";
+    }
+    return route.get().getLoginsCount() > 0 ? "by password" : "open";
+  }
+
+  private static Optional<DoorRoute> docs(StoreState view) {
+    Topics topics = new Topics();
+    new ProxyItems(topics).replace(view);
+    return topics.proxy().items().all().stream().map(NetworkChange::getRoute).filter(route -> route.getName().endsWith("/docs"))
+        .findFirst();
+  }
+
+  private static StoreState swarm(String root, String path) {
+    Network.Builder front = Network.newBuilder().setId("front");
+    front.getDriverStateBuilder().setName("overlay");
+    return StoreState.of(front.build(), service("root_web", root), service("path_web", path), secret("plain", "ann:x"),
+        secret("hashed", "ann:{SHA}" + "a".repeat(27) + "="), secret("broken", "ann"));
+  }
+
+  private static Service service(String name, String routes) {
+    Service.Builder service = Service.newBuilder().setId(name);
+    service.getSpecBuilder().getAnnotationsBuilder().setName(name).putLabels(Route.LABEL, routes);
+    service.getSpecBuilder().getTaskBuilder().addNetworksBuilder().setTarget("front");
+    return service.build();
+  }
+
+  private static Secret secret(String name, String data) {
+    Secret.Builder secret = Secret.newBuilder().setId(name);
+    secret.getSpecBuilder().setData(ByteString.copyFromUtf8(data)).getAnnotationsBuilder().setName(name);
+    return secret.build();
   }
 }

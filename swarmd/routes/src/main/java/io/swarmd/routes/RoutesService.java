@@ -28,8 +28,8 @@ import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.routes.certificate.OrderRules;
 import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -109,18 +109,21 @@ public final class RoutesService extends RoutesGrpc.RoutesImplBase {
       throw Refusal.notFound("route", VisibleText.value(host));
     }
     Optional<Secret> secret = all.get(Table.SECRET, ProxySecrets.idOf(host));
-    if (!"".equals(table.certificates().get(host)) || HostNames.isLocal(host)) {
-      throw Refusal.failedPrecondition("no certificate is ordered for " + host + ": it is plain, local, or has cert=");
-    }
     HostCertificate stored = ProxySecrets.certificate(secret);
     Instant now = environment.now();
-    if (stored.getRateLimited() && now.isBefore(WireTime.instant(stored.getNextTry()))) {
-      throw Refusal.failedPrecondition("the CA will not accept an order for " + host + " before "
-          + WireTime.instant(stored.getNextTry()));
+    if (!table.hosts().get(host).hasManagedCertificate()
+        || (HostNames.isLocal(host) && !OrderRules.holdsBackSuccessor(stored, now))) {
+      throw Refusal.failedPrecondition("no certificate is ordered for " + host + ": it is plain, local, or has cert=");
     }
-    if (stored.hasNextTry() || !stored.getError().isEmpty()) {
-      all.update(Table.SECRET,
-          InternalSecrets.with(ProxySecrets.idOf(host), stored.toBuilder().setNextTry(WireTime.timestamp(now)).build(), secret));
+    if (stored.getCovered()) {
+      throw Refusal.failedPrecondition("no certificate is ordered for " + host + ": it uses that of the wildcard route");
+    }
+    OrderRules.limitedUntil(stored, now).ifPresent(until -> {
+      throw Refusal.failedPrecondition("the CA will not accept an order for " + host + " before " + until);
+    });
+    HostCertificate next = OrderRules.retried(stored, now);
+    if (!next.equals(stored)) {
+      all.update(Table.SECRET, InternalSecrets.with(ProxySecrets.idOf(host), next, secret));
     }
     return RetryCertificateResponse.getDefaultInstance();
   }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.bouncycastle.asn1.x500.X500Name;
 
-/** The CA for host names that no public CA signs, or has not signed yet (docs/reference/routes.md, 4.2). No node trusts it. */
+/** The CA for host names that no public CA has signed (docs/reference/route-certificates.md, 2). No node trusts it. */
 public final class LocalHostAuthority {
 
   private static final Duration VALIDITY = Duration.ofDays(90);

@@ -8,7 +8,7 @@ import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.model.secret.InternalSecrets;
 import java.util.Optional;
 
-/** What managers store for proxies. It is kept in {@link InternalSecrets} (docs/reference/routes.md, 4.1). Pure. */
+/** What managers store for proxies. It is kept in {@link InternalSecrets} (docs/reference/route-certificates.md, 1). Pure. */
 public final class ProxySecrets {
 
   public static final String PREFIX = RouteProxy.LABEL + ".";

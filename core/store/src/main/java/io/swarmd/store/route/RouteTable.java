@@ -66,6 +66,7 @@ public final class RouteTable {
   private final Map<String, List<String>> warningsByServiceId = new HashMap<>();
   private final Map<String, List<Entry>> servedByHost = new HashMap<>();
   private final Map<String, Integer> servedByTeam = new HashMap<>();
+  private final SortedMap<String, RouteHost> hosts;
   private int served;
 
   private RouteTable(StoreView view, DoorSettings settings, String lastServiceId) {
@@ -80,6 +81,9 @@ public final class RouteTable {
       services.stream().filter(service -> !labels(service).containsLabels(Route.LABEL))
           .forEach(service -> addTraefikRoutes(service, middlewares));
     }
+    HostRules rules = new HostRules(entries, view);
+    entries.replaceAll(rules::checked);
+    hosts = rules.hosts(served());
   }
 
   /** If two services claim one name, the older wins. */
@@ -217,6 +221,11 @@ public final class RouteTable {
 
   public List<Entry> served() {
     return entries.stream().filter(entry -> entry.problem().isEmpty()).toList();
+  }
+
+  /** The hosts that have a served route, by name. */
+  public SortedMap<String, RouteHost> hosts() {
+    return hosts;
   }
 
   /** The services whose labels for Traefik are not understood, with the reason. */

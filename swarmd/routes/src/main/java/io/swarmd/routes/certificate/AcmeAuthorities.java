@@ -5,6 +5,7 @@ import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.http.OutboundClient;
+import io.swarmd.http.TrustedAuthorities;
 import io.swarmd.identity.certificate.CertificateChain;
 import io.swarmd.identity.certificate.LocalHostAuthority;
 import io.swarmd.identity.certificate.Pem;
@@ -18,7 +19,6 @@ import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -33,38 +33,50 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
-import org.shredzone.acme4j.AccountBuilder;
+import javax.net.ssl.X509TrustManager;
 import org.shredzone.acme4j.Authorization;
 import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.OrderBuilder;
-import org.shredzone.acme4j.Problem;
 import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.challenge.Challenge;
 import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.shredzone.acme4j.challenge.Http01Challenge;
-import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
-import org.shredzone.acme4j.provider.GenericAcmeProvider;
 import org.shredzone.acme4j.toolbox.AcmeUtils;
 import org.shredzone.acme4j.toolbox.JoseUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gets certificates from a CA by ACME (RFC 8555). Each call runs on a virtual thread of its own. Thread-safe. */
 public final class AcmeAuthorities implements HostAuthorities {
 
+  private static final Logger log = LoggerFactory.getLogger(AcmeAuthorities.class);
   private static final String PERSISTENT = "dns-persist-01";
   private static final String PUBLIC_KEY = "PUBLIC KEY";
-  /** Long enough for a new record to propagate at most DNS providers. */
-  private static final Duration DNS_DELAY = Duration.ofMinutes(1);
 
+  private volatile Optional<X509TrustManager> systemCas = Optional.empty();
   private Optional<LoggedIn> last = Optional.empty();
 
   private record LoggedIn(Account account, Login login) {}
+
+  @Override
+  public boolean isSystemTrusted(IssuedChain chain) {
+    try {
+      if (systemCas.isEmpty()) {
+        systemCas = Optional.of((X509TrustManager) TrustedAuthorities.of("")[0]);
+      }
+      // As in TLS 1.3, where the key exchange does not depend on the certificate.
+      systemCas.orElseThrow().checkServerTrusted(ChainCheck.parse(chain).toArray(X509Certificate[]::new), "UNKNOWN");
+      return true;
+    } catch (GeneralSecurityException | IOException untrusted) {
+      return false;
+    }
+  }
 
   @Override
   public DoorKeys newKeys(Instant now) {
@@ -119,7 +131,7 @@ public final class AcmeAuthorities implements HostAuthorities {
         if (proof.getStatus() == Status.PENDING && challenge(account, stored, proof) instanceof Dns01Challenge dns) {
           HostRequests.post(account.settings().getAcmeDnsHook(), "present", dns.getRRName(proof.getIdentifier()),
               dns.getDigest());
-          delay = DNS_DELAY;
+          delay = OrderRules.DNS_DELAY;
         }
       }
       return new Order(order.getLocation().toString(), pem(PrivateKeys.generate()), delay);
@@ -148,33 +160,36 @@ public final class AcmeAuthorities implements HostAuthorities {
   private static Challenge challenge(Account account, HostCertificate stored, Authorization proof) {
     boolean isWildcard = HostNames.isWildcard(stored.getHost());
     boolean hasHook = !account.settings().getAcmeDnsHook().isEmpty();
-    Stream<String> types = !isWildcard ? Stream.of(Http01Challenge.TYPE)
-        : hasHook ? Stream.of(Dns01Challenge.TYPE, PERSISTENT) : Stream.of(PERSISTENT);
-    return types.flatMap(type -> proof.<Challenge>findChallenge(type).stream()).findFirst().orElseThrow(() -> new Failure(
-        isWildcard ? "a wildcard needs a DNS record for each order at this CA: set \"swarmctl cluster update default "
-            + "--acme-dns-hook URL\", or give the route cert=" : "the CA does not offer http-01", true, Optional.empty()));
+    List<String> types = !OrderRules.usesDns(stored, account.settings()) ? List.of(Http01Challenge.TYPE)
+        : hasHook ? List.of(Dns01Challenge.TYPE, PERSISTENT) : List.of(PERSISTENT);
+    String advice = isWildcard && !hasHook
+        ? "a wildcard needs a DNS record for each order at this CA: set \"swarmctl cluster update default "
+            + "--acme-dns-hook URL\", or give the route cert="
+        : "the CA does not offer " + types.getFirst();
+    return types.stream().flatMap(type -> proof.<Challenge>findChallenge(type).stream()).findFirst()
+        .orElseThrow(() -> new ChallengeFailure(advice));
   }
 
   @Override
-  public CompletableFuture<Optional<IssuedChain>> finish(Account account, HostCertificate stored) {
+  public CompletableFuture<OrderState> finish(Account account, HostCertificate stored) {
     return call(account, () -> {
       Login login = login(account);
       org.shredzone.acme4j.Order order = login.bindOrder(URI.create(stored.getOrderUrl()).toURL());
-      order.fetch();
+      Optional<Instant> pollAt = order.fetch();
       switch (order.getStatus()) {
         case PENDING -> trigger(account, stored, order);
         case READY -> order.execute(pair(stored.getOrderKey()));
         case PROCESSING -> { }
         case VALID -> {
           cleanUp(account, stored, order);
-          return Optional.of(download(stored, order));
+          return new OrderState(Optional.of(download(stored, order)), Optional.empty());
         }
         default -> {
           cleanUp(account, stored, order);
-          throw new Failure(rejectionMessage(login, stored, order), true, Optional.empty());
+          throw new ChallengeFailure(rejectionMessage(login, stored, order));
         }
       }
-      return Optional.empty();
+      return new OrderState(Optional.empty(), pollAt);
     });
   }
 
@@ -201,7 +216,7 @@ public final class AcmeAuthorities implements HostAuthorities {
 
   private static void cleanUp(Account account, HostCertificate stored, org.shredzone.acme4j.Order order) {
     String hook = account.settings().getAcmeDnsHook();
-    if (HostNames.isWildcard(stored.getHost()) && !hook.isEmpty()) {
+    if (OrderRules.usesDns(stored, account.settings()) && !hook.isEmpty()) {
       order.getAuthorizations().forEach(proof -> proof.findChallenge(Dns01Challenge.class).ifPresent(dns ->
           HostRequests.postIfPossible(hook, "cleanup", dns.getRRName(proof.getIdentifier()), dns.getDigest())));
     }
@@ -219,12 +234,8 @@ public final class AcmeAuthorities implements HostAuthorities {
       case Dns01Challenge.TYPE -> "check the DNS hook; ";
       default -> "port 80 of " + domain + " must reach the swarm's nodes; ";
     }).orElse("");
-    return advice + failed.flatMap(Challenge::getError).or(order::getError).map(AcmeAuthorities::describeProblem)
+    return advice + failed.flatMap(Challenge::getError).or(order::getError).map(AcmeConnection::describe)
         .orElse("the CA has ended the order");
-  }
-
-  private static String describeProblem(Problem problem) {
-    return "the CA says: " + OutboundClient.shown(problem.toString());
   }
 
   @Override
@@ -236,6 +247,8 @@ public final class AcmeAuthorities implements HostAuthorities {
       }
       RenewalInfo info = login.bindRenewalInfo(leaf(issued.getPem()));
       Optional<Instant> askAt = info.fetch();
+      info.getJSON().get("explanationURL").optional().ifPresent(page ->
+          log.info("the CA explains a certificate's renewal time at {}", OutboundClient.shown(page.asString())));
       return Optional.of(new Window(info.getSuggestedWindowStart(), info.getSuggestedWindowEnd(), askAt))
           .filter(window -> window.start().isBefore(window.end()));
     });
@@ -245,44 +258,16 @@ public final class AcmeAuthorities implements HostAuthorities {
   private synchronized Login login(Account account) throws AcmeException, GeneralSecurityException, IOException {
     if (last.filter(known -> known.account().equals(account)).isEmpty()) {
       DoorSettings settings = account.settings();
-      HttpClient client = new OutboundClient(settings.getAcmeCa()).http();
-      Session session = new Session(URI.create(ProxySecrets.acmeUrl(settings)), new GenericAcmeProvider() {
-        @Override
-        public HttpClient createHttpClient(NetworkSettings unused) {
-          return client;
-        }
-      });
+      OutboundClient client = new OutboundClient(settings.getAcmeCa());
+      Session session = AcmeConnection.session(ProxySecrets.acmeUrl(settings), client);
       try {
-        last = Optional.of(new LoggedIn(account, register(session, settings, pair(account.keys().getAccountKey()))));
+        last = Optional.of(new LoggedIn(account, AcmeAccounts.register(session, settings, pair(account.keys().getAccountKey()))));
       } catch (AcmeException | RuntimeException refused) {
-        client.shutdownNow();
+        client.close();
         throw refused;
       }
     }
     return last.orElseThrow().login();
-  }
-
-  /** An external account key may be single-use. */
-  private static Login register(Session session, DoorSettings settings, KeyPair key) throws AcmeException {
-    try {
-      return new AccountBuilder().useKeyPair(key).onlyExisting().createLogin(session);
-    } catch (AcmeServerException unknown) {
-      if (!unknown.getType().toString().endsWith(":accountDoesNotExist")) {
-        throw unknown;
-      }
-    }
-    AccountBuilder builder = new AccountBuilder().useKeyPair(key).agreeToTermsOfService();
-    if (!settings.getAcmeEmail().isEmpty()) {
-      builder.addEmail(settings.getAcmeEmail());
-    }
-    if (!settings.getAcmeEab().isEmpty()) {
-      int colon = settings.getAcmeEab().lastIndexOf(':');
-      builder.withKeyIdentifier(settings.getAcmeEab().substring(0, colon), settings.getAcmeEab().substring(colon + 1));
-    } else if (session.getMetadata().isExternalAccountRequired()) {
-      throw new Failure("the CA needs an external account: set \"swarmctl cluster update default --acme-eab KEY-ID:KEY\"", true,
-          Optional.empty());
-    }
-    return builder.createLogin(session);
   }
 
   private <T> CompletableFuture<T> call(Account account, Callable<T> work) {
@@ -302,20 +287,20 @@ public final class AcmeAuthorities implements HostAuthorities {
     List<Throwable> causes = Stream.<Throwable>iterate(failure, cause -> cause != null, Throwable::getCause).toList();
     for (Throwable cause : causes) {
       if (cause instanceof AcmeRateLimitedException limited) {
-        return new Failure(describeProblem(limited.getProblem()), false, limited.getRetryAfter());
+        return new Failure(AcmeConnection.describe(limited.getProblem()), false, limited.getRetryAfter());
       }
       if (cause instanceof AcmeServerException refused) {
         // The CA may have lost the account.
         synchronized (this) {
           last = Optional.empty();
         }
-        return new Failure(describeProblem(refused.getProblem()), !refused.getType().toString()
-            .matches(".*:(serverInternal|badNonce)"),
+        return new Failure(AcmeConnection.describe(refused.getProblem()), !refused.getType().toString()
+            .matches(".*:(serverInternal|badNonce|orderNotReady)"),
             Optional.empty());
       }
     }
     String host = URI.create(ProxySecrets.acmeUrl(account.settings())).getHost();
-    if (causes.stream().anyMatch(SSLException.class::isInstance)) {
+    if (OutboundClient.isUntrusted(failure)) {
       return new Failure("the certificate of " + host + " is not trusted: set \"swarmctl cluster update default --acme-ca FILE\"",
           false, Optional.empty());
     }

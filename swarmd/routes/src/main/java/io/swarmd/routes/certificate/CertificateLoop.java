@@ -6,6 +6,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.RouteProxy;
@@ -26,6 +28,7 @@ import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.route.RouteHost;
 import io.swarmd.store.route.RouteTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,8 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -45,21 +47,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Obtains and renews the certificate of each route host (docs/reference/routes.md, 4). The keys are hosts. A host has at most one
- * call in flight, which completes outside the loop and then wakes it. An order is stored with its key before the CA may issue
- * anything, so a new leader finishes the same order.
+ * Obtains and renews the certificate of each route host (docs/reference/route-certificates.md). The keys are hosts. A host has
+ * at most one call in flight, which completes outside the loop and then wakes it. An order is stored with its key before the CA
+ * may issue anything, so a new leader finishes the same order.
  */
 public final class CertificateLoop extends Reconciler<String> {
 
   private static final Logger log = LoggerFactory.getLogger(CertificateLoop.class);
   /** The key for work not specific to a host. */
   private static final String TABLE = "";
+  /** The name in the default certificate, which must not reveal a host. */
+  private static final String DEFAULT_NAME = "default.invalid";
   private static final int MAX_CALLS = 4;
   private static final CallPolicy CA_CALL = CallPolicy.withTimeout(Duration.ofMinutes(5));
   /** A stack that is deployed again needs no new order. */
   private static final Duration RETENTION = Duration.ofDays(30);
   private static final Duration MIN_POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(1);
+  /** Some CAs ask for a day, which would outlast the order. */
+  private static final Duration MAX_REQUESTED_POLL_INTERVAL = Duration.ofMinutes(10);
+  private static final int MAX_QUERY_RETRIES = 4;
   private static final Duration DEFAULT_QUERY_INTERVAL = Duration.ofHours(6);
   private static final Duration MIN_QUERY_INTERVAL = Duration.ofHours(1);
   private static final Duration MAX_QUERY_INTERVAL = Duration.ofDays(1);
@@ -68,7 +75,9 @@ public final class CertificateLoop extends Reconciler<String> {
   private final Map<String, AsyncCall<?>> calls = new HashMap<>();
   private final Map<String, Progress> hosts = new HashMap<>();
   private final SequencedSet<String> waitingForCall = new LinkedHashSet<>();
-  private Set<String> wanted = Set.of();
+  /** The hosts with TLS. */
+  private Map<String, RouteHost> wanted = Map.of();
+  private boolean hasRoutes;
   private DoorSettings settings = DoorSettings.getDefaultInstance();
   private boolean hasProxy;
   private boolean hasTable;
@@ -83,11 +92,27 @@ public final class CertificateLoop extends Reconciler<String> {
     Instant pollAt = Instant.EPOCH;
     Duration pollDelay = MIN_POLL_INTERVAL;
     Instant nextQueryAt = Instant.EPOCH;
+    int queryRetries;
 
     void pollLater(Instant now) {
       polledAt = now;
       pollAt = now.plus(pollDelay);
       pollDelay = Collections.min(List.of(pollDelay.multipliedBy(2), MAX_POLL_INTERVAL));
+    }
+
+    void queryLater(Optional<Instant> requested, Instant now) {
+      queryRetries = 0;
+      nextQueryAt = clamp(requested.orElse(now.plus(DEFAULT_QUERY_INTERVAL)), now.plus(MIN_QUERY_INTERVAL),
+          now.plus(MAX_QUERY_INTERVAL));
+    }
+
+    /** RFC 9773, 4.3.3. */
+    void queryFailed(Failure failure, Instant now) {
+      if (failure.endsOrder() || failure.retryAt().isPresent() || queryRetries == MAX_QUERY_RETRIES) {
+        queryLater(failure.retryAt(), now);
+      } else {
+        nextQueryAt = now.plus(Duration.ofMinutes(1L << queryRetries++));
+      }
     }
   }
 
@@ -117,7 +142,7 @@ public final class CertificateLoop extends Reconciler<String> {
     waitingForCall.clear();
     calls.values().forEach(AsyncCall::cancel);
     calls.clear();
-    wanted = Set.of();
+    wanted = Map.of();
     enqueue(TABLE);
     view.byIdPrefix(Table.SECRET, ProxySecrets.HOST_PREFIX)
         .forEach(stored -> ProxySecrets.hostOf(stored.getId()).ifPresent(this::enqueue));
@@ -129,9 +154,18 @@ public final class CertificateLoop extends Reconciler<String> {
     if (isWokenBy(change, after)) {
       enqueue(ProxySecrets.hostOf(change.id()).orElse(TABLE));
       if (change.id().equals(ProxySecrets.KEYS)) {
-        wanted.forEach(this::enqueue);
+        wanted.keySet().forEach(this::enqueue);
       }
+      ProxySecrets.hostOf(change.id()).filter(HostNames::isWildcard).ifPresent(this::enqueueCoveredBy);
     }
+  }
+
+  private void enqueueCoveredBy(String wildcard) {
+    wanted.values().stream().filter(host -> host.wildcard().equals(Optional.of(wildcard))).forEach(host -> enqueue(host.name()));
+  }
+
+  private static Instant clamp(Instant time, Instant earliest, Instant latest) {
+    return Collections.max(List.of(earliest, Collections.min(List.of(time, latest))));
   }
 
   private void release(String host) {
@@ -152,34 +186,50 @@ public final class CertificateLoop extends Reconciler<String> {
       readTable(view);
     }
     if (host.equals(TABLE)) {
-      if (keys.isEmpty() && !wanted.isEmpty()) {
-        store(TABLE, ProxySecrets.KEYS, authorities.newKeys(now), view);
+      if (hasRoutes) {
+        renewDefaultCertificate(keys.isPresent() ? ProxySecrets.keys(keys) : authorities.newKeys(now), view, now);
       }
-    } else if (!wanted.contains(host)) {
+    } else if (!wanted.containsKey(host)) {
       retire(host, view, now);
     } else if (keys.isPresent()) {
       new Host(host, view, new Account(settings, ProxySecrets.keys(keys)), now).advance();
     }
   }
 
+  private void renewDefaultCertificate(DoorKeys keys, StoreView view, Instant now) {
+    Instant renewal = OrderRules.defaultRenewal(keys.getDefaultCertificate());
+    if (now.isBefore(renewal)) {
+      enqueueAt(TABLE, renewal);
+    } else {
+      IssuedChain renewed = authorities.signLocally(keys, DEFAULT_NAME, now);
+      store(TABLE, ProxySecrets.KEYS, keys.toBuilder().setDefaultCertificate(renewed).build(), view);
+    }
+  }
+
   private void readTable(StoreView view) {
     RouteTable table = RouteTable.of(view);
-    Set<String> before = wanted;
+    Map<String, RouteHost> before = wanted;
     boolean hadProxy = hasProxy;
-    Set<String> ordered = new TreeSet<>();
-    table.certificates().forEach((host, secret) -> {
-      if (secret.isEmpty()) {
-        ordered.add(host);
-      }
-    });
-    wanted = ordered;
+    wanted = new TreeMap<>(table.hosts());
+    hasRoutes = !wanted.isEmpty();
+    wanted.values().removeIf(host -> !host.hasTls());
     hasTable = true;
     hasProxy = RouteTable.proxy(view).stream().flatMap(proxy -> view.find(Index.TASK_BY_SERVICE, proxy.getId()).stream())
         .anyMatch(RouteProxy::isOpen);
     boolean concernsAll = hasProxy != hadProxy || !table.settings().equals(settings);
+    if (!table.settings().getAcmeEmail().equals(settings.getAcmeEmail())) {
+      // Any call to the CA updates the account.
+      hosts.values().forEach(progress -> progress.nextQueryAt = Instant.EPOCH);
+    }
     settings = table.settings();
-    before.stream().filter(host -> !ordered.contains(host)).forEach(this::enqueue);
-    ordered.stream().filter(host -> concernsAll || !before.contains(host)).forEach(this::enqueue);
+    before.keySet().stream().filter(host -> !wanted.containsKey(host)).forEach(this::enqueue);
+    wanted.forEach((name, host) -> {
+      RouteHost old = before.get(name);
+      if (concernsAll || old == null || !old.certificate().equals(host.certificate())
+          || !old.wildcard().equals(host.wildcard())) {
+        enqueue(name);
+      }
+    });
   }
 
   private void retire(String host, StoreView view, Instant now) {
@@ -192,7 +242,8 @@ public final class CertificateLoop extends Reconciler<String> {
       return;
     }
     Instant end = WireTime.instant(stored.getUnusedSince()).plus(RETENTION);
-    if (!stored.hasOrderedAt() || (stored.hasUnusedSince() && !now.isBefore(end))) {
+    boolean isWorthKeeping = stored.hasOrderedAt() || stored.hasPreferred();
+    if (!isWorthKeeping || (stored.hasUnusedSince() && !now.isBefore(end))) {
       write(host, new Unit(id, Records.deleting(view, Table.SECRET, id)));
     } else if (stored.hasUnusedSince()) {
       enqueueAt(host, end);
@@ -226,37 +277,60 @@ public final class CertificateLoop extends Reconciler<String> {
       this.now = now;
     }
 
+    /** A change of the certificate's source does not wait for a call in flight, as the source may be gone by then. */
     void advance() {
-      if (calls.containsKey(name)) {
-        return;
-      }
+      RouteHost host = wanted.get(name);
+      CertificateChoice choice = new CertificateChoice(authorities::isSystemTrusted, now);
       progress.result = progress.result.filter(result -> progress.resultVersion == version && !result.equals(stored));
-      HostCertificate next = progress.result.orElseGet(() -> upToDate(account.keys()));
+      HostCertificate current = progress.result.orElse(stored).toBuilder().setHost(name).clearUnusedSince().build();
+      HostCertificate next = host.hasManagedCertificate() ? choice.apply(upToDate(current), wildcardCertificate())
+          : withCopy(current, host);
       if (!next.equals(stored)) {
         store(name, ProxySecrets.idOf(name), next, view);
         return;
       }
-      if (stored.getIssued().getAcmeUrl().isEmpty()) {
+      if (!host.hasManagedCertificate()) {
+        return;
+      }
+      choice.nextReview(stored).ifPresent(at -> enqueueAt(name, at));
+      if (RouteHost.isLocal(stored.getIssued())) {
         enqueueAt(name, OrderRules.defaultRenewal(stored.getIssued()));
       }
       if (OrderRules.isWaiting(stored, now)) {
         enqueueAt(name, WireTime.instant(stored.getNextTry()));
       }
-      if (!HostNames.isLocal(name)) {
+      if (!HostNames.isLocal(name) && !stored.getCovered() && !calls.containsKey(name)) {
         nextCall();
       }
     }
 
+    /** The copy is served once {@code cert=} is removed, even if its secret is deleted too. */
+    private static HostCertificate withCopy(HostCertificate current, RouteHost host) {
+      return host.ownCertificate().map(own -> OrderRules.withoutAttempt(current).clearCovered().setPreferred(own).build())
+          .orElse(current);
+    }
+
+    private Optional<IssuedChain> wildcardCertificate() {
+      return wanted.get(name).wildcard()
+          .flatMap(wildcard -> UnreadableRecordException.skipping(() -> wanted.get(wildcard).served(view)))
+          .flatMap(served -> served);
+    }
+
+    /** Hosts that are deployed with their wildcard wait for its first attempt, as CAs limit the certificates of a domain. */
+    private boolean awaitsWildcard() {
+      return wanted.get(name).wildcard().filter(wildcard -> wanted.get(wildcard).hasManagedCertificate())
+          .filter(wildcard -> !HostNames.isLocal(wildcard)).map(wildcard -> view.get(Table.SECRET, ProxySecrets.idOf(wildcard)))
+          .flatMap(secret -> UnreadableRecordException.skipping(() -> ProxySecrets.certificate(secret)))
+          .filter(wildcard -> wildcard.getFailures() == 0 && OrderRules.isDue(wildcard, now)).isPresent();
+    }
+
     /** Needs no server: a locally signed certificate is the fallback, and changing the CA resets the failures. */
-    private HostCertificate upToDate(DoorKeys keys) {
+    private HostCertificate upToDate(HostCertificate current) {
       String url = ProxySecrets.acmeUrl(settings);
-      HostCertificate.Builder next = stored.toBuilder().setHost(name).clearUnusedSince();
-      if (!stored.getAcmeUrl().equals(url)) {
-        next.setAcmeUrl(url).clearOrderUrl().clearOrderKey().clearFailures().clearError().clearNextTry().clearRateLimited();
-      }
-      if (!stored.hasIssued()
-          || (stored.getIssued().getAcmeUrl().isEmpty() && !now.isBefore(OrderRules.defaultRenewal(stored.getIssued())))) {
-        next.setIssued(authorities.signLocally(keys, name, now));
+      HostCertificate.Builder next =
+          current.getAcmeUrl().equals(url) ? current.toBuilder() : OrderRules.withoutAttempt(current).setAcmeUrl(url);
+      if (RouteHost.isLocal(current.getIssued()) && !now.isBefore(OrderRules.defaultRenewal(current.getIssued()))) {
+        next.setIssued(authorities.signLocally(account.keys(), name, now));
       }
       return next.build();
     }
@@ -268,11 +342,11 @@ public final class CertificateLoop extends Reconciler<String> {
         }
       } else if (!OrderRules.isDue(stored, now)) {
         watchWindow();
-      } else if (HostNames.isWildcard(name)) {
+      } else if (OrderRules.usesDns(stored, settings)) {
         if (!OrderRules.isWaiting(stored, now)) {
           order(stored);
         }
-      } else if (hasProxy && OrderRules.waitsOnlyForName(stored, now)) {
+      } else if (hasProxy && !awaitsWildcard() && OrderRules.waitsOnlyForName(stored, now)) {
         progress.reach.ifPresentOrElse(this::orderIfReached, () -> poll(this::checkReachability));
       }
     }
@@ -300,6 +374,9 @@ public final class CertificateLoop extends Reconciler<String> {
       if (!OrderRules.shouldOrder(stored, reach, now)) {
         progress.reach = Optional.empty();
         HostCertificate next = OrderRules.unreached(stored, reach, now);
+        if (reach == Reachability.NO_ADDRESS && OrderRules.canFallBack(stored, settings)) {
+          next = OrderRules.isWaiting(stored, now) ? stored : OrderRules.fallingBack(next, next.getError(), now);
+        }
         if (!next.equals(stored)) {
           store(name, ProxySecrets.idOf(name), next, view);
         }
@@ -318,14 +395,15 @@ public final class CertificateLoop extends Reconciler<String> {
     }
 
     private void finish() {
-      call(stored, () -> authorities.finish(account, stored), (issued, at) -> {
+      call(stored, () -> authorities.finish(account, stored), (state, at) -> {
         progress.pollLater(at);
-        issued.ifPresent(chain -> {
+        progress.pollAt = clamp(state.pollAt().orElse(at), progress.pollAt, at.plus(MAX_REQUESTED_POLL_INTERVAL));
+        state.issued().ifPresent(chain -> {
           log.info("{} has a new certificate, valid until {}", name, WireTime.instant(chain.getNotAfter()));
           // A CA that wants each new certificate renewed at once gets no more than one order an hour.
           progress.nextQueryAt = at.plus(MIN_QUERY_INTERVAL);
         });
-        return OrderRules.finished(stored, issued, at);
+        return OrderRules.finished(stored, state.issued(), at);
       });
     }
 
@@ -335,12 +413,18 @@ public final class CertificateLoop extends Reconciler<String> {
         enqueueAt(name, Collections.min(List.of(progress.nextQueryAt, WireTime.instant(stored.getRenewAt()))));
         return;
       }
-      call(stored, () -> authorities.window(account, stored.getIssued()).exceptionally(_ -> Optional.empty()), (window, at) -> {
-        Instant asked = window.flatMap(Window::nextQueryAt).orElse(at.plus(DEFAULT_QUERY_INTERVAL));
-        progress.nextQueryAt =
-            Collections.max(List.of(at.plus(MIN_QUERY_INTERVAL), Collections.min(List.of(asked, at.plus(MAX_QUERY_INTERVAL)))));
+      call(() -> authorities.window(account, stored.getIssued()), (window, at) -> {
+        progress.queryLater(window.flatMap(Window::nextQueryAt), at);
         return window.map(given -> OrderRules.inWindow(stored, given)).orElse(stored);
+      }, (failure, at) -> {
+        progress.queryFailed(failure, at);
+        return stored;
       });
+    }
+
+    private <T> boolean call(HostCertificate from, Supplier<CompletableFuture<T>> start,
+        BiFunction<T, Instant, HostCertificate> result) {
+      return call(start, result, (failure, at) -> failed(from, failure, at));
     }
 
     /**
@@ -348,8 +432,8 @@ public final class CertificateLoop extends Reconciler<String> {
      *
      * @param result runs on the loop
      */
-    private <T> boolean call(HostCertificate from, Supplier<CompletableFuture<T>> start,
-        BiFunction<T, Instant, HostCertificate> result) {
+    private <T> boolean call(Supplier<CompletableFuture<T>> start, BiFunction<T, Instant, HostCertificate> result,
+        BiFunction<Failure, Instant, HostCertificate> onFailure) {
       if (calls.size() >= MAX_CALLS) {
         waitingForCall.add(name);
         return false;
@@ -361,16 +445,19 @@ public final class CertificateLoop extends Reconciler<String> {
         progress.resultVersion = version;
         progress.result = Optional.of(switch (outcome) {
           case CallResult.Succeeded(T value) -> result.apply(value, at);
-          case CallResult.Failed(Throwable cause) -> failed(from, cause, at);
+          case CallResult.Failed(Throwable cause) ->
+              onFailure.apply(cause instanceof Failure own ? own : new Failure(cause.toString(), true, Optional.empty()), at);
           // The order is kept, because the CA may have issued the certificate.
-          case CallResult.Unknown(_) -> failed(from, new Failure("the CA does not respond", false, Optional.empty()), at);
+          case CallResult.Unknown(_) -> onFailure.apply(new Failure("the CA does not respond", false, Optional.empty()), at);
         });
       });
       return true;
     }
 
-    private HostCertificate failed(HostCertificate from, Throwable cause, Instant at) {
-      Failure known = cause instanceof Failure own ? own : new Failure(cause.toString(), true, Optional.empty());
+    private HostCertificate failed(HostCertificate from, Failure known, Instant at) {
+      if (known instanceof HostAuthorities.ChallengeFailure && OrderRules.canFallBack(from, settings)) {
+        return OrderRules.fallingBack(from, known.getMessage(), at);
+      }
       log.warn("cannot obtain a certificate for {}: {}", name, known.getMessage());
       return OrderRules.failed(from, known, at);
     }

@@ -21,11 +21,19 @@ public interface HostAuthorities {
   /** @param delay DNS propagation time before the CA may check the records */
   record Order(String url, String key, Duration delay) {}
 
+  /**
+   * The state of an order.
+   *
+   * @param issued empty while the CA is processing it
+   * @param pollAt if the CA specified when to ask again
+   */
+  record OrderState(Optional<IssuedChain> issued, Optional<Instant> pollAt) {}
+
   /** The CA's suggested renewal window, and when to query it again (RFC 9773). */
   record Window(Instant start, Instant end, Optional<Instant> nextQueryAt) {}
 
   /** Its message is for users. */
-  final class Failure extends RuntimeException {
+  sealed class Failure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final boolean endsOrder;
@@ -47,6 +55,18 @@ public interface HostAuthorities {
     }
   }
 
+  /** The CA could not validate the host by this challenge. Another may work. */
+  final class ChallengeFailure extends Failure {
+    private static final long serialVersionUID = 1;
+
+    public ChallengeFailure(String message) {
+      super(message, true, Optional.empty());
+    }
+  }
+
+  /** Whether the CAs of this machine accept the chain. */
+  boolean isSystemTrusted(IssuedChain chain);
+
   DoorKeys newKeys(Instant now);
 
   /** Signs with the swarm's own CA. */
@@ -58,8 +78,8 @@ public interface HostAuthorities {
   /** Creates an order that replaces the stored certificate. Nothing is issued before {@link #finish}. */
   CompletableFuture<Order> order(Account account, HostCertificate stored);
 
-  /** Advances the stored order. Empty while the CA is processing it. */
-  CompletableFuture<Optional<IssuedChain>> finish(Account account, HostCertificate stored);
+  /** Advances the stored order. */
+  CompletableFuture<OrderState> finish(Account account, HostCertificate stored);
 
   /** Empty if the CA suggests none. */
   CompletableFuture<Optional<Window>> window(Account account, IssuedChain issued);

@@ -1,20 +1,26 @@
 package io.swarmd.routes.certificate;
 
+import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.model.route.HostNames;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
 import io.swarmd.routes.certificate.HostAuthorities.Order;
 import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
+import io.swarmd.store.route.RouteHost;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** When a certificate is ordered, and what is stored after each step (docs/reference/routes.md, 4.3 to 4.5). Pure. */
-final class OrderRules {
+/** When a certificate is ordered, and what is stored after each step (docs/reference/route-certificates.md, 3 to 5). Pure. */
+public final class OrderRules {
+
+  /** Long enough for a new record to propagate at most DNS providers. */
+  static final Duration DNS_DELAY = Duration.ofMinutes(1);
 
   /** Let's Encrypt allows five failures an hour for a name. */
   private static final List<Duration> BACKOFF =
@@ -32,7 +38,7 @@ final class OrderRules {
     return WireTime.instant(issued.getNotAfter()).minus(lifetime.dividedBy(lifetime.compareTo(SHORT_LIFETIME) < 0 ? 2 : 3));
   }
 
-  private static Duration lifetime(IssuedChain issued) {
+  static Duration lifetime(IssuedChain issued) {
     return Duration.between(WireTime.instant(issued.getNotBefore()), WireTime.instant(issued.getNotAfter()));
   }
 
@@ -82,28 +88,90 @@ final class OrderRules {
 
   static HostCertificate ordered(HostCertificate stored, Order order, Instant now) {
     return stored.toBuilder().setOrderUrl(order.url()).setOrderKey(order.key()).setOrderedAt(WireTime.timestamp(now))
-        .setNextTry(WireTime.timestamp(now.plus(order.delay()))).clearRateLimited().build();
+        .setNextTry(WireTime.timestamp(now.plus(order.delay()))).clearRateLimited().clearLimitedUntil().build();
   }
 
   static HostCertificate finished(HostCertificate stored, Optional<IssuedChain> issued, Instant now) {
     if (issued.isPresent()) {
-      return HostCertificate.newBuilder().setHost(stored.getHost()).setAcmeUrl(stored.getAcmeUrl()).setIssued(issued.get())
-          .setRenewAt(WireTime.timestamp(defaultRenewal(issued.get()))).setOrderedAt(stored.getOrderedAt()).build();
+      HostCertificate.Builder next = withoutAttempt(stored).setIssued(issued.get()).clearPreferred();
+      // CertificateChoice decides whether a certificate from another CA may be replaced.
+      RouteHost.best(stored).filter(last -> !last.getAcmeUrl().equals(stored.getAcmeUrl())).ifPresent(next::setPreferred);
+      return next.setRenewAt(WireTime.timestamp(defaultRenewal(issued.get()))).build();
     }
     return now.isBefore(WireTime.instant(stored.getOrderedAt()).plus(ORDER_TIMEOUT)) ? stored
         : failed(stored, new Failure("the CA has not finished the order within an hour", true, Optional.empty()), now);
   }
 
-  /** Retries more than once a day when a certificate is about to expire. */
+  /** Forgets the order in progress and all failures. */
+  static HostCertificate.Builder withoutAttempt(HostCertificate stored) {
+    return stored.toBuilder().clearOrderUrl().clearOrderKey().clearFailures().clearError().clearNextTry().clearScheduledTry()
+        .clearRateLimited().clearLimitedUntil().clearUnreached().clearDnsFallback();
+  }
+
+  static boolean usesDns(HostCertificate stored, DoorSettings settings) {
+    return HostNames.isWildcard(stored.getHost()) || (stored.getDnsFallback() && !settings.getAcmeDnsHook().isEmpty());
+  }
+
+  /** Each attempt starts with HTTP-01, because the hook may serve only some zones. */
+  static boolean canFallBack(HostCertificate stored, DoorSettings settings) {
+    return !usesDns(stored, settings) && !settings.getAcmeDnsHook().isEmpty();
+  }
+
+  /** Continues the same attempt with DNS-01. */
+  static HostCertificate fallingBack(HostCertificate stored, String httpError, Instant now) {
+    return stored.toBuilder().clearOrderUrl().clearOrderKey().setDnsFallback(true).setError(httpError)
+        .setNextTry(WireTime.timestamp(now)).build();
+  }
+
+  /** A failed manual retry leaves the schedule as it was. */
   static HostCertificate failed(HostCertificate stored, Failure failure, Instant now) {
-    Duration left = Duration.between(now, WireTime.instant(stored.getIssued().getNotAfter()));
+    boolean isManual = stored.hasScheduledTry() && now.isBefore(WireTime.instant(stored.getScheduledTry()));
+    Instant usual = isManual ? WireTime.instant(stored.getScheduledTry()) : now.plus(backoff(stored, now));
+    Optional<Instant> limit = failure.retryAt().map(named -> Collections.min(List.of(named, now.plus(MAX_RATE_LIMIT_DELAY))));
+    HostCertificate.Builder failed = stored.toBuilder().setFailures(stored.getFailures() + (isManual ? 0 : 1))
+        .setError(failure.getMessage()).setNextTry(WireTime.timestamp(limit.filter(usual::isBefore).orElse(usual)))
+        .clearScheduledTry().setRateLimited(limit.isPresent()).clearLimitedUntil();
+    limit.map(WireTime::timestamp).ifPresent(failed::setLimitedUntil);
+    if (!failure.endsOrder()) {
+      return failed.build();
+    }
+    if (stored.getDnsFallback()) {
+      failed.setError(stored.getError() + "; DNS-01 failed too: " + failure.getMessage());
+    }
+    return failed.clearOrderUrl().clearOrderKey().clearDnsFallback().build();
+  }
+
+  /** Retries more than once a day when a certificate is about to expire. */
+  private static Duration backoff(HostCertificate stored, Instant now) {
+    Duration left = Duration.between(now, WireTime.instant(RouteHost.best(stored).orElse(stored.getIssued()).getNotAfter()));
     Duration backoff = BACKOFF.get(Math.min(stored.getFailures(), BACKOFF.size() - 1));
-    Instant usual = now.plus(left.isNegative() ? backoff
-        : Collections.min(List.of(backoff, Collections.max(List.of(BACKOFF.get(2), left.dividedBy(4))))));
-    Instant next = failure.retryAt().map(named -> Collections.min(List.of(named, now.plus(MAX_RATE_LIMIT_DELAY))))
-        .filter(usual::isBefore).orElse(usual);
-    HostCertificate.Builder failed = stored.toBuilder().setFailures(stored.getFailures() + 1).setError(failure.getMessage())
-        .setNextTry(WireTime.timestamp(next)).setRateLimited(failure.retryAt().isPresent());
-    return (failure.endsOrder() ? failed.clearOrderUrl().clearOrderKey() : failed).build();
+    return left.isNegative() ? backoff
+        : Collections.min(List.of(backoff, Collections.max(List.of(BACKOFF.get(2), left.dividedBy(4)))));
+  }
+
+  /** The time of a Retry-After that still applies. */
+  public static Optional<Instant> limitedUntil(HostCertificate stored, Instant now) {
+    return Optional.of(WireTime.instant(stored.hasLimitedUntil() ? stored.getLimitedUntil() : stored.getNextTry()))
+        .filter(until -> stored.getRateLimited() && now.isBefore(until));
+  }
+
+  /** Whether the host has its final certificate, and serves an earlier one only because more clients trust that. */
+  public static boolean holdsBackSuccessor(HostCertificate stored, Instant now) {
+    boolean isFinal = HostNames.isLocal(stored.getHost()) || !isDue(stored, now);
+    return stored.hasPreferred() && stored.hasIssued() && !stored.getCovered() && isFinal;
+  }
+
+  /** The state after {@code route retry}. It does not shorten the wait for a DNS record, which would fail the order. */
+  public static HostCertificate retried(HostCertificate stored, Instant now) {
+    if (holdsBackSuccessor(stored, now)) {
+      return stored.toBuilder().clearPreferred().build();
+    }
+    boolean waitsForRecord = !stored.getOrderUrl().isEmpty()
+        && WireTime.instant(stored.getNextTry()).equals(WireTime.instant(stored.getOrderedAt()).plus(DNS_DELAY));
+    if (waitsForRecord || (!stored.hasNextTry() && stored.getError().isEmpty())) {
+      return stored;
+    }
+    HostCertificate.Builder next = stored.toBuilder().setNextTry(WireTime.timestamp(now));
+    return (isWaiting(stored, now) ? next.setScheduledTry(stored.getNextTry()) : next).build();
   }
 }

@@ -1,2 +1,2 @@
-/** Orders and renews the certificates of routes (docs/reference/routes.md, 4). */
+/** Orders and renews the certificates of routes (docs/reference/route-certificates.md). */
 package io.swarmd.routes.certificate;

@@ -96,7 +96,8 @@ class AcmeAuthoritiesSoakTest {
 
   private IssuedChain obtain(Account account, HostCertificate stored) {
     HostCertificate ordered = OrderRules.ordered(stored, authorities.order(account, stored).join(), Instant.EPOCH);
-    return await().atMost(TIMEOUT).until(() -> authorities.finish(account, ordered).join(), Optional::isPresent).orElseThrow();
+    return await().atMost(TIMEOUT).until(() -> authorities.finish(account, ordered).join().issued(), Optional::isPresent)
+        .orElseThrow();
   }
 
   private String run(String... command) {

@@ -5,6 +5,7 @@ import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.route.HostNames;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities;
 import java.time.Duration;
@@ -32,6 +33,8 @@ public final class SimulatedAcme implements HostAuthorities {
   private final Map<String, Instant> earlyWindows = new HashMap<>();
   private Optional<EventLoop> loop = Optional.empty();
   private Optional<Failure> failure = Optional.empty();
+  private boolean passesHttp = true;
+  private boolean passesDns = true;
 
   public SimulatedAcme(Environment environment) {
     this.environment = environment;
@@ -40,6 +43,12 @@ public final class SimulatedAcme implements HostAuthorities {
   /** Sets the reachability of a host name. By default it leads to a proxy. */
   public void setReach(String host, Reachability reach) {
     names.put(host, reach);
+  }
+
+  /** Sets which challenges the CA can validate. */
+  public void passChallenges(boolean http, boolean dns) {
+    passesHttp = http;
+    passesDns = dns;
   }
 
   /** Makes all calls to the CA fail; empty to recover. */
@@ -89,10 +98,24 @@ public final class SimulatedAcme implements HostAuthorities {
   }
 
   @Override
-  public CompletableFuture<Optional<IssuedChain>> finish(Account account, HostCertificate stored) {
-    return delayed(() -> issued.compute(stored.getOrderUrl(), (_, before) -> before == null ? Optional.empty()
-        : before.or(() -> Optional.of(chain(stored.getHost(), environment.now(), LIFETIME).setAcmeUrl(stored.getAcmeUrl())
-            .build()))));
+  public CompletableFuture<OrderState> finish(Account account, HostCertificate stored) {
+    boolean usesDns = stored.getDnsFallback() || HostNames.isWildcard(stored.getHost());
+    if (usesDns ? !passesDns : !passesHttp) {
+      return CompletableFuture.failedFuture(new ChallengeFailure(usesDns ? "no TXT record" : "port 80 is closed"));
+    }
+    return delayed(() -> new OrderState(advance(stored), Optional.empty()));
+  }
+
+  private Optional<IssuedChain> advance(HostCertificate stored) {
+    IssuedChain next = chain(stored.getHost(), environment.now(), LIFETIME).setAcmeUrl(stored.getAcmeUrl()).build();
+    return issued.compute(stored.getOrderUrl(),
+        (_, before) -> before == null ? Optional.empty() : before.or(() -> Optional.of(next)));
+  }
+
+  /** All CAs are trusted but staging ones. */
+  @Override
+  public boolean isSystemTrusted(IssuedChain chain) {
+    return !chain.getAcmeUrl().contains("staging");
   }
 
   @Override
