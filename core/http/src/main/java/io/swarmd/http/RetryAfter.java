@@ -4,10 +4,10 @@ import java.net.http.HttpHeaders;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.jetty.http.HttpDateTime;
 
 /** Reads the header {@code Retry-After} (RFC 9110, 10.2.3). Pure. */
 final class RetryAfter {
@@ -30,8 +30,8 @@ final class RetryAfter {
 
   private static Optional<Instant> date(String text) {
     try {
-      return Optional.of(HttpDateTime.parse(text).toInstant());
-    } catch (IllegalArgumentException | DateTimeException malformed) {
+      return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+    } catch (DateTimeException malformed) {
       return Optional.empty();
     }
   }
