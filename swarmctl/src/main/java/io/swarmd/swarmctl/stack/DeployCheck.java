@@ -132,6 +132,18 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
     return response.getObjectsList();
   }
 
+  /** Whether all calls succeed in this order. The services that it removes last still have their routes in the test. */
+  boolean accepts(Invocation in, WriteOrder order) {
+    try {
+      return in.access().testDeployment(request().toBuilder().clearServices().addAllServices(order.written())
+              .addAllRemovedServices(order.removedFirst().stream().map(StoredStack::name).toList()).build())
+          .getObjectsList().stream()
+          .allMatch(tested -> tested.getRefusal().isEmpty() || ReasonCode.ROUTE_NOT_SERVED.name().equals(tested.getReason()));
+    } catch (StatusRuntimeException unanswered) {
+      return false;
+    }
+  }
+
   /** Whether a service failed only because an object it needs was rejected. */
   private static boolean isCausedBy(TestedObject service, TestedObject cause) {
     return ReasonCode.DEPENDENCY_MISSING.matches(service.getReason(), service.getRefusal())

@@ -128,8 +128,9 @@ final class StackDeployment {
       (lines.isEmpty() ? List.of("Nothing would change") : lines).forEach(in.out()::println);
       return;
     }
-    StackWriter writer = new StackWriter(in, wanted, stored, mounts.printedWarnings());
-    removed.forEach(writer::remove);
+    WriteOrder order = WriteOrder.of(wanted.services, stored.services, removed, other -> check.accepts(in, other));
+    StackWriter writer = new StackWriter(in, wanted, stored, order, mounts.printedWarnings());
+    order.removedFirst().forEach(writer::remove);
     writer.putObjects();
     volumes.storeHomes();
     List<Service> deployed = writer.putServices();

@@ -27,6 +27,7 @@ import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
@@ -46,7 +47,7 @@ import java.util.function.Supplier;
  *
  * @param printedWarnings those of the plan, which managers may repeat when a service is created
  */
-record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, Set<String> printedWarnings) {
+record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOrder order, Set<String> printedWarnings) {
 
   /** Managers write to services all the time, but never so often that this many updates in a row fail. */
   private static final int MAX_ATTEMPTS = 20;
@@ -106,18 +107,20 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, Set<Str
         .setConfigVersion(config.getMeta().getVersion()).setSpec(spec).build()).getConfig();
   }
 
-  /** Stores the services in their order, and returns them as they are stored. */
+  /** Stores the services and returns them as they are stored, in dependency order. */
   List<Service> putServices() {
-    List<Service> deployed = wanted.services.values().stream().map(stored::withIds).map(this::put).toList();
-    deployed.forEach(service -> stored.services.put(StoredStack.name(service), service));
+    order.written().forEach(spec -> stored.services.put(spec.getAnnotations().getName(), put(stored.withIds(spec))));
+    order.removedLast().forEach(this::remove);
+    List<Service> deployed = wanted.services.keySet().stream().map(stored.services::get).toList();
     deployed.stream().filter(service -> isAdvisedLast(service.getSpec()))
         .forEach(service -> in.warn(ManagerWarnings.ask(in, service)));
     return deployed;
   }
 
-  /** The advice on labels of other programs depends on whether such a program runs, and it may be a later service. */
-  private static boolean isAdvisedLast(ServiceSpec spec) {
-    return ExecJob.isEnabled(spec) || Schedule.usesHelperLabels(spec.getAnnotations()) || Scaling.isSet(spec.getAnnotations());
+  /** Some advice depends on later services: on whether a helper program runs, or on a route's middleware or last owner. */
+  private boolean isAdvisedLast(ServiceSpec spec) {
+    return ExecJob.isEnabled(spec) || Schedule.usesHelperLabels(spec.getAnnotations()) || Scaling.isSet(spec.getAnnotations())
+        || TraefikLabels.arePresent(spec) || order.takers().contains(spec.getAnnotations().getName());
   }
 
   private Service put(ServiceSpec spec) {

@@ -127,6 +127,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
   private final ServiceWarnings warnings;
   private final Nodes nodes;
   private final NodeRemoval nodeRemoval;
+  private final Environment environment;
   private final Services services = new Services();
   private final ServiceCreation serviceCreation;
   private final ServiceUpdate serviceUpdate;
@@ -178,6 +179,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
     this.store = store;
     this.secretDrivers = secretDrivers;
     this.warnings = new ServiceWarnings(clusterAdvice, workers);
+    this.environment = environment;
     this.calls = new Calls(environment, store, managers, workers);
     this.nodes = new Nodes(managers);
     this.nodeRemoval = new NodeRemoval(environment, managers);
@@ -255,7 +257,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
 
   @Override
   public void removeService(RemoveServiceRequest request, StreamObserver<RemoveServiceResponse> observer) {
-    calls.write(observer, () -> services.remove(request));
+    calls.write(observer, () -> services.remove(request, environment.now()));
   }
 
   @Override

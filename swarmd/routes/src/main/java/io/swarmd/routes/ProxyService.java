@@ -5,6 +5,7 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Version;
 import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.ReleasedService;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.RouteProxy;
@@ -17,16 +18,18 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.route.RouteHandover;
 import io.swarmd.store.route.RouteTable;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
  * Creates the proxy service with the first route, syncs its ports with the settings, and removes it after the last route. Admins
- * may change the rest of its spec. Uses a single key.
+ * may change the rest of its spec. It also ends handovers of routes. Uses a single key.
  */
 public final class ProxyService extends Reconciler<String> {
 
@@ -69,7 +72,14 @@ public final class ProxyService extends Reconciler<String> {
     RouteTable table = RouteTable.of(view);
     DoorSettings settings = table.settings();
     Optional<Service> stored = RouteTable.proxy(view);
-    if (table.served().isEmpty()) {
+    List<ReleasedService> released = RouteHandover.released(view);
+    List<ReleasedService> held = released.stream().filter(release -> RouteHandover.isHeld(release, table, now)).toList();
+    held.stream().map(RouteHandover::holdEnd).filter(now::isBefore).min(Comparator.naturalOrder())
+        .ifPresent(end -> enqueueAt(key, end));
+    if (held.size() < released.size()) {
+      write(key, new Unit(key, held.isEmpty() ? Records.deleting(view, Table.SECRET, ProxySecrets.RELEASED)
+          : Records.putting(view, Table.SECRET, RouteHandover.toRecord(held, view))));
+    } else if (table.served().isEmpty()) {
       stored.ifPresent(proxy -> write(key, new Unit(key, removal(proxy, settings, view))));
     } else if (stored.isEmpty()) {
       write(key, Unit.of(key, new Unit.Create<>(Table.SERVICE, Service.newBuilder().setId(ObjectId.next(ids))

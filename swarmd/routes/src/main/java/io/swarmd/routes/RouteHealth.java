@@ -1,33 +1,27 @@
 package io.swarmd.routes;
 
-import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.v1.HostCertificate;
-import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.api.v1.RouteCheck;
 import io.swarmd.api.v1.RouteStatus;
-import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.rollout.TaskRole;
-import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.route.RouteProxy;
-import io.swarmd.model.route.RouteSecrets;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.routes.certificate.CertificateStatus;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.route.ProxyReports;
+import io.swarmd.store.route.RouteHost;
 import io.swarmd.store.route.RouteTable;
-import java.net.URI;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,13 +34,9 @@ import java.util.stream.Stream;
 /** Reports the health of each route. Each problem includes its fix (docs/reference/route-status.md). Pure. */
 public final class RouteHealth {
 
-  /** Nobody renews a user's own certificate. */
-  private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
-
   private final StoreView view;
   private final Instant now;
   private final RouteTable table;
-  private final Map<String, String> certificates;
   private final ProxyReports reports;
   private final ProxyHealth proxies;
   private final Map<List<Integer>, RouteCheck> portChecks = new HashMap<>();
@@ -61,33 +51,21 @@ public final class RouteHealth {
     this.view = view;
     this.now = now;
     this.table = RouteTable.of(view);
-    this.certificates = table.certificates();
     this.reports = reports;
     this.proxies = new ProxyHealth(view, reports, now);
   }
 
   /** Warnings for the deploy of a service. */
   public static Stream<String> advice(Service service, StoreView view) {
-    return UnreadableRecordException.skipping(() -> findWarnings(service, view)).orElseGet(Stream::empty);
-  }
-
-  private static Stream<String> findWarnings(Service service, StoreView view) {
-    List<Route> routes = Route.of(service.getSpec().getAnnotations());
-    if (routes.isEmpty()) {
-      return Stream.empty();
-    }
-    boolean isFirstOrder = RouteTable.settings(view).getAcmeUrl().isEmpty()
-        && routes.stream().anyMatch(route -> !route.plain() && route.cert().isEmpty() && !HostNames.isLocal(route.host()))
-        && view.byIdPrefix(Table.SECRET, ProxySecrets.HOST_PREFIX).stream()
-            .allMatch(stored -> ProxySecrets.certificate(Optional.of(stored)).getIssued().getAcmeUrl().isEmpty());
-    return Stream.concat(ProxyHealth.obstacles(view).stream(), !isFirstOrder ? Stream.empty() : Stream.of(
-        "certificates are ordered from Let's Encrypt; by using it you accept its terms: https://letsencrypt.org/repository/"));
+    return Index.SERVICE_BY_ROUTE.keys().apply(service).isEmpty() ? Stream.empty()
+        : UnreadableRecordException.skipping(() -> DeployAdvice.of(service, view)).orElse(List.of()).stream();
   }
 
   /** In the order of their names. */
   public List<RouteStatus> routes() {
     List<RouteStatus> all = new ArrayList<>();
-    table.entries().forEach(entry -> all.add(status(entry)));
+    table.entries().stream().filter(entry -> view.get(Table.SERVICE, entry.service().getId()).isPresent())
+        .forEach(entry -> all.add(status(entry)));
     table.unreadable().forEach((service, why) ->
         all.add(withProblem(of(service).setName("-"), ReasonCode.ROUTE_NOT_SERVED, ReasonCode.ROUTE_NOT_SERVED + why)));
     all.sort(Comparator.comparing(RouteStatus::getName).thenComparing(RouteStatus::getServiceName));
@@ -113,6 +91,14 @@ public final class RouteHealth {
         .setTarget(route.redirect().isEmpty() ? "port " + entry.port() : "redirect to " + route.redirect());
     if (!entry.problem().isEmpty()) {
       return withProblem(status, ReasonCode.ROUTE_NOT_SERVED, ReasonCode.ROUTE_NOT_SERVED + entry.problem());
+    }
+    status.addAllWarnings(table.warnings(entry.service()));
+    // Other paths may belong to users who must not learn about the password file.
+    if (!route.users().isEmpty()) {
+      status.addAllWarnings(table.hosts().get(route.host()).warnings());
+    }
+    if (table.isReleased(route)) {
+      status.addWarnings(route.name() + " was removed from the service, and is served until the stack deploy is complete");
     }
     List<Integer> ports = RouteProxy.ports(table.settings());
     add(status, "published port", ReasonCode.OTHER,
@@ -141,10 +127,12 @@ public final class RouteHealth {
       add(status, name, ReasonCode.OTHER, RouteChecks.ok("not needed"));
       return;
     }
-    List<Task> tasks = tasksByService.computeIfAbsent(entry.service().getId(), _ -> servingTasks(entry.service()));
+    // The entry of a released route has only a part of the service.
+    Service service = view.get(Table.SERVICE, entry.service().getId()).orElseThrow();
+    List<Task> tasks = tasksByService.computeIfAbsent(service.getId(), _ -> servingTasks(service));
     status.setTasks(tasks.size());
     if (tasks.isEmpty()) {
-      add(status, name, ReasonCode.ROUTE_WITHOUT_TASK, isStarting(entry.service()) ? RouteChecks.unknown("a task is starting")
+      add(status, name, ReasonCode.ROUTE_WITHOUT_TASK, isStarting(service) ? RouteChecks.unknown("a task is starting")
           : RouteChecks.failed(ReasonCode.ROUTE_WITHOUT_TASK + "see \"docker service ps " + status.getServiceName() + "\""));
     } else {
       TaskPortCheck port = new TaskPortCheck(tasks, entry.port(), proxies.reports(), now);
@@ -169,44 +157,11 @@ public final class RouteHealth {
   }
 
   private RouteCheck certificate(Route route, RouteStatus.Builder status) {
-    return (certificates.get(route.host()).isEmpty() ? addOrdered(route.host(), status)
-        : addOwn(certificates.get(route.host()), status)).map(RouteChecks::failed)
+    RouteHost host = table.hosts().get(route.host());
+    if (host.hasManagedCertificate() && view.get(Table.SECRET, ProxySecrets.idOf(host.name())).isEmpty()) {
+      return RouteChecks.unknown("no certificate yet");
+    }
+    return CertificateStatus.add(host, view, now, status).map(RouteChecks::failed)
         .orElseGet(() -> RouteChecks.ok("from " + status.getIssuer()));
-  }
-
-  private Optional<String> addOwn(String secret, RouteStatus.Builder status) {
-    status.setIssuer("secret " + secret);
-    try {
-      Instant end = RouteSecrets.leaf(table.secret(secret).orElseThrow().getSpec().getData().toByteArray()).getNotAfter()
-          .toInstant();
-      status.setExpiresAt(WireTime.timestamp(end));
-      return Optional.of("the certificate " + (end.isBefore(now) ? "has expired" : "expires soon") + ": update secret " + secret)
-          .filter(_ -> end.isBefore(now.plus(EXPIRY_WARNING)));
-    } catch (IllegalArgumentException unreadable) {
-      return Optional.of("secret " + secret + " " + unreadable.getMessage());
-    }
-  }
-
-  private Optional<String> addOrdered(String host, RouteStatus.Builder status) {
-    Optional<Secret> secret = view.get(Table.SECRET, ProxySecrets.idOf(host));
-    if (secret.filter(InternalRecord::isUnreadable).isPresent()) {
-      return Optional.of(UnreadableRecordException.message(ProxySecrets.idOf(host)));
-    }
-    HostCertificate stored = ProxySecrets.certificate(secret);
-    if (!stored.hasIssued()) {
-      return Optional.of("no certificate yet");
-    }
-    IssuedChain issued = stored.getIssued();
-    boolean isLocal = issued.getAcmeUrl().isEmpty();
-    status.setIssuer(isLocal ? "swarm" : URI.create(issued.getAcmeUrl()).getHost()).setExpiresAt(issued.getNotAfter());
-    if (HostNames.isLocal(host)) {
-      return Optional.empty();
-    }
-    if (stored.hasNextTry() || (!isLocal && stored.getError().isEmpty())) {
-      status.setNextTry(stored.hasNextTry() ? stored.getNextTry() : stored.getRenewAt());
-    }
-    String renewal = WireTime.instant(issued.getNotAfter()).isBefore(now) ? " has expired" : " is not renewed";
-    String state = isLocal ? "no public " + ReasonCode.CERTIFICATE + " yet" : "the " + ReasonCode.CERTIFICATE + renewal;
-    return stored.getError().isEmpty() ? Optional.of(state).filter(_ -> isLocal) : Optional.of(state + ": " + stored.getError());
   }
 }

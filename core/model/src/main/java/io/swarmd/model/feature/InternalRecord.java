@@ -12,6 +12,7 @@ import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.PrunedImages;
+import io.swarmd.api.v1.ReleasedRoutes;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
 import io.swarmd.api.v1.SwarmBackupState;
@@ -76,6 +77,8 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
       secret(ProxySecrets.SETTINGS, DoorSettings.getDefaultInstance(),
           "the route settings: use 'swarmctl cluster update'").needs(Need.ROUTES),
       secret(ProxySecrets.KEYS, DoorKeys.getDefaultInstance(), "the keys for routes: see 'swarmctl route ca'").needs(Need.ROUTES),
+      secret(ProxySecrets.RELEASED, ReleasedRoutes.getDefaultInstance(),
+          "the routes that a stack deploy hands over: it is removed automatically").needs(Need.ROUTES),
       secret(ProxySecrets.HOST_PREFIX, HostCertificate.getDefaultInstance(),
           "the certificate of a route: use 'swarmctl route retry'").needs(Need.ROUTES),
       secret(TargetSecrets.PREFIX, BackupTarget.getDefaultInstance(),

@@ -14,6 +14,7 @@ public final class ProxySecrets {
   public static final String PREFIX = RouteProxy.LABEL + ".";
   public static final String SETTINGS = PREFIX + "settings";
   public static final String KEYS = PREFIX + "keys";
+  public static final String RELEASED = PREFIX + "released";
   public static final String HOST_PREFIX = PREFIX + "host.";
 
   private static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";

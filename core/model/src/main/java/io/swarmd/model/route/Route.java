@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -68,6 +69,10 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     } catch (IllegalArgumentException unreadable) {
       return List.of();
     }
+  }
+
+  public static Set<String> names(Annotations service) {
+    return of(service).stream().map(Route::name).collect(Collectors.toUnmodifiableSet());
   }
 
   /** Returns why managers reject the label. */

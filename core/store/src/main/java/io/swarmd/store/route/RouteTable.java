@@ -8,6 +8,7 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.ReleasedService;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.route.HostNames;
@@ -26,12 +27,13 @@ import io.swarmd.store.access.Teams;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -59,7 +61,12 @@ public final class RouteTable {
     }
   }
 
+  /** Decides which conflicts count between the services of one stack, which a deploy writes one by one. */
+  private enum Purpose { SERVE, CHECK_WRITE, CHECK_DEPLOY }
+
   private final StoreView view;
+  private final Purpose purpose;
+  private final Set<String> released = new HashSet<>();
   private final DoorSettings settings;
   private final List<Entry> entries = new ArrayList<>();
   private final Map<Service, String> unreadable = new HashMap<>();
@@ -69,7 +76,8 @@ public final class RouteTable {
   private final SortedMap<String, RouteHost> hosts;
   private int served;
 
-  private RouteTable(StoreView view, DoorSettings settings, String lastServiceId) {
+  private RouteTable(StoreView view, DoorSettings settings, String lastServiceId, Purpose purpose) {
+    this.purpose = purpose;
     this.view = view;
     this.settings = settings;
     List<Service> services = view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).stream()
@@ -81,6 +89,9 @@ public final class RouteTable {
       services.stream().filter(service -> !labels(service).containsLabels(Route.LABEL))
           .forEach(service -> addTraefikRoutes(service, middlewares));
     }
+    if (purpose == Purpose.SERVE) {
+      RouteHandover.released(view).forEach(this::addReleased);
+    }
     HostRules rules = new HostRules(entries, view);
     entries.replaceAll(rules::checked);
     hosts = rules.hosts(served());
@@ -88,17 +99,22 @@ public final class RouteTable {
 
   /** If two services claim one name, the older wins. */
   public static RouteTable of(StoreView view) {
-    return new RouteTable(view, settings(view), "");
+    return new RouteTable(view, settings(view), "", Purpose.SERVE);
   }
 
   /** For when the stored settings are unreadable. The defaults trust no other proxies and ignore Traefik's labels. */
   public static RouteTable withDefaultSettings(StoreView view) {
-    return new RouteTable(view, DoorSettings.getDefaultInstance(), "");
+    return new RouteTable(view, DoorSettings.getDefaultInstance(), "", Purpose.SERVE);
   }
 
-  /** As {@link #of}, but this service comes after all others. */
+  /** As {@link #of}, but this service comes after all others, and may share routes with those of its stack. */
   public static RouteTable withLast(String serviceId, StoreView view) {
-    return new RouteTable(view, settings(view), serviceId);
+    return new RouteTable(view, settings(view), serviceId, Purpose.CHECK_WRITE);
+  }
+
+  /** As {@link #withLast}, for the final state of a stack deploy, in which no route may be shared. */
+  public static RouteTable afterDeploy(String serviceId, StoreView view) {
+    return new RouteTable(view, settings(view), serviceId, Purpose.CHECK_DEPLOY);
   }
 
   public static DoorSettings settings(StoreView view) {
@@ -110,7 +126,8 @@ public final class RouteTable {
     return switch (change.object()) {
       case Service service -> change.wasOrIs(Service.class, RouteTable::isRouted)
           && !(change instanceof Change.Updated<?> updated && ((Service) updated.old()).getSpec().equals(service.getSpec()));
-      case Secret secret -> ProxySecrets.is(secret) ? secret.getId().equals(ProxySecrets.SETTINGS) : hasRoutes(after);
+      case Secret secret -> ProxySecrets.is(secret)
+          ? secret.getId().equals(ProxySecrets.SETTINGS) || secret.getId().equals(ProxySecrets.RELEASED) : hasRoutes(after);
       case Network _ -> hasRoutes(after);
       default -> Teams.changesPolicy(change) && hasRoutes(after);
     };
@@ -121,7 +138,8 @@ public final class RouteTable {
   }
 
   private static boolean hasRoutes(StoreView view) {
-    return !view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).isEmpty();
+    return !view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).isEmpty()
+        || view.get(Table.SECRET, ProxySecrets.RELEASED).isPresent();
   }
 
   public static Optional<Service> proxy(StoreView view) {
@@ -134,6 +152,19 @@ public final class RouteTable {
 
   private void addOwn(Service service) {
     Route.of(labels(service)).forEach(route -> add(route, service, Optional.empty()));
+  }
+
+  /** A released route yields to all others. */
+  private void addReleased(ReleasedService release) {
+    Service former = Service.newBuilder().setId(release.getServiceId()).setSpec(release.getSpec()).build();
+    Route.of(labels(former)).stream().filter(route -> release.getNamesList().contains(route.name())).forEach(route -> {
+      add(route, former, Optional.empty());
+      if (entries.getLast().problem().isEmpty()) {
+        released.add(route.name());
+      } else {
+        entries.removeLast();
+      }
+    });
   }
 
   /** Members may write any such label, so their hosts are checked here. */
@@ -152,7 +183,7 @@ public final class RouteTable {
   private void add(Route route, Service service, Optional<String> known) {
     Optional<String> network = network(service.getSpec());
     Optional<String> team = Teams.of(service, view).map(Team::getName);
-    Optional<String> problem = known.or(() -> conflict(route, team))
+    Optional<String> problem = known.or(() -> conflict(route, service, team))
         .or(() -> route.secrets().stream().filter(name -> secret(name).isEmpty()).findFirst()
             .map(name -> "there is no secret " + name + ": create it"))
         .or(() -> Optional.of("proxies reach tasks through an overlay network without IPsec, and the service has none: create "
@@ -172,17 +203,19 @@ public final class RouteTable {
   }
 
   /** Members do not get the names of other teams' services. */
-  private Optional<String> conflict(Route route, Optional<String> team) {
+  private Optional<String> conflict(Route route, Service service, Optional<String> team) {
     for (Entry other : servedByHost.getOrDefault(route.host(), List.of())) {
       Optional<String> its = Teams.of(other.service(), view).map(Team::getName);
       String owner = team.isEmpty() || team.equals(its) ? "service " + labels(other.service()).getName() : "another service";
-      if (other.route().path().equals(route.path())) {
+      boolean isSibling = RouteHandover.areSiblings(service, other.service(), view);
+      if (other.route().path().equals(route.path()) && !(isSibling && purpose == Purpose.CHECK_WRITE)) {
         return Optional.of(owner + " has " + route.name() + " already: remove it there first");
       }
       if (team.isPresent() && its.isPresent() && !team.equals(its)) {
         return Optional.of("another team has routes for " + route.host() + ": a host belongs to one team");
       }
-      if (!route.cert().isEmpty() && !other.route().cert().isEmpty() && !route.cert().equals(other.route().cert())) {
+      if (!route.cert().isEmpty() && !other.route().cert().isEmpty() && !route.cert().equals(other.route().cert())
+          && (!isSibling || purpose == Purpose.CHECK_DEPLOY)) {
         return Optional.of(owner + " has another cert= for " + route.host() + ": a host has one certificate");
       }
     }
@@ -223,6 +256,23 @@ public final class RouteTable {
     return entries.stream().filter(entry -> entry.problem().isEmpty()).toList();
   }
 
+  /** Whether the route is only kept for a {@link RouteHandover}. */
+  public boolean isReleased(Route route) {
+    return released.contains(route.name());
+  }
+
+  /** The unserved copies of the routes that this service and another of its stack both have. */
+  public List<Entry> sharedInStack(String serviceId) {
+    return entries.stream().filter(copy -> !copy.problem().isEmpty() && owner(copy.route())
+        .filter(owner -> owner.getId().equals(serviceId) || copy.service().getId().equals(serviceId))
+        .filter(owner -> RouteHandover.areSiblings(owner, copy.service(), view)).isPresent()).toList();
+  }
+
+  private Optional<Service> owner(Route route) {
+    return servedByHost.getOrDefault(route.host(), List.of()).stream()
+        .filter(entry -> entry.route().path().equals(route.path()) && !isReleased(route)).map(Entry::service).findFirst();
+  }
+
   /** The hosts that have a served route, by name. */
   public SortedMap<String, RouteHost> hosts() {
     return hosts;
@@ -243,13 +293,5 @@ public final class RouteTable {
     SortedSet<String> ids = new TreeSet<>();
     served().forEach(entry -> ids.addAll(entry.networkIds()));
     return ids;
-  }
-
-  /** The hosts with TLS, each with the name of its {@code cert=}. That is empty if the leader provides the certificate. */
-  public SortedMap<String, String> certificates() {
-    SortedMap<String, String> hosts = new TreeMap<>();
-    served().stream().map(Entry::route).filter(route -> !route.plain())
-        .forEach(route -> hosts.merge(route.host(), route.cert(), (one, other) -> one.isEmpty() ? other : one));
-    return hosts;
   }
 }

@@ -32,6 +32,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.dependency.Configs;
 import io.swarmd.controlapi.dependency.Secrets;
 import io.swarmd.controlapi.network.Networks;
+import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.controlapi.service.ServiceCreation;
 import io.swarmd.controlapi.service.ServiceUpdate;
 import io.swarmd.controlapi.service.Services;
@@ -72,6 +73,7 @@ final class DryRunDeployment {
   }
 
   private TestDeploymentResponse deploy(TestDeploymentRequest request) {
+    StoreView before = run.view();
     request.getRemovedServicesList().forEach(this::remove);
     request.getNetworksList().forEach(spec -> createOnce(Table.NETWORK, spec.getAnnotations().getName(),
         () -> run.write(new Networks(environment).create(CreateNetworkRequest.newBuilder().setSpec(spec).build()))));
@@ -80,12 +82,27 @@ final class DryRunDeployment {
     request.getVolumesList().forEach(spec -> createOnce(Table.VOLUME, spec.getAnnotations().getName(),
         () -> run.write(new ClusterVolumes(environment).create(CreateVolumeRequest.newBuilder().setSpec(spec).build()))));
     request.getServicesList().forEach(this::put);
+    // A rejected service keeps its routes, which would look like a conflict.
+    if (response.getObjectsList().stream().allMatch(tested -> tested.getRefusal().isEmpty())) {
+      response.getObjectsBuilderList().stream().filter(tested -> tested.getKind().equals(Table.SERVICE.name()))
+          .forEach(tested -> named(Table.SERVICE, tested.getName()).ifPresent(service -> checkRoutes(service, before, tested)));
+    }
     return response.setFreesPorts(true).build();
+  }
+
+  private void checkRoutes(Service service, StoreView before, TestedObject.Builder tested) {
+    ServiceSpec old = before.get(Table.SERVICE, service.getId()).orElse(Service.getDefaultInstance()).getSpec();
+    try {
+      run.write(tx -> RouteUse.checkDeployed(tx, old, service));
+    } catch (StatusRuntimeException conflict) {
+      tested.setRefusal(conflict.getStatus().getDescription()).setReason(ReasonCode.ROUTE_NOT_SERVED.name());
+    }
   }
 
   private void remove(String name) {
     named(Table.SERVICE, name).ifPresent(stored -> attempt(Table.SERVICE, name, Action.REMOVE,
-        () -> run.write(new Services().remove(RemoveServiceRequest.newBuilder().setServiceId(stored.getId()).build()))));
+        () -> run.write(new Services().remove(RemoveServiceRequest.newBuilder().setServiceId(stored.getId()).build(),
+            environment.now()))));
   }
 
   /** A deploy never changes existing networks and volumes. */

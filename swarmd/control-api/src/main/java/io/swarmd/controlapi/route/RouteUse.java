@@ -30,6 +30,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -59,21 +60,29 @@ public final class RouteUse {
     }
     StoreView all = Calls.unfiltered(tx);
     if (labels.containsLabels(Route.LABEL)) {
-      checkRoutes(tx, all, before, service);
+      checkRoutes(tx, before, service, RouteTable::withLast);
     } else if (!RouteProxy.is(labels) && !all.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).isEmpty()) {
       checkAvoidsProxyPorts(all, before, service.getSpec());
     }
     return service;
   }
 
-  private static void checkRoutes(Transaction tx, StoreView all, ServiceSpec before, Service service) {
+  /** Call this after the last write of a deploy. Until then, the services of a stack may conflict with each other. */
+  public static Service checkDeployed(Transaction tx, ServiceSpec before, Service service) {
+    checkRoutes(tx, before, service, RouteTable::afterDeploy);
+    return service;
+  }
+
+  private static void checkRoutes(Transaction tx, ServiceSpec before, Service service,
+      BiFunction<String, StoreView, RouteTable> tables) {
+    StoreView all = Calls.unfiltered(tx);
     List<Route> old = Route.of(before.getAnnotations());
     List<Route> routes = Route.of(service.getSpec().getAnnotations());
     boolean sameNetworks = before.getTask().getNetworksList().equals(service.getSpec().getTask().getNetworksList());
     if (routes.isEmpty() || (old.containsAll(routes) && sameNetworks)) {
       return;
     }
-    RouteTable table = RouteTable.withLast(service.getId(), all);
+    RouteTable table = tables.apply(service.getId(), all);
     for (RouteTable.Entry entry : table.entries()) {
       Route route = entry.route();
       if (entry.service().getId().equals(service.getId()) && (!sameNetworks || !old.contains(route))) {

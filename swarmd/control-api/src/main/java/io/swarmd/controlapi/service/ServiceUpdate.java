@@ -7,6 +7,7 @@ import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.Version;
 import io.swarmd.api.v1.CountSource;
+import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.home.DataRules;
@@ -28,6 +29,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.release.UpgradeGate;
+import io.swarmd.store.route.RouteHandover;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -110,6 +112,7 @@ public final class ServiceUpdate {
     Service changed = DataRules.heldForHandover(tx, count.applyTo(changed(tx, stored, counted).toBuilder()).build());
     NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
     Versions.keep(tx, stored, changed, environment.now());
+    RouteHandover.release(Calls.unfiltered(tx), stored, changed.getSpec(), environment.now());
     Service written = RouteUse.checkService(tx, stored.getSpec(), tx.update(Table.SERVICE, changed));
     image.missing().flatMap(missing -> BlockedUpdate.of(stored, written, missing, environment.now())).ifPresent(blocked -> {
       Versions.keep(tx, written, blocked, environment.now());

@@ -20,6 +20,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig;
+import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.home.DataRules;
 import io.swarmd.controlapi.listing.Listing;
@@ -37,6 +38,8 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.route.RouteHandover;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
@@ -76,10 +79,11 @@ public final class Services {
   }
 
   /** Deletes the service; the orchestrator then stops its tasks. */
-  public Function<Transaction, RemoveServiceResponse> remove(RemoveServiceRequest request) {
+  public Function<Transaction, RemoveServiceResponse> remove(RemoveServiceRequest request, Instant now) {
     Refusal.unlessGiven(request.getServiceId());
     return tx -> {
       Service removed = find(tx, request.getServiceId());
+      RouteHandover.release(Calls.unfiltered(tx), removed, ServiceSpec.getDefaultInstance(), now);
       tx.delete(Table.SERVICE, request.getServiceId());
       Versions.deleteHistory(tx, request.getServiceId());
       return RemoveServiceResponse.newBuilder().addAllWarnings(DataRules.ofRemoval(tx, removed).getWarningsList()).build();

@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -119,6 +121,30 @@ final class RoutedSwarm implements AutoCloseable {
 
   void awaitResponse(String url, String part) {
     await(url).atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(get(url)).contains(part));
+  }
+
+  /** Returns the status of a route, followed by its problem. */
+  String status(String route) {
+    return swarm().swarmctl().shows("route", "ls", "--format", "{{.Route}} {{.Status}} {{.Problem}}").lines()
+        .filter(line -> line.startsWith(route + " ")).map(line -> line.substring(route.length()).strip()).findFirst().orElse("");
+  }
+
+  void awaitStatus(String route, String start) {
+    await(route).atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(status(route)).startsWith(start));
+  }
+
+  /** Writes a stack of processes, from the routes by service. A service's version is its name. */
+  Path stackFile(Map<String, String> routes) throws IOException {
+    Path program = Files.writeString(file("site.py"), site);
+    StringBuilder text = new StringBuilder("version: '3.8'\nservices:\n");
+    new TreeMap<>(routes).forEach((name, route) -> text.append("""
+          "%s":
+            image: host
+            command: [python3, %s, serve]
+            environment: [V=%s]
+            deploy: {labels: {swarmd.route: "%s"}, placement: {constraints: [node.hostname==m3]}}
+        """.formatted(name, program, name, route)));
+    return Files.writeString(file("stack.yaml"), text);
   }
 
   /** Starts one of the application's clients. */

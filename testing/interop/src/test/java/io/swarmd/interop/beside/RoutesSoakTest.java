@@ -2,6 +2,7 @@ package io.swarmd.interop.beside;
 
 import static io.swarmd.interop.beside.RoutedSwarm.PROCESS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Grpc;
@@ -15,12 +16,18 @@ import io.swarmd.interop.Swarm;
 import io.swarmd.interop.beside.RoutedSwarm.Client;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.engine.Daemon;
+import io.swarmd.testtools.engine.Machine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Routes to processes while tasks, proxies, daemons and machines come and go. Each test has names of its own. */
 @Tag("soak")
@@ -255,10 +264,7 @@ class RoutesSoakTest {
   @Test
   void wrongPortIsReportedUntilFixed() {
     swarm.create("deaf", "deaf.test:81", PROCESS);
-    await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
-      swarm.get("https://deaf.test", "-m", "3");
-      assertThat(swarm.ctl("route ls")).contains("deaf.test: no task takes connections on port 81");
-    });
+    swarm.awaitStatus("deaf.test", "problem 1 of 1 tasks refuse port 81");
     swarm.docker("service update -d --no-resolve-image --label-add swarmd.route=deaf.test deaf");
     swarm.awaitResponse("https://deaf.test.", "version=1");
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.ctl("route ls")).doesNotContain("deaf.test: "));
@@ -284,5 +290,88 @@ class RoutesSoakTest {
           .getState()).isIn(UpdateState.ROLLBACK_STARTED, UpdateState.ROLLBACK_COMPLETED));
       assertThat(swarm.ctl("route ls --format wide")).containsPattern("bird.test .* [1-9]\\d*\\.\\d/s");
     }
+  }
+
+  @Test
+  void canaryThatDropsHttp2PostsIsRolledBack() {
+    swarm.create("drop", "drop.test", PROCESS + " --replicas 2 --label swarmd.canary=1 --label swarmd.canary.errors=route");
+    swarm.awaitStatus("drop.test", "ok");
+    swarm.docker("service update -d --no-resolve-image --env-add V=flaky drop");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
+      swarm.get("https://drop.test/[1-10]", "--http2", "-d", "x");
+      assertThat(swarm.swarm().service("drop").orElseThrow().getUpdateStatus().getState())
+          .isIn(UpdateState.ROLLBACK_STARTED, UpdateState.ROLLBACK_COMPLETED);
+    });
+  }
+
+  @Test
+  void updateIsNoProblemButAPortThatClosesIs() {
+    swarm.create("shut", "shut.test", PROCESS + " --replicas 2");
+    swarm.awaitStatus("shut.test", "ok");
+    swarm.docker("service update -d --no-resolve-image --env-add LATE=4 shut");
+    Set<String> seen = new HashSet<>();
+    await().atMost(Swarm.PATIENCE).until(() -> {
+      seen.add(swarm.status("shut.test"));
+      return swarm.swarm().service("shut").orElseThrow().getUpdateStatus().getState() == UpdateState.COMPLETED;
+    });
+    assertThat(seen).isSubsetOf("ok", "unchecked");
+    swarm.awaitStatus("shut.test", "ok");
+    swarm.get("https://shut.test/close");
+    swarm.awaitStatus("shut.test", "problem 1 of 2 tasks refuse port 80");
+  }
+
+  @Test
+  void routeWhoseRequestsAllFailIsAProblem() {
+    swarm.create("broken", "broken.test", PROCESS + " -e V=bad");
+    swarm.docker("service create -d --no-resolve-image --name tls --network front --label swarmd.route=tls.test " + PROCESS
+        + " host openssl s_server -www -accept 80 -cert " + swarm.certificate("task", "DNS:tls.test"));
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
+      swarm.get("https://{broken,tls}.test");
+      assertThat(swarm.ctl("route ls")).contains("broken.test: all recent requests have failed", "1 of 1 tasks expect TLS");
+    });
+  }
+
+  @Test
+  void portOfAnotherProgramIsReportedUntilFreed() {
+    Machine worker = swarm.node(3).machine();
+    Daemon other = worker.daemon(swarm.file("other.log"), List.of("python3", "-m", "http.server", "8080"));
+    String url = "http://" + swarm.machines.ipv4(worker) + ":8080";
+    try {
+      swarm.awaitResponse(url, "status=200");
+      swarm.ctl("cluster update default --route-ports 8080,443");
+      swarm.awaitStatus("calm.test", "problem another program or container uses port 8080 on node m3");
+      other.kill();
+      swarm.awaitStatus("calm.test", "ok");
+      swarm.awaitResponse(url, "No route has");
+    } finally {
+      swarm.ctl("cluster update default --route-ports 80,443");
+      swarm.awaitResponse("http://calm.test", "status=308");
+      swarm.awaitStatus("calm.test", "ok");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"swarmctl", "docker"})
+  void stackDeployHandsRoutesOver(String client) throws IOException {
+    String host = client + ".test";
+    String other = "other." + host;
+    deploy(client, Map.of("1", host));
+    try (Client load = swarm.load(host)) {
+      deploy(client, Map.of("0", host, "1", other));
+      load.awaitVersion("0");
+      deploy(client, Map.of("0", other, "1", host));
+      load.awaitVersion("1");
+      deploy(client, Map.of("2", host));
+      load.awaitVersion("2");
+      assertThat(load.lost()).isEmpty();
+    }
+    swarm.awaitResponse("http://" + other, "status=404");
+    Path twice = swarm.stackFile(Map.of("2", host, "3", host));
+    assertThatThrownBy(() -> swarm.ctl("stack deploy -d -c " + twice + " " + client)).hasMessageContaining(host + " already");
+  }
+
+  private static void deploy(String client, Map<String, String> routes) throws IOException {
+    String line = "stack deploy --prune --resolve-image never -c " + swarm.stackFile(routes) + " " + client;
+    var _ = client.equals("docker") ? swarm.docker(line) : swarm.ctl(line + " -d");
   }
 }

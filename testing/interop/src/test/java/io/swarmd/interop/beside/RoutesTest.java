@@ -62,8 +62,8 @@ class RoutesTest {
     }
     assertThat(swarm.get("http://" + SHOP + "/a?b", "-i")).contains("location: https://" + SHOP + "/a?b").endsWith("=308");
     assertThat(Files.readString(swarm.file("pebble.log"))).containsOnlyOnce("Issued certificate").doesNotContain(".test");
-    // Until its next report, a proxy may know only of a connection that a starting task refused.
-    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.ctl("route ls")).doesNotContain("problem"));
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(swarm.ctl("route ls")).contains(" ok").doesNotContain("problem", "unchecked"));
   }
 
   @Test
@@ -133,5 +133,14 @@ class RoutesTest {
       load.awaitVersion("2");
       assertThat(load.lost()).isEmpty();
     }
+  }
+
+  @Test
+  void passwordCoversThePathOfAnotherService() {
+    swarm.create("docs", "in.test/docs", "--constraint node.hostname==m1 -e V=docs");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(swarm.get("https://in.test/docs/", "-u", "ann:open sesame")).startsWith("version=docs"));
+    assertThat(swarm.get("https://in.test/docs/")).endsWith("=401");
+    swarm.swarm().remove("docs");
   }
 }

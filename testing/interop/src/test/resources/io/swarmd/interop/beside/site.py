@@ -1,6 +1,8 @@
 """A web application that exits immediately on SIGTERM, and its clients."""
 import base64, hashlib, http.client, http.server, json, os, signal, sys, threading, time
 
+REQUESTS = iter(range(1, sys.maxsize))
+
 
 class Site(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
@@ -11,6 +13,12 @@ class Site(http.server.BaseHTTPRequestHandler):
         left = length = int(self.headers["Content-Length"] or 0)
         while left:
             left -= len(self.rfile.read(min(left, 1 << 20)))
+        if self.path == "/close":
+            self.server.shutdown()
+            self.server.socket.close()
+        if os.environ.get("V") == "flaky" and next(REQUESTS) % 3 == 0:
+            self.close_connection = True
+            return
         if self.path == "/slow":
             time.sleep(2)
         body = "version=%s path=%s from=%s proto=%s length=%d" % (os.environ.get("V"), self.path,
@@ -34,6 +42,7 @@ def serve():
     time.sleep(float(os.environ.get("LATE", 0)))
     http.server.ThreadingHTTPServer.request_queue_size = 100
     http.server.ThreadingHTTPServer(("", 80), Site).serve_forever()
+    signal.pause()
 
 
 def connect(host):
