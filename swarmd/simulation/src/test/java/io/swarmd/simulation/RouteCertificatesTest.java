@@ -2,42 +2,23 @@ package io.swarmd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.api.Cluster;
-import io.swarmd.api.CreateNetworkRequest;
-import io.swarmd.api.CreateServiceRequest;
-import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeSpec;
-import io.swarmd.api.RemoveServiceRequest;
-import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
-import io.swarmd.api.UpdateClusterRequest;
 import io.swarmd.api.UpdateNodeRequest;
-import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
-import io.swarmd.api.v1.RouteStatus;
-import io.swarmd.controlapi.ControlService;
-import io.swarmd.loop.SimulatedEnvironment;
-import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.route.ProxySecrets;
-import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.RouteHealth;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
 import io.swarmd.routes.certificate.HostAuthorities.Reachability;
-import io.swarmd.simulation.cluster.CheckedCluster;
-import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.cluster.SimulatedWorker;
-import io.swarmd.simulation.machine.TaskBehavior;
-import io.swarmd.simulation.network.Conditions;
-import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.route.RouteTable;
-import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -45,41 +26,17 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The certificate of a route, from a CA whose certificates last 45 days, and the proxies that serve it. */
 @Tag("longer")
-class RouteCertificatesTest {
+class RouteCertificatesTest extends RoutedCluster {
 
-  private static final String HOST = "shop.example.com";
   private static final Failure DOWN = new Failure("the CA is down", false, Optional.empty());
 
-  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
-  private final CheckedCluster cluster = new CheckedCluster(environment, 1, LogFaults.NONE);
-  private final Answers answers = new Answers();
-
   RouteCertificatesTest() {
-    cluster.network().conditions(Conditions.GOOD);
-    cluster.workers().forEach(RouteCertificatesTest::allowProxies);
-    cluster.start();
-    advance(Duration.ofSeconds(10));
-    // Heartbeats are most of the events of a year.
-    Cluster settings = view().all(Table.CLUSTER).iterator().next();
-    UpdateClusterRequest.Builder calm = UpdateClusterRequest.newBuilder().setClusterId(settings.getId())
-        .setClusterVersion(settings.getMeta().getVersion()).setSpec(settings.getSpec());
-    calm.getSpecBuilder().getDispatcherBuilder().setHeartbeatPeriod(WireTime.span(Duration.ofMinutes(30)));
-    control().updateCluster(calm.build(), answers.then(_ -> { }));
-    NetworkSpec.Builder front = NetworkSpec.newBuilder();
-    front.getAnnotationsBuilder().setName("front");
-    control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(front).build(), answers.then(_ -> { }));
-    advance(Duration.ofSeconds(1));
-  }
-
-  private static void allowProxies(SimulatedWorker worker) {
-    worker.machine().behavior(TaskBehavior.CALM);
-    NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
-    machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated").putLabels(RouteProxy.HAPROXY_LABEL, "true")
-        .putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
-    worker.changeHardware(machine.build());
+    super(1);
   }
 
   @Test
@@ -164,13 +121,98 @@ class RouteCertificatesTest {
     for (int days : new int[] {1, 31}) {
       deploy();
       advance(Duration.ofMinutes(2));
-      view().byName(Table.SERVICE, "shop").forEach(shop ->
-          control().removeService(RemoveServiceRequest.newBuilder().setServiceId(shop.getId()).build(), answers.then(_ -> { })));
+      remove("shop");
       advance(Duration.ofDays(days));
       assertThat(RouteTable.proxy(view())).isEmpty();
       assertThat(stored().hasIssued()).isEqualTo(days == 1);
     }
     assertThat(cluster.acme().orders()).hasSize(1);
+  }
+
+  @Test
+  void hostBelowAWildcardIsOrderedOnlyWhenThatIsRemoved() {
+    deploy("shop", HOST + ", " + WILDCARD);
+    advance(Duration.ofDays(40));
+    assertThat(cluster.acme().certificates()).hasSize(2).allMatch(chain -> chain.getPem().startsWith(WILDCARD));
+    assertThat(servedPem(HOST)).isPresent().isEqualTo(servedPem(WILDCARD));
+    assertThat(status().getProblem()).isEmpty();
+
+    deploy();
+    advance(Duration.ofMinutes(1));
+    assertThat(servedPem(HOST).orElseThrow()).startsWith(HOST);
+  }
+
+  @Test
+  void ownCertificateIsServedUntilItsSuccessorIsIssued() {
+    IssuedChain own = createCertificate("own", HOST);
+    deploy("shop", HOST + " cert=own");
+    cluster.acme().fail(Optional.of(DOWN));
+    deploy();
+    removeUnusedSecrets();
+    electAnother(Duration.ofMinutes(5));
+    assertThat(view().byName(Table.SECRET, "own")).isEmpty();
+    assertThat(servedPem(HOST)).contains(own.getPem());
+    assertThat(status().getIssuer()).isEqualTo("secret own");
+    assertThat(status().getProblem()).endsWith("is not renewed: the CA is down");
+
+    cluster.acme().fail(Optional.empty());
+    advance(Duration.ofMinutes(10));
+    assertThat(servedPem(HOST)).contains(cluster.acme().certificates().getFirst().getPem());
+    assertThat(stored().hasPreferred()).isFalse();
+  }
+
+  @Test
+  void certificateOfAnUntrustedCaIsServedEarlyOnlyOnRequest() {
+    deploy();
+    advance(Duration.ofMinutes(2));
+    put(ProxySecrets.SETTINGS, DoorSettings.newBuilder().setAcmeUrl("https://staging.test").build());
+    advance(Duration.ofMinutes(2));
+    assertThat(status().getIssuer()).endsWith("letsencrypt.org");
+    assertThat(status().getWarningsList()).anyMatch(warning -> warning.contains("route retry"));
+
+    retry();
+    assertThat(status().getIssuer()).isEqualTo("staging.test");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PROXY, true, false, 1", "NO_PROXY, true, false, 1", "PROXY, false, true, 2", "NO_ADDRESS, false, true, 1"})
+  void eitherChallengeIsEnoughWithAHook(Reachability reach, boolean http, boolean dns, int orders) {
+    put(ProxySecrets.SETTINGS, DoorSettings.newBuilder().setAcmeDnsHook("https://hook.test").build());
+    cluster.acme().setReach(HOST, reach);
+    cluster.acme().passChallenges(http, dns);
+    deploy();
+    advance(Duration.ofMinutes(3));
+
+    assertThat(status().getProblem()).isEmpty();
+    assertThat(cluster.acme().orders()).hasSize(orders);
+  }
+
+  @Test
+  void manualRetryTriesBothChallengesAndKeepsTheSchedule() {
+    put(ProxySecrets.SETTINGS, DoorSettings.newBuilder().setAcmeDnsHook("https://hook.test").build());
+    cluster.acme().passChallenges(false, false);
+    deploy();
+    advance(Duration.ofMinutes(3));
+    HostCertificate before = stored();
+    for (int retries = 1; retries <= 3; retries++) {
+      retry();
+      advance(Duration.ofMinutes(1));
+      assertThat(cluster.acme().orders()).hasSize(4 + 2 * retries);
+    }
+
+    assertThat(stored().getNextTry()).isEqualTo(before.getNextTry());
+    assertThat(stored().getFailures()).isEqualTo(2);
+    assertThat(stored().getError()).isEqualTo("port 80 is closed; DNS-01 failed too: no TXT record");
+  }
+
+  @Test
+  void defaultCertificateIsRenewed() {
+    deploy("shop", HOST + " plain");
+    advance(Duration.ofDays(61));
+
+    IssuedChain chain = ProxySecrets.keys(view().get(Table.SECRET, ProxySecrets.KEYS)).getDefaultCertificate();
+    assertThat(WireTime.instant(chain.getNotAfter())).isAfter(environment.now().plus(Duration.ofDays(80)));
+    assertThat(proxyNode().items()).anyMatch(item -> item.getDoor().getDefaultCertificate().equals(chain.getPem()));
   }
 
   @Test
@@ -233,49 +275,5 @@ class RouteCertificatesTest {
     control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(nodeId).setNodeVersion(node.getMeta().getVersion())
         .setSpec(node.getSpec().toBuilder().setAvailability(availability)).build(), answers.then(_ -> { }));
     advance(Duration.ofMinutes(1));
-  }
-
-  /** Simulated managers run no tasks, so the proxy may run anywhere. */
-  private void deploy() {
-    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
-    spec.getAnnotationsBuilder().setName("shop").putLabels(Route.LABEL, HOST);
-    spec.getReplicatedBuilder().setReplicas(1);
-    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/shop:1");
-    spec.getTaskBuilder().addNetworksBuilder().setTarget(view().byName(Table.NETWORK, "front").iterator().next().getId());
-    control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { }));
-    advance(Duration.ofSeconds(1));
-    RouteTable.proxy(view()).ifPresent(proxy -> {
-      ServiceSpec.Builder anywhere = proxy.getSpec().toBuilder();
-      anywhere.getTaskBuilder().getPlacementBuilder().clearConstraints();
-      control().updateService(UpdateServiceRequest.newBuilder().setServiceId(proxy.getId())
-          .setServiceVersion(proxy.getMeta().getVersion()).setSpec(anywhere).build(), answers.then(_ -> { }));
-    });
-    advance(Duration.ofMillis(100));
-  }
-
-  private void electAnother(Duration then) {
-    cluster.group().elect((cluster.leader().orElseThrow().member() + 1) % cluster.managers().size());
-    advance(then);
-  }
-
-  private void advance(Duration span) {
-    environment.runFor(span);
-    cluster.violations().throwIfAny();
-  }
-
-  private HostCertificate stored() {
-    return ProxySecrets.certificate(view().get(Table.SECRET, ProxySecrets.idOf(HOST)));
-  }
-
-  private RouteStatus status() {
-    return new RouteHealth(view(), environment.now()).routes().getFirst();
-  }
-
-  private ControlService control() {
-    return cluster.leader().flatMap(SimulatedManager::control).orElseThrow();
-  }
-
-  private StoreView view() {
-    return cluster.leader().flatMap(SimulatedManager::store).orElseThrow().view();
   }
 }

@@ -4,22 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.http.OutboundClient;
+import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Account;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +35,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.toolbox.JSON;
+import org.shredzone.acme4j.toolbox.JSONBuilder;
 
 /** Features that Debian 12's Pebble lacks: persistent DNS records for wildcards, renewal information, and external accounts. */
 @Tag("soak")
@@ -52,7 +63,8 @@ class AcmeAuthoritiesSoakTest {
         "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "key", "-out", "crt");
     Files.writeString(directory.resolve("pebble.json"), """
         {"pebble": {"listenAddress": "%s", "certificate": "crt", "privateKey": "key", "retryAfter": {"authz": 1, "order": 1},
-          "externalAccountBindingRequired": true, "externalAccountMACKeys": {"shop": "%s"}}}""".formatted(address, KEY));
+          "httpPort": %d, "externalAccountBindingRequired": true, "externalAccountMACKeys": {"shop": "%s"}}}"""
+        .formatted(address, Ports.free(), KEY));
     start("pebble-challtestsrv", "-dnsserver", names, "-management", records, "-http01=", "-https01=", "-tlsalpn01=", "-doh=");
     start("pebble", "-config", "pebble.json", "-dnsserver", names);
     await().atMost(TIMEOUT).ignoreExceptions().until(() -> run("curl", "-sfk", "https://" + address + "/dir") != null);
@@ -88,6 +100,47 @@ class AcmeAuthoritiesSoakTest {
     // The CA rejects a second order that replaces the same certificate.
     HostCertificate stored = none.toBuilder().setIssued(first).build();
     assertThat(List.of(first, obtain(account, stored), obtain(account, stored))).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void hostThatTheCaCannotReachIsValidatedByTheHook() throws IOException {
+    List<String> actions = new CopyOnWriteArrayList<>();
+    HttpServer hook = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    hook.createContext("/", call -> {
+      JSON record = JSON.parse(call.getRequestBody());
+      actions.add(call.getRequestURI().getPath());
+      run("curl", "-sf", records + "/set-txt", "-d",
+          new JSONBuilder().put("host", record.get("fqdn").asString()).put("value", record.get("value").asString()).toString());
+      call.sendResponseHeaders(204, -1);
+    });
+    hook.start();
+    Account account = new Account(bound(KEY).settings().toBuilder()
+        .setAcmeDnsHook("http://127.0.0.1:" + hook.getAddress().getPort()).build(), anonymous.keys());
+    HostCertificate none =
+        HostCertificate.newBuilder().setHost("wiki.example.com").setAcmeUrl(account.settings().getAcmeUrl()).build();
+    try {
+      assertThatThrownBy(() -> obtain(account, none)).hasCauseInstanceOf(HostAuthorities.ChallengeFailure.class);
+      assertThat(actions).isEmpty();
+
+      assertThat(authorities.isSystemTrusted(obtain(account, OrderRules.fallingBack(none, "closed", Instant.EPOCH)))).isFalse();
+      assertThat(actions).containsExactly("/present", "/cleanup");
+    } finally {
+      hook.stop(0);
+    }
+  }
+
+  @Test
+  void accountFollowsTheEmailAddress() throws Exception {
+    KeyPair key = PrivateKeys.generate();
+    try (OutboundClient client = new OutboundClient(anonymous.settings().getAcmeCa())) {
+      Session session = AcmeConnection.session(anonymous.settings().getAcmeUrl(), client);
+      for (String email : List.of("", "ann@example.com", "bob@example.com", "")) {
+        AcmeAccounts.register(session, bound(KEY).settings().toBuilder().setAcmeEmail(email).build(), key);
+
+        assertThat(new AccountBuilder().useKeyPair(key).onlyExisting().create(session).getContacts())
+            .isEqualTo(email.isEmpty() ? List.of() : List.of(URI.create("mailto:" + email)));
+      }
+    }
   }
 
   private Account bound(String key) {

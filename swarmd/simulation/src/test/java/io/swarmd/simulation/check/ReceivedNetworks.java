@@ -11,6 +11,7 @@ public final class ReceivedNetworks {
   private final String nodeId;
   private final Violations violations;
   private final ReceivedItems items = new ReceivedItems();
+  private Runnable listener = () -> { };
   private MessageCount count = MessageCount.ZERO;
   /** The last version that the current agent received. Its successor starts without one. */
   private long version;
@@ -31,6 +32,12 @@ public final class ReceivedNetworks {
     version = message.getVersion();
     items.apply(message);
     count = count.plus(message.getChangesCount());
+    listener.run();
+  }
+
+  /** Runs a check after each message. */
+  public void afterEachMessage(Runnable check) {
+    listener = check;
   }
 
   /** The current network state of the machine. */
