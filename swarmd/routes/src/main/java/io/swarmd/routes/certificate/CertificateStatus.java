@@ -102,7 +102,7 @@ public final class CertificateStatus {
     if (OrderRules.holdsBackSuccessor(stored, now)) {
       String advice = "its successor is from a CA that the leader does not trust; switch now with \"swarmctl route retry "
           + host.name() + "\"";
-      status.addWarnings("the previous certificate is served until it expires: " + advice);
+      status.addWarnings(host.name() + " keeps its previous certificate until it expires: " + advice);
       return validityProblem(served.get()).map(problem -> problem + ": " + advice);
     }
     // The wildcard's own route reports the problems of its certificate.
@@ -114,7 +114,7 @@ public final class CertificateStatus {
       status.setNextTry(stored.hasNextTry() ? stored.getNextTry() : stored.getRenewAt());
     }
     if (stored.hasPreferred()) {
-      status.addWarnings("the previous certificate is served until a new one is issued");
+      status.addWarnings(host.name() + " keeps its previous certificate until a new one is issued");
     }
     // An intranet host fails HTTP-01 at each renewal, which is no reason for an alert.
     boolean isFirstFallback = stored.getDnsFallback() && stored.getFailures() == 0;
