@@ -4,20 +4,45 @@ import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.DoorCounters;
 import io.swarmd.api.v1.RouteCounters;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What HAProxy has counted for one route and its tasks (docs/reference/routes.md, 7). */
-record BackendStats(List<Map<String, String>> rows) {
+/**
+ * What HAProxy has counted for one route and its tasks (docs/reference/routes.md, 7).
+ *
+ * @param unanswered what proxy.lua has counted, if it runs: by server the requests without a response, and for {@link #BACKEND}
+ *     those of them whose client got no status
+ */
+record BackendStats(List<Map<String, String>> rows, Optional<Map<String, Long>> unanswered) {
+
+  /** The server name of the row for the whole backend. */
+  static final String BACKEND = "BACKEND";
 
   private static final int STATUS_CLASSES = 5;
+  private static final int SUCCESSES = 1;
+  private static final int SERVER_ERRORS = 4;
 
   /** Blocks. */
   static BackendStats read(HaproxySocket socket, String backend) throws IOException {
-    return new BackendStats(socket.table("show stat " + backend + " 6 -1", ","));
+    List<Map<String, String>> rows = socket.table("show stat " + backend + " 6 -1", ",");
+    boolean used = rows.stream().anyMatch(row -> number(row, "stot") > 0);
+    return new BackendStats(rows, used ? readUnanswered(socket, backend) : Optional.empty());
+  }
+
+  /** The lines are {@code POINTER BACKEND/SERVER/THREAD COUNT}. */
+  private static Optional<Map<String, Long>> readUnanswered(HaproxySocket socket, String backend) throws IOException {
+    String entries = socket.query("show map " + socket.path().resolveSibling("failures"));
+    if (!entries.lines().allMatch(line -> line.startsWith("0x"))) {
+      return Optional.empty();
+    }
+    return Optional.of(entries.lines().filter(line -> line.contains(" " + backend + "/")).map(line -> line.split("[ /]", -1))
+        .collect(Collectors.toMap(words -> words[2], words -> Long.parseLong(words[4]), Long::sum)));
   }
 
   /** Whether one of the current tasks has responded. */
@@ -32,35 +57,48 @@ record BackendStats(List<Map<String, String>> rows) {
 
   /** @param route its name and problem */
   void addTo(DoorCounters.Builder counters, RouteCounters route) {
-    RouteCounters state = route.toBuilder().setAnswered(answered()).build();
-    rows.forEach(row -> add(state, row, counters));
+    rows.stream().filter(row -> row.get("svname").equals(BACKEND)).forEach(row -> counters.addRoutes(route.toBuilder()
+        .setAnswered(answered()).addAllAnswers(routeAnswers(row)).setResponseMillis((int) number(row, "rtime"))));
+    tasks().forEach(row -> addTask(row, counters));
   }
 
   private Stream<Map<String, String>> tasks() {
-    return rows.stream().filter(row -> !Set.of("BACKEND", Haproxy.WAITING_SERVER).contains(row.get("svname")));
+    return rows.stream().filter(row -> !Set.of(BACKEND, Haproxy.WAITING_SERVER).contains(row.get("svname")));
   }
 
   private static List<Long> responseCounts(Map<String, String> row) {
     return IntStream.rangeClosed(1, STATUS_CLASSES).mapToObj(digit -> number(row, "hrsp_" + digit + "xx")).toList();
   }
 
-  private static void add(RouteCounters route, Map<String, String> row, DoorCounters.Builder counters) {
-    List<Long> answers = responseCounts(row);
-    String server = row.get("svname");
-    if (server.equals("BACKEND")) {
-      counters.addRoutes(route.toBuilder().addAllAnswers(answers).setResponseMillis((int) number(row, "rtime")));
-    } else if (!server.equals(Haproxy.WAITING_SERVER)) {
-      // Aborted responses and failed connections have no status but count as failures.
-      long broken = number(row, "eresp") + number(row, "econ") + number(row, "wredis");
-      if (row.get("status").startsWith("DOWN") && answers.stream().allMatch(count -> count == 0)) {
-        // It gets no more requests that could fail, so each second counts as one.
-        broken += number(row, "downtime");
-      }
-      String taskId = ProxyPlan.Server.taskOf(server);
-      CountedRequests others = counters.getTasksOrDefault(taskId, CountedRequests.getDefaultInstance());
-      counters.putTasks(taskId, CountedRequests.newBuilder().setBad(others.getBad() + answers.getLast() + broken)
-          .setAll(others.getAll() + answers.stream().mapToLong(Long::longValue).sum() + broken).build());
+  /** Responses that were cut and requests without a status count as server errors. */
+  private List<Long> routeAnswers(Map<String, String> row) {
+    List<Long> answers = new ArrayList<>(responseCounts(row));
+    long cut = Math.min(number(row, "srv_abrt"), answers.get(SUCCESSES));
+    answers.set(SUCCESSES, answers.get(SUCCESSES) - cut);
+    answers.set(SERVER_ERRORS, answers.get(SERVER_ERRORS) + cut + unanswered.orElse(Map.of()).getOrDefault(BACKEND, 0L));
+    return answers;
+  }
+
+  private void addTask(Map<String, String> row, DoorCounters.Builder counters) {
+    long responses = responseCounts(row).stream().mapToLong(Long::longValue).sum();
+    long failed = broken(row) + number(row, "econ") + number(row, "wredis");
+    if (row.get("status").startsWith("DOWN") && responses == 0) {
+      // It gets no more requests that could fail, so each second counts as one.
+      failed += number(row, "downtime");
     }
+    long bad = number(row, "hrsp_5xx") + failed;
+    String taskId = ProxyPlan.Server.taskOf(row.get("svname"));
+    CountedRequests others = counters.getTasksOrDefault(taskId, CountedRequests.getDefaultInstance());
+    counters.putTasks(taskId, CountedRequests.newBuilder().setBad(others.getBad() + bad)
+        .setAll(others.getAll() + responses + failed).build());
+  }
+
+  /** Missing and cut responses. {@code eresp} misses some and counts others twice, but it alone has malformed bodies. */
+  private long broken(Map<String, String> row) {
+    long cut = number(row, "srv_abrt");
+    long errors = number(row, "eresp");
+    return unanswered.map(counts -> Math.max(counts.getOrDefault(row.get("svname"), 0L) + cut, Math.ceilDiv(errors, 2)))
+        .orElse(Math.max(cut, errors));
   }
 
   private static long number(Map<String, String> row, String column) {

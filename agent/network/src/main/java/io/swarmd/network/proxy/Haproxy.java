@@ -1,6 +1,8 @@
 package io.swarmd.network.proxy;
 
 import io.swarmd.api.v1.DoorCertificate;
+import io.swarmd.api.v1.DoorConfig;
+import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.network.proxy.ProxyPlan.Server;
@@ -8,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,11 +37,16 @@ final class Haproxy {
   /** Key suffix of the option that stores the digest of a host's certificate, which HAProxy cannot return. */
   private static final String DIGEST = ".pem";
 
+  /** The option that stores the digest of the default certificate. */
+  private static final String DEFAULT_DIGEST = "default";
+
   private final HaproxySocket socket;
+  private final ProxyFeatures features;
   private final Path directory;
   private final Entries routes;
   private final Entries options;
   private final Entries proxies;
+  private final Optional<Entries> balancers;
   /** By backend and name: whether the server takes requests. Others are deleted once they have no connection. */
   private final Map<String, Map<String, Boolean>> servers = new HashMap<>();
   /** The certificate that HAProxy accepted or rejected, by host. Digests are computed only for others. */
@@ -71,6 +79,11 @@ final class Haproxy {
       }
     }
 
+    void setKeys(List<String> keys) throws IOException {
+      putAll(keys.stream().distinct().collect(Collectors.toMap(key -> key, _ -> ProxyOptions.ON)));
+      retainAll(Set.copyOf(keys));
+    }
+
     void retainAll(Set<String> keys) throws IOException {
       for (String key : held.keySet().stream().filter(old -> !keys.contains(old)).toList()) {
         socket.run("del map " + file + " " + key);
@@ -85,6 +98,8 @@ final class Haproxy {
     this.routes = new Entries("routes");
     this.options = new Entries("options");
     this.proxies = new Entries("proxies");
+    this.features = ProxyFeatures.read(socket);
+    this.balancers = features == ProxyFeatures.OUTDATED ? Optional.empty() : Optional.of(new Entries("balancers"));
     for (Map<String, String> row : socket.table("show servers state", " ")) {
       if (!row.get("srv_name").equals(WAITING_SERVER)) {
         servers.computeIfAbsent(row.get("be_name"), _ -> new HashMap<>())
@@ -92,6 +107,21 @@ final class Haproxy {
       }
     }
     lastBackend = routes.held.values().stream().mapToInt(backend -> Integer.parseInt(backend.substring(1))).max().orElse(0);
+    if (features == ProxyFeatures.ALL) {
+      forgetFailuresOfDeletedServers();
+    }
+  }
+
+  private void forgetFailuresOfDeletedServers() throws IOException {
+    Entries failures = new Entries("failures");
+    failures.retainAll(failures.held.keySet().stream().filter(key -> {
+      String[] parts = key.split("/", -1);
+      return parts[1].equals(BackendStats.BACKEND) || servers.getOrDefault(parts[0], Map.of()).containsKey(parts[1]);
+    }).collect(Collectors.toSet()));
+  }
+
+  ProxyFeatures features() {
+    return features;
   }
 
   /** The backend of each route that it has, by the route's name. */
@@ -112,13 +142,14 @@ final class Haproxy {
    */
   boolean write(ProxyPlan plan) throws IOException {
     Map<String, String> backends = chooseBackends(plan);
-    Map<String, String> wanted = plan.commonOptions();
-    backends.forEach((name, backend) -> wanted.putAll(ProxyPlan.options(plan.table().routes().get(name), backend)));
+    Map<String, String> wanted = new LinkedHashMap<>(ProxyOptions.common(plan.table()));
+    backends.forEach((name, backend) -> wanted.putAll(ProxyOptions.of(plan.table().routes().get(name), backend)));
     options.putAll(wanted);
-    Map<String, String> trusted = new HashMap<>();
-    plan.table().config().orElseThrow().getTrustedProxiesList().forEach(subnet -> trusted.put(subnet, "on"));
-    proxies.putAll(trusted);
-    proxies.retainAll(trusted.keySet());
+    DoorConfig config = plan.table().config().orElseThrow();
+    proxies.setKeys(config.getTrustedProxiesList());
+    if (balancers.isPresent()) {
+      balancers.get().setKeys(config.getProxyProtocolFromList());
+    }
     Map<String, Set<String>> serving = new HashMap<>();
     Map<String, String> keys = new HashMap<>();
     for (Map.Entry<String, String> route : backends.entrySet()) {
@@ -130,30 +161,41 @@ final class Haproxy {
     boolean drained = drain(serving, plan.lost());
     writeCertificates(plan.table().certificates());
     Set<String> kept = new HashSet<>(wanted.keySet());
+    kept.add(DEFAULT_DIGEST);
     plan.table().certificates().keySet().forEach(host -> kept.add(host + DIGEST));
     options.retainAll(kept);
+    writeDefaultCertificate(config.getDefaultCertificate());
     return drained && backends.size() == plan.table().routes().size();
   }
 
-  /** A route keeps its backend. */
+  /** A route keeps its backend, unless compression is switched. */
   private Map<String, String> chooseBackends(ProxyPlan plan) throws IOException {
     Map<String, String> chosen = backends();
     Set<String> used = new HashSet<>(chosen.values());
     used.addAll(servers.keySet());
     chosen.keySet().retainAll(plan.table().routes().keySet());
-    for (String name : plan.table().routes().keySet()) {
-      if (!chosen.containsKey(name)) {
-        freeBackend(used).ifPresent(backend -> chosen.put(name, backend));
-      }
+    List<DoorRoute> unplaced = plan.table().routes().values().stream()
+        .filter(route -> !chosen.getOrDefault(route.getName(), "").startsWith(ProxyFiles.backendPrefix(compresses(route))))
+        .toList();
+    if (!unplaced.isEmpty()) {
+      // An interrupted write may have left the logins of a removed route, whose keys end with its backend.
+      options.held.keySet().forEach(key -> used.add(key.substring(key.lastIndexOf('.') + 1)));
+    }
+    for (DoorRoute route : unplaced) {
+      freeBackend(used, compresses(route)).ifPresent(backend -> chosen.put(route.getName(), backend));
     }
     return chosen;
   }
 
+  private boolean compresses(DoorRoute route) {
+    return route.getCompress() && features != ProxyFeatures.OUTDATED;
+  }
+
   /** Requests that still wait in the backend of a removed route must not reach the tasks of another. */
-  private Optional<String> freeBackend(Set<String> used) throws IOException {
+  private Optional<String> freeBackend(Set<String> used, boolean compresses) throws IOException {
     for (int tries = 0; tries < RouteProxy.MAX_ROUTES; tries++) {
       lastBackend = lastBackend % RouteProxy.MAX_ROUTES + 1;
-      String backend = "r" + lastBackend;
+      String backend = ProxyFiles.backendPrefix(compresses) + lastBackend;
       if (used.add(backend)
           && socket.table("show stat " + backend + " 2 -1", ",").stream().allMatch(row -> row.get("scur").equals("0"))) {
         return Optional.of(backend);
@@ -170,9 +212,10 @@ final class Haproxy {
       names.add(name);
       Boolean enabled = servers.computeIfAbsent(backend, _ -> new HashMap<>()).put(name, true);
       if (enabled == null) {
-        // Without both settings of the pool, a server that is added here keeps no connections.
+        // Without both settings of the pool, a server that is added here keeps no connections. Idle ones are closed before
+        // the task does it (gunicorn: after 2 s), as a request that is sent at that moment fails.
         socket.run("add server " + backend + "/" + name + " " + server.address() + ":" + server.port()
-            + " pool-max-conn -1 pool-purge-delay 1s" + HEALTH_CHECK_OPTIONS + (server.h2c() ? " proto h2" : ""),
+            + " pool-max-conn -1 pool-purge-delay 250ms" + HEALTH_CHECK_OPTIONS + (server.h2c() ? " proto h2" : ""),
             "New server registered");
       }
       if (enabled == null || !enabled) {
@@ -212,7 +255,6 @@ final class Haproxy {
         try {
           put(certificate.getHost(), certificate.getPem());
         } catch (HaproxySocket.CommandException refusal) {
-          socket.query("abort ssl cert /" + certificate.getHost());
           rejected.put(certificate.getHost(), refusal.getMessage());
         }
       }
@@ -239,11 +281,30 @@ final class Haproxy {
       // An earlier daemon may have ended halfway.
       socket.query("del ssl crt-list " + list + " /" + host + "; new ssl cert /" + host);
     }
-    socket.run("set ssl cert /" + host + " <<\n" + pem.strip() + "\n", "Transaction ");
-    socket.run("commit ssl cert /" + host, "Success!");
+    commit("/" + host, pem);
     if (before == null) {
-      socket.run("add ssl crt-list " + list + " <<\n/" + host + " " + host + "\n", "Success!");
+      socket.run("add ssl crt-list " + list + " <<\n/" + host + " " + host + " " + host + ".\n", "Success!");
     }
     options.putAll(Map.of(host + DIGEST, digest));
+  }
+
+  private void writeDefaultCertificate(String pem) throws IOException {
+    String digest = Sha256.hex(pem);
+    if (features != ProxyFeatures.OUTDATED && !pem.isEmpty() && !digest.equals(options.held.get(DEFAULT_DIGEST))) {
+      String name = new ProxyFiles(directory).defaultCertificate().toString();
+      // Recorded first: if HAProxy rejects it, the placeholder stays and the next write succeeds.
+      options.putAll(Map.of(DEFAULT_DIGEST, digest));
+      commit(name, pem);
+    }
+  }
+
+  private void commit(String name, String pem) throws IOException {
+    try {
+      socket.run("set ssl cert " + name + " <<\n" + pem.strip() + "\n", "Transaction ");
+      socket.run("commit ssl cert " + name, "Success!");
+    } catch (HaproxySocket.CommandException refusal) {
+      socket.query("abort ssl cert " + name);
+      throw refusal;
+    }
   }
 }

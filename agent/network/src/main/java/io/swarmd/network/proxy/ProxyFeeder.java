@@ -40,6 +40,7 @@ final class ProxyFeeder {
   private final Path directory;
   private final HaproxySocket socket;
   private final ProxyMonitor monitor;
+  private final PasswordVerifier passwords;
   private final Semaphore changeSignal = new Semaphore(0);
   private final CompletableFuture<Void> configured = new CompletableFuture<>();
   private volatile Task task;
@@ -63,6 +64,7 @@ final class ProxyFeeder {
     this.monitor = new ProxyMonitor(() -> networks.socketOf(task.getId()), checks);
     this.directory = directory;
     this.socket = new HaproxySocket(directory.resolve("api.sock"));
+    this.passwords = new PasswordVerifier(new ProxyFiles(directory));
   }
 
   /** Starts it, unless that was done. The result completes when the proxy has all routes. */
@@ -110,6 +112,7 @@ final class ProxyFeeder {
       Thread.currentThread().interrupt();
     } finally {
       unfollow.run();
+      passwords.close();
     }
   }
 
@@ -130,14 +133,16 @@ final class ProxyFeeder {
       Haproxy proxy = haproxy.isPresent() ? haproxy.get() : new Haproxy(socket, directory);
       haproxy = Optional.empty();
       ProxyPlan plan = ProxyPlan.of(known, joined);
+      passwords.update(plan.table());
       boolean settled = proxy.write(plan);
       haproxy = Optional.of(proxy);
       served = served(proxy, known);
       monitor.configured(plan,
           served.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, route -> route.getValue().problem())));
       lastFailure = "";
-      if (isLate || hasAll(known, joined)) {
-        configured.complete(null);
+      boolean justConfigured = (isLate || hasAll(known, joined)) && configured.complete(null);
+      if (justConfigured && proxy.features() == ProxyFeatures.OUTDATED) {
+        log.warn("the proxy was started by swarmd 0.4 and lets clients repeat failed requests: run {}", ProxyFeatures.REPLACE);
       }
       // Joining may fail briefly, for example while an old network still has the VXLAN id.
       connected = connected.filter(_ -> joined.size() == networkProblems.size());
@@ -166,6 +171,7 @@ final class ProxyFeeder {
           .map(id -> networkProblems.getOrDefault(id, ""))
           .filter(problem -> !problem.isEmpty()).findFirst().map("a proxy cannot join the service's network: "::concat)
           .or(() -> Optional.ofNullable(rejected.get(name.split("/", 2)[0])).map("a proxy rejects the certificate; "::concat))
+          .or(() -> proxy.features().problem(route, known.proxy().config().orElseThrow()))
           .orElse("")));
     });
     return all;

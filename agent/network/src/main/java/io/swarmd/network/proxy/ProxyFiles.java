@@ -1,5 +1,6 @@
 package io.swarmd.network.proxy;
 
+import io.swarmd.identity.certificate.LocalHostAuthority;
 import io.swarmd.identity.file.Directories;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.network.overlay.Families;
@@ -10,36 +11,68 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** The directory with the settings and the socket of one proxy. No key is ever written there. */
+/** The directory with the settings and the socket of one proxy. No key of a route is ever written there. */
 public record ProxyFiles(Path directory) {
 
   public Path settings() {
     return directory.resolve("haproxy.cfg");
   }
 
-  /** Does nothing if the files are there. */
+  /** HAProxy's root directory once it runs. */
+  Path root() {
+    return directory.resolve("empty");
+  }
+
+  /** HAProxy starts only with a default certificate. This placeholder is then replaced in its memory. */
+  Path defaultCertificate() {
+    return directory.resolve("default.pem");
+  }
+
+  /** A backend's name is this and a number. */
+  static String backendPrefix(boolean compresses) {
+    return compresses ? "c" : "r";
+  }
+
+  /** Replaces the files of another release. HAProxy reads them only when it starts. */
   public void write() throws IOException {
-    if (Files.exists(settings())) {
-      return;
-    }
     Files.createDirectories(directory.getParent());
     Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    Files.createDirectories(directory.resolve("empty"));
-    for (String name : List.of("routes", "options", "proxies", "certs")) {
+    Files.setPosixFilePermissions(Files.createDirectories(root()), PosixFilePermissions.fromString("rwx--x--x"));
+    for (String name : List.of("routes", "options", "proxies", "balancers", "failures", "certs")) {
       Files.writeString(directory.resolve(name), "");
     }
-    StringBuilder text = new StringBuilder();
-    try (InputStream template = ProxyFiles.class.getResourceAsStream("haproxy.cfg")) {
-      text.append(new String(template.readAllBytes(), StandardCharsets.UTF_8).replace("@DIR@", directory.toString())
-          .replace("@IPV6@", Families.ofThisMachine().ipv6() ? "1" : "0"));
+    if (!Files.exists(defaultCertificate())) {
+      replace(defaultCertificate(), placeholder());
     }
-    for (int number = 1; number <= RouteProxy.MAX_ROUTES; number++) {
-      text.append("backend r").append(number).append("\n  server ").append(Haproxy.WAITING_SERVER)
-          .append(" 127.0.0.1:1 backup\n");
+    replace(directory.resolve("proxy.lua"), template("proxy.lua"));
+    replace(settings(), template("haproxy.cfg") + backends(false) + backends(true));
+  }
+
+  /** A certificate that nobody trusts, and its key. */
+  static String placeholder() {
+    return LocalHostAuthority.issue(LocalHostAuthority.create(Instant.EPOCH).build(), "placeholder.invalid", Instant.EPOCH);
+  }
+
+  private String template(String name) throws IOException {
+    try (InputStream template = ProxyFiles.class.getResourceAsStream(name)) {
+      return new String(template.readAllBytes(), StandardCharsets.UTF_8).replace("@DIR@", directory.toString())
+          .replace("@IPV6@", Families.ofThisMachine().ipv6() ? "1" : "0");
     }
-    Files.move(Files.writeString(directory.resolve("draft"), text), settings(), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private static String backends(boolean compress) {
+    return IntStream.rangeClosed(1, RouteProxy.MAX_ROUTES)
+        .mapToObj(number -> "backend " + backendPrefix(compress) + number + " from " + (compress ? "compressed" : "uncompressed")
+            + "\n  server " + Haproxy.WAITING_SERVER + " 127.0.0.1:1 backup\n").collect(Collectors.joining());
+  }
+
+  private void replace(Path file, String text) throws IOException {
+    Files.move(Files.writeString(directory.resolve("draft"), text), file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   void delete() throws IOException {

@@ -1,11 +1,9 @@
 package io.swarmd.network.proxy;
 
-import io.swarmd.api.v1.DoorConfig;
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
-import io.swarmd.model.route.RouteProxy;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.ProxyTable;
 import java.util.HashMap;
@@ -57,33 +55,5 @@ record ProxyPlan(ProxyTable table, Map<String, Set<Server>> servers, Set<String>
       servers.put(route.getName(), Set.copyOf(byTask.values()));
     }
     return new ProxyPlan(state.proxy(), servers, lost);
-  }
-
-  /** The entries of the map {@code options} that belong to no backend. */
-  Map<String, String> commonOptions() {
-    DoorConfig config = table.config().orElseThrow();
-    Map<String, String> options = new HashMap<>();
-    if (config.getHttpsPort() != RouteProxy.HTTPS) {
-      options.put("https", ":" + config.getHttpsPort());
-    }
-    table.certificates().values().stream().filter(given -> given.getOrdered() && !config.getThumbprint().isEmpty())
-        .forEach(given -> options.put(given.getHost() + ".acme", config.getThumbprint()));
-    return options;
-  }
-
-  /** The entries of the map {@code options} for one route. */
-  static Map<String, String> options(DoorRoute route, String backend) {
-    Map<String, String> options = new HashMap<>();
-    Map.of("plain", route.getPlain(), "strip", route.getStrip(), "part", route.getName().contains("/"),
-        "locked", route.getLoginsCount() > 0).forEach((option, on) -> {
-          if (on) {
-            options.put(backend + "." + option, "on");
-          }
-        });
-    if (!route.getRedirect().isEmpty()) {
-      options.put(backend + ".redirect", route.getRedirect());
-    }
-    route.getLoginsList().forEach(digest -> options.put(digest + "." + backend, "on"));
-    return options;
   }
 }

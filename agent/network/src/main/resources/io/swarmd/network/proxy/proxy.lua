@@ -1,0 +1,95 @@
+-- What haproxy.cfg cannot express (docs/reference/route-requests.md). Each thread has its own copy of this script.
+
+local FAILURES = "@DIR@/failures"
+local VERIFY_TIMEOUT_SECONDS = 10
+local SAFE_METHODS = {GET = true, HEAD = true, OPTIONS = true}
+local failures = Map.new(FAILURES, Map._str)
+
+-- Read by BackendStats. Each thread has its own keys, so no update is lost.
+local function count(txn, server)
+  if txn:get_var("txn.connected") then
+    local key = table.concat({txn.f:be_name(), server, core.thread}, "/")
+    core.set_map(FAILURES, key, tostring(tonumber(failures:lookup(key) or "0") + 1))
+  end
+end
+
+-- Replaces HAProxy's own line, which it omits for most of these requests.
+local function log(txn, status)
+  txn:set_loglevel(core.debug)
+  core.log(core.err, ("peer=%s route=%s task=%s status=%d end=SH bytes=0 ms=-1 method=%s client=%s url=%s"):format(
+    txn.sf:src(), txn:get_var("txn.route"), txn.f:srv_name():match("[^_]*"), status, txn.sf:capture_req_method(),
+    txn:get_var("txn.client"), txn:get_var("txn.url")))
+end
+
+-- The task may just have closed an idle connection. The second attempt comes on a new connection or with the same URL.
+local function may_repeat(txn)
+  return SAFE_METHODS[txn.sf:capture_req_method()] and txn:get_var("sess.used")
+    and txn:get_var("sess.repeated") ~= txn:get_var("txn.url")
+end
+
+-- If a task closes its connection without a response, HAProxy closes the client's too, or sends REFUSED_STREAM. Clients take both
+-- for "not processed" and repeat the request. No setting changes that, and only a filter still runs at that point.
+local Unanswered = {id = "unanswered", flags = filter.FLT_CFG_FL_HTX}
+Unanswered.__index = Unanswered
+
+function Unanswered.new()
+  return setmetatable({}, Unanswered)
+end
+
+function Unanswered:end_analyze(txn)
+  -- Saves the call for the other direction.
+  setmetatable(self, nil)
+  local server = not txn:get_var("txn.responded") and txn.f:srv_name()
+  if not server then
+    return
+  end
+  local status = txn:get_var("txn.status") or 0
+  local client_left = txn.res:may_recv()
+  if status == 502 or status == 504 then
+    count(txn, server)
+  elseif status >= 200 or client_left then
+    return
+  elseif may_repeat(txn) then
+    txn:set_var("sess.repeated", txn:get_var("txn.url"))
+    count(txn, server)
+    count(txn, "BACKEND")
+    log(txn, -1)
+  else
+    count(txn, server)
+    log(txn, 502)
+    txn:done({status = 502, headers = {["content-type"] = {"text/plain"}}, body = "The task did not respond.\n"})
+  end
+end
+
+core.register_filter("unanswered", Unanswered, function(class) return class end)
+
+-- The variable holds NAME:VALUE pairs in Base64, separated by commas.
+local function set_headers(txn, variable, delete, add)
+  for encoded_name, value in txn:get_var(variable):gmatch("([^:,]+):([^,]*)") do
+    local name = txn.c:b64dec(encoded_name)
+    delete(txn.http, name)
+    if value ~= "" then
+      add(txn.http, name, txn.c:b64dec(value))
+    end
+  end
+end
+
+core.register_action("request_headers", {"http-req"}, function(txn)
+  set_headers(txn, "req.headers", txn.http.req_del_header, txn.http.req_add_header)
+end)
+
+core.register_action("response_headers", {"http-res"}, function(txn)
+  set_headers(txn, "res.headers", txn.http.res_del_header, txn.http.res_add_header)
+end)
+
+-- Asks PasswordVerifier. Other requests continue meanwhile.
+core.register_action("verify", {"http-req"}, function(txn)
+  txn:set_var("req.verdict", "unknown")
+  local question = txn:get_var("txn.lock") .. " " .. txn.f:req_fhdr("authorization", -1) .. "\n"
+  local agent = core.tcp()
+  agent:settimeout(VERIFY_TIMEOUT_SECONDS)
+  if agent:connect("unix@/verify.sock") and agent:send(question) then
+    txn:set_var("req.verdict", agent:receive("*l") or "unknown")
+  end
+  agent:close()
+end)

@@ -1,0 +1,255 @@
+package io.swarmd.network.proxy;
+
+import static io.swarmd.network.proxy.RunningProxy.route;
+import static io.swarmd.testtools.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.v1.DoorCertificate;
+import io.swarmd.api.v1.DoorConfig;
+import io.swarmd.api.v1.DoorCounters;
+import io.swarmd.api.v1.DoorRoute;
+import io.swarmd.api.v1.RouteAccess;
+import io.swarmd.api.v1.RouteHeader;
+import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Tools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The options of routes, and what is counted and logged, with a real HAProxy. */
+@Needs({Tools.ROOT, "haproxy", "node", "curl"})
+class ProxyRequestsTest {
+
+  /** By htpasswd, for {@code pass:word}. */
+  private static final String ANN = "ann:$apr1$zmdieB7H$t/JeM6Xn74UOKKj7DMyb0.";
+  private static final String BOB = "bob:$2y$05$1AcYTTlpNvbFIOfemi.gleoFYbr9/UqpoYP/13cwXrld.Jr18omGi";
+
+  @TempDir
+  static Path directory;
+  private static RunningProxy proxy;
+
+  @BeforeAll
+  static void start() throws IOException {
+    proxy = new RunningProxy(directory, UnaryOperator.identity());
+  }
+
+  @AfterAll
+  static void stop() {
+    proxy.close();
+  }
+
+  private static RouteHeader header(String name, String value) {
+    return RouteHeader.newBuilder().setName(name).setValue(value).build();
+  }
+
+  private static List<String> logOf(String route) throws IOException {
+    return proxy.log().stream().filter(line -> line.contains(" route=" + route + " ")).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"POST,close", "GET,close", "POST,reset", "GET,garbage", "GET,error", "GET,half-close", "POST,chunk-close"})
+  void eachFailureIsCountedAndLoggedOnce(String method, String behavior) throws IOException {
+    for (String protocol : List.of("h1", "h2c")) {
+      String host = String.join(".", protocol, method.toLowerCase(Locale.ROOT), behavior, "test");
+      proxy.serve(route(host));
+      int before = proxy.taskLog().size();
+      for (String version : List.of("--http1.1", "--http2")) {
+        proxy.outcome(RunningProxy.HTTPS, version, host, "/" + behavior, List.of("-X", method));
+      }
+      long failed = proxy.taskLog().stream().skip(before).filter(line -> line.startsWith("/" + behavior)).count();
+
+      await().pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(logOf(host)).hasSizeGreaterThanOrEqualTo((int) failed));
+      assertThat(logOf(host)).hasSize((int) failed).allSatisfy(line -> assertThat(line).contains(" task=t1 ")
+          .endsWith("method=" + method + " client=127.0.0.1 url=" + host + "/" + behavior));
+      DoorCounters counters = proxy.counters(host);
+      assertThat(counters.getRoutes(0).getAnswersList()).as(host).containsExactly(0L, 2L, 0L, 0L, failed);
+      assertThat(counters.getTasksOrThrow("t1").getBad()).as(host).isEqualTo((double) failed);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"h1.left.test,websocket", "h2c.left.test,grpc"})
+  void clientThatLeavesIsNoFailure(String host, String stream) throws IOException {
+    proxy.serve(route(host).setLog(true).setCompress(true));
+    proxy.client("cancel", host, RunningProxy.HTTPS);
+    assertThat(proxy.client("events", host, RunningProxy.HTTPS)).containsExactly("data: first");
+    assertThat(proxy.client(stream, host, RunningProxy.HTTPS)).startsWith("one", "two");
+
+    await().untilAsserted(() -> assertThat(logOf(host)).hasSize(6));
+    assertThat(proxy.counters(host).getRoutes(0).getAnswers(4)).as("%s", logOf(host)).isZero();
+    assertThat(proxy.counters(host).getTasksOrThrow("t1").getBad()).as("%s", logOf(host)).isZero();
+  }
+
+  @Test
+  void headersStayText() throws IOException {
+    String odd = "a; show info %[src] \"b\" \\1 $HOME #c, d << " + "x".repeat(3900);
+    proxy.serve(route("headers.test").addAllRequestHeaders(List.of(header("X-Odd", odd), header("User-Agent", ""),
+            header("Host", "inner.test"), header("X-Forwarded-Proto", "wss")))
+        .addAllResponseHeaders(List.of(header("X-Task", odd), header("X-Powered-By", ""))));
+
+    assertThat(proxy.get("https://headers.test/headers", "-H", "x-odd: forged", "-H", "X-Odd: forged, too"))
+        .contains("> x-odd: " + odd + "\n", "\nx-task: " + odd + "\n", "> host: inner.test\n", "> x-forwarded-proto: wss\n")
+        .doesNotContain("forged", "user-agent", "x-powered-by", "x-task: own", "proto: https");
+  }
+
+  @Test
+  void hstsIsForHttpsAndYieldsToAnExplicitHeader() throws IOException {
+    String name = "strict-transport-security";
+    proxy.serve(route("a.test").setHsts(true).setPlain(true), route("www.test").setHsts(true).setRedirect("a.test"),
+        route("own.test").setHsts(true).addResponseHeaders(header(name, "max-age=5")));
+
+    assertThat(proxy.get("https://a.test")).contains(name + ": max-age=31536000\n");
+    assertThat(proxy.get("https://www.test")).contains(name).endsWith("=308");
+    assertThat(proxy.get("http://a.test")).doesNotContain(name).endsWith("=200");
+    assertThat(proxy.get("https://own.test")).containsOnlyOnce(name).contains("max-age=5\n");
+  }
+
+  @Test
+  void accessLogHasNoCredentials() throws IOException {
+    proxy.serve(route("logged.test").setLog(true), route("quiet.test"));
+    proxy.get("https://quiet.test");
+    proxy.get("https://logged.test/a?token=secret", "-u", "ann:secret");
+
+    await().untilAsserted(() -> assertThat(logOf("logged.test")).singleElement().asString()
+        .startsWith("peer=127.0.0.1 route=logged.test task=t1 status=200 ").endsWith(" url=logged.test/a"));
+    assertThat(logOf("quiet.test")).isEmpty();
+  }
+
+  @Test
+  void compressionCanBeSwitched() throws IOException {
+    proxy.serve(route("zip.test").setCompress(true));
+    assertThat(proxy.get("https://zip.test/html", "--compressed")).contains("content-encoding: gzip", "vary: ", "compressible");
+    assertThat(proxy.get("https://zip.test/png", "--compressed")).doesNotContain("gzip");
+    assertThat(proxy.outcome(RunningProxy.HTTPS, "--http2", "zip.test", "/close", List.of("-d", "a"))).isEqualTo("502 x1");
+
+    proxy.serve(route("zip.test"));
+    assertThat(proxy.get("https://zip.test/html", "--compressed")).doesNotContain("gzip").endsWith("=200");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      192.0.2.32                       | 200
+      192.0.2.63:4711                  | 200
+      192.0.2.31                       | 403
+      192.0.2.64                       | 403
+      2001:db8:7fff::1                 | 200
+      2001:db8:8000::1                 | 403
+      c000:220::1                      | 403
+      192.0.2.40, 198.51.100.1         | 403
+      192.0.2.40, unknown              | 403
+      203.0.113.1, 192.0.2.40, 10.0.0.1 | 200
+      """)
+  void allowListJudgesTheClientBehindTrustedProxies(String forwardedFor, int status) throws IOException {
+    proxy.serve(DoorConfig.newBuilder().addTrustedProxies("127.0.0.1/32").addTrustedProxies("10.0.0.0/8"), route("in.test")
+        .setPlain(true).setAccess(RouteAccess.newBuilder().addAllowed("192.0.2.32/27").addAllowed("2001:db8::/33")));
+
+    assertThat(proxy.get("http://in.test", "-H", "X-Forwarded-For: " + forwardedFor)).endsWith("=" + status);
+    assertThat(proxy.get("http://in.test", "-H", "X-Forwarded-For: " + forwardedFor, "--interface", "127.0.0.2"))
+        .endsWith("=403");
+  }
+
+  @Test
+  void trustedHeadersArriveAsOneLine() throws IOException {
+    proxy.serve(DoorConfig.newBuilder().addTrustedProxies("127.0.0.1/32"), route("a.test"));
+
+    assertThat(proxy.get("http://a.test/headers", "-H", "X-Forwarded-For: 192.0.2.1", "-H", "X-Forwarded-For: 192.0.2.2",
+        "-H", "X-Forwarded-Proto: https").lines().filter(line -> line.startsWith("> x-"))).containsExactlyInAnyOrder(
+            "> x-forwarded-for: 192.0.2.1, 192.0.2.2, 127.0.0.1", "> x-forwarded-proto: https", "> x-forwarded-host: a.test",
+            "> x-forwarded-port: 443", "> x-real-ip: 192.0.2.2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PROXY TCP4 192.0.2.7 192.0.2.1 257 80\\r\\n",
+      "\\r\\n\\r\\n\\x00\\r\\nQUIT\\n\\x21\\x11\\x00\\x0c\\xc0\\x00\\x02\\x07\\xc0\\x00\\x02\\x01\\x01\\x01\\x00\\x50"})
+  void onlyListedBalancersUseTheProxyProtocol(String preamble) throws IOException {
+    DoorRoute.Builder route = route("in.test").setPlain(true).setAccess(RouteAccess.newBuilder().addAllowed("192.0.2.7/32"));
+    // cat sends it in one packet.
+    String[] send = {"bash", "-c", "printf \"$0\" > $1; exec 3<>/dev/tcp/127.0.0.1/80; cat $1 >&3; cat <&3",
+        preamble + "GET /headers HTTP/1.0\\r\\nHost: in.test\\r\\n\\r\\n", directory.resolve("request").toString()};
+    proxy.serve(DoorConfig.newBuilder().addProxyProtocolFrom("127.0.0.1/32"), route);
+    assertThat(proxy.machine.run(send).text()).contains("> x-forwarded-for: 192.0.2.7");
+    assertThat(proxy.get("https://in.test", "--haproxy-protocol")).endsWith("=403");
+
+    proxy.serve(route);
+    assertThat(proxy.machine.run(send).text()).contains(" 400 ");
+  }
+
+  @Test
+  void hashedPasswordIsRememberedUntilTheUsersChange() throws IOException {
+    proxy.serve(route("pw.test").setAccess(RouteAccess.newBuilder().addHashedUsers(ANN).addHashedUsers(BOB)));
+    assertThat(proxy.get("https://pw.test")).endsWith("=401");
+    for (String wrong : List.of("ann:pass", "ann:pass", "eve:pass:word", ":", "ann:" + "x".repeat(2000))) {
+      assertThat(proxy.get("https://pw.test", "-u", wrong)).endsWith("=401");
+    }
+    assertThat(proxy.get("https://pw.test", "-H", "Authorization: Basic !")).endsWith("=401");
+    assertThat(proxy.get("https://pw.test", "-u", "ann:pass:word")).endsWith("=200");
+
+    Path socket = proxy.files.root().resolve("verify.sock");
+    Path away = Files.move(socket, directory.resolve("away"));
+    assertThat(proxy.get("https://pw.test", "-u", "ann:pass:word")).endsWith("=200");
+    assertThat(proxy.get("https://pw.test", "-u", "bob:pass:word")).endsWith("=503");
+    Files.move(away, socket);
+
+    proxy.serve(route("pw.test").setAccess(RouteAccess.newBuilder().addHashedUsers(BOB)));
+    assertThat(proxy.get("https://pw.test", "-u", "ann:pass:word")).endsWith("=401");
+    assertThat(proxy.get("https://pw.test", "-u", "bob:pass:word")).endsWith("=200");
+  }
+
+  /** The client has the address for one set of rules and the password for another. */
+  @Test
+  void changingRulesNeverOpenARoute() throws IOException {
+    List<DoorRoute.Builder> versions = List.of(route("shut.test").addLogins("00"),
+        route("shut.test").setAccess(RouteAccess.newBuilder().addAllowed("192.0.2.0/24")),
+        route("shut.test").setAccess(RouteAccess.newBuilder().addAllowed("127.0.0.0/8").addLogins("00")),
+        route("shut.test").setAccess(RouteAccess.newBuilder().addAllowed("192.0.2.0/24").addHashedUsers(ANN)),
+        route("shut.test").setCompress(true).addLogins("00"));
+    proxy.serve(versions.getFirst());
+    CompletableFuture<String> responses =
+        CompletableFuture.supplyAsync(() -> proxy.get("https://shut.test/[1-2000]", "-u", "ann:pass:word"));
+    for (int turn = 0; !responses.isDone(); turn++) {
+      proxy.serve(versions.get(turn % versions.size()));
+    }
+    assertThat(Pattern.compile("=\\d{3}").matcher(responses.join()).results().map(match -> match.group()).distinct())
+        .isNotEmpty().isSubsetOf("=401", "=403");
+  }
+
+  @Test
+  void healthPathHidesNoPathOfARoute() throws IOException {
+    proxy.serve(DoorConfig.newBuilder().setHealthPath("/up"), route("a.test"));
+
+    assertThat(proxy.get("http://127.0.0.1/up", "--http1.0", "-H", "Host:")).endsWith("OK\n=200");
+    assertThat(proxy.get("https://127.0.0.1/up")).endsWith("OK\n=200");
+    assertThat(proxy.get("http://127.0.0.1/down")).endsWith("=404");
+    assertThat(proxy.get("https://a.test/up")).endsWith("GET /up 0=200");
+  }
+
+  @Test
+  @Needs("openssl")
+  void serverNameSelectsCertificateAndChallengesStayOpen() throws IOException {
+    String own = ProxyFiles.placeholder();
+    String fallback = ProxyFiles.placeholder();
+    proxy.certificates.put("tls.test", DoorCertificate.newBuilder().setHost("tls.test").setPem(own).setOrdered(true).build());
+    proxy.serve(DoorConfig.newBuilder().setDefaultCertificate(fallback).setThumbprint("print"),
+        route("tls.test").setAccess(RouteAccess.newBuilder().addAllowed("192.0.2.0/24").addHashedUsers(ANN)));
+
+    Map.of("-servername=tls.test", own, "-servername=tls.test.", own, "-servername=other.test", fallback,
+        "-noservername", fallback).forEach((option, pem) ->
+            assertThat(proxy.machine.run("openssl", "s_client", "-connect", "127.0.0.1:443", option).text()).as(option)
+                .contains(pem.substring(0, pem.indexOf("-----END"))));
+    assertThat(proxy.get("http://tls.test/.well-known/acme-challenge/token")).endsWith("token.print=200");
+  }
+}
