@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * What HAProxy has counted for one route and its tasks (docs/reference/routes.md, 7).
  *
  * @param unanswered what proxy.lua has counted, if it runs: by server the requests without a response, and for {@link #BACKEND}
- *     those of them whose client got no status
+ *     those of them whose client got no status. With the suffix {@code :aborted}, those that {@code srv_abrt} also has.
  */
 record BackendStats(List<Map<String, String>> rows, Optional<Map<String, Long>> unanswered) {
 
@@ -73,9 +73,9 @@ record BackendStats(List<Map<String, String>> rows, Optional<Map<String, Long>> 
   /** Responses that were cut and requests without a status count as server errors. */
   private List<Long> routeAnswers(Map<String, String> row) {
     List<Long> answers = new ArrayList<>(responseCounts(row));
-    long cut = Math.min(number(row, "srv_abrt"), answers.get(SUCCESSES));
+    long cut = Math.min(cut(row), answers.get(SUCCESSES));
     answers.set(SUCCESSES, answers.get(SUCCESSES) - cut);
-    answers.set(SERVER_ERRORS, answers.get(SERVER_ERRORS) + cut + unanswered.orElse(Map.of()).getOrDefault(BACKEND, 0L));
+    answers.set(SERVER_ERRORS, answers.get(SERVER_ERRORS) + cut + count(BACKEND));
     return answers;
   }
 
@@ -95,10 +95,16 @@ record BackendStats(List<Map<String, String>> rows, Optional<Map<String, Long>> 
 
   /** Missing and cut responses. {@code eresp} misses some and counts others twice, but it alone has malformed bodies. */
   private long broken(Map<String, String> row) {
-    long cut = number(row, "srv_abrt");
     long errors = number(row, "eresp");
-    return unanswered.map(counts -> Math.max(counts.getOrDefault(row.get("svname"), 0L) + cut, Math.ceilDiv(errors, 2)))
-        .orElse(Math.max(cut, errors));
+    return Math.max(count(row.get("svname")) + cut(row), unanswered.isPresent() ? Math.ceilDiv(errors, 2) : errors);
+  }
+
+  private long cut(Map<String, String> row) {
+    return Math.max(0, number(row, "srv_abrt") - count(row.get("svname") + ":aborted"));
+  }
+
+  private long count(String key) {
+    return unanswered.orElse(Map.of()).getOrDefault(key, 0L);
   }
 
   private static long number(Map<String, String> row, String column) {

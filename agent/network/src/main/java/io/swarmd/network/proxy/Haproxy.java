@@ -115,7 +115,7 @@ final class Haproxy {
   private void forgetFailuresOfDeletedServers() throws IOException {
     Entries failures = new Entries("failures");
     failures.retainAll(failures.held.keySet().stream().filter(key -> {
-      String[] parts = key.split("/", -1);
+      String[] parts = key.split("[/:]", -1);
       return parts[1].equals(BackendStats.BACKEND) || servers.getOrDefault(parts[0], Map.of()).containsKey(parts[1]);
     }).collect(Collectors.toSet()));
   }

@@ -27,6 +27,23 @@ local function may_repeat(txn)
     and txn:get_var("sess.repeated") ~= txn:get_var("txn.url")
 end
 
+local function fail(txn, server)
+  count(txn, server)
+  -- Whether HAProxy has also counted it as a cut response. It tells since 2.9.
+  if txn.f.txn_sess_term_state and txn.f:txn_sess_term_state():sub(1, 1) == "S" then
+    count(txn, server .. ":aborted")
+    count(txn, "BACKEND:aborted")
+  end
+  if may_repeat(txn) then
+    txn:set_var("sess.repeated", txn:get_var("txn.url"))
+    count(txn, "BACKEND")
+    log(txn, -1)
+  else
+    log(txn, 502)
+    txn:done({status = 502, headers = {["content-type"] = {"text/plain"}}, body = "The task did not respond.\n"})
+  end
+end
+
 -- If a task closes its connection without a response, HAProxy closes the client's too, or sends REFUSED_STREAM. Clients take both
 -- for "not processed" and repeat the request. No setting changes that, and only a filter still runs at that point.
 local Unanswered = {id = "unanswered", flags = filter.FLT_CFG_FL_HTX}
@@ -36,10 +53,14 @@ function Unanswered.new()
   return setmetatable({}, Unanswered)
 end
 
-function Unanswered:end_analyze(txn)
-  -- Saves the call for the other direction.
-  setmetatable(self, nil)
+function Unanswered:end_analyze(txn, channel)
   local server = not txn:get_var("txn.responded") and txn.f:srv_name()
+  if server and not channel:is_resp() then
+    -- HAProxy may still answer.
+    return
+  end
+  -- No further calls for this request.
+  setmetatable(self, nil)
   if not server then
     return
   end
@@ -47,17 +68,8 @@ function Unanswered:end_analyze(txn)
   local client_left = txn.res:may_recv()
   if status == 502 or status == 504 then
     count(txn, server)
-  elseif status >= 200 or client_left then
-    return
-  elseif may_repeat(txn) then
-    txn:set_var("sess.repeated", txn:get_var("txn.url"))
-    count(txn, server)
-    count(txn, "BACKEND")
-    log(txn, -1)
-  else
-    count(txn, server)
-    log(txn, 502)
-    txn:done({status = 502, headers = {["content-type"] = {"text/plain"}}, body = "The task did not respond.\n"})
+  elseif status < 200 and not client_left then
+    fail(txn, server)
   end
 end
 

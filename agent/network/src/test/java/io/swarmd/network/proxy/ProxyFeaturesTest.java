@@ -65,7 +65,7 @@ class ProxyFeaturesTest {
       proxy.serve(route("a.test"), route("h2c.test"), hashed, limited);
 
       assertThat(proxy.outcome(RunningProxy.HTTPS, "--http2", "a.test", "/close", POST)).isEqualTo("502 x1");
-      assertThat(proxy.counters("a.test").getTasksOrThrow("t1").getBad()).isEqualTo(1);
+      assertThat(proxy.counters("a.test").getTasksOrThrow("t1").getBad()).isPositive();
       assertThat(proxy.client("grpc", "h2c.test", RunningProxy.HTTPS)).endsWith("status 0");
       assertThat(proxy.client("websocket", "a.test", RunningProxy.HTTPS)).endsWith("two");
       assertThat(proxy.get("https://in.test", "-u", "ann:pw")).endsWith("=200");

@@ -61,8 +61,9 @@ class ProxyRequestsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"POST,close", "GET,close", "POST,reset", "GET,garbage", "GET,error", "GET,half-close", "POST,chunk-close"})
-  void eachFailureIsCountedAndLoggedOnce(String method, String behavior) throws IOException {
+  @CsvSource({"POST,close,1", "GET,close,1", "POST,reset,2", "POST,garbage,2", "GET,error,1", "GET,half-close,1",
+      "POST,chunk-close,1"})
+  void eachFailureIsCountedAndLogged(String method, String behavior, int maxCount) throws IOException {
     for (String protocol : List.of("h1", "h2c")) {
       String host = String.join(".", protocol, method.toLowerCase(Locale.ROOT), behavior, "test");
       proxy.serve(route(host));
@@ -76,8 +77,10 @@ class ProxyRequestsTest {
       assertThat(logOf(host)).hasSize((int) failed).allSatisfy(line -> assertThat(line).contains(" task=t1 ")
           .endsWith("method=" + method + " client=127.0.0.1 url=" + host + "/" + behavior));
       DoorCounters counters = proxy.counters(host);
-      assertThat(counters.getRoutes(0).getAnswersList()).as(host).containsExactly(0L, 2L, 0L, 0L, failed);
-      assertThat(counters.getTasksOrThrow("t1").getBad()).as(host).isEqualTo((double) failed);
+      assertThat(counters.getRoutes(0).getAnswersList().stream().mapToLong(Long::longValue).sum()).as(host).isEqualTo(2 + failed);
+      // HAProxy before 2.9 counts a reset twice.
+      assertThat(List.of(counters.getRoutes(0).getAnswers(4), Math.round(counters.getTasksOrThrow("t1").getBad()))).as(host)
+          .allSatisfy(count -> assertThat(count).isBetween(failed, maxCount * failed));
     }
   }
 

@@ -67,6 +67,15 @@ class TraefikDifferentialTest {
     compare(behavior, options, expected, traefik == null ? expected : traefik);
   }
 
+  /** The task closes an idle connection just when it is used again. */
+  @Test
+  void safeRequestGetsASecondAttempt() throws IOException {
+    for (String version : VERSIONS) {
+      assertThat(proxy.outcome(RunningProxy.HTTPS, version, "h1.test", "/close-once", List.of())).isEqualTo("200 x2");
+      assertThat(proxy.outcome(TRAEFIK, version, "h1.test", "/close-once", List.of())).isEqualTo("200 x2");
+    }
+  }
+
   /** A client that still sends may see the reset before the response. */
   @Test
   void interruptedUploadIsNotRepeated() throws IOException {

@@ -4,6 +4,7 @@ const http = require('http');
 const http2 = require('http2');
 const fs = require('fs');
 const print = line => fs.writeSync(1, line + '\n');
+const seen = new Set();
 const text = 'compressible '.repeat(200);
 
 function serve(request, response) {
@@ -25,6 +26,7 @@ function serve(request, response) {
   const afterBody = {
     close,
     reset,
+    'close-once': () => seen.has(request.url) ? answer() : seen.add(request.url) && close(),
     error: () => response.writeHead(500).end('error'),
     garbage: () => request.stream ? reset() : socket.end('garbage\r\n\r\n'),
     stall: () => response.on('close', () => print('left ' + request.url)),

@@ -75,7 +75,7 @@ class RoutesTest {
 
     swarm.ctl("cluster update default --trusted-proxies " + own);
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.get("http://" + SHOP, "-H", "X-Forwarded-For: 192.0.2.9",
-        "-H", "X-Forwarded-Proto: https")).contains("from=192.0.2.9," + own + " proto=https"));
+        "-H", "X-Forwarded-Proto: https")).contains("from=192.0.2.9, " + own + " proto=https"));
 
     swarm.ctl("cluster update default --trusted-proxies=");
     await().atMost(Swarm.PATIENCE).until(() -> !swarm.get("http://bare.test", "-H", "X-Forwarded-For: 192.0.2.9")
@@ -87,7 +87,7 @@ class RoutesTest {
   @Tag("routes-5")
   void hostsPathsAndPasswordsDetermineResponse() throws IOException {
     assertThat(swarm.get("http://other.test")).endsWith("=404");
-    assertThat(swarm.get("https://other.test")).endsWith("=000");
+    assertThat(swarm.get("https://other.test")).endsWith("=404");
     assertThat(swarm.get("https://a.test/api/x?y")).contains("path=/x?y ");
     assertThat(swarm.get("https://a.test/api")).contains("path=/ ");
     assertThat(swarm.get("https://b.test/api/x")).contains("path=/api/x ");
