@@ -255,4 +255,16 @@ class ProxyRequestsTest {
                 .contains(pem.substring(0, pem.indexOf("-----END"))));
     assertThat(proxy.get("http://tls.test/.well-known/acme-challenge/token")).endsWith("token.print=200");
   }
+
+  @Test
+  void silentConnectionIsClosedWhileARequestMayWait(@TempDir Path other) throws IOException {
+    try (RunningProxy hasty = new RunningProxy(other, text -> text.replaceAll("(timeout client\\S*) \\d+s", "$1 2s"))) {
+      hasty.serve(route("localhost").setPlain(true));
+      var waiting = hasty.machine.daemon(other.resolve("curl.log"), List.of("curl", "http://localhost/stall"));
+      await().until(() -> hasty.taskLog().contains("/stall"));
+
+      hasty.machine.run("timeout", "20", "bash", "-c", "cat < /dev/tcp/127.0.0.1/443").orFail();
+      assertThat(waiting.isAlive()).isTrue();
+    }
+  }
 }

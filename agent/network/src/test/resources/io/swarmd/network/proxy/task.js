@@ -10,7 +10,7 @@ const text = 'compressible '.repeat(200);
 function serve(request, response) {
   print(request.url);
   const socket = request.socket;
-  const close = () => request.stream ? request.stream.session.destroy() : socket.destroy();
+  const close = () => request.stream ? request.stream.session?.destroy() : socket.destroy();
   const reset = () => request.stream ? request.stream.close(http2.constants.NGHTTP2_INTERNAL_ERROR) : socket.resetAndDestroy();
   const half = (headers, end) => response.writeHead(200, headers).write('half', end);
   const typed = type => response.writeHead(200, {'content-type': type}).end(text);
