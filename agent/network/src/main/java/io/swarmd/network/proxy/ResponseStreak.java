@@ -33,7 +33,8 @@ record ResponseStreak(List<Long> answers, long serverErrors, boolean rejected, l
     if (added(latest, SERVER_ERRORS) > 0) {
       return new ResponseStreak(latest, serverErrors + added(latest, SERVER_ERRORS), true, nowNanos);
     }
-    return nowNanos - lastErrorNanos > EXPIRY.toNanos() ? new ResponseStreak(latest, 0, rejected, nowNanos) : this;
+    boolean isOld = nowNanos - lastErrorNanos > EXPIRY.toNanos();
+    return new ResponseStreak(latest, isOld ? 0 : serverErrors, rejected, lastErrorNanos);
   }
 
   private long added(List<Long> latest, int index) {
