@@ -36,7 +36,7 @@ final class CertificateChoice {
     // The first of equally trusted ones wins.
     IssuedChain best = Stream
         .of(Optional.of(stored.getIssued()), wildcard.filter(chain -> !RouteHost.isLocal(chain)), RouteHost.best(stored))
-        .flatMap(Optional::stream).distinct().reduce((one, other) -> isBetter(other, one) ? other : one).orElseThrow();
+        .flatMap(Optional::stream).distinct().reduce((kept, next) -> isBetter(next, kept) ? next : kept).orElseThrow();
     if (wildcard.filter(chain -> covers(chain, best, stored.getHost())).isPresent()) {
       return OrderRules.withoutAttempt(stored).setPreferred(wildcard.orElseThrow()).setCovered(true).build();
     }
@@ -54,8 +54,8 @@ final class CertificateChoice {
     return wildcard.equals(best) || hasSameCa || trust(wildcard) == Trust.SYSTEM_CA;
   }
 
-  private boolean isBetter(IssuedChain one, IssuedChain other) {
-    return trust(one).compareTo(trust(other)) > 0;
+  private boolean isBetter(IssuedChain next, IssuedChain kept) {
+    return trust(next).compareTo(trust(kept)) > 0;
   }
 
   private Trust trust(IssuedChain chain) {
