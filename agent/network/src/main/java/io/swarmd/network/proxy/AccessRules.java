@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Who may use a route, as entries of the map {@code options}. {@code BACKEND.locked} names a lock, and all other entries admit
- * someone to that lock. Changed rules are a new lock, so one command switches them. The configuration of release 0.4 finds no login
- * for such a lock and admits nobody. Pure.
+ * someone to that lock. Changed rules are a new lock, so one command switches them. The configuration of release 0.4 finds no
+ * login for such a lock and admits nobody. Pure.
  */
 final class AccessRules {
 
@@ -46,8 +46,8 @@ final class AccessRules {
   }
 
   /**
-   * An address map cannot have the lock in its keys. So addresses are compared as text: the number of their hexadecimal digits, and
-   * the first digits. A subnet that ends within a digit has up to eight such prefixes.
+   * An address map cannot have the lock in its keys. So addresses are compared as text: the number of their hexadecimal digits,
+   * and the first digits. A subnet that ends within a digit has up to eight such prefixes.
    */
   private static Stream<String> prefixes(Subnet subnet) {
     String address = HexFormat.of().withUpperCase().formatHex(subnet.base().bytes());

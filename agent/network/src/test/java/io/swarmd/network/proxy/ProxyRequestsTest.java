@@ -230,6 +230,16 @@ class ProxyRequestsTest {
         .isNotEmpty().isSubsetOf("=401", "=403");
   }
 
+  /** The daemon stopped after it had removed a route, and before it removed the route's options. */
+  @Test
+  void newRouteGetsNoBackendWithLeftoverLogins() throws IOException {
+    proxy.serve();
+    proxy.socket.run("add map " + proxy.files.directory().resolve("options") + " 00.r1 on");
+    proxy.serve(route("new.test").addLogins("11"));
+
+    assertThat(proxy.haproxy().backends().get("new.test")).isNotNull().isNotEqualTo("r1");
+  }
+
   @Test
   void healthPathHidesNoPathOfARoute() throws IOException {
     proxy.serve(DoorConfig.newBuilder().setHealthPath("/up"), route("a.test"));
