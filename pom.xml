@@ -89,6 +89,8 @@
     <commons-codec.version>1.19.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <zstd-jni.version>1.5.7-9</zstd-jni.version>
+    <lit-html.version>3.2.1</lit-html.version>
+    <uplot.version>1.6.30</uplot.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.15</jetty.version>
     <jackson.version>2.20.1</jackson.version>
