@@ -175,6 +175,7 @@ class RouteCallsTest {
     control.create(spec("locked", Map.of("traefik.enable", "true", router + "rule", "Host(`c.test`)", router + "middlewares",
         "auth")));
     assertThat(table().entries()).isEmpty();
+    create("behindTheMissingLogin", "c.test/api");
 
     settings(DoorSettings.newBuilder().setTraefikLabels(true));
 
@@ -198,5 +199,15 @@ class RouteCallsTest {
     assertThat(RouteHealth.advice(web, control.store.store().view())).singleElement().asString().contains("apt install haproxy");
     assertThat(new RouteHealth(control.store.store().view(), control.environment.now()).routes().getFirst().getProblem())
         .contains("apt install haproxy", "node m1 has none");
+  }
+
+  @Test
+  void strayCommasAndRedirectLoopsAreReported() {
+    Service web = create("web", "a.test response-header=Cache-Control:no-store,private, hsts");
+    create("loop", "b.test redirect=c.test, c.test redirect=d.test, d.test redirect=b.test");
+
+    assertThat(table().warnings(web)).hasSize(2).allMatch(warning -> warning.contains("follows a comma"));
+    assertThat(table().entries()).extracting(RouteTable.Entry::problem)
+        .containsOnly("", "b.test redirects back to d.test: remove one redirect=");
   }
 }

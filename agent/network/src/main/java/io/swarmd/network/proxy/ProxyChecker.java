@@ -115,15 +115,18 @@ final class ProxyChecker {
 
   private Optional<ProxyChecks.Port> portCheck(Server server) {
     return ports.result(server).map(result -> switch (result) {
-      case PASSED -> ProxyChecks.Port.OPEN;
+      case PASSED, UNEXPECTED -> ProxyChecks.Port.OPEN;
       case REFUSED -> ports.hasEverPassed(server) ? ProxyChecks.Port.CLOSED : ProxyChecks.Port.REFUSED;
-      case UNEXPECTED, UNKNOWN -> ProxyChecks.Port.NO_RESPONSE;
+      case UNKNOWN -> ProxyChecks.Port.NO_RESPONSE;
     });
   }
 
   private Optional<RouteCheck> routeCheck(String name) {
     if (!problems.get(name).isEmpty()) {
       return Optional.of(RouteChecks.failed(problems.get(name)));
+    }
+    if (plan.servers().get(name).stream().flatMap(task -> ports.result(task).stream()).anyMatch(ProbeResult.UNEXPECTED::equals)) {
+      return Optional.of(RouteChecks.failed("a task does not speak HTTP/2 without TLS: remove h2c from the route"));
     }
     Optional<ProbeResult> http = proxy.result(plan.table().config().orElseThrow());
     if (!http.equals(Optional.of(ProbeResult.PASSED)) || plan.table().routes().get(name).getPlain()) {

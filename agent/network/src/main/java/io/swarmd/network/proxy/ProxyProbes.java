@@ -32,6 +32,9 @@ record ProxyProbes(SocketSource sockets, int httpPort, int httpsPort, Duration t
   private static final String LOOPBACK = "127.0.0.1";
   private static final String UNROUTED_HOST = "swarmd-check.invalid";
   private static final String STATUS_LINE = "HTTP/";
+  private static final String HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+  private static final byte[] EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+  private static final int FRAME_TYPE_OFFSET = 3;
   private static final SSLSocketFactory TLS = unverifiedTls();
 
   interface SocketSource {
@@ -54,7 +57,15 @@ record ProxyProbes(SocketSource sockets, int httpPort, int httpsPort, Duration t
   }
 
   ProbeResult accepts(ProxyPlan.Server task) {
-    return probe(task.address(), task.port(), _ -> true);
+    return probe(task.address(), task.port(), socket -> !task.h2c() || speaksHttp2(socket));
+  }
+
+  /** Both sides begin with a SETTINGS frame (RFC 9113, 3.4). */
+  private static boolean speaksHttp2(Socket socket) throws IOException {
+    write(socket, HTTP2_PREFACE);
+    socket.getOutputStream().write(EMPTY_SETTINGS);
+    byte[] header = socket.getInputStream().readNBytes(FRAME_TYPE_OFFSET + 1);
+    return header.length > FRAME_TYPE_OFFSET && header[FRAME_TYPE_OFFSET] == EMPTY_SETTINGS[FRAME_TYPE_OFFSET];
   }
 
   boolean speaksTls(ProxyPlan.Server task) {

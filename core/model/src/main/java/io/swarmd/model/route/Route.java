@@ -2,7 +2,7 @@ package io.swarmd.model.route;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.address.Subnet;
+import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.text.VisibleText;
 import java.util.ArrayList;
@@ -75,6 +75,15 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     return of(service).stream().map(Route::name).collect(Collectors.toUnmodifiableSet());
   }
 
+  /** Names the hosts that are probably an option or a part of a header, cut off by a comma. */
+  public static List<String> warnings(List<Route> routes) {
+    boolean hasHeaders = routes.stream().map(Route::options)
+        .anyMatch(options -> !options.requestHeaders().isEmpty() || !options.responseHeaders().isEmpty());
+    return routes.stream().skip(1).map(Route::host).filter(host -> SINGLE.contains(host) || (hasHeaders && !host.contains(".")))
+        .map(host -> "'" + host + "' follows a comma, so it is a host name: separate options by spaces, and quote headers")
+        .toList();
+  }
+
   /** Returns why managers reject the label. */
   public static Optional<String> validate(ServiceSpec spec) {
     try {
@@ -94,7 +103,8 @@ public record Route(String host, int port, String path, boolean strip, boolean p
         + texts.size());
     List<Route> routes = new ArrayList<>();
     for (List<String> words : texts) {
-      require(Subnet.parse(words.getFirst()).isEmpty(),
+      require(routes.isEmpty() || routes.getLast().options().allowed().isEmpty()
+          || IpAddress.parse(words.getFirst().split("/", 2)[0]).isEmpty(),
           "a comma starts another route: repeat allow= for " + VisibleText.value(words.getFirst()));
       Route route = parse(words);
       require(routes.stream().noneMatch(other -> other.name().equals(route.name())), route.name() + " is listed twice");

@@ -64,10 +64,29 @@ public final class TraefikLabels {
       try {
         reader.readRouters();
       } catch (IllegalArgumentException unknown) {
-        throw new IllegalArgumentException("give the service the label " + Route.LABEL + ": " + unknown.getMessage(), unknown);
+        throw new IllegalArgumentException(unknown.getMessage() + "; fix that, or give the service the label " + Route.LABEL
+            + ", with users= or allow= if it is not public", unknown);
       }
     }
     return new Result(List.copyOf(reader.routes.values()), List.copyOf(reader.warnings));
+  }
+
+  /** For a service whose labels were rejected: the roots of hosts that its middlewares may protect, as routes for nobody. */
+  public static List<Route> guardedRoots(Service service) {
+    TraefikSettings all = TraefikSettings.of(service.getSpec().getAnnotations().getLabelsMap());
+    TraefikSettings routers = all.below("http.routers");
+    return routers.names().stream().map(routers::below)
+        .filter(router -> all.isOn(ENABLE) && !router.items("middlewares").isEmpty())
+        .flatMap(router -> readableMatches(router).stream()).filter(match -> match.path().isEmpty())
+        .map(match -> Route.parseAll(match.host() + " allow=0.0.0.0/32").getFirst()).toList();
+  }
+
+  private static List<Match> readableMatches(TraefikSettings router) {
+    try {
+      return new TraefikRule(router.text("rule")).matches();
+    } catch (IllegalArgumentException unsupported) {
+      return List.of();
+    }
   }
 
   /** Without {@code traefik.enable}, that depends on settings that only Traefik knows. */

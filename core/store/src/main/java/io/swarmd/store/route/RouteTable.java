@@ -69,6 +69,7 @@ public final class RouteTable {
   private final Set<String> released = new HashSet<>();
   private final DoorSettings settings;
   private final List<Entry> entries = new ArrayList<>();
+  private final List<Entry> rejectedRoots = new ArrayList<>();
   private final Map<Service, String> unreadable = new HashMap<>();
   private final Map<String, List<String>> warningsByServiceId = new HashMap<>();
   private final Map<String, List<Entry>> servedByHost = new HashMap<>();
@@ -92,7 +93,7 @@ public final class RouteTable {
     if (purpose == Purpose.SERVE) {
       RouteHandover.released(view).forEach(this::addReleased);
     }
-    HostRules rules = new HostRules(entries, view);
+    HostRules rules = new HostRules(Stream.concat(entries.stream(), rejectedRoots.stream()).toList(), view);
     entries.replaceAll(rules::checked);
     hosts = rules.hosts(served());
   }
@@ -151,7 +152,9 @@ public final class RouteTable {
   }
 
   private void addOwn(Service service) {
-    Route.of(labels(service)).forEach(route -> add(route, service, Optional.empty()));
+    List<Route> routes = Route.of(labels(service));
+    routes.forEach(route -> add(route, service, Optional.empty()));
+    warningsByServiceId.put(service.getId(), Route.warnings(routes));
   }
 
   /** A released route yields to all others. */
@@ -177,6 +180,8 @@ public final class RouteTable {
           .map(team -> "add " + route.host() + " to the hosts of team " + team.getName() + " in the access policy")));
     } catch (IllegalArgumentException unknown) {
       unreadable.put(service, unknown.getMessage());
+      TraefikLabels.guardedRoots(service)
+          .forEach(root -> rejectedRoots.add(new Entry(root, service, List.of(), unknown.getMessage())));
     }
   }
 
@@ -189,7 +194,7 @@ public final class RouteTable {
         .or(() -> Optional.of("proxies reach tasks through an overlay network without IPsec, and the service has none: create "
             + "one (docker network create -d overlay NAME) and add --network NAME")
             .filter(_ -> network.isEmpty() && route.redirect().isEmpty()))
-        .or(() -> limit(team));
+        .or(() -> purpose == Purpose.CHECK_WRITE ? Optional.empty() : redirectLoop(route)).or(() -> limit(team));
     // During an update that changes its networks, the service has tasks in both.
     List<String> networkIds = !route.redirect().isEmpty() ? List.of()
         : Stream.concat(network.stream(), network(service.getPreviousSpec()).stream()).distinct().toList();
@@ -220,6 +225,20 @@ public final class RouteTable {
       }
     }
     return Optional.empty();
+  }
+
+  /** Served routes have no loop, so following them ends. A plain redirect to its own host leads to HTTPS. */
+  private Optional<String> redirectLoop(Route route) {
+    Optional<String> target = redirectTarget(route);
+    while (target.isPresent() && !target.get().equals(route.host())) {
+      target = servedByHost.getOrDefault(target.get(), List.of()).stream().map(Entry::route)
+          .filter(other -> other.path().equals(route.path())).findFirst().flatMap(RouteTable::redirectTarget);
+    }
+    return target.map(_ -> route.redirect() + " redirects back to " + route.host() + ": remove one redirect=");
+  }
+
+  private static Optional<String> redirectTarget(Route route) {
+    return Optional.of(route.redirect()).filter(host -> !host.isEmpty() && !host.equals(route.host()));
   }
 
   private Optional<String> limit(Optional<String> team) {
@@ -283,7 +302,7 @@ public final class RouteTable {
     return Map.copyOf(unreadable);
   }
 
-  /** Names the Traefik labels without which the service is served. */
+  /** Names likely mistakes in its label, or the Traefik labels without which the service is served. */
   public List<String> warnings(Service service) {
     return warningsByServiceId.getOrDefault(service.getId(), List.of());
   }

@@ -322,12 +322,13 @@ class RoutesSoakTest {
 
   @Test
   void routeWhoseRequestsAllFailIsAProblem() {
-    swarm.create("broken", "broken.test", PROCESS + " -e V=bad");
+    swarm.create("broken", "broken.test, old.test h2c", PROCESS + " -e V=bad");
     swarm.docker("service create -d --no-resolve-image --name tls --network front --label swarmd.route=tls.test " + PROCESS
         + " host openssl s_server -www -accept 80 -cert " + swarm.certificate("task", "DNS:tls.test"));
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
       swarm.get("https://{broken,tls}.test");
       assertThat(swarm.ctl("route ls")).contains("broken.test: all recent requests have failed", "1 of 1 tasks expect TLS");
+      assertThat(swarm.status("old.test")).contains("remove h2c");
     });
   }
 
