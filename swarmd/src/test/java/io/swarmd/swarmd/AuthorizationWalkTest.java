@@ -95,6 +95,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.VolumeBackups", Access.MANAGERS),
       Map.entry("swarmd.v1.BackupTargets", Access.MANAGERS),
       Map.entry("swarmd.v1.Routes", Access.MANAGERS),
+      Map.entry("swarmd.v1.Statuses", Access.MANAGERS),
       Map.entry("swarmd.v1.Problems", Access.MANAGERS),
       Map.entry("swarmd.v1.SwarmBackups", Access.MANAGERS),
       Map.entry("swarmd.v1.Images", Access.MANAGERS),

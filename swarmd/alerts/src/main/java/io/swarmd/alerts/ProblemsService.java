@@ -55,7 +55,7 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
   @Override
   public void listHiddenProblems(ListHiddenProblemsRequest request, StreamObserver<ListHiddenProblemsResponse> observer) {
     calls.read(observer, () -> visible -> ListHiddenProblemsResponse.newBuilder().addAllProblems(
-        AlertsFeature.findProblems(features, store.view(), visible, environment.now())).build());
+        SwarmStatuses.alerts(SwarmStatuses.ofFeatures(features, store.view(), visible, environment.now()))).build());
   }
 
   @Override

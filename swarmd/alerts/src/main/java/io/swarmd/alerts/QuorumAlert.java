@@ -10,8 +10,6 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.feature.InternalRecord;
-import io.swarmd.model.node.NodeName;
-import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
@@ -26,7 +24,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,21 +100,8 @@ public final class QuorumAlert {
   }
 
   private Problem problem() {
-    String text = open ? describeOutage() : "has a leader again";
-    return ProblemRules.of(ProblemRules.QUORUM, ProblemRules.QUORUM + " " + nodeId, name(nodeId), text).setGrave(true).build();
-  }
-
-  /** A manager cannot tell whether the others are down or have a leader without it. */
-  private String describeOutage() {
-    List<ManagerGroup.Member> members = managers.members();
-    String unreachable = members.stream().filter(member -> !member.reachable()).map(member -> name(member.nodeId())).sorted()
-        .collect(Collectors.joining(", "));
-    return "has no leader: quorum is lost, or this manager is cut off; " + (members.size() / 2 + 1) + " of " + members.size()
-        + " managers are needed" + (unreachable.isEmpty() ? "" : ", and it cannot reach " + unreachable);
-  }
-
-  private String name(String id) {
-    return NodeName.of(store.get().get(Table.NODE, id), id);
+    Problem outage = SwarmStatuses.withoutLeader(nodeId, store.get(), managers.members()).getAlerts(0);
+    return open ? outage : outage.toBuilder().setText("has a leader again").build();
   }
 
   private void send() {

@@ -2,27 +2,29 @@ package io.swarmd.alerts;
 
 import io.swarmd.alerts.WebhookSender.DeliveryError;
 import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.node.NodeName;
-import io.swarmd.model.problem.PathProblems;
 import io.swarmd.model.problem.ProblemRules;
-import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.status.NodeStatuses;
+import io.swarmd.model.status.StatusClock;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -48,6 +50,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,6 +101,8 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
   /** The last response, until it is stored. */
   private Optional<Response> response = Optional.empty();
   private Instant nextSend = Instant.MIN;
+  private ServiceStatusCache services = new ServiceStatusCache();
+  private boolean nodesChanged = true;
 
   public WebhookLoop(WebhookSender sender, ManagerGroup managers, List<ManagerFeature> features) {
     this.sender = sender;
@@ -112,8 +117,8 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.VOLUME, Table.SECRET)
-        .lookingUp(Table.NETWORK, Table.RESOURCE, Table.EXTENSION, Table.CONFIG, Table.CLUSTER);
+    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.VOLUME, Table.SECRET, Table.RESOURCE)
+        .lookingUp(Table.NETWORK, Table.EXTENSION, Table.CONFIG, Table.CLUSTER);
   }
 
   @Override
@@ -127,6 +132,8 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
 
   @Override
   protected void restart(StoreView view, Instant now) {
+    services = new ServiceStatusCache();
+    nodesChanged = true;
     seen.clear();
     found.clear();
     unreportedOutages.clear();
@@ -160,7 +167,9 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       }
       case Service service -> enqueueAt(new Key(Subject.SERVICE, service.getId()), soon);
       case Volume volume -> enqueueAt(new Key(Subject.VOLUME, volume.getId()), soon);
+      case Resource resource -> ExecRuns.serviceId(resource).ifPresent(id -> enqueueAt(new Key(Subject.SERVICE, id), soon));
       case Node node -> {
+        nodesChanged = true;
         enqueueAt(new Key(Subject.NODE, node.getId()), soon);
         if (change.wasOrIs(Node.class, NodeFitness::down)) {
           enqueueAt(MESSAGES, soon);
@@ -187,42 +196,38 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       return;
     }
     switch (key.subject()) {
-      case NODE -> recordProblems(key, view.get(Table.NODE, key.id()).flatMap(ProblemRules::ofNode).stream().toList(), now);
-      case SERVICE -> recordProblems(key, view.get(Table.SERVICE, key.id()).flatMap(service -> ServiceProblems.of(service,
-          view.find(Index.TASK_BY_SERVICE, key.id()), id -> view.get(Table.NODE, id).map(NodeFitness::down).orElse(true)))
-          .stream().toList(), now);
-      case VOLUME -> recordProblems(key, view.get(Table.VOLUME, key.id())
-          .flatMap(volume -> ProblemRules.ofVolume(volume, id -> NodeName.of(view.get(Table.NODE, id), id))).stream().toList(),
-          now);
+      case NODE -> {
+        StatusClock clock = new StatusClock(now);
+        recordProblems(key, view.get(Table.NODE, key.id()).map(node -> NodeStatuses.of(node, clock)).stream(), now);
+        clock.nextDeadline().ifPresent(deadline -> enqueueAt(key, deadline));
+      }
+      case SERVICE -> checkService(key, view, now);
+      case VOLUME ->
+          recordProblems(key, view.get(Table.VOLUME, key.id()).map(volume -> SwarmStatuses.ofVolume(volume, view)).stream(), now);
       case SWARM -> {
-        recordProblems(key, swarmProblems(view, now), now);
+        recordProblems(key, Stream.concat(SwarmStatuses.ofFeatures(features, view, view, now),
+            SwarmStatuses.betweenNodes(view, managers.members())), now);
         enqueueAt(SWARM, now.plus(SWARM_PERIOD));
       }
       case MESSAGES -> reconcileMessages(view, now);
     }
   }
 
-  private List<Problem> swarmProblems(StoreView view, Instant now) {
-    List<Problem> all = new ArrayList<>(AlertsFeature.findProblems(features, view, view, now));
-    List<ManagerGroup.Member> members = managers.members();
-    ProblemRules.ofManagers(members.size(), members.stream().filter(member -> !member.reachable())
-        .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList()).ifPresent(all::add);
-    ProblemRules.ofUpgrade(view.all(Table.NODE)).ifPresent(all::add);
-    all.addAll(PathProblems.of(view.all(Table.NODE)));
-    return all;
+  private void checkService(Key key, StoreView view, Instant now) {
+    if (nodesChanged) {
+      services.readNodes(view);
+      nodesChanged = false;
+    }
+    Optional<ServiceStatusCache.Evaluation> evaluation = services.get(key.id(), view, now);
+    recordProblems(key, evaluation.map(ServiceStatusCache.Evaluation::status).stream(), now);
+    evaluation.flatMap(result -> result.clock().nextDeadline()).ifPresent(deadline -> enqueueAt(key, deadline));
   }
 
-  private void recordProblems(Key key, List<Problem> problems, Instant now) {
+  private void recordProblems(Key key, Stream<ObjectStatus> statuses, Instant now) {
     Map<String, Problem> present = new HashMap<>();
-    for (Problem problem : problems) {
-      Instant from = WireTime.instant(problem.getCountsFrom());
-      if (from.isAfter(now)) {
-        enqueueAt(key, from);
-      } else {
-        // Messages leave the swarm.
-        present.put(problem.getId(), problem.toBuilder().setText(VisibleFields.withoutOutput(problem.getText())).build());
-      }
-    }
+    // Messages leave the swarm.
+    SwarmStatuses.alerts(statuses.filter(StatusRules::isProblem).map(StatusRules::withoutOutput))
+        .forEach(problem -> present.put(problem.getId(), problem));
     Set<String> before = found.getOrDefault(key, Set.of());
     before.stream().filter(id -> !present.containsKey(id))
         .forEach(id -> seen.computeIfPresent(id, (_, last) -> new Seen(last.problem(), last.first(), Optional.of(now))));

@@ -2,13 +2,12 @@ package io.swarmd.backups;
 
 import io.grpc.BindableService;
 import io.swarmd.api.v1.BackupGrpc.BackupBlockingStub;
-import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.backups.swarm.BackupKeeper;
 import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.swarm.SwarmBackups;
 import io.swarmd.backups.swarm.SwarmBackupsService;
 import io.swarmd.backups.target.BackupTargetsService;
-import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.backups.volume.RpcBackupNodes;
 import io.swarmd.backups.volume.SnapshotLister;
@@ -20,15 +19,10 @@ import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.backup.SwarmBackupRecord;
-import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.feature.InternalRecord;
-import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.release.Release;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -79,22 +73,7 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
   }
 
   @Override
-  public Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
-    return Stream.concat(ofSwarmBackups(visible, now), ofVolumeBackups(visible, now));
-  }
-
-  /** Members see those of their volumes, and viewers see no reasons. */
-  private static Stream<Problem> ofVolumeBackups(StoreView visible, Instant now) {
-    return BackedUpVolumes.resources(visible).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
-        .flatMap(state -> VolumeBackup.problems(state, now).entrySet().stream()
-            .map(each -> ProblemRules.of("backup", each.getKey(), "volume " + state.getVolume(), each.getValue()).build()));
-  }
-
-  /** Only admins see the record. Ids contain a space, which volume names cannot. */
-  private static Stream<Problem> ofSwarmBackups(StoreView visible, Instant now) {
-    return SwarmBackupRecord.read(visible.get(Table.RESOURCE, SwarmBackupRecord.ID)
-            .filter(stored -> !InternalRecord.isUnreadable(stored))).getPlacesList().stream()
-        .flatMap(place -> SwarmBackupRecord.problem(place, now)
-            .map(text -> ProblemRules.of("backup", "swarm " + SwarmBackupRecord.id(place), "the swarm", text).build()).stream());
+  public Stream<ObjectStatus> statuses(StoreView all, StoreView visible, Instant now) {
+    return BackupStatuses.of(visible, now);
   }
 }

@@ -1,7 +1,7 @@
 package io.swarmd.leader;
 
 import io.grpc.BindableService;
-import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.loop.Environment;
 import io.swarmd.store.StoreView;
@@ -19,11 +19,11 @@ public interface ManagerFeature {
   List<BindableService> services(ManagerContext manager);
 
   /**
-   * Returns the problems that clients cannot derive from the objects they watch.
+   * Returns the statuses of the feature's objects. Of several for one object, the worst counts.
    *
    * @param visible the part of the store that the reader may see
    */
-  default Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
+  default Stream<ObjectStatus> statuses(StoreView all, StoreView visible, Instant now) {
     return Stream.empty();
   }
 }

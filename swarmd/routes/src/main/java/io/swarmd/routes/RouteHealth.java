@@ -34,6 +34,8 @@ import java.util.stream.Stream;
 /** Reports the health of each route. Each problem includes its fix (docs/reference/route-status.md). Pure. */
 public final class RouteHealth {
 
+  static final String TASK_PORT = "task port";
+
   private final StoreView view;
   private final Instant now;
   private final RouteTable table;
@@ -122,9 +124,8 @@ public final class RouteHealth {
   }
 
   private void addTasks(RouteTable.Entry entry, RouteStatus.Builder status) {
-    String name = "task port";
     if (!entry.route().redirect().isEmpty()) {
-      add(status, name, ReasonCode.OTHER, RouteChecks.ok("not needed"));
+      add(status, TASK_PORT, ReasonCode.OTHER, RouteChecks.ok("not needed"));
       return;
     }
     // The entry of a released route has only a part of the service.
@@ -132,11 +133,11 @@ public final class RouteHealth {
     List<Task> tasks = tasksByService.computeIfAbsent(service.getId(), _ -> servingTasks(service));
     status.setTasks(tasks.size());
     if (tasks.isEmpty()) {
-      add(status, name, ReasonCode.ROUTE_WITHOUT_TASK, isStarting(service) ? RouteChecks.unknown("a task is starting")
+      add(status, TASK_PORT, ReasonCode.ROUTE_WITHOUT_TASK, isStarting(service) ? RouteChecks.unknown("a task is starting")
           : RouteChecks.failed(ReasonCode.ROUTE_WITHOUT_TASK + "see \"docker service ps " + status.getServiceName() + "\""));
     } else {
       TaskPortCheck port = new TaskPortCheck(tasks, entry.port(), proxies.reports(), now);
-      add(status, name, port.isClosed() ? ReasonCode.ROUTE_PORT_CLOSED : ReasonCode.OTHER,
+      add(status, TASK_PORT, port.isClosed() ? ReasonCode.ROUTE_PORT_CLOSED : ReasonCode.OTHER,
           port.of(status.getName(), status.getServiceName()));
     }
   }

@@ -1,13 +1,11 @@
 package io.swarmd.routes;
 
 import io.grpc.BindableService;
-import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.problem.ProblemRules;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.routes.certificate.CertificateLoop;
 import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.store.StoreView;
@@ -33,13 +31,9 @@ public record RoutesFeature(HostAuthorities authorities, ProxyReports reports) i
     return List.of(new RoutesService(manager, reports));
   }
 
-  /** A service without tasks has a problem of its own. */
   @Override
-  public Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
-    return new RouteHealth(all, now, reports).routes().stream()
-        .filter(route -> visible.get(Table.SERVICE, route.getServiceId()).isPresent())
-        .filter(route -> !route.getProblem().isEmpty() && !ReasonCode.ROUTE_WITHOUT_TASK.name().equals(route.getReason()))
-        .map(route -> ProblemRules.of("route", route.getServiceId() + " " + route.getName(),
-            route.getTarget().isEmpty() ? route.getServiceName() : route.getName(), route.getProblem()).build());
+  public Stream<ObjectStatus> statuses(StoreView all, StoreView visible, Instant now) {
+    return new RouteHealth(all, now, reports).routes().stream().flatMap(route ->
+        visible.get(Table.SERVICE, route.getServiceId()).map(service -> RouteStatuses.of(route, service)).stream());
   }
 }

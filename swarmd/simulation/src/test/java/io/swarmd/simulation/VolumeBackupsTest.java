@@ -581,7 +581,8 @@ class VolumeBackupsTest {
   }
 
   private Optional<String> problem(Instant now) {
-    return BackupsFeature.withoutStorage().problems(store().view(), store().view(), now)
+    return BackupsFeature.withoutStorage().statuses(store().view(), store().view(), now)
+        .flatMap(status -> status.getAlertsList().stream())
         .filter(problem -> problem.getId().startsWith("data")).map(each -> each.getName() + ": " + each.getText()).findAny();
   }
 

@@ -251,7 +251,7 @@ public final class Manager implements AutoCloseable {
 
   /** Its current view of the cluster. */
   ManagerState state() {
-    return new ManagerState(store.view(), store.leading().isPresent(), tally, parts.proxyReports());
+    return new ManagerState(store.view(), store.leading().isPresent(), tally, parts.proxyReports(), parts.statuses());
   }
 
   public Path controlSocket() {

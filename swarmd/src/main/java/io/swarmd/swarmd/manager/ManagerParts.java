@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.alerts.HttpWebhook;
 import io.swarmd.alerts.QuorumAlert;
+import io.swarmd.alerts.StatusBoard;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
 import io.swarmd.backups.BackupsFeature;
@@ -44,6 +45,7 @@ import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
+import io.swarmd.leader.StatusSource;
 import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
@@ -116,6 +118,7 @@ final class ManagerParts implements AutoCloseable {
   private final Environment sharedThread;
   private final Optional<BackupService.Keeper> keeper;
   private final List<ManagerFeature> features;
+  private final StatusSource statuses;
 
   /**
    * The parts of one manager.
@@ -149,9 +152,15 @@ final class ManagerParts implements AutoCloseable {
     this.usage = new UsageTracker(longLived, store);
     RoutesFeature routes = new RoutesFeature(new AcmeAuthorities(), usage.proxies());
     HomesFeature homes = new HomesFeature(volumeNodes);
-    this.features = List.of(routes, backups, homes, new AlertsFeature(new HttpWebhook(workers), List.of(routes, backups, homes)));
+    StatusBoard board = new StatusBoard(List.of(routes, backups, homes));
+    this.statuses = board.source(environment, store, group);
+    this.features = List.of(routes, backups, homes, new AlertsFeature(new HttpWebhook(workers), board));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
+  }
+
+  StatusSource statuses() {
+    return statuses;
   }
 
   ProxyReports proxyReports() {

@@ -7,6 +7,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.swarmd.alerts.StatusBoard;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
@@ -15,6 +16,8 @@ import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.identity.certificate.NodeCredentials;
+import io.swarmd.leader.StatusSource;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.InternalRecord;
@@ -41,11 +44,12 @@ import java.util.stream.Stream;
 public final class SwarmCollector implements MultiCollector {
 
   /** The parts of a node's own manager that are needed here. */
-  public record ManagerState(StoreView cluster, boolean isLeader, SwarmTally tally, ProxyReports proxies) {
+  public record ManagerState(StoreView cluster, boolean isLeader, SwarmTally tally, ProxyReports proxies, StatusSource statuses) {
 
     /** Without a tally that follows the cluster. */
     public static ManagerState once(StoreView cluster, boolean isLeader) {
-      return new ManagerState(cluster, isLeader, SwarmTally.of(cluster), ProxyReports.NONE);
+      return new ManagerState(cluster, isLeader, SwarmTally.of(cluster), ProxyReports.NONE,
+          () -> new StatusBoard(List.of()).list(cluster, Rights.EVERYTHING, List.of(), Instant.now()));
     }
   }
 

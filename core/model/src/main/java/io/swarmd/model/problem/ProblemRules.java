@@ -44,6 +44,10 @@ public final class ProblemRules {
     return Problem.newBuilder().setKind(kind).setId(id).setName(line(name, MAX_NAME_LENGTH)).setText(line(text, MAX_TEXT_LENGTH));
   }
 
+  public static String line(String text) {
+    return line(text, MAX_TEXT_LENGTH);
+  }
+
   private static String line(String text, int maxLength) {
     String line = VisibleText.value(text.strip());
     return line.codePointCount(0, line.length()) <= maxLength ? line

@@ -53,6 +53,7 @@ public enum RequiredRole {
       ANY_ROLE swarmd.v1.Routes ListRoutes
       MEMBER swarmd.v1.Routes RetryCertificate
       ANY_ROLE swarmd.v1.Problems ListHiddenProblems
+      ANY_ROLE swarmd.v1.Statuses ListStatuses
       MEMBER swarmd.v1.Audit ReadAudit
       ANYBODY swarmd.v1.Access GetRights
       MEMBER swarmd.v1.StackMounts PlanMounts

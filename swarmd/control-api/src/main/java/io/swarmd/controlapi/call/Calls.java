@@ -185,7 +185,8 @@ public final class Calls {
     });
   }
 
-  private <R> void answer(StreamObserver<R> observer, Supplier<CompletableFuture<R>> call) {
+  /** Responds with the result, without waiting for a leader. The call must check what its user may see. */
+  public static <R> void answer(StreamObserver<R> observer, Supplier<CompletableFuture<R>> call) {
     if (observer instanceof ServerCallStreamObserver<R> served) {
       served.setOnCancelHandler(() -> {}); // drops the response when the caller has disconnected, instead of throwing
     }

@@ -10,16 +10,20 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.identity.Caller;
 import io.swarmd.identity.authorization.ForwardedIdentity;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.release.Release;
 import io.swarmd.store.Store;
+import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,16 +64,31 @@ public final class LeaderProxy implements ServerInterceptor {
     }
     LateListener<Q> late = new LateListener<>();
     Context context = Context.current();
-    search.find(new LeaderSearch.PendingSearch(late::cancelled,
-        target -> context.run(() -> late.setDelegate(proceed(target, call, headers, next))),
-        status -> call.close(status, new Metadata())));
+    search.find(searchFor(call, late::cancelled,
+        target -> context.run(() -> late.setDelegate(proceed(target, call, headers, next)))));
     return late;
+  }
+
+  private static LeaderSearch.PendingSearch searchFor(ServerCall<?, ?> call, BooleanSupplier cancelled, Consumer<Target> found) {
+    return new LeaderSearch.PendingSearch(cancelled, found,
+        asksForStatuses(call) ? _ -> found.accept(new Target.Here()) : status -> call.close(status, new Metadata()));
+  }
+
+  /** If no leader can list them, this manager does, as they are needed most then. */
+  private static boolean asksForStatuses(ServerCall<?, ?> call) {
+    return StatusesGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
+  }
+
+  private boolean lacksStatuses(Member leader) {
+    return store.view().get(Table.NODE, leader.nodeId()).filter(node -> Release.FIFTH.isUnknownTo(node.getDescription()))
+        .isPresent();
   }
 
   private <Q, R> ServerCall.Listener<Q> proceed(
       Target target, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     return switch (target) {
       case Target.Here here -> next.startCall(call, headers);
+      case Target.There there when asksForStatuses(call) && lacksStatuses(there.leader()) -> next.startCall(call, headers);
       case Target.There there -> OlderLeader.of(store, there.leader())
           .map(older -> older.guard(call, guarded -> forward(there.leader(), guarded, headers, next)))
           .orElseGet(() -> forward(there.leader(), call, headers, next));
@@ -266,8 +285,7 @@ public final class LeaderProxy implements ServerInterceptor {
 
     private void repeat(Member unreachable) {
       repeated = true;
-      search.findAfter(unreachable, new LeaderSearch.PendingSearch(() -> cancelled,
-          target -> context.run(() -> sendTo(target)), status -> inbound.close(status, new Metadata())));
+      search.findAfter(unreachable, searchFor(inbound, () -> cancelled, target -> context.run(() -> sendTo(target))));
     }
 
     private void sendTo(Target target) {

@@ -1,17 +1,14 @@
 package io.swarmd.leader.homes;
 
 import io.grpc.BindableService;
-import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.problem.ProblemRules;
-import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.PinnedVolume;
 import java.time.Instant;
 import java.util.List;
@@ -29,12 +26,8 @@ public record HomesFeature(VolumeNodes nodes) implements ManagerFeature {
     return List.of();
   }
 
-  /** Warns before the next task has to wait. A task that waits already is a problem of its service. */
   @Override
-  public Stream<Problem> problems(StoreView all, StoreView visible, Instant now) {
-    return PinnedVolume.all(visible).stream().filter(volume -> !volume.data().obstacle().isEmpty())
-        .filter(volume -> Homes.tasksOn(volume.home(), all).stream().noneMatch(VolumeChecks::blocks))
-        .map(volume -> ProblemRules.of("home", volume.name() + " on " + volume.home().nodeId(), "volume " + volume.name(),
-            volume.data().obstacle()).build());
+  public Stream<ObjectStatus> statuses(StoreView all, StoreView visible, Instant now) {
+    return PinnedVolume.all(visible).stream().map(volume -> LocalVolumeStatuses.of(volume, all, visible));
   }
 }

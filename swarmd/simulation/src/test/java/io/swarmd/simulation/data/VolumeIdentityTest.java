@@ -2,22 +2,23 @@ package io.swarmd.simulation.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.alerts.StatusBoard;
 import io.swarmd.api.EngineDescription;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.RestartPolicy;
-import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.problem.ServiceProblems;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import io.swarmd.store.home.PinnedVolume;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +83,8 @@ class VolumeIdentityTest {
     swarm.restore(swarm.view(), RestoredRecords::of);
     settle();
 
-    assertThat(new HomesFeature(VolumeNodes.NONE).problems(swarm.view(), swarm.view(), environment.now())).hasSize(1 - replicas)
+    assertThat(new HomesFeature(VolumeNodes.NONE).statuses(swarm.view(), swarm.view(), environment.now())
+        .flatMap(status -> status.getAlertsList().stream())).hasSize(1 - replicas)
         .allMatch(problem -> problem.getText().contains(lost + ", which may have newer data"));
     swarm.repair();
     scale(App.DATABASE, 1);
@@ -132,8 +134,9 @@ class VolumeIdentityTest {
   }
 
   private String problem(App app) {
-    return ServiceProblems.of(swarm.services(app).getFirst(), swarm.view().all(Table.TASK), _ -> false).map(Problem::getText)
-        .orElse("");
+    return new StatusBoard(List.of()).list(swarm.view(), Rights.EVERYTHING, List.of(), environment.now()).stream()
+        .filter(status -> status.getId().equals(swarm.services(app).getFirst().getId()) && StatusRules.isProblem(status))
+        .map(ObjectStatus::getReason).findFirst().orElse("");
   }
 
   private void settle() {

@@ -1,0 +1,80 @@
+package io.swarmd.model.status;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.model.node.DiskLabels;
+import io.swarmd.model.node.ExecutorFailure;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.time.WireTime;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The status of a node. Pure. */
+public final class NodeStatuses {
+
+  /** A node that has just joined, or looks for a new leader, is not ready for a moment. */
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
+
+  private NodeStatuses() {}
+
+  public static ObjectStatus of(Node node, StatusClock clock) {
+    if (NodeFitness.down(node)) {
+      return down(node);
+    }
+    if (node.getStatus().getState() != NodeStatus.State.READY) {
+      return disconnected(node, clock);
+    }
+    return diskProblem(node).orElseGet(() -> named(node, switch (node.getSpec().getAvailability()) {
+      case DRAIN -> StateName.DRAINED.with(Level.IDLE, "accepts no tasks");
+      case PAUSE -> StateName.PAUSED.with(Level.IDLE, "accepts no new tasks");
+      case ACTIVE, UNRECOGNIZED -> StateName.READY.with(Level.OK, "");
+    }).build());
+  }
+
+  private static ObjectStatus down(Node node) {
+    Optional<String> failure = ExecutorFailure.of(node.getDescription());
+    ObjectStatus.Builder status = StateName.DOWN.with(Level.CRITICAL, failure.orElse("the managers receive no heartbeats from it"))
+        .setCause(StatusRules.causedByNode(node.getId()))
+        .setNextStep(failure.isPresent() ? "check the container engine on " + NodeName.of(node) : checkMachine(node));
+    if (node.getStatus().hasDownSince()) {
+      status.setSince(node.getStatus().getDownSince());
+    }
+    return withAlert(node, status, "is down" + failure.map(text -> ": " + text).orElse(""));
+  }
+
+  private static ObjectStatus disconnected(Node node, StatusClock clock) {
+    ObjectStatus.Builder status = StateName.DISCONNECTED.with(Level.UNKNOWN, "it has not connected to the leader yet")
+        .setSince(node.getMeta().getUpdatedAt());
+    if (!clock.hasReached(WireTime.instant(status.getSince()).plus(GRACE_PERIOD))) {
+      return named(node, status).build();
+    }
+    return withAlert(node, status.setLevel(Level.WARNING).setNextStep(checkMachine(node)),
+        "is " + node.getStatus().getState().name().toLowerCase(Locale.ROOT));
+  }
+
+  private static String checkMachine(Node node) {
+    return "check that " + NodeName.of(node) + " is on, runs swarmd and can reach the managers";
+  }
+
+  private static Optional<ObjectStatus> diskProblem(Node node) {
+    String next = "free disk space on " + NodeName.of(node);
+    return DiskLabels.full(node.getDescription()).map(why -> "accepts no new tasks: " + why)
+        .map(text -> withAlert(node, StateName.DISK_FULL.with(Level.WARNING, text).setNextStep(next), text))
+        .or(() -> Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(DiskLabels.STATE_USED))
+            .map(used -> "the disk of its state directory is " + used + " full")
+            .map(text -> withAlert(node, StateName.LOW_DISK_SPACE.with(Level.WARNING, text).setNextStep(next),
+                "is low on disk space: " + text)));
+  }
+
+  private static ObjectStatus withAlert(Node node, ObjectStatus.Builder status, String text) {
+    return status.addAlerts(StatusRules.alert(named(node, status), text).setGrave(status.getLevel() == Level.CRITICAL)).build();
+  }
+
+  private static ObjectStatus.Builder named(Node node, ObjectStatus.Builder status) {
+    return status.setKind(StatusRules.NODE).setId(node.getId()).setName(NodeName.of(node));
+  }
+}

@@ -1,0 +1,120 @@
+package io.swarmd.model.status;
+
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.task.Slot;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One slot of a service with its recent past. Pure.
+ *
+ * @param current the newest task that should run, or else the last one
+ * @param tasks all, newest first
+ * @param failures the unbroken series of failed tasks that leads to the current one and has its spec, newest first
+ */
+record Replica(Task current, List<Task> tasks, List<Task> failures) {
+
+  /** The failure of a task that lived longer starts a new series. */
+  private static final Duration LONG_LIFE = Duration.ofMinutes(5);
+  private static final Duration SHORT_LIFE = Duration.ofMinutes(1);
+  private static final Duration MIN_RECOVERY = Duration.ofSeconds(15);
+  private static final Pattern EXIT = Pattern.compile("^" + ReasonCode.TASK_EXITED + "non-zero exit \\((-?\\d+)\\)");
+  private static final String UNHEALTHY = "unhealthy container";
+
+  /** @param completes whether tasks are meant to exit */
+  static List<Replica> of(Stream<Task> tasks, ServiceMode mode, boolean completes) {
+    return tasks.filter(task -> !TaskStates.leaving(task)).sorted(TaskTime.FIRST_MADE_FIRST.reversed())
+        .collect(Collectors.groupingBy(task -> Slot.of(task, mode), LinkedHashMap::new, Collectors.toList()))
+        .values().stream().map(slot -> ofSlot(slot, completes)).toList();
+  }
+
+  private static Replica ofSlot(List<Task> tasks, boolean completes) {
+    Task current = tasks.stream().filter(Replica::isLive).findFirst().orElse(tasks.getFirst());
+    List<Task> failures = new ArrayList<>();
+    for (Task task : tasks.subList(tasks.indexOf(current) + (isLive(current) ? 1 : 0), tasks.size())) {
+      if (!hasFailed(task, completes) || !task.getSpec().equals(current.getSpec())) {
+        break;
+      }
+      failures.add(task);
+      if (lifetime(task).compareTo(LONG_LIFE) > 0) {
+        break;
+      }
+    }
+    return new Replica(current, tasks, failures);
+  }
+
+  static boolean isLive(Task task) {
+    return TaskStates.wanted(task) && !TaskStates.terminal(task);
+  }
+
+  private static boolean hasFailed(Task task, boolean completes) {
+    return switch (task.getStatus().getState()) {
+      case FAILED, REJECTED -> true;
+      case COMPLETE -> !completes;
+      default -> false;
+    };
+  }
+
+  static Instant time(Task task) {
+    return TaskTime.of(task).orElseGet(() -> TaskTime.made(task));
+  }
+
+  /** An estimate: a task does not record when it started. */
+  private static Duration lifetime(Task ended) {
+    return Duration.between(TaskTime.made(ended), time(ended)).minus(RestartRule.of(ended.getSpec()).delay());
+  }
+
+  static boolean serves(Task task, NodeFacts nodes) {
+    return isLive(task) && task.getStatus().getState() == TaskState.RUNNING && nodes.isUp(task.getNodeId())
+        && !ReasonCode.NOT_SERVING.isIn(task.getStatus().getMessage());
+  }
+
+  /** During an update this may be the old task. */
+  boolean isServing(NodeFacts nodes) {
+    return tasks.stream().anyMatch(task -> serves(task, nodes));
+  }
+
+  boolean failsRepeatedly() {
+    return failures.size() > 2 || (failures.size() == 2 && lifetime(failures.getFirst()).compareTo(SHORT_LIFE) < 0);
+  }
+
+  /** When a running task has clearly outlived those that failed repeatedly. The first of them may have run for long. */
+  Instant recoveredAt() {
+    Duration longest = failures.stream().limit(failures.size() - 1L).map(Replica::lifetime).max(Comparator.naturalOrder())
+        .orElseThrow();
+    return time(current).plus(MIN_RECOVERY).plus(longest.isNegative() ? Duration.ZERO : longest.multipliedBy(3).dividedBy(2));
+  }
+
+  /** The node of the last task that had one, if it is down. */
+  Optional<String> lostNode(NodeFacts nodes) {
+    return tasks.stream().map(Task::getNodeId).filter(id -> !id.isEmpty()).findFirst().filter(nodes.down()::contains);
+  }
+
+  boolean failedHealthCheck() {
+    return failures.getFirst().getStatus().getErr().contains(UNHEALTHY);
+  }
+
+  /** Keeps the phrases after which {@code VisibleFields} cuts off output, so it must come last in a text. */
+  String lastFailure() {
+    Task failed = failures.getFirst();
+    String error = failed.getStatus().getErr();
+    if (error.isEmpty()) {
+      return TaskStates.completed(failed) ? "exit code 0" : failed.getStatus().getMessage();
+    }
+    return failedHealthCheck() ? error.substring(error.indexOf(UNHEALTHY)) : EXIT.matcher(error).replaceFirst("exit code $1");
+  }
+}

@@ -1,0 +1,155 @@
+package io.swarmd.model.status;
+
+import io.swarmd.api.HealthConfig;
+import io.swarmd.api.RestartPolicy;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.sticky.VolumeChecks;
+import io.swarmd.model.task.ShownTask;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.time.WireTime;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Explains why a replica is not running steadily. Its service decides how severe that is. Pure. */
+record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
+
+  /** How long a task may show no progress. */
+  static final Duration START_GRACE_PERIOD = Duration.ofSeconds(30);
+
+  /** Docker's default. Managers do not know the health check of an image. */
+  private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(30);
+  private static final Pattern DEPENDENCY = Pattern.compile(ReasonCode.WAITING + " for ([\\w.-]+): ");
+
+  Optional<ObjectStatus.Builder> of(Replica replica) {
+    Task task = replica.current();
+    String error = task.getStatus().getErr();
+    if (Replica.serves(task, nodes)) {
+      return replica.failsRepeatedly() && !clock.hasReached(replica.recoveredAt()) ? Optional.of(failing(replica))
+          : Optional.empty();
+    }
+    if (nodes.down().contains(task.getNodeId()) && !TaskStates.terminal(task)) {
+      return Optional.of(causedBy(task.getNodeId(),
+          StateName.DEGRADED.with(Level.WARNING, "node " + nodes.name(task.getNodeId()) + " is down"))
+          .setSince(task.getMeta().getUpdatedAt()));
+    }
+    if (!Replica.isLive(task)) {
+      return replica.failures().isEmpty() ? Optional.empty() : Optional.of(failing(replica));
+    }
+    if (!error.isEmpty() && (TaskStates.unassigned(task) || ReasonCode.WAITING.isIn(error))) {
+      ObjectStatus.Builder pending = pending(replica, error).setSince(task.getMeta().getCreatedAt());
+      return Optional.of(!StatusRules.isProblem(pending) && replica.failsRepeatedly() ? failing(replica) : pending);
+    }
+    if (ReasonCode.NOT_HEALTHY_YET.isIn(error)) {
+      // The rest of the error is the check's output.
+      return Optional.of(StateName.UNHEALTHY.with(Level.WARNING, "its health check has not passed yet").setTaskId(task.getId())
+          .setSince(task.getMeta().getCreatedAt()).setNextStep(inspect(task)));
+    }
+    return Optional.of(replica.failures().isEmpty() ? starting(task) : failing(replica));
+  }
+
+  private ObjectStatus.Builder failing(Replica replica) {
+    Task failed = replica.failures().getFirst();
+    ObjectStatus.Builder status = failureState(replica).with(Level.WARNING, replica.lastFailure())
+        .setSince(WireTime.timestamp(Replica.time(replica.failures().getLast())));
+    if (failed.getStatus().getState() == TaskState.REJECTED) {
+      return status.setCause(StatusRules.causedByError(status.getReason())).setAction("edit")
+          .setNextStep("check the image and the mounts: node " + nodes.name(failed.getNodeId()) + " cannot start the task");
+    }
+    status.setTaskId(failed.getId());
+    if (!replica.failedHealthCheck() && status.getReason().contains("out of memory")) {
+      return status.setAction("edit").setNextStep("give it more memory: swarmctl service update " + service + " --limit-memory SIZE");
+    }
+    return status.setAction(StateName.FAILED.isStateOf(status) ? "restart" : "")
+        .setNextStep("read the logs: swarmctl service logs " + service);
+  }
+
+  private static StateName failureState(Replica replica) {
+    if (!Replica.isLive(replica.current()) && !awaitsReplacement(replica.current())) {
+      return StateName.FAILED;
+    }
+    if (replica.failedHealthCheck()) {
+      return StateName.UNHEALTHY;
+    }
+    return replica.failsRepeatedly() ? StateName.CRASH_LOOP : StateName.RESTARTING;
+  }
+
+  /** The orchestrator has not reacted to its exit yet. */
+  private static boolean awaitsReplacement(Task ended) {
+    return TaskStates.wanted(ended) && RestartRule.of(ended.getSpec()).condition() != RestartPolicy.RestartCondition.NONE;
+  }
+
+  private ObjectStatus.Builder pending(Replica replica, String error) {
+    Task task = replica.current();
+    ObjectStatus.Builder status = StateName.PENDING.with(Level.WARNING, error);
+    if (VolumeBackup.isHeldText(error)) {
+      // A backup that fails or is overdue is a problem of its volume.
+      return status.setLevel(Level.PROGRESS);
+    }
+    Optional<String> down = nodes.downNodeIn(error).or(() -> replica.lostNode(nodes));
+    if (down.isPresent()) {
+      return causedBy(down.get(), status);
+    }
+    if (ReasonCode.WAITING.isIn(error) && !VolumeChecks.blocks(task)
+        && !clock.hasReached(TaskTime.made(task).plus(START_GRACE_PERIOD))) {
+      return status.setLevel(Level.PROGRESS);
+    }
+    Matcher dependency = DEPENDENCY.matcher(error);
+    if (dependency.lookingAt()) {
+      return status.setCause(StatusRules.causedByService(dependency.group(1)))
+          .setNextStep("check the service that it depends on: " + dependency.group(1));
+    }
+    return status.setCause(StatusRules.causedByError(error)).setNextStep(placementAdvice(task, error));
+  }
+
+  private static String placementAdvice(Task task, String error) {
+    if (error.contains("insufficient resources")) {
+      return "lower the reservations or the replicas, or add a node";
+    }
+    return error.contains("constraints not satisfied") ? "change the constraints, or add or activate a node that meets them"
+        : inspect(task);
+  }
+
+  private ObjectStatus.Builder causedBy(String nodeId, ObjectStatus.Builder status) {
+    return status.setCause(StatusRules.causedByNode(nodeId)).setNextStep("bring node " + nodes.name(nodeId) + " back");
+  }
+
+  private ObjectStatus.Builder starting(Task task) {
+    String place = task.getNodeId().isEmpty() ? "" : " on " + nodes.name(task.getNodeId());
+    if (task.getStatus().getState() == TaskState.RUNNING) {
+      return StateName.RESTARTING.with(Level.WARNING, "a task" + place + " has stopped serving").setTaskId(task.getId())
+          .setSince(WireTime.timestamp(Replica.time(task))).setNextStep(inspect(task));
+    }
+    String state = task.getStatus().getState().name();
+    String note = ShownTask.error(task, _ -> false, clock.now());
+    String step = state.charAt(0) + state.substring(1).toLowerCase(Locale.ROOT) + place + (note.isEmpty() ? "" : ": " + note);
+    ObjectStatus.Builder status = clock.hasReached(Replica.time(task).plus(START_GRACE_PERIOD).plus(expectedWait(task)))
+        ? StateName.STARTING.with(Level.WARNING, "a task is stuck in " + step).setNextStep(inspect(task))
+        : StateName.STARTING.with(Level.PROGRESS, "a task is in state " + step);
+    return status.setSince(task.getMeta().getCreatedAt()).setTaskId(TaskStates.mayHaveOutput(task) ? task.getId() : "");
+  }
+
+  /** For the first health check, or for the task that it replaces. */
+  private static Duration expectedWait(Task task) {
+    HealthConfig check = task.getSpec().getContainer().getHealthcheck();
+    Duration interval = WireTime.duration(check.getInterval());
+    return switch (task.getStatus().getState()) {
+      case STARTING -> WireTime.duration(check.getStartPeriod()).plus(interval.isPositive() ? interval : HEALTH_INTERVAL);
+      case READY -> ShownTask.grace(task);
+      default -> Duration.ZERO;
+    };
+  }
+
+  private static String inspect(Task task) {
+    return "see the details: swarmctl task inspect " + task.getId();
+  }
+}

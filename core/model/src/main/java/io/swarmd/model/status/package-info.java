@@ -1,0 +1,2 @@
+/** The rules for the status of each object (docs/operate/status.md). */
+package io.swarmd.model.status;

@@ -1,0 +1,67 @@
+package io.swarmd.alerts;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.model.schedule.ExecRuns;
+import io.swarmd.model.status.NodeFacts;
+import io.swarmd.model.status.ServiceStatuses;
+import io.swarmd.model.status.StatusClock;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Evaluates a service only when its input has changed or a deadline has passed. Not thread-safe. */
+final class ServiceStatusCache {
+
+  /** After a longer time without a look, a problem may have ended and begun again. */
+  private static final Duration MAX_GAP = Duration.ofMinutes(2);
+
+  record Evaluation(ServiceStatuses.Input input, StatusClock clock, ObjectStatus status, long version, Instant checked) {}
+
+  private final Map<String, Evaluation> byService = new HashMap<>();
+  private NodeFacts nodes = NodeFacts.of(List.of());
+
+  void readNodes(StoreView view) {
+    NodeFacts current = NodeFacts.of(view.all(Table.NODE));
+    // Keeping the instance makes the comparison of inputs cheap.
+    nodes = current.equals(nodes) ? nodes : current;
+  }
+
+  List<ObjectStatus> all(StoreView view, Instant now) {
+    readNodes(view);
+    List<ObjectStatus> all = view.all(Table.SERVICE).stream().map(service -> evaluate(service, view, now).status()).toList();
+    if (byService.size() > all.size()) {
+      byService.keySet().removeIf(id -> view.get(Table.SERVICE, id).isEmpty());
+    }
+    return all;
+  }
+
+  /** Uses the nodes that were last read. */
+  Optional<Evaluation> get(String id, StoreView view, Instant now) {
+    Optional<Service> service = view.get(Table.SERVICE, id);
+    if (service.isEmpty()) {
+      byService.remove(id);
+    }
+    return service.map(found -> evaluate(found, view, now));
+  }
+
+  private Evaluation evaluate(Service service, StoreView view, Instant now) {
+    Optional<Evaluation> last = Optional.ofNullable(byService.get(service.getId()));
+    ServiceStatuses.Input input = last.filter(known -> known.version() == view.version()).map(Evaluation::input)
+        .orElseGet(() -> new ServiceStatuses.Input(service, List.copyOf(view.find(Index.TASK_BY_SERVICE, service.getId())),
+            view.get(Table.RESOURCE, ExecRuns.resourceId(service.getId())), nodes));
+    Optional<Evaluation> valid = last.filter(known -> known.clock().holdsAt(now) && known.input().equals(input));
+    StatusClock clock = valid.map(Evaluation::clock).orElseGet(() -> new StatusClock(now));
+    ObjectStatus status = valid.map(Evaluation::status).orElseGet(() -> ServiceStatuses.of(input,
+        last.filter(known -> now.isBefore(known.checked().plus(MAX_GAP))).map(Evaluation::status), clock));
+    Evaluation evaluation = new Evaluation(input, clock, status, view.version(), now);
+    byService.put(service.getId(), evaluation);
+    return evaluation;
+  }
+}

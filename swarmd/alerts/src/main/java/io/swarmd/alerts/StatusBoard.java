@@ -1,0 +1,70 @@
+package io.swarmd.alerts;
+
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.leader.ManagerFeature;
+import io.swarmd.leader.StatusSource;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.status.NodeStatuses;
+import io.swarmd.model.status.StatusClock;
+import io.swarmd.model.status.StatusList;
+import io.swarmd.model.status.StatusRules;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.VisibleObjects;
+import io.swarmd.store.group.ManagerGroup;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A manager's statuses. They are computed on request, so they cost nothing while nobody asks. Thread-safe. */
+public final class StatusBoard {
+
+  /** The statuses of features also depend on the time and on reports of proxies, which do not change the store. */
+  private static final Duration MAX_FEATURE_AGE = Duration.ofSeconds(2);
+
+  private record FeatureStatuses(long version, Instant at, List<ObjectStatus> statuses) {}
+
+  private final List<ManagerFeature> features;
+  private final ServiceStatusCache services = new ServiceStatusCache();
+  private FeatureStatuses forAdmins = new FeatureStatuses(-1, Instant.EPOCH, List.of());
+
+  public StatusBoard(List<ManagerFeature> features) {
+    this.features = features;
+  }
+
+  List<ManagerFeature> features() {
+    return features;
+  }
+
+  public StatusSource source(Environment environment, Store store, ManagerGroup managers) {
+    return () -> list(store.view(), Rights.EVERYTHING, managers.members(), environment.now());
+  }
+
+  /** Objects are filtered before they are related, so that no stack or cause reveals a hidden one. */
+  public synchronized List<ObjectStatus> list(StoreView view, Rights rights, List<ManagerGroup.Member> managers, Instant now) {
+    StoreView visible = VisibleObjects.of(view, rights);
+    StatusClock clock = new StatusClock(now);
+    return StatusList.of(Stream.of(
+        rights.admin() ? services.all(view, now).stream() : visibleServices(view, rights, now),
+        rights.admin() ? ofFeatures(view, now).stream() : SwarmStatuses.ofFeatures(features, view, visible, now),
+        view.all(Table.NODE).stream().map(node -> NodeStatuses.of(node, clock)),
+        visible.all(Table.VOLUME).stream().map(volume -> SwarmStatuses.ofVolume(volume, view)),
+        SwarmStatuses.betweenNodes(view, managers)).flatMap(statuses -> statuses));
+  }
+
+  private Stream<ObjectStatus> visibleServices(StoreView view, Rights rights, Instant now) {
+    VisibleObjects visible = new VisibleObjects(view, rights);
+    return services.all(view, now).stream().flatMap(status -> view.get(Table.SERVICE, status.getId()).filter(visible::sees)
+        .map(service -> visible.owns(service) ? status : StatusRules.withoutOutput(status)).stream());
+  }
+
+  private List<ObjectStatus> ofFeatures(StoreView view, Instant now) {
+    if (forAdmins.version() != view.version() || Duration.between(forAdmins.at(), now).abs().compareTo(MAX_FEATURE_AGE) >= 0) {
+      forAdmins = new FeatureStatuses(view.version(), now, SwarmStatuses.ofFeatures(features, view, view, now).toList());
+    }
+    return forAdmins.statuses();
+  }
+}

@@ -1,0 +1,82 @@
+package io.swarmd.alerts;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.Volume;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.leader.ManagerFeature;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.problem.PathProblems;
+import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.status.ClusterVolumeStatuses;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusRules;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.group.ManagerGroup;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The statuses that depend on more than one stored object. Pure. */
+final class SwarmStatuses {
+
+  private SwarmStatuses() {}
+
+  static List<Problem> alerts(Stream<ObjectStatus> statuses) {
+    return statuses.flatMap(status -> status.getAlertsList().stream()).toList();
+  }
+
+  /** Includes the unreadable records, which may keep a feature from finding its own. */
+  static Stream<ObjectStatus> ofFeatures(List<ManagerFeature> features, StoreView all, StoreView visible, Instant now) {
+    Stream<ObjectStatus> records = Stream.concat(
+            visible.find(Index.UNREADABLE_RESOURCE, Index.UNREADABLE).stream().map(Table.RESOURCE::id),
+            visible.find(Index.UNREADABLE_SECRET, Index.UNREADABLE).stream().map(Table.SECRET::id))
+        .map(id -> ProblemRules.of(StatusRules.RECORD, "record " + id, id, UnreadableRecordException.message(id)).build())
+        .map(problem -> StateName.DAMAGED.of(problem, "see docs/reference/messages.md#internal-records"));
+    return Stream.concat(features.stream().flatMap(feature ->
+        UnreadableRecordException.skipping(() -> feature.statuses(all, visible, now).toList()).orElse(List.of()).stream()), records);
+  }
+
+  static Stream<ObjectStatus> betweenNodes(StoreView view, List<ManagerGroup.Member> managers) {
+    Collection<Node> nodes = view.all(Table.NODE);
+    return Stream.of(ofManagers(view, managers).stream(),
+        ProblemRules.ofUpgrade(nodes).map(problem -> StateName.INCOMPLETE.of(problem, "upgrade swarmd on these nodes")).stream(),
+        PathProblems.of(nodes).stream().map(problem -> StateName.UNREACHABLE.of(problem, "test it: swarmctl network check NETWORK")))
+        .flatMap(statuses -> statuses);
+  }
+
+  private static Optional<ObjectStatus> ofManagers(StoreView view, List<ManagerGroup.Member> managers) {
+    List<Node> unreachable = managers.stream().filter(member -> !member.reachable())
+        .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList();
+    // It is not grouped under a node that is down, where the risk to the quorum would be hidden.
+    return ProblemRules.ofManagers(managers.size(), unreachable)
+        .map(problem -> StateName.UNREACHABLE.of(problem, "start the manager, or demote it and promote another node"));
+  }
+
+  /** A manager cannot tell whether the others are down or have a leader without it. */
+  static ObjectStatus withoutLeader(String nodeId, StoreView view, List<ManagerGroup.Member> managers) {
+    String unreachable = managers.stream().filter(member -> !member.reachable()).map(member -> name(member.nodeId(), view))
+        .sorted().collect(Collectors.joining(", "));
+    String reason = "quorum is lost, or this manager is cut off; " + (managers.size() / 2 + 1) + " of " + managers.size()
+        + " managers are needed" + (unreachable.isEmpty() ? "" : ", and it cannot reach " + unreachable);
+    ObjectStatus.Builder status = StateName.NO_LEADER.with(Level.CRITICAL, reason).setKind(ProblemRules.QUORUM)
+        .setId(ProblemRules.QUORUM + " " + nodeId).setName(name(nodeId, view))
+        .setNextStep("start the other managers; if they are permanently lost, see docs/operate/recovery.md");
+    return status.addAlerts(StatusRules.alert(status, "has no leader: " + reason).setGrave(true)).build();
+  }
+
+  static ObjectStatus ofVolume(Volume volume, StoreView view) {
+    return ClusterVolumeStatuses.of(volume, id -> name(id, view));
+  }
+
+  private static String name(String nodeId, StoreView view) {
+    return NodeName.of(view.get(Table.NODE, nodeId), nodeId);
+  }
+}
