@@ -262,7 +262,8 @@ public final class SavedLogs implements AutoCloseable {
     private void open() {
       try {
         Entry entry = entries.get(taskId);
-        List<LogLine> lines = entry == null ? List.of() : files.read(taskId).stream()
+        boolean hasNone = entry == null || options.since().filter(entry.saved()::isBefore).isPresent();
+        List<LogLine> lines = hasNone ? List.of() : files.read(taskId).stream()
             .filter(line -> options.streams().contains(line.stream()) && options.since().filter(line.at()::isBefore).isEmpty())
             .toList();
         rest = lines.listIterator((int) Math.max(0, lines.size() - options.last().orElse(lines.size())));

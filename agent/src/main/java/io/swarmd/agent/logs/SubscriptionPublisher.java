@@ -12,9 +12,13 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Sends the output of this node's tasks for one subscription (dispatch sheet, 3.8). Without {@code follow}, it sends all lines
@@ -26,7 +30,7 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
   /** Waiting lines are sent together, up to this size. */
   private static final int BATCH_BYTES = 32 << 10;
 
-  private record Waiting(TaskReading from, LogMessage line) {}
+  private record Waiting(Consumer<LogMessage> onSent, LogMessage line) {}
 
   private final Environment environment;
   private final EventLoop loop;
@@ -37,6 +41,7 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
   private final Map<String, TaskReading> readings = new HashMap<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private Optional<History> history = Optional.empty();
+  private Optional<NodeLogSearch> search = Optional.empty();
   private int reading;
   private boolean over;
 
@@ -56,9 +61,34 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
 
   /** @param tasks a live view of the node's tasks */
   void begin(Collection<LoggedTask> tasks, Optional<SavedLogs> saved) {
+    if (subscription.getPast().hasSearch() && !follows()) {
+      reading++;
+      // The leader does not wait long for a node that sends nothing.
+      call.send(message().build());
+      List<LoggedTask> present = tasks.stream().filter(task -> task.isIn(subscription)).toList();
+      saved.map(SavedLogs::list).orElse(CompletableFuture.completedFuture(List.of()))
+          .thenAcceptAsync(removed -> search(present, removed), loop);
+      return;
+    }
     history = saved.filter(_ -> subscription.hasPast()).map(logs -> new History(logs, tasks));
     tasks.forEach(this::offer);
     pump();
+  }
+
+  private void search(List<LoggedTask> present, List<LoggedTask> removed) {
+    if (over) {
+      return;
+    }
+    Map<String, LoggedTask> newestFirst = new LinkedHashMap<>();
+    Stream.concat(present.reversed().stream(),
+            removed.reversed().stream().filter(log -> PastTasks.selects(subscription.getPast(), log.task())))
+        .forEach(log -> newestFirst.put(log.task().getId(), log));
+    search = Optional.of(new NodeLogSearch(loop, options, subscription.getPast().getSearch(), lines -> {
+      lines.forEach(line -> waiting.add(new Waiting(_ -> {}, line)));
+      reading--;
+      pump();
+    }));
+    search.get().start(newestFirst.values());
   }
 
   /** Reads saved logs one after another, because there may be thousands. The node's tasks follow them. */
@@ -117,7 +147,7 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
   @Override
   public void line(TaskReading from, LogMessage line) {
     if (!over) {
-      waiting.add(new Waiting(from, line));
+      waiting.add(new Waiting(from::sent, line));
       pump();
     }
   }
@@ -149,7 +179,7 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
       Waiting next = waiting.poll();
       batch.addMessages(next.line);
       bytes += next.line.getSerializedSize();
-      next.from.sent(next.line);
+      next.onSent.accept(next.line);
     }
     return batch.build();
   }
@@ -181,6 +211,7 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
   private void stop() {
     over = true;
     waiting.clear();
+    search.ifPresent(NodeLogSearch::cancel);
     readings.values().forEach(TaskReading::cancel);
   }
 }

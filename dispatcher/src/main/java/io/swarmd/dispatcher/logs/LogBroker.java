@@ -22,6 +22,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -107,7 +108,10 @@ public final class LogBroker implements AutoCloseable {
     Selection.Targets targets = subscription.selection().targets(view);
     interests.add(subscription);
     targets.nodes().forEach(node -> addSource(subscription, node));
-    if (!subscription.follows()) {
+    if (subscription.isSearch()) {
+      completion.expectNodes(subscription, view);
+      completion.limitSearch(subscription);
+    } else if (!subscription.follows()) {
       subscription.unscheduled(targets.unscheduled());
       completion.expectNodes(subscription, view);
     }
@@ -290,6 +294,8 @@ public final class LogBroker implements AutoCloseable {
   private final class Completion {
 
     private static final String UNAVAILABLE = "is not available";
+    private static final Duration SEARCH_RESPONSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(8);
 
     /**
      * Gives up at once on nodes that cannot connect, and on others after some time, because nodes need a while to find a new
@@ -304,6 +310,18 @@ public final class LogBroker implements AutoCloseable {
           check(subscription, store.view());
         });
       }
+    }
+
+    /** A reader of a search shows nothing until it ends, so one node must not delay it for long. */
+    void limitSearch(LogSubscription subscription) {
+      loop.schedule(SEARCH_RESPONSE_TIMEOUT, () -> {
+        subscription.silentNodes().forEach(node -> subscription.lost(node, "does not respond"));
+        check(subscription, store.view());
+      });
+      loop.schedule(SEARCH_TIMEOUT, () -> {
+        subscription.nodes().forEach(node -> subscription.lost(node, "did not finish the search in time"));
+        check(subscription, store.view());
+      });
     }
 
     /** Stops waiting for the lines of a node that went down or was removed. */

@@ -16,6 +16,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.log.HeardLines;
+import io.swarmd.model.log.LogFilter;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The subscription of one reader: its selection, the nodes that have the lines, and the lines that wait to be read. Without
@@ -43,6 +45,7 @@ final class LogSubscription {
   private final LogSelector selector;
   private final LogSubscriptionOptions options;
   private final PastLogs past;
+  private final LogFilter filter;
   private final Selection selection;
   private final Outlet<SubscribeLogsMessage> outlet;
   private final Instant begun;
@@ -66,6 +69,7 @@ final class LogSubscription {
     this.selector = request.getSelector();
     this.options = request.getOptions();
     this.past = request.getPast();
+    this.filter = new LogFilter(past.getSearch());
     this.outlet = outlet;
     this.begun = context.environment.now();
     this.queue = new LineQueue(context.limits);
@@ -81,6 +85,16 @@ final class LogSubscription {
 
   boolean follows() {
     return selection.follow();
+  }
+
+  boolean isSearch() {
+    return past.hasSearch() && !follows();
+  }
+
+  /** The nodes that are not sending lines now. */
+  List<String> silentNodes() {
+    Set<String> sending = publications.stream().map(Publication::nodeId).collect(Collectors.toSet());
+    return nodes.keySet().stream().filter(node -> !sending.contains(node)).toList();
   }
 
   /** Adds a node whose lines are selected. Returns false if it was added before. */
@@ -116,6 +130,10 @@ final class LogSubscription {
   }
 
   void line(String nodeId, LogMessage line) {
+    // Docker Engines and nodes before 0.5 do not filter.
+    if (isSearch() && !LogFilter.isWarning(line) && !filter.matches(line)) {
+      return;
+    }
     if (!finishing && nodes.get(nodeId).received(line, context.environment.now())) {
       lines++;
       queue.add(line, readerStalls, context.environment.now());

@@ -36,6 +36,10 @@ final class Publication {
     this.forget = forget;
   }
 
+  String nodeId() {
+    return nodeId;
+  }
+
   void message(PublishLogsMessage message) {
     if (over) {
       return;

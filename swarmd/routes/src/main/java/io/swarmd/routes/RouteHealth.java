@@ -103,12 +103,21 @@ public final class RouteHealth {
       status.addWarnings(route.name() + " was removed from the service, and is served until the stack deploy is complete");
     }
     List<Integer> ports = RouteProxy.ports(table.settings());
+    if (!route.host().startsWith("*")) {
+      status.setUrl(url(route, ports));
+    }
     add(status, "published port", ReasonCode.OTHER,
         portChecks.computeIfAbsent(route.plain() ? ports.subList(0, 1) : ports, used -> PublishedPortCheck.of(used, view)));
     add(status, "proxy", ReasonCode.OTHER, proxies.check(entry));
     addTasks(entry, status);
     add(status, "certificate", ReasonCode.CERTIFICATE, route.plain() ? RouteChecks.ok("not needed") : certificate(route, status));
     return reports.addTo(status.build());
+  }
+
+  private static String url(Route route, List<Integer> ports) {
+    int port = route.plain() ? ports.getFirst() : ports.getLast();
+    boolean isDefault = port == (route.plain() ? RouteProxy.HTTP : RouteProxy.HTTPS);
+    return (route.plain() ? "http://" : "https://") + route.host() + (isDefault ? "" : ":" + port) + route.path();
   }
 
   /** The first failed check is the route's problem. */

@@ -58,7 +58,8 @@ public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
   }
 
   CompletableFuture<Void> report(AuditEvent event) {
-    return AuditNote.isOn(store.view()) && admits(event) ? write(AuditReporter.shortened(event))
+    return event.getAction() == Action.MANAGE || (AuditNote.isOn(store.view()) && admits(event))
+        ? write(AuditReporter.shortened(event))
         : CompletableFuture.completedFuture(null);
   }
 
@@ -84,7 +85,7 @@ public final class ReportService extends AuditReportsGrpc.AuditReportsImplBase {
 
   private CompletableFuture<Void> write(AuditEvent event) {
     return store.update(tx -> {
-      if (AuditNote.isOn(tx)) {
+      if (event.getAction() == Action.MANAGE || AuditNote.isOn(tx)) {
         AuditNote.write(tx, event);
       }
       return null;

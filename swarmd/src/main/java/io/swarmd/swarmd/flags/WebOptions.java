@@ -45,12 +45,19 @@ public final class WebOptions {
       description = "Allow changes from the web UI, such as scaling services and draining nodes (default: read-only)")
   boolean changes;
 
+  @Option(names = "--web-manage", description =
+      "With --web-changes and a login, also allow restarts, edits, backups, restores and join tokens in the web UI")
+  boolean manage;
+
   public boolean isEnabled() {
     return !listen.isEmpty();
   }
 
   /** @param tls the certificate flags */
   void check(EngineApiOptions tls) {
+    if (manage && !changes) {
+      throw new InvalidOption("--web-manage needs --web-changes");
+    }
     if (!isEnabled()) {
       if (passwordFile != null || changes || viewerCa != null || login) {
         throw new InvalidOption((changes ? "--web-changes" : login ? "--web-login"
@@ -82,6 +89,10 @@ public final class WebOptions {
         throw new InvalidOption("--listen-web: other machines can reach " + address + ": add " + String.join(", and ", missing));
       }
     }
+    if (manage && passwordFile == null && !login && (isLoopback(address) || !adminsHaveCertificates(tls))) {
+      throw new InvalidOption("--web-manage needs a login: add --web-password-file or --web-login, "
+          + "or use --tlsverify with --tlscacert on an address that is not loopback");
+    }
     password();
   }
 
@@ -106,11 +117,11 @@ public final class WebOptions {
     }
     if (isLoopback(address)) {
       return new WebPage.Settings(new Listener.Tcp(address.host(), address.port(), Optional.empty()),
-          asked.orElseGet(Access.ThisMachine::new), host, changes);
+          asked.orElseGet(Access.ThisMachine::new), host, changes, manage);
     }
     if (asked.isPresent()) {
       return new WebPage.Settings(new Listener.Tcp(address.host(), address.port(),
-          Optional.of(ClientTrust.withoutClientAuth(tls.certificate, tls.key))), asked.get(), host, changes);
+          Optional.of(ClientTrust.withoutClientAuth(tls.certificate, tls.key))), asked.get(), host, changes, manage);
     }
     if (viewerCa == null) {
       if (tls.isOnTcp()) {
@@ -118,12 +129,12 @@ public final class WebOptions {
             + "sign certificates with another CA and name it in --web-tlscacert");
       }
       return new WebPage.Settings(new Listener.Tls(address.host(), address.port(),
-          ClientTrust.of(tls.caFile, tls.certificate, tls.key)), new Access.Certificate(), host, changes);
+          ClientTrust.of(tls.caFile, tls.certificate, tls.key)), new Access.Certificate(), host, changes, manage);
     }
     Optional<Path> rulers = Optional.ofNullable(tls.caFile).filter(authority -> adminsHaveCertificates(tls));
     return new WebPage.Settings(new Listener.Tls(address.host(), address.port(),
         ClientTrust.ofViewers(viewerCa, rulers, tls.certificate, tls.key)),
-        new Access.Certificate(rulers.map(ClientTrust::signedBy).orElse(shown -> false)), host, changes);
+        new Access.Certificate(rulers.map(ClientTrust::signedBy).orElse(shown -> false)), host, changes, manage);
   }
 
   /** A port without a host means loopback only. */

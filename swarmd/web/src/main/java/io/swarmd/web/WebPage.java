@@ -12,19 +12,24 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.web.access.Access;
 import io.swarmd.web.access.AccessControl;
+import io.swarmd.web.access.Permissions;
 import io.swarmd.web.access.WebStreams;
 import io.swarmd.web.change.ChangeRoutes;
 import io.swarmd.web.detail.HistoryRoutes;
 import io.swarmd.web.detail.HostRoutes;
 import io.swarmd.web.detail.LogRoute;
+import io.swarmd.web.detail.LogSearchRoute;
 import io.swarmd.web.detail.SlotRoutes;
+import io.swarmd.web.detail.TaskRoute;
+import io.swarmd.web.detail.TimelineRoutes;
 import io.swarmd.web.detail.UsageRoute;
 import io.swarmd.web.detail.VersionRoutes;
 import io.swarmd.web.detail.VolumeRoute;
 import io.swarmd.web.detail.WaitingRoutes;
+import io.swarmd.web.entry.Gzip;
 import io.swarmd.web.live.LiveRoute;
 import io.swarmd.web.live.LiveSwarm;
-import java.io.ByteArrayOutputStream;
+import io.swarmd.web.live.PollRoute;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -36,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
-import java.util.zip.GZIPOutputStream;
 import org.eclipse.jetty.server.Handler;
 
 /** The HTTP server of the web UI. A manager runs it. */
@@ -60,8 +64,13 @@ public final class WebPage implements AutoCloseable {
    *
    * @param host the name of this machine that the page shows
    * @param changes whether users may change nodes and services on the page
+   * @param manage whether users with a login may also edit, restart, back up and restore, and see variables and join tokens
    */
-  public record Settings(Listener listener, Access access, String host, boolean changes) {
+  public record Settings(Listener listener, Access access, String host, boolean changes, boolean manage) {
+
+    public Settings(Listener listener, Access access, String host, boolean changes) {
+      this(listener, access, host, changes, false);
+    }
 
     private boolean isSecure() {
       return !(listener instanceof Listener.Tcp tcp) || tcp.tls().isPresent();
@@ -88,6 +97,11 @@ public final class WebPage implements AutoCloseable {
     Routes routes = new Routes();
     PageFiles.routes(routes);
     new LiveRoute(swarm, streams).routes(routes);
+    Permissions permissions = new Permissions(settings.access, settings.changes, settings.manage, streams, own);
+    new PollRoute(swarm, streams, permissions).routes(routes);
+    new TimelineRoutes(managers).routes(routes);
+    new TaskRoute(managers).routes(routes);
+    new LogSearchRoute(managers, streams).routes(routes);
     new HistoryRoutes(swarm, streams).routes(routes);
     new WaitingRoutes(managers).routes(routes);
     new UsageRoute(managers).routes(routes);
@@ -122,17 +136,15 @@ public final class WebPage implements AutoCloseable {
 
     private static final Map<String, String> CONTENT_TYPES = Map.of("html", "text/html; charset=utf-8",
         "css", "text/css; charset=utf-8", "js", "text/javascript; charset=utf-8", "svg", "image/svg+xml");
-    /** Files are also kept compressed, as nearly all browsers accept gzip. */
-    private static final String GZIP = "gzip";
-
     private record PageFile(String contentType, String tag, byte[] plain, byte[] gzipped) {
 
       Reply answer(Call call) {
         if (call.header("If-None-Match").filter(tag::equals).isPresent()) {
           return new Reply.Empty(304);
         }
-        return call.header("Accept-Encoding").filter(kinds -> kinds.contains(GZIP)).isPresent()
-            ? new Reply.File(contentType, Map.of("ETag", tag, "Content-Encoding", GZIP, "Vary", "Accept-Encoding"), gzipped)
+        return Gzip.isAccepted(call)
+            ? new Reply.File(contentType,
+                Map.of("ETag", tag, "Content-Encoding", Gzip.ENCODING, "Vary", "Accept-Encoding"), gzipped)
             : new Reply.File(contentType, Map.of("ETag", tag, "Vary", "Accept-Encoding"), plain);
       }
     }
@@ -140,31 +152,29 @@ public final class WebPage implements AutoCloseable {
     private PageFiles() {}
 
     static void routes(Routes routes) {
-      routes.get("/", read("index.html")::answer);
-      names().forEach(name -> routes.get("/" + name, read(name)::answer));
+      routes.get("/", read("page/index.html")::answer);
+      // Code cannot list a directory of a jar, so a file in the directory lists the names.
+      lines("page/files").forEach(name -> routes.get("/" + name, read("page/" + name)::answer));
+      for (String library : lines("libraries")) {
+        String[] pathAndResource = library.split(" ", 2);
+        routes.get("/" + pathAndResource[0], read(pathAndResource[1])::answer);
+      }
     }
 
-    /** Code cannot list a directory of a jar, so a file in the directory lists the names. */
-    private static List<String> names() {
-      return new String(bytes("files"), StandardCharsets.UTF_8).lines().toList();
+    private static List<String> lines(String name) {
+      return new String(bytes(name), StandardCharsets.UTF_8).lines().toList();
     }
 
     private static PageFile read(String name) {
       byte[] plain = bytes(name);
       CRC32C sum = new CRC32C();
       sum.update(plain);
-      ByteArrayOutputStream gzipped = new ByteArrayOutputStream();
-      try (GZIPOutputStream out = new GZIPOutputStream(gzipped)) {
-        out.write(plain);
-      } catch (IOException impossible) {
-        throw new UncheckedIOException(impossible);
-      }
       return new PageFile(CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1)),
-          '"' + HexFormat.of().toHexDigits((int) sum.getValue()) + "-" + plain.length + '"', plain, gzipped.toByteArray());
+          '"' + HexFormat.of().toHexDigits((int) sum.getValue()) + "-" + plain.length + '"', plain, Gzip.compress(plain));
     }
 
     private static byte[] bytes(String name) {
-      try (InputStream file = PageFiles.class.getResourceAsStream("page/" + name)) {
+      try (InputStream file = PageFiles.class.getResourceAsStream(name)) {
         return file.readAllBytes();
       } catch (IOException unreadable) {
         throw new UncheckedIOException(unreadable);

@@ -19,12 +19,16 @@ final class FakeLogs extends LogsGrpc.LogsImplBase {
   @Override
   public void subscribeLogs(SubscribeLogsRequest request, StreamObserver<SubscribeLogsMessage> client) {
     SubscribeLogsMessage.Builder message = SubscribeLogsMessage.newBuilder();
+    String task = request.getPast().getSearch().getTaskId();
     for (int number = 0; number < LINES.size(); number++) {
       LogMessage.Builder line = message.addMessagesBuilder().setData(ByteString.copyFromUtf8(LINES.get(number)))
           .setTimestamp(Timestamp.newBuilder().setSeconds(1_800_000_000L + number))
           .setStream(number < 2 ? LogStream.LOG_STREAM_STDOUT : LogStream.LOG_STREAM_STDERR);
-      line.getContextBuilder().setTaskId("task0x1");
+      line.getContextBuilder().setTaskId(task.isEmpty() ? "task0x1" : task).setTaskName("shop_web.1");
     }
     client.onNext(message.build());
+    if (!request.getOptions().getFollow()) {
+      client.onCompleted();
+    }
   }
 }

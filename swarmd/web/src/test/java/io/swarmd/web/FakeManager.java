@@ -16,10 +16,14 @@ import io.swarmd.api.GetResourceRequest;
 import io.swarmd.api.GetResourceResponse;
 import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.GetServiceResponse;
+import io.swarmd.api.GetTaskRequest;
+import io.swarmd.api.GetTaskResponse;
 import io.swarmd.api.ListNetworksRequest;
 import io.swarmd.api.ListNetworksResponse;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListNodesResponse;
+import io.swarmd.api.ListServicesRequest;
+import io.swarmd.api.ListServicesResponse;
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
@@ -61,6 +65,7 @@ public final class FakeManager implements AutoCloseable {
   private final List<StreamObserver<WatchMessage>> watches = new ArrayList<>();
   private final List<StreamObserver<WatchMessage>> policyWatches = new ArrayList<>();
   private final List<UpdateServiceRequest> serviceUpdates = new ArrayList<>();
+  private final FakeResponses responses = new FakeResponses();
   private String leader = "m1";
   private boolean disconnected;
   private int reads;
@@ -69,7 +74,7 @@ public final class FakeManager implements AutoCloseable {
     String name = InProcessServerBuilder.generateName();
     server = InProcessServerBuilder.forName(name).addService(new Copy()).addService(new Watches()).addService(new Control())
         .addService(new FakeWaiting()).addService(new FakeLogs()).addService(new FakeUsage())
-        .addService(new FakeLocalVolumes()).build().start();
+        .addService(new FakeLocalVolumes()).addServices(responses.services()).build().start();
     channel = InProcessChannelBuilder.forName(name).build();
   }
 
@@ -103,6 +108,17 @@ public final class FakeManager implements AutoCloseable {
   private void sendToWatchers(WatchMessage.Builder message) {
     past.add(message.setVersion(Version.newBuilder().setIndex(past.size() + 1L)).build());
     watches.forEach(watch -> watch.onNext(past.getLast()));
+  }
+
+  /** Sets the response of its type: for statuses, events, usage history, routes, backups, or all plans. */
+  public synchronized void respond(Message response) {
+    responses.set(response);
+    sendToWatchers(WatchMessage.newBuilder());
+  }
+
+  /** The requests of this type that those calls and the audit log have received. */
+  public <T> List<T> requests(Class<T> type) {
+    return responses.requests().stream().filter(type::isInstance).map(type::cast).toList();
   }
 
   public synchronized void lead(String nodeId) {
@@ -233,6 +249,25 @@ public final class FakeManager implements AutoCloseable {
         client.onNext(GetServiceResponse.newBuilder().setService(objects.get(request.getServiceId()).getService()).build());
         client.onCompleted();
       }
+    }
+
+    @Override
+    public void getTask(GetTaskRequest request, StreamObserver<GetTaskResponse> client) {
+      synchronized (FakeManager.this) {
+        if (!objects.containsKey(request.getTaskId())) {
+          client.onError(Status.NOT_FOUND.asRuntimeException());
+          return;
+        }
+        client.onNext(GetTaskResponse.newBuilder().setTask(objects.get(request.getTaskId()).getTask()).build());
+        client.onCompleted();
+      }
+    }
+
+    /** Logs are found by name. */
+    @Override
+    public void listServices(ListServicesRequest request, StreamObserver<ListServicesResponse> client) {
+      client.onNext(ListServicesResponse.getDefaultInstance());
+      client.onCompleted();
     }
 
     /** No service has a stored history. */

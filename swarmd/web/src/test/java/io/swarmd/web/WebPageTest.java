@@ -161,12 +161,13 @@ class WebPageTest {
 
   @Test
   void localVolumesComeWithNodeSizeAndUsers() throws Exception {
-    String home = "{'volumes':[{'name':'shop_db','node':'m2','nodeName':'m2','status':'in use','users':'shop_db'";
+    String home = "{'volumes':[{'name':'shop_db','node':'m2','nodeName':'m2','status':'in use','users':'shop_db'"
+        + ",'services':['shop_db']";
 
     assertThat(visitor.get("/api/volumes/stored").body().replace('"', '\'')).isEqualToIgnoringNewLines(home + "}],'missing':[]}");
     assertThat(visitor.get("/api/volumes/measured").body().replace('"', '\'')).isEqualToIgnoringNewLines(home
         + ",'size':2048,'changed':7},{'name':'shop_db','node':'m1','nodeName':'m1','status':'unused copy; its home is m2',"
-        + "'users':''}],'missing':['w1: it is down']}");
+        + "'users':'','services':[]}],'missing':['w1: it is down']}");
   }
 
   @Test
@@ -342,7 +343,7 @@ class WebPageTest {
     assertThat(manager.serviceUpdates()).singleElement().satisfies(update -> {
       assertThat(update.getSpec().getAnnotations().getLabelsMap())
           .containsEntry("swarmd.scale.cpu", "70").containsEntry("swarmd.scale.max", "9");
-      assertThat(ServiceEntry.of(web.toBuilder().setSpec(update.getSpec()).build(), false))
+      assertThat(ServiceEntry.of(web.toBuilder().setSpec(update.getSpec()).build(), false, List.of()))
           .contains("\"scaleRule\":\"1 to 9 tasks at CPU 70%\"", "unchanged until its tasks have usage data");
     });
   }
@@ -410,7 +411,7 @@ class WebPageTest {
   /** Monitoring tools check with HEAD whether a page exists. */
   @Test
   void headRequestsAreAnswered() throws Exception {
-    for (String path : List.of("/", "/main.js", "/api/admitted", "/api/live")) {
+    for (String path : List.of("/", "/lib/lit-html.js", "/api/admitted", "/api/live")) {
       HttpResponse<String> head = visitor.head(path);
       assertThat(head.statusCode()).as(path).isEqualTo(200);
       assertThat(head.body()).isEmpty();

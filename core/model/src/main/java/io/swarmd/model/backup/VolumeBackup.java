@@ -2,6 +2,8 @@ package io.swarmd.model.backup;
 
 import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
+import io.swarmd.api.v1.BackupSummary;
+import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
@@ -9,6 +11,7 @@ import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.schedule.PlannedTimes;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
@@ -241,5 +244,17 @@ public final class VolumeBackup {
         : problem(state, now).orElse(state.hasSaved()
             ? "backed up " + WireTime.instant(state.getSaved()).truncatedTo(ChronoUnit.SECONDS)
             : state.hasPlan() ? "no backup yet" : "");
+  }
+
+  public static BackupSummary summary(VolumeBackupState state, Instant now) {
+    VolumeBackupPlan plan = state.getPlan();
+    BackupSummary.Builder summary = BackupSummary.newBuilder().setSchedule(plan.getSchedule())
+        .setTarget(plan.getTarget().isEmpty() ? state.getLastBackup().getPlan().getTarget() : plan.getTarget())
+        .setRunning(state.hasRun() ? status(state, now) : "");
+    if (state.hasPlan()) {
+      PlannedTimes.of(state.getTimes(), BackupLabels.schedule(plan), now).next().map(WireTime::timestamp)
+          .ifPresent(summary::setNext);
+    }
+    return (state.hasSaved() ? summary.setLast(state.getSaved()) : summary).build();
   }
 }

@@ -6,7 +6,6 @@ import io.swarmd.api.v1.VolumeUser;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** A local volume on one node, as {@code volume ls} and the web UI list it. Pure. */
 public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
@@ -34,9 +33,13 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
 
   /** The names of the services that use this copy. */
   public String users() {
+    return String.join(", ", serviceNames());
+  }
+
+  public List<String> serviceNames() {
     return volume.getUsersList().stream().filter(user -> !isAwayFromHome()
             && (volume.getHasHome() || copy.getNodeId().isEmpty() || user.getNodeIdsList().contains(copy.getNodeId())))
-        .map(VolumeUser::getServiceName).collect(Collectors.joining(", "));
+        .map(VolumeUser::getServiceName).toList();
   }
 
   public String status() {

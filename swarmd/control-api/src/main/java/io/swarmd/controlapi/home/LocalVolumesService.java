@@ -21,6 +21,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.node.Nodes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -57,6 +58,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
 
 
   private final BiFunction<String, StoreView, String> backupStatus;
+  private final Environment environment;
   private final Calls calls;
   private final Store store;
   private final ManagerGroup managers;
@@ -67,6 +69,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
   public LocalVolumesService(Environment environment, Store store, ManagerGroup managers, Executor workers, VolumeNodes nodes,
       BiFunction<String, StoreView, String> backupStatus) {
     this.backupStatus = backupStatus;
+    this.environment = environment;
     this.calls = new Calls(environment, store, managers, workers);
     this.store = store;
     this.managers = managers;
@@ -141,6 +144,8 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
       Stream.concat(Homes.named(name, view).map(VolumeHome::claim).stream(), uses.slots(name).stream())
           .flatMap(claim -> problem(claim, responded.test(claim.getNodeId()), volume.getCopiesList(), view).stream()).findFirst()
           .ifPresent(problem -> volume.setProblem(problem).setState(problem).setMoving(false));
+      view.get(Table.RESOURCE, VolumeBackup.id(name)).flatMap(VolumeBackup::of)
+          .ifPresent(state -> volume.setBackupSummary(VolumeBackup.summary(state, environment.now())));
       response.addVolumes(volume);
     }
     return response.build();

@@ -8,13 +8,16 @@ import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.LogsGrpc;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.HistoryGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
-import io.swarmd.api.v1.ProblemsGrpc;
+import io.swarmd.api.v1.PlansGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.User;
+import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.proto.CallingUser;
@@ -107,8 +110,22 @@ public record Managers(Supplier<Channel> channel) {
     return VolumeHomesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
   }
 
-  public ProblemsGrpc.ProblemsBlockingStub problems() {
-    return ProblemsGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  public StatusesGrpc.StatusesBlockingStub statuses() {
+    return StatusesGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS)
+        .withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  public HistoryGrpc.HistoryBlockingStub history() {
+    return HistoryGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  }
+
+  public PlansGrpc.PlansBlockingStub plans() {
+    return PlansGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** These calls wait for a backup target, so the deadline is longer. */
+  public VolumeBackupsGrpc.VolumeBackupsBlockingStub volumeBackups() {
+    return VolumeBackupsGrpc.newBlockingStub(channel.get()).withDeadlineAfter(2 * SECONDS, TimeUnit.SECONDS);
   }
 
   public WatchGrpc.WatchBlockingStub watch() {

@@ -9,6 +9,7 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
+import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -110,6 +111,11 @@ public final class CertificateStatus {
   }
 
   private Optional<String> addOrder(HostCertificate stored, IssuedChain served) {
+    if (stored.getUnreached()) {
+      // The leader's own view is no proof: some routers do not let it reach its public address.
+      status.setDns(RouteChecks.unknown("at the last certificate order, the leader reached no proxy under this name")
+          .toBuilder().setName("DNS"));
+    }
     if (stored.hasNextTry() || (stored.hasRenewAt() && stored.getError().isEmpty())) {
       status.setNextTry(stored.hasNextTry() ? stored.getNextTry() : stored.getRenewAt());
     }

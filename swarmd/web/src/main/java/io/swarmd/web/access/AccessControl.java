@@ -57,7 +57,7 @@ public final class AccessControl {
       new LoginRoute(password, isSecure, sessions).routes(routes);
     }
     if (!(access instanceof Access.Certificate)) {
-      new ProviderLogin(own, streams, isSecure).routes(routes);
+      new ProviderLogin(own, streams, isSecure, sessions).routes(routes);
     }
     // The browser's EventSource hides why a stream was rejected, so the page queries this route.
     routes.get("/api/admitted", call -> Reply.ok(JsonNodeFactory.instance.objectNode()));
@@ -74,12 +74,13 @@ public final class AccessControl {
     private static final Map<String, String> HEADERS = Map.of(
         "Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
             + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
-            + "require-trusted-types-for 'script'; trusted-types 'none'",
+            + "require-trusted-types-for 'script'; trusted-types lit-html",
         "X-Content-Type-Options", "nosniff",
         "Referrer-Policy", "no-referrer",
         "Cross-Origin-Opener-Policy", "same-origin",
         "Cross-Origin-Resource-Policy", "same-origin",
         "Cache-Control", "no-cache");
+    private static final String DRAIN_PLAN = "/api/plans/drain";
     private static final Set<String> READ_METHODS = Set.of("GET", "HEAD");
     private static final Pattern LOCAL_NAME = Pattern.compile("(?i)localhost|.+\\.localhost");
     private static final Pattern LOOPBACK_ADDRESS = Pattern.compile("127(\\.\\d{1,3}){3}|\\[?::1]?");
@@ -159,11 +160,12 @@ public final class AccessControl {
 
     private Optional<Rejection> checkReadOnly(Request request) {
       return access instanceof Access.Certificate(var mayChange) && !READ_METHODS.contains(request.getMethod())
-          && !mayChange.test(certificates(request))
+          && !DRAIN_PLAN.equals(Request.getPathInContext(request)) && !mayChange.test(certificates(request))
           ? Rejection.forbidden("your certificate is for viewing only") : Optional.empty();
     }
 
     private Optional<Rejection> withoutPolicy(Request request) {
+      RequestUser.set(request, namedUser(request));
       return switch (access) {
         case Access.Certificate _, Access.ThisMachine _ -> Optional.empty();
         case Access.Provider _ -> Rejection.forbidden("this page is for the users of an access policy, and the swarm has none");
@@ -214,6 +216,18 @@ public final class AccessControl {
       RequestUser.set(request, caller.user());
       return caller.rights().isKnown() ? Optional.empty()
           : Optional.of(new Rejection(403, caller.rejectionMessage(), user.getWay() == User.Way.OIDC));
+    }
+
+    /** Names the user for the history and the audit log. The way stays unknown, so that a new policy gives it nothing. */
+    private User namedUser(Request request) {
+      User.Builder user = User.newBuilder().setName("web").setAddress(RequestUser.address(request));
+      if (access instanceof Access.Certificate(var mayChange)) {
+        RequestUser.ofConnection(request).map(User::getName).ifPresent(user::setName);
+        if (!mayChange.test(certificates(request))) {
+          user.addGroups(WebCaller.VIEW_ONLY);
+        }
+      }
+      return user.build();
     }
 
     /** A key needs no decoding, so a malformed query cannot fail here. */

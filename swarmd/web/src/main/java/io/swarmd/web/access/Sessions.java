@@ -9,7 +9,10 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -23,6 +26,8 @@ final class Sessions {
 
   private final SecretKeySpec key;
   private final String cookie;
+  private final AtomicLong count = new AtomicLong();
+  private final Set<String> loggedOut = ConcurrentHashMap.newKeySet();
 
   Sessions() {
     byte[] random = new byte[KEY_BYTES];
@@ -40,15 +45,26 @@ final class Sessions {
   }
 
   String begin(Instant now) {
-    String end = Long.toString(now.plus(MAX_AGE).getEpochSecond());
-    return end + "." + sign(end);
+    String session = now.plus(MAX_AGE).getEpochSecond() + "-" + count.incrementAndGet();
+    return session + "." + sign(session);
   }
 
   boolean isValid(String ticket, Instant now) {
     String[] parts = ticket.split("\\.", 2);
     return parts.length == 2
         && MessageDigest.isEqual(sign(parts[0]).getBytes(StandardCharsets.UTF_8), parts[1].getBytes(StandardCharsets.UTF_8))
-        && now.getEpochSecond() < Long.parseLong(parts[0]);
+        && !hasExpired(ticket, now) && !loggedOut.contains(ticket);
+  }
+
+  void end(String ticket, Instant now) {
+    if (isValid(ticket, now)) {
+      loggedOut.removeIf(old -> hasExpired(old, now));
+      loggedOut.add(ticket);
+    }
+  }
+
+  private static boolean hasExpired(String ticket, Instant now) {
+    return now.getEpochSecond() >= Long.parseLong(ticket.substring(0, ticket.indexOf('-')));
   }
 
   /** The header that gives a browser a cookie which scripts cannot read, and other sites cannot send. */

@@ -13,9 +13,16 @@ import java.util.Optional;
 /**
  * The user who makes a request, with the access policy that applies.
  *
- * @param user {@code CallingUser.UNKNOWN} without a policy, so that managers give it nothing once there is one
+ * @param user without a policy its way is unknown, so that managers give it nothing once there is one
  */
 public record WebCaller(User user, Optional<Policy> policy) {
+
+  /** Without a policy, this group marks a certificate that is for viewing only. */
+  static final String VIEW_ONLY = "web:view-only";
+
+  boolean hasViewerCertificate() {
+    return policy.isPresent() ? user.getWay() == User.Way.VIEWER_LISTENER : user.getGroupsList().contains(VIEW_ONLY);
+  }
 
   public Rights rights() {
     return Rights.of(Optional.of(user), policy);

@@ -118,7 +118,7 @@ public final class WebStreams implements AutoCloseable {
   private Optional<WebCaller> admitted() {
     User user = CallingUser.current().orElse(CallingUser.UNKNOWN);
     return Optional.of(new WebCaller(user, policy())).filter(caller ->
-        caller.policy().isPresent() ? caller.rights().isKnown() : user.equals(CallingUser.UNKNOWN));
+        caller.policy().isPresent() ? caller.rights().isKnown() : user.getWay() == User.Way.UNKNOWN);
   }
 
   /** Registers a stream of the request that this thread serves; empty if its user has just lost access. */

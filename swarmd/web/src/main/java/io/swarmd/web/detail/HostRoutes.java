@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.api.v1.ListRoutesRequest;
+import io.swarmd.api.v1.RouteCheck;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Routes;
@@ -30,6 +31,15 @@ public record HostRoutes(Managers managers) {
         .put("target", route.getTarget()).put("tasks", route.getTasks()).put("issuer", route.getIssuer())
         .put("problem", VisibleText.value(route.getProblem()));
     RouteChecks.whyUnchecked(route).ifPresent(why -> entry.put("unchecked", VisibleText.value(why)));
+    if (!route.getUrl().isEmpty()) {
+      entry.put("url", route.getUrl());
+    }
+    route.getWarningsList().stream().map(VisibleText::message).forEach(entry.putArray("warnings")::add);
+    ArrayNode checks = entry.putArray("checks");
+    if (route.hasDns()) {
+      describe(route.getDns(), checks.addObject());
+    }
+    route.getChecksList().forEach(check -> describe(check, checks.addObject()));
     if (route.hasExpiresAt()) {
       entry.put("expires", route.getExpiresAt().getSeconds());
     }
@@ -40,5 +50,14 @@ public record HostRoutes(Managers managers) {
       entry.put("requests", route.getRates().getRequests()).put("errors", route.getRates().getErrors())
           .put("millis", route.getRates().getResponseMillis());
     }
+  }
+
+  private static void describe(RouteCheck check, ObjectNode entry) {
+    entry.put("name", check.getName()).put("detail", VisibleText.message(check.getDetail()));
+    entry.put("level", switch (check.getState()) {
+      case OK -> "ok";
+      case FAILED -> "critical";
+      case UNKNOWN, UNRECOGNIZED -> "unknown";
+    });
   }
 }

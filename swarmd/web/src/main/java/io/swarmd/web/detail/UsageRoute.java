@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.HostUsage;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.UsageOf;
@@ -12,6 +13,7 @@ import io.swarmd.api.v1.UsageRates;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.web.entry.Entry;
 import java.util.List;
 
 /** Serves the resource usage of services and nodes. For a single one it adds the usage per task and the last 15 minutes. */
@@ -34,7 +36,15 @@ public record UsageRoute(Managers managers) {
     ArrayNode history = answer.putArray("history");
     usage.getHistoryList().forEach(point ->
         putUsage(history.addObject().put("ago", point.getSecondsAgo()).put("tasks", point.getTasks()), point.getUse()));
+    ObjectNode hosts = answer.putObject("hosts");
+    usage.getHostsMap().forEach((id, host) -> hosts.set(id, describe(host)));
     return answer;
+  }
+
+  private static ObjectNode describe(HostUsage host) {
+    ObjectNode json = new Entry().number("memory", host.getMemoryBytes()).number("memoryTotal", host.getMemoryTotalBytes())
+        .number("diskUsed", host.getDiskUsedBytes()).number("diskTotal", host.getDiskTotalBytes()).json();
+    return host.hasCpus() ? json.put("cpus", host.getCpus()) : json;
   }
 
   private ListUsageResponse query(ListUsageRequest request) {

@@ -39,7 +39,7 @@ public final class Entry {
   }
 
   /** Adds an enum value as a lower-case word, such as {@code rollback-paused}. */
-  Entry word(String member, ProtocolMessageEnum value) {
+  public Entry word(String member, ProtocolMessageEnum value) {
     return text(member, ((Enum<?>) value).name().toLowerCase(Locale.ROOT).replace('_', '-'));
   }
 
@@ -51,7 +51,7 @@ public final class Entry {
   }
 
   /** Adds a time in seconds since 1970. */
-  Entry time(String member, Timestamp time) {
+  public Entry time(String member, Timestamp time) {
     return number(member, time.getSeconds());
   }
 
@@ -63,6 +63,10 @@ public final class Entry {
   Entry pairs(String member, Map<String, String> pairs) {
     pairs.forEach((name, value) -> json.withObjectProperty(member).put(VisibleText.message(name), VisibleText.message(value)));
     return this;
+  }
+
+  public ObjectNode json() {
+    return json;
   }
 
   @Override

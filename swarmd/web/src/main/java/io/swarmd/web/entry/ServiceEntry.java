@@ -33,7 +33,7 @@ public final class ServiceEntry {
   private ServiceEntry() {}
 
   /** @param isForeign whether the reader may neither change the service nor read its log */
-  public static String of(Service service, boolean isForeign) {
+  public static String of(Service service, boolean isForeign, List<String> routeSecretIds) {
     ServiceSpec spec = service.getSpec();
     TaskSpec task = spec.getTask();
     Entry entry = Entry.of(spec.getAnnotations()).flag("foreign", isForeign)
@@ -44,13 +44,14 @@ public final class ServiceEntry {
         .number("completions", spec.getReplicatedJob().getTotalCompletions())
         .texts("ports", service.getEndpoint().getPortsList().stream().map(ServiceEntry::port).toList())
         .pairs("networks", networks(service))
-        .texts("secrets", task.getContainer().getSecretsList().stream().map(SecretReference::getSecretId).toList())
+        .texts("secrets", Stream.concat(task.getContainer().getSecretsList().stream().map(SecretReference::getSecretId),
+            routeSecretIds.stream()).distinct().toList())
         .texts("configs", task.getContainer().getConfigsList().stream().map(ConfigReference::getConfigId).toList())
         .texts("volumes", task.getContainer().getMountsList().stream().filter(mount -> mount.getType() == Mount.Type.CLUSTER)
             .map(Mount::getSource).toList())
         .texts("constraints", task.getPlacement().getConstraintsList())
         .text("sticky", Sticky.isOn(spec) ? Sticky.of(spec).name().toLowerCase(Locale.ROOT) : "")
-        .number("version", service.getSpecVersion().getIndex())
+        .number("version", service.getSpecVersion().getIndex()).flag("rollback", service.hasPreviousSpec())
         .time("made", service.getMeta().getCreatedAt());
     Resources reserved = task.getResources().getReservations();
     Resources limits = task.getResources().getLimits();

@@ -3,17 +3,39 @@ package io.swarmd.web.entry;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.model.container.TaskGpus;
+import io.swarmd.model.task.RunningMessage;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A task as JSON. */
 public final class TaskEntry {
 
+  private static final Pattern OUT_OF_MEMORY = Pattern.compile("^out of memory: |\\): a process of it ran out of memory");
+  private static final Pattern HEALTH_OUTPUT = Pattern.compile("unhealthy container: (.+)", Pattern.DOTALL);
+
   private TaskEntry() {}
 
   public static String of(Task task) {
+    return summary(task).toString();
+  }
+
+  /** Nodes report a lack of memory and the output of a failed health check in the task's error. */
+  public static Entry details(Task task) {
+    TaskStatus status = task.getStatus();
+    String error = status.getErr().isEmpty() ? RunningMessage.of(status).lastCause() : status.getErr();
+    Matcher health = HEALTH_OUTPUT.matcher(error);
+    return summary(task).text("id", task.getId()).time("made", task.getMeta().getCreatedAt())
+        .text("image", task.getSpec().getContainer().getImage()).text("container", status.getContainer().getContainerId())
+        .flag("oom", OUT_OF_MEMORY.matcher(error).find()).text("health", health.find() ? health.group(1) : "")
+        .texts("addresses", task.getNetworksList().stream().flatMap(network -> network.getAddressesList().stream())
+            .map(address -> address.replaceFirst("/.*", "")).toList());
+  }
+
+  private static Entry summary(Task task) {
     TaskStatus status = task.getStatus();
     return new Entry().text("name", task.getAnnotations().getName())
         .text("service", task.getServiceId())
@@ -26,8 +48,7 @@ public final class TaskEntry {
         .text("error", status.getErr())
         .number("exit", status.getContainer().getExitCode())
         .number("version", task.getSpecVersion().getIndex())
-        .number("set", task.getTaskSet())
-        .toString();
+        .number("set", task.getTaskSet());
   }
 
   /** Whether the task has ended and was replaced, or is no longer wanted. */

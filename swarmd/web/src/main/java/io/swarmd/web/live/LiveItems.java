@@ -3,6 +3,7 @@ package io.swarmd.web.live;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.Optional;
 final class LiveItems {
 
   /** Groups of items; the messages contain these names in lower case. */
-  enum Kind { SWARM, NODES, SERVICES, TASKS, NETWORKS, SECRETS, CONFIGS, VOLUMES, EVENTS, PROBLEMS }
+  enum Kind { SWARM, NODES, SERVICES, TASKS, NETWORKS, SECRETS, CONFIGS, VOLUMES, EVENTS, PROBLEMS, STATUSES }
 
   private static final String REMOVED = "null";
 
@@ -37,6 +38,12 @@ final class LiveItems {
     if (all.get(kind).remove(id) != null) {
       changed.computeIfAbsent(kind, first -> new LinkedHashMap<>()).put(id, REMOVED);
     }
+  }
+
+  /** Replaces all items of a kind. */
+  void replace(Kind kind, Map<String, String> items) {
+    List.copyOf(all.get(kind).keySet()).stream().filter(id -> !items.containsKey(id)).forEach(id -> remove(kind, id));
+    items.forEach((id, json) -> put(kind, id, json));
   }
 
   boolean isChanged() {

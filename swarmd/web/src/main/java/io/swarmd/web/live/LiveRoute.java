@@ -5,6 +5,7 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.web.access.WebCaller;
 import io.swarmd.web.access.WebStreams;
+import io.swarmd.web.entry.Gzip;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -23,16 +24,15 @@ public record LiveRoute(LiveSwarm swarm, WebStreams streams) {
   /** After this time without changes an empty event is sent, as browsers take a silent connection for a broken one. */
   private static final long HEARTBEAT_MILLIS = 10_000;
   private static final int BUFFER = 8 << 10;
-  private static final String GZIP = "gzip";
 
   public void routes(Routes routes) {
     routes.get("/api/live", this::follow);
   }
 
   private Reply follow(Call call) {
-    boolean packed = call.header("Accept-Encoding").filter(kinds -> kinds.contains(GZIP)).isPresent();
+    boolean packed = Gzip.isAccepted(call);
     String after = call.header("Last-Event-ID").orElse(call.text("after"));
-    return new Reply.Stream("text/event-stream", packed ? Map.of("Content-Encoding", GZIP) : Map.of(), (out, client) -> {
+    return new Reply.Stream("text/event-stream", packed ? Map.of("Content-Encoding", Gzip.ENCODING) : Map.of(), (out, client) -> {
       OutputStream events = packed ? new GZIPOutputStream(out, BUFFER, true) : out;
       AtomicBoolean gone = new AtomicBoolean();
       Optional<WebStreams.OpenStream> opened = streams.open(call);

@@ -12,9 +12,8 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.resource.Available;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.web.entry.NamedEntry;
 import io.swarmd.web.entry.NetworkEntry;
@@ -41,7 +40,7 @@ final class LiveState {
   private final LiveItems items;
   private final Rights rights;
   private final LatestEvents latest;
-  private final LiveProblems problems;
+  private final RouteSecretUsers routeSecrets = new RouteSecretUsers();
   private final History history = new History();
   private final Reservations reservations = new Reservations();
   private final Map<String, Node> nodes = new HashMap<>();
@@ -52,11 +51,6 @@ final class LiveState {
     this.rights = rights;
     this.items = items;
     this.latest = new LatestEvents(items);
-    this.problems = new LiveProblems(items, nodes);
-  }
-
-  LiveProblems problems() {
-    return problems;
   }
 
   History history() {
@@ -75,7 +69,6 @@ final class LiveState {
       }
     });
     updateNodes(touched);
-    problems.update();
   }
 
   /** Applies the changes of one transaction. */
@@ -89,7 +82,6 @@ final class LiveState {
       }
     }
     updateNodes(touched);
-    problems.update();
   }
 
   void newLeader(Node node, Instant now) {
@@ -101,19 +93,15 @@ final class LiveState {
       case NODE -> put(object.getNode(), touched);
       case SERVICE -> {
         Service service = object.getService();
-        put(Kind.SERVICES, service.getId(), ServiceEntry.of(service, !rights.owns(service.getSpec().getAnnotations())));
+        put(service);
         SwarmEvent.of(service).forEach(latest::add);
-        problems.put(service);
       }
       case TASK -> put(object.getTask(), touched);
       case NETWORK -> {
         Network network = object.getNetwork();
         put(Kind.NETWORKS, network.getId(), NetworkEntry.of(network));
       }
-      case SECRET -> {
-        Secret secret = object.getSecret();
-        put(Kind.SECRETS, secret.getId(), NamedEntry.of(secret.getSpec().getAnnotations(), secret.getMeta()));
-      }
+      case SECRET -> put(object.getSecret());
       case CONFIG -> {
         Config config = object.getConfig();
         put(Kind.CONFIGS, config.getId(), NamedEntry.of(config.getSpec().getAnnotations(), config.getMeta()));
@@ -121,7 +109,6 @@ final class LiveState {
       case VOLUME -> {
         Volume volume = object.getVolume();
         put(Kind.VOLUMES, volume.getId(), VolumeEntry.of(volume, this::nodeName));
-        problems.replace(volume.getId(), ProblemRules.ofVolume(volume, this::nodeName).stream().toList());
       }
       default -> { /* not shown */ }
     }
@@ -136,11 +123,22 @@ final class LiveState {
     items.put(kind, id, json);
   }
 
+  private void put(Service service) {
+    put(Kind.SERVICES, service.getId(),
+        ServiceEntry.of(service, !rights.owns(service.getSpec().getAnnotations()), routeSecrets.put(service)));
+  }
+
+  private void put(Secret secret) {
+    if (!InternalSecrets.is(secret)) {
+      put(Kind.SECRETS, secret.getId(), NamedEntry.of(secret.getSpec().getAnnotations(), secret.getMeta()));
+      routeSecrets.put(secret).stream().filter(user -> known.containsKey(user.getId())).forEach(this::put);
+    }
+  }
+
   private void put(Node node, Set<String> touched) {
     Node before = nodes.put(node.getId(), node);
     known.put(node.getId(), Kind.NODES);
     touched.add(node.getId());
-    problems.put(node, before == null || NodeFitness.down(before) != NodeFitness.down(node));
     SwarmEvent.of(node).forEach(latest::add);
     if (before != null) {
       SwarmEvent.between(before, node).forEach(latest::add);
@@ -151,7 +149,6 @@ final class LiveState {
     known.put(task.getId(), Kind.TASKS);
     reservations.applyChanges(task, touched);
     history.update(task);
-    problems.put(task);
     if (TaskEntry.isPast(task)) {
       items.remove(Kind.TASKS, task.getId());
     } else {
@@ -181,8 +178,8 @@ final class LiveState {
 
   private void remove(Kind kind, String id, Set<String> touched) {
     known.remove(id);
+    routeSecrets.remove(kind, id);
     items.remove(kind, id);
-    problems.remove(kind, id);
     if (kind == Kind.NODES) {
       nodes.remove(id);
     } else if (kind == Kind.TASKS) {

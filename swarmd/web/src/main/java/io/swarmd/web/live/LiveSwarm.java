@@ -14,8 +14,6 @@ import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.WatchRequest;
 import io.swarmd.api.v1.AccessPolicy;
-import io.swarmd.api.v1.ListHiddenProblemsRequest;
-import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.ReadObjectsPart;
 import io.swarmd.api.v1.ReadObjectsRequest;
 import io.swarmd.api.v1.ReplicaGrpc;
@@ -23,7 +21,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.web.access.WebCaller;
 import io.swarmd.web.entry.Entry;
 import java.time.Duration;
@@ -57,6 +55,9 @@ public final class LiveSwarm implements AutoCloseable {
      * of them more, and the manager applies it before this server is notified.
      */
     static Reader of(WebCaller caller) {
+      if (caller.policy().isEmpty()) {
+        return new Reader(CallingUser.UNKNOWN, Optional.empty());
+      }
       Rights rights = caller.rights();
       return new Reader(rights.seesAll() && !rights.admin() && rights.teams().isEmpty()
           ? User.newBuilder().setWay(User.Way.VIEWER_LISTENER).build() : caller.user().toBuilder().clearAddress().build(),
@@ -175,19 +176,20 @@ public final class LiveSwarm implements AutoCloseable {
     private static final int ALL_ACTIONS = 7;
     private static final long RETRY_MILLIS = 300;
     private static final long POLL_MILLIS = 1000;
-    private static final long PROBLEMS_MILLIS = 5000;
     private static final long RESPONSE_TIMEOUT_SECONDS = 3;
     private static final ListNodesRequest MANAGERS = ListNodesRequest.newBuilder()
         .setFilters(ListNodesRequest.Filters.newBuilder().addRoles(NodeRole.MANAGER)).build();
 
     private final Managers managers;
     private final LiveUpdates updates;
+    private final StatusPoller statuses;
     private final boolean seesAll;
     private final Context.CancellableContext context = Context.ROOT.withCancellation();
     private String leader = "";
 
     private Watcher(Managers managers, LiveUpdates updates, boolean seesAll) {
       this.seesAll = seesAll;
+      this.statuses = new StatusPoller(managers, updates);
       this.managers = managers;
       this.updates = updates;
     }
@@ -197,7 +199,7 @@ public final class LiveSwarm implements AutoCloseable {
       Thread.ofVirtual().name("web-publish").start(updates::publish);
       Thread.ofVirtual().name("web-changes").start(watcher.context.wrap(watcher::follow));
       Thread.ofVirtual().name("web-managers").start(watcher.context.wrap(watcher::pollManagers));
-      Thread.ofVirtual().name("web-problems").start(watcher.context.wrap(watcher::pollProblems));
+      Thread.ofVirtual().name("web-statuses").start(watcher.context.wrap(watcher.statuses));
       return watcher;
     }
 
@@ -219,6 +221,7 @@ public final class LiveSwarm implements AutoCloseable {
       for (Iterator<WatchMessage> messages = managers.watch().watch(request(read())); messages.hasNext(); ) {
         WatchMessage message = messages.next();
         updates.change(state -> state.applyChanges(message.getEventsList(), Instant.now()));
+        statuses.swarmChanged();
         if (!seesAll && message.getEventsList().stream().anyMatch(Watcher::mayChangeOwner)) {
           return;
         }
@@ -288,25 +291,9 @@ public final class LiveSwarm implements AutoCloseable {
       }
     }
 
-    /** On failure the last result is kept. The page reports a missing leader itself, and an older leader has no such problems. */
-    private void pollProblems() {
-      while (!context.isCancelled()) {
-        try {
-          List<Problem> found =
-              managers.problems().listHiddenProblems(ListHiddenProblemsRequest.getDefaultInstance()).getProblemsList();
-          updates.change(state -> state.problems().replace("hidden", found));
-          pause(PROBLEMS_MILLIS);
-        } catch (StatusRuntimeException | Failure unanswered) {
-          pause(PROBLEMS_MILLIS);
-        }
-      }
-    }
-
     private void show(List<Node> nodes) {
       List<Node> unreachable =
           nodes.stream().filter(node -> node.getManagerStatus().getReachability() == Reachability.UNREACHABLE).toList();
-      updates.change(state ->
-          state.problems().replace(ProblemRules.MANAGERS, ProblemRules.ofManagers(nodes.size(), unreachable).stream().toList()));
       Entry entry = new Entry().texts("unreachable", unreachable.stream().map(Node::getId).toList());
       nodes.stream().filter(node -> node.getManagerStatus().getLeader()).findFirst().ifPresent(leading -> {
         entry.text("leader", leading.getId());

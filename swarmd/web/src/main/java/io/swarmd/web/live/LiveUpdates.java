@@ -47,6 +47,11 @@ final class LiveUpdates {
     notifyIfChanged();
   }
 
+  synchronized void changeItems(Consumer<LiveItems> change) {
+    change.accept(items);
+    notifyIfChanged();
+  }
+
   /** Sets an item about the swarm as a whole, such as the state of the connection to the manager. */
   synchronized void setSwarmItem(String id, String json) {
     items.put(Kind.SWARM, id, json);
@@ -109,6 +114,11 @@ final class LiveUpdates {
         left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())) {
       wait(left);
     }
+    return after(position);
+  }
+
+  /** Like {@link #next}, but returns at once. */
+  synchronized Batch after(String position) {
     Optional<List<String>> missed = number(position).flatMap(messages::from);
     if (missed.isPresent()) {
       return new Batch(position(), false, missed.get());

@@ -1,0 +1,34 @@
+package io.swarmd.web.detail;
+
+import com.google.protobuf.Timestamp;
+import io.swarmd.dockerapi.http.Call;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.model.time.WireTime;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+
+/** Reads query parameters. Errors name the parameter. */
+record Query(Call call) {
+
+  private static final int MAX_LIMIT = 10_000;
+
+  int limit(int absent) {
+    String text = call.text("limit");
+    if (text.isEmpty()) {
+      return absent;
+    }
+    if (!text.matches("[1-9]\\d{0,4}") || Integer.parseInt(text) > MAX_LIMIT) {
+      throw Failure.invalid("limit: a whole number from 1 to " + MAX_LIMIT + " is expected");
+    }
+    return Integer.parseInt(text);
+  }
+
+  Optional<Timestamp> isoTime(String name) {
+    try {
+      return Optional.of(call.text(name)).filter(text -> !text.isEmpty()).map(Instant::parse).map(WireTime::timestamp);
+    } catch (DateTimeParseException malformed) {
+      throw Failure.invalid(name + ": a time such as 2027-01-31T03:00:00Z is expected");
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.swarmd.web.live;
+
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.ListStatusesRequest;
+import io.swarmd.api.v1.ListStatusesResponse;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.model.digest.Sha256;
+import io.swarmd.web.entry.Entry;
+import io.swarmd.web.entry.StatusEntry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** Copies the managers' statuses to the live items: soon after a change, and regularly, as time and checks change them too. */
+final class StatusPoller implements Runnable {
+
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(400);
+  private static final long IDLE_MILLIS = 1500;
+
+  private final Managers managers;
+  private final LiveUpdates updates;
+  private final Semaphore changes = new Semaphore(0);
+  private Optional<ListStatusesResponse> shown = Optional.empty();
+
+  StatusPoller(Managers managers, LiveUpdates updates) {
+    this.managers = managers;
+    this.updates = updates;
+  }
+
+  /** Any thread may call. */
+  void swarmChanged() {
+    changes.release();
+  }
+
+  /** Runs until the gRPC context is cancelled. */
+  @Override
+  public void run() {
+    try {
+      while (!Context.current().isCancelled()) {
+        changes.drainPermits();
+        show(query());
+        Thread.sleep(MIN_INTERVAL);
+        var _ = changes.tryAcquire(IDLE_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private ListStatusesResponse query() {
+    try {
+      return managers.statuses().listStatuses(ListStatusesRequest.getDefaultInstance());
+    } catch (StatusRuntimeException failed) {
+      return unknown(Objects.requireNonNullElse(failed.getStatus().getDescription(), failed.getMessage()));
+    } catch (Failure noManager) {
+      return unknown(noManager.getMessage());
+    }
+  }
+
+  private static ListStatusesResponse unknown(String why) {
+    return ListStatusesResponse.newBuilder().setIncomplete(why).build();
+  }
+
+  private void show(ListStatusesResponse response) {
+    if (shown.equals(Optional.of(response))) {
+      return;
+    }
+    shown = Optional.of(response);
+    Map<String, String> statuses = new HashMap<>();
+    Map<String, String> problems = new HashMap<>();
+    for (ObjectStatus status : response.getStatusesList()) {
+      // The ids of items are not escaped.
+      String id = Sha256.hex(status.getKind() + " " + status.getId());
+      statuses.put(id, StatusEntry.of(status));
+      StatusEntry.asProblem(status).ifPresent(problem -> problems.put(id, problem));
+    }
+    updates.changeItems(items -> {
+      items.replace(LiveItems.Kind.STATUSES, statuses);
+      items.replace(LiveItems.Kind.PROBLEMS, problems);
+      items.put(LiveItems.Kind.SWARM, "status", new Entry().text("trouble", response.getIncomplete()).toString());
+    });
+  }
+}
