@@ -132,6 +132,7 @@ public final class Agent implements AutoCloseable {
         this::fatal);
     this.usage = new UsageReporter(environment, report -> callLeader((client, answer) -> client.reportUsage(report, answer)),
         checks -> callLeader((client, answer) -> client.reportProxyChecks(checks, answer)));
+    features.hostMeter().ifPresent(usage::measureHost);
     worker.watch(TaskWatcher.both(TaskWatcher.both(logs, this.connections), usage));
     this.lease = new TaskLease(workerLoop, environment, features.watchdog());
     worker.useLease(lease);

@@ -6,9 +6,12 @@ import io.swarmd.agent.dispatch.ManagerRpc;
 import io.swarmd.agent.lease.Watchdog;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.network.NetworkListener;
+import io.swarmd.agent.usage.HostMeter;
+import io.swarmd.agent.usage.KernelFiles;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.v1.OpenConnection.ToCase;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +37,8 @@ public final class NodeFeatures {
   private final CompletableFuture<Attachments> attachments = new CompletableFuture<>();
   private volatile Optional<NetworkListener> networks = Optional.empty();
   private volatile Optional<Path> savedLogs = Optional.empty();
+  private volatile Optional<Path> measuredState = Optional.empty();
+  private volatile Supplier<Optional<Path>> engineData = Optional::empty;
   private volatile Watchdog watchdog = Watchdog.NONE;
   private volatile Supplier<Map<String, String>> labels = Map::of;
   private volatile Predicate<String> keptVolumes = _ -> false;
@@ -69,6 +74,20 @@ public final class NodeFeatures {
 
   Watchdog watchdog() {
     return watchdog;
+  }
+
+  /** Has the agent report the usage of the whole machine. Call this before the agent is created. */
+  public void measureHost(Path stateDirectory) {
+    measuredState = Optional.of(stateDirectory);
+  }
+
+  /** Includes the disk of images and volumes in the machine's usage. */
+  public void measureEngineDisk(Supplier<Optional<Path>> directory) {
+    engineData = directory;
+  }
+
+  Optional<HostMeter> hostMeter() {
+    return measuredState.map(state -> new HostMeter(KernelFiles.OF_MACHINE, () -> List.of(state, engineData.get().orElse(state))));
   }
 
   /** Adds engine labels to each description of the node. The executor's own labels take precedence. */

@@ -51,6 +51,10 @@ public final class KernelFiles {
     return reader.apply(file);
   }
 
+  String ofMachine(String name) {
+    return read(proc.resolve(name));
+  }
+
   String ofProcess(long pid, String name) {
     return read(proc.resolve(pid + "/" + name));
   }

@@ -6,6 +6,7 @@ import io.swarmd.agent.worker.TaskWatcher;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.HostUsage;
 import io.swarmd.api.v1.ReportProxyChecksRequest;
 import io.swarmd.api.v1.ReportProxyChecksResponse;
 import io.swarmd.api.v1.ReportUsageRequest;
@@ -20,13 +21,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads the counters of the node's tasks every ten seconds and sends them to the leader
  * (docs/reference/dispatch/resource-usage.md, 14.1). It has an event loop of its own, so that tasks and heartbeats never wait for
- * the kernel's files. A node without tasks has no timer.
+ * the kernel's files. A node with nothing to measure has no timer.
  */
 public final class UsageReporter implements TaskWatcher, AutoCloseable {
 
@@ -43,6 +46,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   /** The scraped counts for the next report, by task id. */
   private final Map<String, CountedRequests> requests = new HashMap<>();
   private volatile boolean closed;
+  private Optional<Supplier<HostUsage>> host = Optional.empty();
   private boolean scheduled;
   private boolean reportedAny;
   private long quietUntilNanos;
@@ -57,6 +61,14 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
     this.leader = leader;
     this.checks = checks;
     this.quietUntilNanos = environment.monotonicNanos();
+  }
+
+  /** Also reports the whole machine, even without tasks. */
+  public void measureHost(Supplier<HostUsage> meter) {
+    loop.execute(() -> {
+      host = Optional.of(meter);
+      schedule();
+    });
   }
 
   @Override
@@ -100,7 +112,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   /** A report that gets lost is not repeated: the next one has the same counters, only higher. */
   private void report() {
     scheduled = false;
-    if (!tasks.isEmpty()) {
+    if (!tasks.isEmpty() || host.isPresent()) {
       schedule();
     }
     long now = environment.monotonicNanos();
@@ -113,8 +125,9 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
       report.addTasks(read == null ? task.counters() : task.counters().toBuilder().setRequests(read).build());
     }
     requests.clear();
+    host.map(Supplier::get).ifPresent(report::setHost);
     // One empty report says that the last task has ended.
-    if (report.getTasksCount() > 0 || reportedAny) {
+    if (report.getTasksCount() > 0 || reportedAny || report.hasHost()) {
       reportedAny = report.getTasksCount() > 0;
       leader.apply(report.build()).whenComplete((answer, failure) -> {
         if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {

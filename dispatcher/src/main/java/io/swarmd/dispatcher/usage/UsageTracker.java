@@ -1,6 +1,7 @@
 package io.swarmd.dispatcher.usage;
 
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.HostUsage;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.ReportProxyChecksRequest;
@@ -65,7 +66,7 @@ public final class UsageTracker implements TaskUse {
    * @param clockNanos by the node's clock
    * @param receivedNanos by this manager's
    */
-  private record NodeReport(long clockNanos, long receivedNanos, Map<String, Measured> tasks) {}
+  private record NodeReport(long clockNanos, long receivedNanos, Map<String, Measured> tasks, Optional<HostUsage> host) {}
 
   private record Measured(String taskId, String serviceId, String nodeId, TaskCounters counters, Rates rates) {}
 
@@ -106,7 +107,7 @@ public final class UsageTracker implements TaskUse {
   }
 
   private void update(String nodeId, ReportUsageRequest report) {
-    NodeReport last = nodes.getOrDefault(nodeId, new NodeReport(report.getClockNanos(), 0, Map.of()));
+    NodeReport last = nodes.getOrDefault(nodeId, new NodeReport(report.getClockNanos(), 0, Map.of(), Optional.empty()));
     long passed = report.getClockNanos() - last.clockNanos();
     if (passed == 0 && !last.tasks().isEmpty()) {
       return; // a manager has repeated the call
@@ -122,7 +123,8 @@ public final class UsageTracker implements TaskUse {
         }
       });
     }
-    nodes.put(nodeId, new NodeReport(report.getClockNanos(), environment.monotonicNanos(), tasks));
+    nodes.put(nodeId, new NodeReport(report.getClockNanos(), environment.monotonicNanos(), tasks,
+        report.hasHost() ? Optional.of(report.getHost()) : Optional.empty()));
     schedule();
   }
 
@@ -204,6 +206,9 @@ public final class UsageTracker implements TaskUse {
     }
     ListUsageResponse.Builder answer = ListUsageResponse.newBuilder()
         .addAllServices(rows(tasks, Measured::serviceId)).addAllNodes(rows(tasks, Measured::nodeId));
+    if (rights.seesAll()) {
+      addHosts(answer, request.getNodeId(), now);
+    }
     if (request.getTasks()) {
       answer.addAllTasks(rows(tasks, Measured::taskId));
       answer.getTasksBuilderList().forEach(task -> requests.shown(task.getId()).ifPresent(task::setRequests));
@@ -213,6 +218,14 @@ public final class UsageTracker implements TaskUse {
           ? nodeSeries.points(request.getNodeId(), now) : serviceSeries.points(request.getServiceId(), now));
     }
     return answer.build();
+  }
+
+  private void addHosts(ListUsageResponse.Builder answer, String onlyNodeId, long nowNanos) {
+    nodes.forEach((nodeId, report) -> {
+      if (!isExpired(report, nowNanos) && (onlyNodeId.isEmpty() || onlyNodeId.equals(nodeId))) {
+        report.host().ifPresent(host -> answer.putHosts(nodeId, host));
+      }
+    });
   }
 
   private static List<UsageOf> rows(Collection<Measured> tasks, Function<Measured, String> key) {

@@ -8,12 +8,8 @@ import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.text.Moments;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 
 /** {@code audit}: prints the audit log, oldest entry first. */
 public final class AuditCommand {
@@ -39,7 +35,7 @@ public final class AuditCommand {
     }
     ReadAuditRequest.Builder request =
         ReadAuditRequest.newBuilder().setUser(in.text(USER.name())).setStack(in.text(STACK.name()));
-    since(in).ifPresent(moment -> request.setSince(WireTime.timestamp(moment)));
+    in.moment(SINCE).ifPresent(moment -> request.setSince(WireTime.timestamp(moment)));
     in.audit().readAudit(request.build()).forEachRemaining(part -> {
       for (AuditLine line : part.getLinesList()) {
         in.out().println(VisibleText.value(form.equals("json") ? line.getJson()
@@ -47,17 +43,5 @@ public final class AuditCommand {
       }
       in.out().flush();
     });
-  }
-
-  private static Optional<Instant> since(Invocation in) {
-    String text = in.text(SINCE.name());
-    if (text.isEmpty()) {
-      return Optional.empty();
-    }
-    if (text.matches("[0-9]{1,5}d")) {
-      return Optional.of(in.now().minus(Duration.ofDays(Integer.parseInt(text, 0, text.length() - 1, 10))));
-    }
-    return Optional.of(Moments.parse(text, in.now()).orElseThrow(
-        () -> SINCE.refusal(text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a duration like 42m or 7d")));
   }
 }

@@ -17,6 +17,7 @@ import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.BackupTargetsGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
+import io.swarmd.api.v1.HistoryGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
@@ -31,6 +32,7 @@ import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
+import io.swarmd.swarmctl.text.Moments;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -123,6 +125,10 @@ public final class Invocation {
   }
 
   /** Reads the audit log; only managers of swarmd have this service. */
+  public HistoryGrpc.HistoryBlockingStub history() {
+    return HistoryGrpc.newBlockingStub(connect());
+  }
+
   public AuditGrpc.AuditBlockingStub audit() {
     return AuditGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
@@ -445,5 +451,11 @@ public final class Invocation {
     private static String reason(RuntimeException failure) {
       return failure instanceof StatusRuntimeException refused ? FailureReason.of(refused.getStatus()) : failure.getMessage();
     }
+  }
+
+  /** Reads a flag such as {@code --since}; empty if it has no value. */
+  public Optional<Instant> moment(Flag flag) {
+    return Optional.of(text(flag.name())).filter(text -> !text.isEmpty()).map(text -> Moments.parse(text, now()).orElseThrow(
+        () -> flag.refusal(text, "must be a time like 2026-11-21T03:12:00Z, seconds since 1970, or a duration like 42m or 7d")));
   }
 }

@@ -25,7 +25,8 @@ public final class Moments {
 
   /** Reads a span before now, seconds since 1970, or a time; empty when the text is none of these. */
   public static Optional<Instant> parse(String text, Instant now) {
-    return Durations.parse(text).filter(span -> !text.equals("0")).map(now::minus).or(() -> seconds(text)).or(() -> time(text));
+    return Durations.parseWithDays(text).filter(span -> !text.equals("0")).map(now::minus)
+        .or(() -> seconds(text)).or(() -> time(text));
   }
 
   private static Optional<Instant> seconds(String text) {

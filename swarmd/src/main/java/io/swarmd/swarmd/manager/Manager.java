@@ -31,6 +31,8 @@ import io.swarmd.dispatcher.image.ImagesService;
 import io.swarmd.dispatcher.image.NodeImageLookup;
 import io.swarmd.dispatcher.move.NodeVolumeCalls;
 import io.swarmd.dispatcher.move.VolumeMovesService;
+import io.swarmd.history.SwarmHistory;
+import io.swarmd.history.segment.DiskFiles;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.authorization.Authorization;
 import io.swarmd.identity.certificate.NodeCredentials;
@@ -142,7 +144,8 @@ public final class Manager implements AutoCloseable {
       BackupsFeature backups = BackupsFeature.over(connections.rpc, store, this::backupStub);
       VolumeNodes volumeNodes = new NodeVolumeCalls(connections.rpc)::query;
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
-          settings.self(), backups, volumeNodes, Optional.of(backups.keeperIn(settings.directory().path())::keep)));
+          settings.self(), backups, volumeNodes, Optional.of(backups.keeperIn(settings.directory().path())::keep),
+          SwarmHistory.Storage.of(new DiskFiles(ManagerData.in(settings.directory()).history()), links)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(volumeNodes);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
@@ -202,7 +205,7 @@ public final class Manager implements AutoCloseable {
     Stream.of(parts.services(connections.lookup), parts.remoteServices(), connections.services(), auditServices, volumeServices,
             List.of(remoteHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .forEach(service -> builder.addService(
-            ReadableRequests.of(ServerInterceptors.intercept(service, parts.access(), proxy, audited))));
+            ReadableRequests.of(ServerInterceptors.intercept(service, parts.accessWithAuthors(), proxy, audited))));
     raft.services().forEach(service -> builder.addService(ServerInterceptors.intercept(service, parts.access())));
     try {
       return builder.build().start();
@@ -221,7 +224,7 @@ public final class Manager implements AutoCloseable {
   }
 
   private BindableService intercepted(ServerInterceptor proxy, BindableService service) {
-    ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, parts.access(), proxy, audited);
+    ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, parts.accessWithAuthors(), proxy, audited);
     return () -> intercepted;
   }
 

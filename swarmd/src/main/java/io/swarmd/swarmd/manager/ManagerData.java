@@ -30,6 +30,11 @@ public record ManagerData(Path directory, StoredKeyRing keyRing) {
     return directory.resolve("raft");
   }
 
+  /** Inside {@link #raft}, so that it is deleted with the log, also by earlier releases. */
+  Path history() {
+    return raft().resolve("history");
+  }
+
   /** Whether there is data of a Raft member; the files of a joining node that was never added do not count. */
   public boolean holdsMember() {
     return Files.exists(raft().resolve("member"));

@@ -18,6 +18,7 @@ import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
+import io.swarmd.controlapi.call.Author;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
@@ -39,6 +40,8 @@ import io.swarmd.dispatcher.service.CurrentDispatcher;
 import io.swarmd.dispatcher.service.DispatcherService;
 import io.swarmd.dispatcher.usage.UsageServices;
 import io.swarmd.dispatcher.usage.UsageTracker;
+import io.swarmd.history.HistoryServices;
+import io.swarmd.history.SwarmHistory;
 import io.swarmd.identity.external.CfsslAuthorities;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
@@ -88,6 +91,9 @@ final class ManagerParts implements AutoCloseable {
   private static final Duration KEY_PERIOD = Optional.ofNullable(System.getProperty("swarmd.network-keys.period"))
       .map(Duration::parse).orElse(NetworkKeyRotation.PERIOD);
 
+  /** Configurable, so that a benchmark can measure its cost. */
+  private static final boolean RECORDS_HISTORY = !Boolean.getBoolean("swarmd.history.off");
+
   /**
    * The owning manager.
    *
@@ -119,6 +125,7 @@ final class ManagerParts implements AutoCloseable {
   private final Optional<BackupService.Keeper> keeper;
   private final List<ManagerFeature> features;
   private final StatusSource statuses;
+  private final SwarmHistory history;
 
   /**
    * The parts of one manager.
@@ -129,7 +136,7 @@ final class ManagerParts implements AutoCloseable {
    */
   ManagerParts(Environment environment, Environment longLived, Metrics metrics, Store store, ManagerGroup group,
       Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, VolumeNodes volumeNodes,
-      Optional<BackupService.Keeper> keeper) {
+      Optional<BackupService.Keeper> keeper, SwarmHistory.Storage historyStorage) {
     this.environment = environment;
     this.longLived = longLived;
     this.metrics = metrics;
@@ -157,6 +164,11 @@ final class ManagerParts implements AutoCloseable {
     this.features = List.of(routes, backups, homes, new AlertsFeature(new HttpWebhook(workers), board));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
+    this.history = new SwarmHistory(new ManagerContext(longLived, store, group, workers), self.identity().current().nodeId(),
+        historyStorage, new SwarmHistory.Sources(statuses, usage::list, usage.proxies()));
+    if (RECORDS_HISTORY) {
+      history.start();
+    }
   }
 
   StatusSource statuses() {
@@ -188,6 +200,8 @@ final class ManagerParts implements AutoCloseable {
         new CapacityService(store, workers),
         UsageServices.reports(usage),
         UsageServices.lists(usage),
+        HistoryServices.queries(history),
+        HistoryServices.segments(history),
         new BackupService(environment, store::view,
             () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers, keeper))).toList();
   }
@@ -202,6 +216,11 @@ final class ManagerParts implements AutoCloseable {
   /** Intercepts every service, after the leader proxy: the manager that handles a call checks it. */
   ServerInterceptor access() {
     return access;
+  }
+
+  /** As {@link #access}, and tells the history who changes what. */
+  ServerInterceptor accessWithAuthors() {
+    return RECORDS_HISTORY ? Author.reportingTo(history.authors(), access) : access;
   }
 
   /** The services of the remote port only, which only other nodes call. */
@@ -275,6 +294,7 @@ final class ManagerParts implements AutoCloseable {
   /** Call this after the servers have stopped, as their last responses need the workers. */
   @Override
   public void close() {
+    history.close();
     externalCas.close();
     workers.shutdown();
   }

@@ -14,6 +14,8 @@ import io.swarmd.controlapi.forward.Port;
 import io.swarmd.controlapi.health.HealthService;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.dispatcher.secret.SecretProvider;
+import io.swarmd.history.SwarmHistory;
+import io.swarmd.history.segment.MemoryFiles;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.loop.Environment;
@@ -81,7 +83,7 @@ public final class MemoryManager implements AutoCloseable {
       parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, connections.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), BackupsFeature.withoutStorage(), VolumeNodes.NONE,
-          Optional.empty()));
+          Optional.empty(), SwarmHistory.Storage.of(new MemoryFiles(), connections.others())));
       List<Leadership.Part> leading = new ArrayList<>(
           parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {
@@ -91,7 +93,7 @@ public final class MemoryManager implements AutoCloseable {
       leadership = undo.keep(new Leadership(environment, store,
           () -> store.update(transaction -> writeMissing(transaction, initialObjects, environment.random())), leading));
       ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, connections.group(), connections.others());
-      services().forEach(service -> connections.server().addService(ServerInterceptors.intercept(service, parts.access(),
+      services().forEach(service -> connections.server().addService(ServerInterceptors.intercept(service, parts.accessWithAuthors(),
           proxy)));
       server = connections.server().build().start();
     } catch (IOException failed) {

@@ -227,6 +227,7 @@ public final class Node implements AutoCloseable {
         answer.write(TargetDirectory.handle(request.getFolder(), environment.now()).toByteArray()));
     features.saveLogsIn(directory.path().resolve("worker").resolve("logs"));
     features.useWatchdog(new ShellWatchdog(directory.path().resolve("worker").resolve("watchdog")));
+    features.measureHost(directory.path());
     features.reportLabels(disk::labels);
     TaskDatabase tasks = new BufferedTaskDatabase(loop, directory.path().resolve("worker").resolve("tasks-current"),
         () -> RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks")), disk::hasRoom);

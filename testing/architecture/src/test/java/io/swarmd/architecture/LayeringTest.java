@@ -53,11 +53,12 @@ class LayeringTest {
   @ArchTest static final ArchRule volumes = knowsNoOtherPart("volumes");
 
   @ArchTest static final ArchRule featuresDoNotKnowEachOther =
-      slices().matching("io.swarmd.(routes|backups|alerts)..").should().notDependOnEachOther();
+      slices().matching("io.swarmd.(routes|backups|alerts|history)..").should().notDependOnEachOther();
 
   @ArchTest static final ArchRule onlyTheDaemonAndTheSimulationKnowFeatures =
-      noClasses().that().resideOutsideOfPackages(packagesOf(Stream.of("routes", "backups", "alerts", "swarmd", "simulation")))
-          .should().dependOnClassesThat().resideInAnyPackage(packagesOf(Stream.of("routes", "backups", "alerts")));
+      noClasses().that()
+          .resideOutsideOfPackages(packagesOf(Stream.of("routes", "backups", "alerts", "history", "swarmd", "simulation")))
+          .should().dependOnClassesThat().resideInAnyPackage(packagesOf(Stream.of("routes", "backups", "alerts", "history")));
 
   @ArchTest static final ArchRule loopsTrackCallsWithAsyncCalls =
       noClasses().that().areAssignableTo(ControlLoop.class)
@@ -172,7 +173,8 @@ class LayeringTest {
   @ArchTest static final ArchRule nothingAboveTheWireReadsTheRealClock =
       noClasses().that().resideInAnyPackage("io.swarmd.orchestrator..", "io.swarmd.scheduler..", "io.swarmd.allocator..",
               "io.swarmd.dispatcher..", "io.swarmd.ca..", "io.swarmd.model..", "io.swarmd.store..", "io.swarmd.membership..",
-              "io.swarmd.gossip..", "io.swarmd.volumes..", "io.swarmd.routes..", "io.swarmd.backups..", "io.swarmd.alerts..")
+              "io.swarmd.gossip..", "io.swarmd.volumes..", "io.swarmd.routes..", "io.swarmd.backups..", "io.swarmd.alerts..",
+              "io.swarmd.history..")
           .should().callMethod(System.class, "currentTimeMillis")
           .orShould().callMethod(System.class, "nanoTime")
           .orShould().callMethod(java.time.Instant.class, "now")

@@ -3,6 +3,7 @@ package io.swarmd.model.access;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
+import io.swarmd.model.service.Stack;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,5 +57,10 @@ public record Rights(Optional<Policy> policy, boolean admin, boolean operator, b
   /** Whether the caller may change the object, and read its contents. */
   public boolean owns(Annotations object) {
     return admin || teamOf(object).isPresent();
+  }
+
+  /** As {@link #owns}, for a service that may have been removed. */
+  public boolean ownsService(String name, String stack) {
+    return admin || owns(Annotations.newBuilder().setName(name).putLabels(Stack.LABEL, stack).build());
   }
 }

@@ -197,4 +197,9 @@ public final class StateTransaction implements Transaction {
       return Table.ALL.stream().anyMatch(table -> table.name().equals(name));
     }
   }
+
+  /** The ids of the objects that were written so far. */
+  public List<String> changedIds() {
+    return changes.stream().map(Change::id).toList();
+  }
 }

@@ -41,6 +41,7 @@ public enum RequiredRole {
       VIEWER swarmd.v1.Waiting PreviewDrain
       ANY_ROLE swarmd.v1.Capacity ListNodeCapacities
       ANY_ROLE swarmd.v1.Usage ListUsage
+      ANY_ROLE swarmd.v1.History ListEvents ListUsageHistory
       ANY_ROLE swarmd.v1.LocalVolumes ListLocalVolumes
       MEMBER swarmd.v1.LocalVolumes PlanHomes
       VIEWER swarmd.v1.LocalVolumes PlanDrain

@@ -169,6 +169,12 @@ public final class EngineInfo implements AutoCloseable {
     return last != null && Boolean.TRUE.equals(last.info().getRawValues().get("LiveRestoreEnabled"));
   }
 
+  /** Where the Engine stores images and volumes; empty until it has responded, or if it is on another machine. */
+  public Optional<Path> dataDirectory() {
+    return Optional.ofNullable(cachedInfo).filter(_ -> engine.isOnThisMachine()).map(last -> last.info().getDockerRootDir())
+        .map(Path::of);
+  }
+
   /** The devices of the latest description. */
   public EngineDevices devices() {
     return devices;

@@ -1,0 +1,146 @@
+package io.swarmd.history.event;
+
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.CommandEnd;
+import io.swarmd.api.v1.KeptBackup;
+import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.api.v1.ScheduledCommand;
+import io.swarmd.api.v1.StoredEvent;
+import io.swarmd.api.v1.SwarmBackupState;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.model.backup.SwarmBackupRecord;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.history.EventType;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.schedule.ExecRuns;
+import io.swarmd.model.sticky.DataHome;
+import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Describes changes of internal records: backups, restores, moves and scheduled commands. Pure. */
+final class RecordEvents {
+
+  private RecordEvents() {}
+
+  /** @param byUser whether a user's call made the change */
+  static List<StoredEvent.Builder> of(Optional<Resource> before, Resource after, StoreView view, boolean byUser) {
+    return switch (after.getKind()) {
+      case VolumeBackup.KIND -> VolumeBackup.of(after).map(state ->
+          volumeRuns(before.flatMap(VolumeBackup::of).orElse(VolumeBackupState.getDefaultInstance()), state, byUser))
+          .orElse(List.of());
+      case VolumeHome.KIND -> before.flatMap(VolumeHome::of)
+          .flatMap(old -> VolumeHome.of(after).flatMap(home -> volumeMove(old, home, view))).stream().toList();
+      case SlotHome.KIND -> before.flatMap(SlotHome::of)
+          .flatMap(old -> SlotHome.of(after).flatMap(home -> slotMove(old, home, view))).stream().toList();
+      case SwarmBackupRecord.ID -> swarmBackups(SwarmBackupRecord.read(before), SwarmBackupRecord.read(Optional.of(after)));
+      default -> ExecRuns.serviceId(after).flatMap(id -> service(id, view)).map(service -> commands(service, before, after))
+          .orElse(List.of());
+    };
+  }
+
+  private static Optional<EventSubject> service(String id, StoreView view) {
+    return view.get(Table.SERVICE, id).map(service -> EventSubject.service(service.getSpec().getAnnotations()));
+  }
+
+  private static List<StoredEvent.Builder> volumeRuns(VolumeBackupState before, VolumeBackupState after, boolean byUser) {
+    EventSubject volume = EventSubject.volume(after.getVolume());
+    List<StoredEvent.Builder> events = new ArrayList<>();
+    if (byUser && isNew(before.getRun(), after.getRun())) {
+      events.add(volume.event(EventType.BACKUP, Level.PROGRESS, describe(after.getRun()) + " started"));
+    }
+    if (isNew(before.getLastBackup(), after.getLastBackup())) {
+      events.add(ended(volume, after.getLastBackup()));
+    }
+    if (isNew(before.getLastRestore(), after.getLastRestore())) {
+      events.add(ended(volume, after.getLastRestore()));
+    }
+    return events;
+  }
+
+  private static boolean isNew(VolumeRun before, VolumeRun after) {
+    return !after.getId().isEmpty() && !(after.getId().equals(before.getId()) && after.getError().equals(before.getError()));
+  }
+
+  private static String describe(VolumeRun run) {
+    if (run.hasUndo()) {
+      return "undo of the restore";
+    }
+    return VolumeBackup.isRestore(run) ? "restore of backup " + VolumeBackup.shortId(run.getSnapshot())
+        : "backup to " + run.getPlan().getTarget();
+  }
+
+  private static StoredEvent.Builder ended(EventSubject volume, VolumeRun run) {
+    EventSubject subject = volume.on(run.getNodeId());
+    if (run.getError().isEmpty()) {
+      return subject.event(EventType.BACKUP, Level.OK, describe(run) + " completed");
+    }
+    if (!VolumeBackup.hasFailed(run)) {
+      return subject.event(EventType.BACKUP, Level.IDLE, describe(run) + " cancelled");
+    }
+    String failure = run.getOutcomeUnknown() ? " has an unknown outcome" : " failed";
+    String outcome = run.getStep() == VolumeRun.Step.TIDY ? " completed, but old backups were not removed" : failure;
+    return subject.event(EventType.BACKUP, Level.WARNING, describe(run) + outcome)
+        .setDetail(EventSubject.because(run.getError()));
+  }
+
+  private static Optional<StoredEvent.Builder> volumeMove(VolumeHome before, VolumeHome after, StoreView view) {
+    EventSubject volume = EventSubject.volume(after.name()).on(before.nodeId());
+    if (!after.movesTo().isEmpty() && !after.movesTo().equals(before.movesTo())) {
+      String target = NodeName.of(view.get(Table.NODE, after.movesTo()), after.movesTo());
+      return Optional.of(volume.event(EventType.BACKUP, Level.PROGRESS, "move to " + target + " requested"));
+    }
+    if (!before.carrier().isEmpty() && after.nodeId().equals(before.movesTo()) && after.epoch().equals(before.epoch())) {
+      return Optional.of(volume.event(EventType.BACKUP, Level.OK, "moved from " + before.nodeName() + " to " + after.nodeName()));
+    }
+    return repinned(before, after).map(text -> volume.event(EventType.BACKUP, Level.PROGRESS, text));
+  }
+
+  private static Optional<StoredEvent.Builder> slotMove(SlotHome before, SlotHome after, StoreView view) {
+    return repinned(before, after).flatMap(text -> service(after.serviceId(), view).map(service ->
+        service.on(before.nodeId()).event(EventType.BACKUP, Level.PROGRESS, "slot " + after.slot() + " " + text)));
+  }
+
+  private static Optional<String> repinned(DataHome before, DataHome after) {
+    if (before.isForgotten() || before.nodeId().equals(after.nodeId())) {
+      return Optional.empty();
+    }
+    return Optional.of(after.isForgotten() ? "unpinned from " + before.nodeName()
+        : "pinned to " + after.nodeName() + " instead of " + before.nodeName());
+  }
+
+  /** A failure is a problem, which {@link StatusEvents} records. */
+  private static List<StoredEvent.Builder> swarmBackups(SwarmBackupState before, SwarmBackupState after) {
+    Map<String, List<KeptBackup>> known = new HashMap<>();
+    before.getPlacesList().forEach(place -> known.put(SwarmBackupRecord.id(place), place.getBackupsList()));
+    return after.getPlacesList().stream()
+        .filter(place -> !known.getOrDefault(SwarmBackupRecord.id(place), List.of()).containsAll(place.getBackupsList()))
+        .map(place -> new EventSubject("swarm", "swarm", "", place.getNodeId())
+            .event(EventType.BACKUP, Level.OK, "backed up").setDetail(" to " + SwarmBackupRecord.describe(place)))
+        .toList();
+  }
+
+  private static List<StoredEvent.Builder> commands(EventSubject service, Optional<Resource> before, Resource after) {
+    return ExecRuns.read(after).stream().filter(ScheduledCommand::hasEnd).filter(command -> {
+      ScheduledCommand old = ExecRuns.of(command.getName(), before);
+      return !old.hasEnd() || !old.getStarted().equals(command.getStarted());
+    }).map(command -> commandEnded(service, "command " + command.getName(), command.getEnd())).toList();
+  }
+
+  private static StoredEvent.Builder commandEnded(EventSubject service, String command, CommandEnd end) {
+    if (!end.hasExitCode()) {
+      return service.event(EventType.RUN, Level.WARNING, command + " failed").setDetail(EventSubject.because(end.getError()));
+    }
+    StoredEvent.Builder event = end.getExitCode() == 0 ? service.event(EventType.RUN, Level.OK, command + " completed")
+        : service.event(EventType.RUN, Level.WARNING, command + " failed with exit code " + end.getExitCode());
+    event.getEventBuilder().setExitCode(end.getExitCode());
+    return event;
+  }
+}

@@ -1,0 +1,2 @@
+/** Derives, stores and finds events. */
+package io.swarmd.history.event;

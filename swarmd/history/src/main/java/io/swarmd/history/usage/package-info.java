@@ -1,0 +1,2 @@
+/** Samples, stores and sums resource usage. */
+package io.swarmd.history.usage;
