@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Predicts where a node's tasks would go after a drain, by running the scheduler on a copy of the store. */
-final class DrainPreview {
+public final class DrainPreview {
 
   private static final List<Table<?>> RELEVANT_TABLES =
       List.of(Table.NODE, Table.SERVICE, Table.TASK, Table.NETWORK, Table.VOLUME, Table.EXTENSION, Table.RESOURCE);
@@ -39,7 +39,7 @@ final class DrainPreview {
   private DrainPreview() {}
 
   /** Empty for an unknown node. */
-  static PreviewDrainResponse of(StoreView view, String nodeId) {
+  public static PreviewDrainResponse of(StoreView view, String nodeId) {
     Optional<Node> node = view.get(Table.NODE, nodeId);
     PreviewDrainResponse.Builder preview = PreviewDrainResponse.newBuilder();
     if (node.isEmpty()) {

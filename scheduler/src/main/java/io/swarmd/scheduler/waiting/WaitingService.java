@@ -42,7 +42,7 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
     this.featureAdvice = featureAdvice;
   }
 
-  private List<String> advice(Service service, StoreView view) {
+  public List<String> advice(Service service, StoreView view) {
     return Stream.concat(featureAdvice.apply(service, view), ServiceAdvice.of(service, view).stream()).toList();
   }
 

@@ -4,11 +4,8 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
-import io.swarmd.model.drift.EffectiveService;
-import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.schedule.Schedule;
-import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.update.ServiceAction;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -21,6 +18,7 @@ import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.Statuses;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Commands that stop, start, restart, run and promote existing services. */
@@ -41,13 +39,7 @@ final class RunCommands {
   }
 
   static Command restart() {
-    return command("restart", "Replace all tasks of services according to their update settings", (service, spec) -> {
-      rejectStopped(service);
-      if (runsToCompletion(service)) {
-        throw new CommandException("service " + name(service) + " runs to completion: 'service run' runs it again");
-      }
-      force(spec);
-    });
+    return command("restart", "Replace all tasks of services according to their update settings", checked(ServiceAction.RESTART));
   }
 
   static Command run() {
@@ -71,28 +63,12 @@ final class RunCommands {
   }
 
   private static void runAgain(Invocation in) {
-    change(in, (service, spec) -> {
-      rejectStopped(service);
-      if (!runsToCompletion(service)) {
-        throw new CommandException("service " + name(service) + " is not a job and has no schedule: 'service restart' replaces "
-            + "its tasks, and 'service run " + name(service) + " -- COMMAND' runs a command");
-      }
-      boolean waits = Schedule.of(service.getSpec().getAnnotations()).filter(schedule -> !schedule.replaces()).isPresent();
-      if (waits && Statuses.of(in, List.of(service)).get(service.getId()).getRunningTasks() > 0) {
-        throw new CommandException("service " + name(service) + " is still running; the label " + Schedule.OVERLAP
-            + "=replace lets a new run stop the previous one");
-      }
-      force(spec);
-    });
+    change(in, checked(ServiceAction.RUN).andThen((service, _) -> reject(ServiceAction.overlapRejection(service,
+        () -> Statuses.of(in, List.of(service)).get(service.getId()).getRunningTasks()))));
   }
 
   static Command promote() {
-    return command("promote", "Promote a canary or blue-green version", (service, spec) -> {
-      if (!service.getRollout().hasTrial()) {
-        throw new CommandException("no version of service " + name(service) + " is awaiting promotion");
-      }
-      spec.getAnnotationsBuilder().putLabels(RolloutPolicy.PROMOTE, "true");
-    });
+    return command("promote", "Promote a canary or blue-green version", checked(ServiceAction.PROMOTE));
   }
 
   private static Command command(String name, String help, BiConsumer<Service, ServiceSpec.Builder> change) {
@@ -118,22 +94,16 @@ final class RunCommands {
     changed.forEach(service -> Progress.follow(in, service));
   }
 
-  /** Whether the service runs to completion and can be run again. */
-  private static boolean runsToCompletion(Service service) {
-    return ServiceMode.of(service).job() || EffectiveService.isScheduled(service);
+  private static BiConsumer<Service, ServiceSpec.Builder> checked(ServiceAction action) {
+    return (service, spec) -> {
+      reject(action.rejection(service));
+      action.applyTo(spec);
+    };
   }
 
-  private static void rejectStopped(Service service) {
-    if (EffectiveService.isStopped(service.getSpec())) {
-      throw new CommandException("service " + name(service) + " is stopped: start it with 'service start'");
+  private static void reject(Optional<String> why) {
+    if (why.isPresent()) {
+      throw new CommandException(why.get());
     }
-  }
-
-  private static void force(ServiceSpec.Builder spec) {
-    spec.getTaskBuilder().setForceUpdate(spec.getTask().getForceUpdate() + 1);
-  }
-
-  private static String name(Service service) {
-    return service.getSpec().getAnnotations().getName();
   }
 }

@@ -24,6 +24,7 @@ import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.controlapi.login.LoginService;
+import io.swarmd.controlapi.plan.PlansService;
 import io.swarmd.controlapi.service.StackMountsService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
@@ -65,6 +66,7 @@ import io.swarmd.routes.RouteHealth;
 import io.swarmd.routes.RoutesFeature;
 import io.swarmd.routes.certificate.AcmeAuthorities;
 import io.swarmd.scheduler.waiting.CapacityService;
+import io.swarmd.scheduler.waiting.DrainPreview;
 import io.swarmd.scheduler.waiting.WaitingService;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
@@ -197,6 +199,7 @@ final class ManagerParts implements AutoCloseable {
         new LogBrokerService(logBroker::get, workers),
         new NetworksService(networks, workers),
         waiting,
+        new PlansService(context, images, waiting::advice, DrainPreview::of),
         new CapacityService(store, workers),
         UsageServices.reports(usage),
         UsageServices.lists(usage),

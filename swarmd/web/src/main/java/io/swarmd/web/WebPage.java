@@ -14,7 +14,9 @@ import io.swarmd.web.access.Access;
 import io.swarmd.web.access.AccessControl;
 import io.swarmd.web.access.Permissions;
 import io.swarmd.web.access.WebStreams;
+import io.swarmd.web.change.ActionRoutes;
 import io.swarmd.web.change.ChangeRoutes;
+import io.swarmd.web.change.ConfidentialRoutes;
 import io.swarmd.web.detail.HistoryRoutes;
 import io.swarmd.web.detail.HostRoutes;
 import io.swarmd.web.detail.LogRoute;
@@ -99,6 +101,8 @@ public final class WebPage implements AutoCloseable {
     new LiveRoute(swarm, streams).routes(routes);
     Permissions permissions = new Permissions(settings.access, settings.changes, settings.manage, streams, own);
     new PollRoute(swarm, streams, permissions).routes(routes);
+    new ActionRoutes(managers, permissions).routes(routes);
+    new ConfidentialRoutes(managers, permissions).routes(routes);
     new TimelineRoutes(managers).routes(routes);
     new TaskRoute(managers).routes(routes);
     new LogSearchRoute(managers, streams).routes(routes);

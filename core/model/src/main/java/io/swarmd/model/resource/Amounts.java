@@ -58,4 +58,23 @@ public final class Amounts {
     long unit = written.group(2).isEmpty() ? 1 : 1L << STEP_BITS * power;
     return Optional.of(new BigDecimal(written.group(1)).multiply(BigDecimal.valueOf(unit)));
   }
+
+  /** Parses CPUs, a decimal number or a fraction; returns billionths. */
+  public static long parseCpus(String text) {
+    try {
+      String[] parts = text.split("/", -1);
+      BigDecimal nanos = parts.length == 1 ? new BigDecimal(text).movePointRight(NANO_DIGITS)
+          : new BigDecimal(parts[0]).movePointRight(NANO_DIGITS)
+              .divide(new BigDecimal(parts[1]), NANO_DIGITS, RoundingMode.DOWN);
+      if (parts.length > 2) {
+        throw new NumberFormatException(text);
+      }
+      if (nanos.stripTrailingZeros().scale() > 0) {
+        throw new IllegalArgumentException("CPU value cannot have more than 9 decimal places: " + text);
+      }
+      return nanos.longValueExact();
+    } catch (ArithmeticException | NumberFormatException unreadable) {
+      throw new IllegalArgumentException("invalid cpu: " + text, unreadable);
+    }
+  }
 }

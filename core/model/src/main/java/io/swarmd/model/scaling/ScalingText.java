@@ -61,7 +61,7 @@ public final class ScalingText {
     };
   }
 
-  static String tasks(long count) {
+  public static String tasks(long count) {
     return count + (count == 1 ? " task" : " tasks");
   }
 }

@@ -2,6 +2,7 @@ package io.swarmd.model.sticky;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.task.TaskStates;
@@ -69,5 +70,12 @@ public record ShownHome(SlotHome home, String node, Use use, String text) {
   public Optional<String> forgetRejection(String slotName) {
     return use == Use.IN_USE ? Optional.of(slotName + " has a task on " + node
         + ", which would pin it there again: drain that node or stop the service first") : Optional.empty();
+  }
+
+  /** What forgetting the slot would do. */
+  public ChangePlan forgetPlan(String slotName) {
+    return ChangePlan.newBuilder().addChanges("Unpins " + slotName + " from " + node + ", so that it can start on any node.")
+        .addWarnings("On another node it starts without its data, which stays on " + node + ".")
+        .setRefusal(forgetRejection(slotName).orElse("")).build();
   }
 }

@@ -57,8 +57,8 @@ public final class DrainPlan {
             + " node, or let the machine rejoin and run \"swarmctl volume home " + volume.getName() + " NODE\"")).toList();
   }
 
-  /** Sticky slots wait or move as their label says. */
-  private Stream<String> blocking() {
+  /** Describes the volumes whose tasks would have to wait. Sticky slots wait or move as their label says. */
+  public Stream<String> blocking() {
     return pinned.stream().filter(volume -> hasUser(volume, Sticky.OFF) && !hasUser(volume, Sticky.MOVE))
         .map(DrainPlan::withUsers);
   }

@@ -9,6 +9,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.DumpPart;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
 import io.swarmd.api.v1.ReplacedData;
@@ -21,6 +22,7 @@ import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.target.BackupTargetsService;
 import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.DryRun;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
@@ -54,6 +56,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 
 /** Begins backups and restores of volumes, and reads their targets, on the leader. Members do so for their stacks. */
 public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsImplBase {
@@ -113,21 +116,23 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
 
   @Override
   public void backUpVolume(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
-    calls.write(observer, () -> {
-      checkOwn(request);
-      VolumeRun.Builder run = newRun();
-      return tx -> {
-        Transaction all = Calls.unfiltered(tx);
-        VolumeBackupPlan plan = BackedUpVolumes.plan(request.getVolume(), all).map(VolumeBackupPlan::toBuilder)
-            .orElse(VolumeBackupPlan.newBuilder().setHow(BackupLabels.STOP)).setTarget(target(request, all).getName()).build();
-        Optional<String> lostHome = BackedUpVolumes.home(request.getVolume(), all).filter(NodeFitness::down)
-            .map(home -> "node " + NodeName.of(home) + " is down");
-        BackedUpVolumes.obstacle(request.getVolume(), plan, all).or(() -> lostHome).ifPresent(why -> {
-          throw Refusal.failedPrecondition("cannot back up volume " + request.getVolume() + ": " + why);
-        });
-        return begin(all, request.getVolume(), run.setPlan(plan).build());
-      };
-    });
+    calls.write(observer, () -> backUp(request));
+  }
+
+  private Function<Transaction, VolumeRun> backUp(VolumeBackupRequest request) {
+    checkOwn(request);
+    VolumeRun.Builder run = newRun();
+    return tx -> {
+      Transaction all = Calls.unfiltered(tx);
+      VolumeBackupPlan plan = BackedUpVolumes.plan(request.getVolume(), all).map(VolumeBackupPlan::toBuilder)
+          .orElse(VolumeBackupPlan.newBuilder().setHow(BackupLabels.STOP)).setTarget(target(request, all).getName()).build();
+      Optional<String> lostHome = BackedUpVolumes.home(request.getVolume(), all).filter(NodeFitness::down)
+          .map(home -> "node " + NodeName.of(home) + " is down");
+      BackedUpVolumes.obstacle(request.getVolume(), plan, all).or(() -> lostHome).ifPresent(why -> {
+        throw Refusal.failedPrecondition("cannot back up volume " + request.getVolume() + ": " + why);
+      });
+      return begin(all, request.getVolume(), run.setPlan(plan).build());
+    };
   }
 
   private VolumeRun.Builder newRun() {
@@ -171,26 +176,58 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   public void restoreVolume(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.writeAsync(observer, () -> {
       checkOwn(request);
-      String volume = request.getVolume();
-      VolumeRun.Builder run = newRun().setStep(VolumeRun.Step.FETCH)
-          .setSourceVolume(source(request).equals(volume) ? "" : source(request))
-          .setSpare(volume + VolumeBackup.BEFORE + STAMP.format(environment.now()));
+      VolumeRun.Builder run = newRestore(request);
       return visible -> {
         BackupTarget target = target(request, store.view());
         RestoreNode.of(request, store.view(), visible);
-        return CompletableFuture.supplyAsync(() -> list(request, target), workers).thenApply(list -> tx -> {
-          Transaction all = Calls.unfiltered(tx);
-          BackupSnapshot snapshot = snapshot(request, list, false);
-          long generation = list.getSnapshotsList().stream().mapToLong(SnapshotTags::generation).max().orElse(0);
-          // An untagged backup is taken for one of the volume that has its name now.
-          String identity = SnapshotTags.identity(snapshot).isEmpty() ? Runs.claim(volume, all).getIdentity()
-              : SnapshotTags.identity(snapshot);
-          stamp(run, run.getSourceVolume().isEmpty() ? identity : "", generation, state(all, volume), all);
-          return begin(all, volume, run.setNodeId(RestoreNode.of(request, all, tx).getId()).setSnapshot(snapshot.getId())
-              .setPlan(VolumeBackupPlan.newBuilder().setTarget(target.getName())).build());
-        });
+        return CompletableFuture.supplyAsync(() -> list(request, target), workers)
+            .thenApply(list -> tx -> restore(request, run, list, tx));
       };
     });
+  }
+
+  private VolumeRun.Builder newRestore(VolumeBackupRequest request) {
+    String volume = request.getVolume();
+    return newRun().setStep(VolumeRun.Step.FETCH).setSourceVolume(source(request).equals(volume) ? "" : source(request))
+        .setSpare(volume + VolumeBackup.BEFORE + STAMP.format(environment.now()));
+  }
+
+  private static VolumeRun restore(VolumeBackupRequest request, VolumeRun.Builder run, ListVolumeBackupsResponse list,
+      Transaction tx) {
+    String volume = request.getVolume();
+    Transaction all = Calls.unfiltered(tx);
+    BackupSnapshot snapshot = snapshot(request, list, false);
+    long generation = list.getSnapshotsList().stream().mapToLong(SnapshotTags::generation).max().orElse(0);
+    // An untagged backup is taken for one of the volume that has its name now.
+    String identity = SnapshotTags.identity(snapshot).isEmpty() ? Runs.claim(volume, all).getIdentity()
+        : SnapshotTags.identity(snapshot);
+    stamp(run, run.getSourceVolume().isEmpty() ? identity : "", generation, state(all, volume), all);
+    return begin(all, volume, run.setNodeId(RestoreNode.of(request, all, tx).getId()).setSnapshot(snapshot.getId())
+        .setPlan(VolumeBackupPlan.newBuilder().setTarget(list.getTarget())).build());
+  }
+
+  @Override
+  public void planVolumeRun(VolumeBackupRequest request, StreamObserver<ChangePlan> observer) {
+    calls.read(observer, () -> {
+      Optional<User> user = CallingUser.current();
+      // This also checks that the volume is the caller's.
+      Function<Transaction, VolumeRun> backup = backUp(request);
+      return visible -> {
+        StoreView state = store.view();
+        DryRun copy = new DryRun(environment, state, user.orElse(CallingUser.UNKNOWN), policy.rightsOf(user, state));
+        RunPlan plan = new RunPlan(request.getVolume(), visible);
+        return request.getSnapshot().isEmpty() ? plan.backup(copy.write(backup)) : planRestore(request, copy, plan);
+      };
+    });
+  }
+
+  private ChangePlan planRestore(VolumeBackupRequest request, DryRun copy, RunPlan plan) {
+    ListVolumeBackupsResponse list = list(request, target(request, copy.unfiltered()));
+    if (list.getSnapshotsList().stream().anyMatch(one -> one.getId().equals(request.getSnapshot()) && SnapshotTags.isDump(one))) {
+      throw Refusal.failedPrecondition("this backup is a dump: pipe \"swarmctl volume restore\" into the database client");
+    }
+    VolumeRun run = copy.write(tx -> restore(request, newRestore(request), list, tx));
+    return plan.restore(run, snapshot(request, list, false), list.getSwarmId());
   }
 
   /**

@@ -50,7 +50,9 @@ public enum RequiredRole {
       ANY_ROLE swarmd.v1.BackupTargets ListBackupTargets
       MEMBER swarmd.v1.BackupTargets AddBackupTarget RemoveBackupTarget
       MEMBER swarmd.v1.VolumeBackups BackUpVolume RestoreVolume GetVolumeBackup ListVolumeBackups ReadDump
-      MEMBER swarmd.v1.VolumeBackups UndoVolumeRestore CancelVolumeRun AcceptVolumeBackups
+      MEMBER swarmd.v1.VolumeBackups UndoVolumeRestore CancelVolumeRun AcceptVolumeBackups PlanVolumeRun
+      MEMBER swarmd.v1.Plans PlanServiceUpdate
+      VIEWER swarmd.v1.Plans PlanAvailability
       ANY_ROLE swarmd.v1.Routes ListRoutes
       MEMBER swarmd.v1.Routes RetryCertificate
       ANY_ROLE swarmd.v1.Problems ListHiddenProblems

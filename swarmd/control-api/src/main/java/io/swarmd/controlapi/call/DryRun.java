@@ -32,6 +32,11 @@ public final class DryRun {
     return VisibleObjects.of(state, rights);
   }
 
+  /** The state after the writes so far, with the objects of all teams. */
+  public StoreView unfiltered() {
+    return state;
+  }
+
   /** Frees the ports that a service no longer asks for, as the allocator would before the next call. */
   public void freePorts(String serviceId) {
     StateTransaction tx = new StateTransaction(state, environment.now());

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Decides where the volumes of a drained node go (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.9). Pure. */
-final class HomeMoves {
+public final class HomeMoves {
 
   private HomeMoves() {}
 
@@ -37,7 +37,7 @@ final class HomeMoves {
    * @param wanted the id of the node that a user chose; else empty
    * @throws StatusRuntimeException if another volume cannot move, or if all have to stay
    */
-  static Map<String, Node> plan(Node source, String wanted, StoreView view) {
+  public static Map<String, Node> plan(Node source, String wanted, StoreView view) {
     Map<String, VolumeHome> homes = Homes.all(view).stream().filter(home -> !home.isForgotten())
         .collect(Collectors.toMap(VolumeHome::name, home -> home));
     List<ServiceSpec> specs = view.all(Table.SERVICE).stream().map(Service::getSpec).toList();

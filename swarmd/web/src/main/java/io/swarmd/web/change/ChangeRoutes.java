@@ -4,26 +4,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.BoolValue;
-import io.swarmd.api.GetNodeRequest;
 import io.swarmd.api.GetServiceRequest;
-import io.swarmd.api.Node;
-import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Routes;
-import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.update.ServiceAction;
 import io.swarmd.web.detail.ManagerCallHandler;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Changes the availability of nodes and the replicas of services, promotes versions, and rolls back to earlier ones. */
@@ -48,25 +44,27 @@ public record ChangeRoutes(Managers managers) {
     if (wanted == null) {
       throw Failure.invalid("availability: " + VisibleText.value(word) + " is none of active, pause, drain");
     }
-    Node node = managers.control().getNode(GetNodeRequest.newBuilder().setNodeId(call.variable("id")).build()).getNode();
-    NodeSpec spec = node.getSpec().toBuilder().setAvailability(wanted).build();
-    managers.control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(node.getId())
-        .setNodeVersion(node.getMeta().getVersion()).setSpec(spec).build());
+    new NodeActions(managers).setAvailability(call.variable("id"), wanted);
     return JsonNodeFactory.instance.objectNode();
   }
 
   private ObjectNode replicas(Call call) {
-    JsonNode wanted = call.body().path("replicas");
-    if (!wanted.isInt() || wanted.intValue() < 0 || wanted.intValue() > MAX_REPLICAS) {
-      throw Failure.invalid("replicas: a whole number from 0 to " + MAX_REPLICAS + " is expected");
-    }
+    long replicas = replicasIn(new Fields(call.body()));
     Service service = service(call);
+    return resize(service, withReplicas(service, replicas));
+  }
+
+  static long replicasIn(Fields fields) {
+    return fields.number("replicas", 0, MAX_REPLICAS);
+  }
+
+  static ServiceSpec.Builder withReplicas(Service service, long replicas) {
     if (!service.getSpec().hasReplicated()) {
       throw Failure.invalid("replicas: the service has no replica count to change");
     }
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
-    spec.getReplicatedBuilder().setReplicas(wanted.intValue());
-    return resize(service, spec);
+    spec.getReplicatedBuilder().setReplicas(replicas);
+    return spec;
   }
 
   /** Replaces all autoscaling labels; an empty object removes them. Managers validate the values. */
@@ -76,6 +74,12 @@ public record ChangeRoutes(Managers managers) {
       throw Failure.invalid("an object with cpu, memory, requests, min and max is expected");
     }
     Service service = service(call);
+    ServiceSpec.Builder spec = withScaling(service, wanted);
+    // An update that changes nothing would take the place of the previous spec.
+    return spec.build().equals(service.getSpec()) ? JsonNodeFactory.instance.objectNode() : resize(service, spec);
+  }
+
+  static ServiceSpec.Builder withScaling(Service service, JsonNode wanted) {
     ServiceSpec.Builder spec = service.getSpec().toBuilder().setAnnotations(Scaling.without(service.getSpec().getAnnotations()));
     wanted.properties().forEach(setting -> {
       String label = Scaling.PREFIX + "." + setting.getKey();
@@ -84,8 +88,7 @@ public record ChangeRoutes(Managers managers) {
       }
       spec.getAnnotationsBuilder().putLabels(label, setting.getValue().asText());
     });
-    // An update that changes nothing would take the place of the previous spec.
-    return spec.build().equals(service.getSpec()) ? JsonNodeFactory.instance.objectNode() : resize(service, spec);
+    return spec;
   }
 
   private ObjectNode resize(Service service, ServiceSpec.Builder spec) {
@@ -93,9 +96,7 @@ public record ChangeRoutes(Managers managers) {
   }
 
   private ObjectNode update(UpdateServiceRequest.Builder request) {
-    UpdateServiceResponse response = managers.control().updateService(request.build());
-    String warning = Stream.concat(Stream.of(response.getCountWarning()), response.getAdvice().getWarningsList().stream())
-        .filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
+    String warning = String.join("; ", warnings(managers.control().updateService(request.build())));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     return warning.isEmpty() ? answer : answer.put("warning", warning);
   }
@@ -115,7 +116,7 @@ public record ChangeRoutes(Managers managers) {
       throw Failure.invalid("no version of the service waits for its promotion");
     }
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
-    spec.getAnnotationsBuilder().putLabels(RolloutPolicy.PROMOTE, "true");
+    ServiceAction.PROMOTE.applyTo(spec);
     return update(updateOf(service).setSpec(spec));
   }
 
@@ -140,13 +141,21 @@ public record ChangeRoutes(Managers managers) {
     return service;
   }
 
-  private static UpdateServiceRequest.Builder updateOf(Service service) {
+  static UpdateServiceRequest.Builder updateOf(Service service) {
     return UpdateServiceRequest.newBuilder().setServiceId(service.getId()).setServiceVersion(service.getMeta().getVersion())
         .setSpec(service.getSpec());
   }
 
   private Service service(Call call) {
-    return managers.control()
-        .getService(GetServiceRequest.newBuilder().setServiceId(call.variable("id")).build()).getService();
+    return service(managers, call.variable("id"));
+  }
+
+  static Service service(Managers managers, String id) {
+    return managers.control().getService(GetServiceRequest.newBuilder().setServiceId(id).build()).getService();
+  }
+
+  static List<String> warnings(UpdateServiceResponse response) {
+    return Stream.concat(Stream.of(response.getCountWarning()), response.getAdvice().getWarningsList().stream())
+        .filter(text -> !text.isEmpty()).toList();
   }
 }

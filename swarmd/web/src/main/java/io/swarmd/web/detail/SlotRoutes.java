@@ -54,18 +54,26 @@ public record SlotRoutes(Managers managers) {
     if (!slot.isIntegralNumber()) {
       throw Failure.invalid("slot: a whole number is expected");
     }
-    String id = SlotHome.id(call.variable("id"), slot.longValue());
-    List<Resource> stored = stored(call.variable("id")).stream().filter(resource -> resource.getId().equals(id)).toList();
-    ShownHome shown = shown(call.variable("id"), stored).stream()
-        .filter(one -> one.home().nodeId().equals(call.body().path("node").asText())).findFirst()
-        .orElseThrow(() -> Failure.invalid("node: slot " + slot + " does not have its data there"));
-    shown.forgetRejection("slot " + slot).ifPresent(why -> {
+    Pin pin = pin(call.variable("id"), slot.longValue(), call.body().path("node").asText());
+    pin.home.forgetRejection("slot " + slot).ifPresent(why -> {
       throw Failure.invalid(VisibleText.message(why));
     });
-    managers.control().updateResource(UpdateResourceRequest.newBuilder().setResourceId(id)
+    managers.control().updateResource(pin.removal);
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  /** A slot's home, and the request that unpins it. */
+  public record Pin(ShownHome home, UpdateResourceRequest removal) {}
+
+  /** Fails unless the slot has its data on this node. */
+  public Pin pin(String serviceId, long slot, String nodeId) {
+    String id = SlotHome.id(serviceId, slot);
+    List<Resource> stored = stored(serviceId).stream().filter(resource -> resource.getId().equals(id)).toList();
+    ShownHome shown = shown(serviceId, stored).stream().filter(one -> one.home().nodeId().equals(nodeId)).findFirst()
+        .orElseThrow(() -> Failure.invalid("node: slot " + slot + " does not have its data there"));
+    return new Pin(shown, UpdateResourceRequest.newBuilder().setResourceId(id)
         .setResourceVersion(stored.getFirst().getMeta().getVersion())
         .setAnnotations(shown.home().forgotten().resource(Optional.empty()).getAnnotations()).build());
-    return JsonNodeFactory.instance.objectNode();
   }
 
   private List<Resource> stored(String serviceId) {

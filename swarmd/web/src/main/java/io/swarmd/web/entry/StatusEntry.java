@@ -1,15 +1,17 @@
 package io.swarmd.web.entry;
 
 import io.swarmd.api.v1.ObjectStatus;
-import java.util.Optional;
+import io.swarmd.api.v1.Problem;
 
 /** The managers' verdict on an object as JSON. */
 public final class StatusEntry {
 
   private StatusEntry() {}
 
-  public static String of(ObjectStatus status) {
+  /** @param rank its position from 1. Only problems show it, or one new problem would change all entries. */
+  public static String of(ObjectStatus status, int rank) {
     return new Entry().text("kind", status.getKind())
+        .number("rank", status.getLevelValue() >= ObjectStatus.Level.WARNING_VALUE ? rank : 0)
         .text("object", status.getServiceId().isEmpty() ? status.getId() : status.getServiceId())
         .text("name", status.getName()).text("state", status.getState()).word("level", status.getLevel())
         .text("reason", status.getReason()).time("since", status.getSince()).text("next", status.getNextStep())
@@ -18,13 +20,9 @@ public final class StatusEntry {
         .time("nextRun", status.getNextRun()).text("lastResult", status.getLastResult()).toString();
   }
 
-  /** The status in the released form of a problem; empty if it is none. A stack only repeats those of its services. */
-  public static Optional<String> asProblem(ObjectStatus status) {
-    if (status.getLevelValue() < ObjectStatus.Level.WARNING_VALUE || status.getKind().equals("stack")) {
-      return Optional.empty();
-    }
-    return Optional.of(new Entry().text("kind", status.getKind()).text("object", status.getId()).text("name", status.getName())
-        .text("text", status.getReason().isEmpty() ? status.getState() : status.getReason())
-        .flag("grave", status.getLevel() == ObjectStatus.Level.CRITICAL).time("since", status.getSince()).toString());
+  public static String of(Problem problem) {
+    return new Entry().text("kind", problem.getKind()).text("object", problem.getId()).text("name", problem.getName())
+        .text("text", problem.getText()).flag("grave", problem.getGrave()).time("since", problem.getSince())
+        .time("from", problem.getCountsFrom()).toString();
   }
 }

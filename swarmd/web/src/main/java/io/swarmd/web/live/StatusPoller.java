@@ -78,8 +78,8 @@ final class StatusPoller implements Runnable {
     for (ObjectStatus status : response.getStatusesList()) {
       // The ids of items are not escaped.
       String id = Sha256.hex(status.getKind() + " " + status.getId());
-      statuses.put(id, StatusEntry.of(status));
-      StatusEntry.asProblem(status).ifPresent(problem -> problems.put(id, problem));
+      statuses.put(id, StatusEntry.of(status, statuses.size() + 1));
+      status.getAlertsList().forEach(problem -> problems.put(Sha256.hex(problem.getId()), StatusEntry.of(problem)));
     }
     updates.changeItems(items -> {
       items.replace(LiveItems.Kind.STATUSES, statuses);

@@ -1,0 +1,2 @@
+/** Describes what a change would do, without making it. */
+package io.swarmd.controlapi.plan;

@@ -1,0 +1,44 @@
+package io.swarmd.web.change;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.v1.ChangePlan;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * One requested change, not yet made.
+ *
+ * @param kind of the object, for the audit log
+ * @param seen changes with the object's spec; empty where a new plan is check enough
+ * @param arguments of the equivalent swarmctl command, without values of variables
+ * @param apply makes the change, and returns the managers' warnings
+ * @param message says what was begun
+ */
+record Action(String kind, Annotations object, OptionalLong seen, List<String> arguments, Supplier<ChangePlan> plan,
+    Supplier<List<String>> apply, String message) {
+
+  String command() {
+    return arguments.stream().map(word -> word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" ", "swarmctl ", ""));
+  }
+
+  static ChangePlan refusal(String why) {
+    return ChangePlan.newBuilder().setRefusal(why).build();
+  }
+
+  /** For changes that must stay possible during an upgrade, and that the leader checks when they are made. */
+  static ChangePlan unlessLeaderIsOlder(Supplier<ChangePlan> plan) {
+    try {
+      return plan.get();
+    } catch (StatusRuntimeException failed) {
+      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw failed;
+      }
+      return ChangePlan.newBuilder().addWarnings("The leader runs an earlier release, which cannot plan this change.").build();
+    }
+  }
+}
