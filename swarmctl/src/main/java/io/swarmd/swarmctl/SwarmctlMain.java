@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl;
 
+import com.google.common.base.Suppliers;
 import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.swarmctl.access.AccessCommands;
 import io.swarmd.swarmctl.audit.AuditCommand;
@@ -12,6 +13,7 @@ import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandContext;
 import io.swarmd.swarmctl.command.Example;
 import io.swarmd.swarmctl.command.Help;
+import io.swarmd.swarmctl.command.LocalTerminal;
 import io.swarmd.swarmctl.command.Program;
 import io.swarmd.swarmctl.command.Section;
 import io.swarmd.swarmctl.completion.CompletionCommands;
@@ -30,6 +32,7 @@ import io.swarmd.swarmctl.registry.RegistryCommands;
 import io.swarmd.swarmctl.route.RouteCommands;
 import io.swarmd.swarmctl.service.ServiceCommands;
 import io.swarmd.swarmctl.stack.StackCommands;
+import io.swarmd.swarmctl.status.StatusCommand;
 import io.swarmd.swarmctl.task.TaskCommands;
 import io.swarmd.swarmctl.volume.VolumeCommands;
 import io.swarmd.swarmctl.watch.WatchCommand;
@@ -81,7 +84,7 @@ public final class SwarmctlMain {
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
     PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
     CommandContext session = new CommandContext(System.in, out, err, System::getenv, new Destination(System::getenv)::connect,
-        Instant::now, System::nanoTime, Thread::sleep);
+        Instant::now, System::nanoTime, Thread::sleep, Suppliers.memoize(LocalTerminal::outputWidth)::get);
     int code = program(session).run(arguments);
     // Keys or a dump that a full disk has cut off must not count as saved.
     if (code == 0 && out.checkError() && !writesToProgram()) {
@@ -115,7 +118,7 @@ public final class SwarmctlMain {
         Section.of("Resources", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
         Section.of("Swarm management", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
-            ClusterCommands.group(), NodeCommands.group(), HealthCommand.command(),
+            ClusterCommands.group(), NodeCommands.group(), StatusCommand.command(), HealthCommand.command(),
             WatchCommand.command(), WebhookCommands.group()),
         Section.of("Extensions", ExtensionCommands.group(), DependencyCommands.resources()),
         Section.of("Client", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),

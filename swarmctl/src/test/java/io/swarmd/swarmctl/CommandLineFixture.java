@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /** Runs command lines in this process against a fake manager, on a clock that only moves when a command waits. */
 final class CommandLineFixture implements AutoCloseable {
@@ -26,6 +27,7 @@ final class CommandLineFixture implements AutoCloseable {
   final Map<String, String> environment = new HashMap<>();
   Instant now = Instant.parse("2026-11-21T03:12:00Z");
   private Duration passed = Duration.ZERO;
+  OptionalInt terminalWidth = OptionalInt.empty();
   String connectedTo;
   /** The program's standard input. */
   String typed = "";
@@ -57,7 +59,7 @@ final class CommandLineFixture implements AutoCloseable {
         new PrintStream(errBytes, true, StandardCharsets.UTF_8), environment::get, socket -> {
           connectedTo = socket;
           return channel;
-        }, () -> now, () -> passed.toNanos(), this::pause);
+        }, () -> now, () -> passed.toNanos(), this::pause, () -> terminalWidth);
     int code = SwarmctlMain.program(session).run(line);
     out = outBytes.toString(StandardCharsets.UTF_8);
     err = errBytes.toString(StandardCharsets.UTF_8);

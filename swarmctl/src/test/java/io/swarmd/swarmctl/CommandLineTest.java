@@ -221,7 +221,7 @@ class CommandLineTest {
       "unknown command \"frob\" for \"swarmctl\" | frob",
       "invalid argument \"-1\" for \"--replicas\" flag: strconv.ParseUint: parsing \"-1\": invalid syntax "
           + "| service create --replicas -1",
-      "time: invalid duration \"foo\" "
+      "invalid argument \"foo\" for \"--update-delay\" flag: time: invalid duration \"foo\" "
           + "| service create --update-delay foo",
       "--replicas can only be specified in --mode replicated "
           + "| service create --name x --image y --mode global --replicas 2",

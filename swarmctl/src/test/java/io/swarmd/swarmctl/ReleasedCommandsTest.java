@@ -19,7 +19,9 @@ class ReleasedCommandsTest {
   @ParameterizedTest
   @MethodSource(Released.EACH)
   void allCommandsAndFlagsExist(Release release) {
-    assertThat(Released.lines(release, "commands")).isSubsetOf(Set.copyOf(lines()));
+    // Until 0.4, durations whose errors did not name their flag had a kind of their own.
+    assertThat(Released.lines(release, "commands")).map(line -> line.replace("LATE_SPAN", "SPAN"))
+        .isSubsetOf(Set.copyOf(lines()));
   }
 
   /** bin/record-release calls this in the release's own sources. */

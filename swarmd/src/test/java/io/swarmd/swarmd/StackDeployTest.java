@@ -180,7 +180,7 @@ class StackDeployTest {
         .doesNotContain("listen");
 
     assertThat(swarmctl("service", "rollback", "--to", "1", "back_web"))
-        .contains("Warning: secret back_pw keeps its present data").doesNotContain("config");
+        .contains("Warning: secret back_pw keeps its current data").doesNotContain("config");
     assertThat(configs("back_web")).containsExactly("listen 80\nsite 1\n", "mounted 1");
     deploy("back", file);
     assertThat(configs("back_web")).containsExactly("listen 80\nsite 4\n", "mounted 4");

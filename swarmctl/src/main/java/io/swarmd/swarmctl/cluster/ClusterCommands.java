@@ -59,7 +59,7 @@ public final class ClusterCommands {
             in -> CLUSTERS.show(in, () ->
                 in.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList())),
         Command.of("inspect", "Inspect clusters", "<cluster name>...", ArgumentRule.some("cluster name missing"),
-            List.of(Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
+            List.of(Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
         ClusterUpdate.command(),
         ClusterBackup.command(),
         SwarmBackupCommands.list(),

@@ -14,7 +14,7 @@ public record Catalogue(String program, String summary, List<Flag> flags, List<E
 
   public static final List<Example> EXIT_CODES = List.of(
       new Example("0", "success; also for help, or a group given without a command"),
-      new Example("1", "'network check': connectivity failed on at least one path"),
+      new Example("1", "'status': there are problems, or the answer is incomplete; 'network check': a path failed"),
       new Example("255",
           "failed: invalid usage, manager unreachable, request rejected, or timeout; standard error begins with 'Error: '"),
       new Example("130", "interrupted from the keyboard"),

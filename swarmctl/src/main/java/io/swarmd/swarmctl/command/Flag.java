@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record Flag(String name, String shorthand, Kind kind, String shownDefault, String help, List<String> values) {
 
-  public enum Kind { TEXT, LIST, SWITCH, UNSIGNED, SIGNED, SPAN, LATE_SPAN }
+  public enum Kind { TEXT, LIST, SWITCH, UNSIGNED, SIGNED, SPAN }
 
   public Flag(String name, String shorthand, Kind kind, String shownDefault, String help) {
     this(name, shorthand, kind, shownDefault, help, List.of());
@@ -50,11 +50,6 @@ public record Flag(String name, String shorthand, Kind kind, String shownDefault
 
   public static Flag span(String name, String shownDefault, String help) {
     return new Flag(name, "", Kind.SPAN, shownDefault, help);
-  }
-
-  /** A duration that SwarmKit parses late: its error message does not contain the flag. */
-  public static Flag lateSpan(String name, String shownDefault, String help) {
-    return new Flag(name, "", Kind.LATE_SPAN, shownDefault, help);
   }
 
   @SafeVarargs

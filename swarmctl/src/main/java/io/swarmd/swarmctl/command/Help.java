@@ -75,7 +75,7 @@ public final class Help {
       case TEXT -> " string";
       case UNSIGNED -> " uint";
       case SIGNED -> " int";
-      case SPAN, LATE_SPAN -> " duration";
+      case SPAN -> " duration";
     };
     return (flag.shorthand().isEmpty() ? "    " : flag.shorthand() + ", ") + flag.name() + value;
   }

@@ -23,6 +23,7 @@ import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.StackMountsGrpc;
+import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
@@ -44,6 +45,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import sun.misc.Signal;
 
@@ -177,6 +179,10 @@ public final class Invocation {
     return RoutesGrpc.newBlockingStub(connect());
   }
 
+  public StatusesGrpc.StatusesBlockingStub statuses() {
+    return StatusesGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
   public ProblemsGrpc.ProblemsBlockingStub problems() {
     return ProblemsGrpc.newBlockingStub(connect());
   }
@@ -281,6 +287,15 @@ public final class Invocation {
     return Terminal.shows(Terminal.OUTPUT, session.environment().apply("TERM"));
   }
 
+  /** Empty unless standard output is a terminal. What scripts read through a pipe never changes. */
+  public OptionalInt terminalWidth() {
+    return session.terminalWidth().get();
+  }
+
+  public boolean writesToTerminal() {
+    return terminalWidth().isPresent();
+  }
+
   /** Whether states are coloured: on a terminal unless NO_COLOR is set, elsewhere if CLICOLOR_FORCE is set. */
   public boolean colors() {
     return !isSet("NO_COLOR") && (isSet("CLICOLOR_FORCE") || drawsOutput());
@@ -378,7 +393,7 @@ public final class Invocation {
   }
 
   /** Access to the terminal. */
-  private static final class Terminal {
+  static final class Terminal {
 
     /** The file descriptors of standard input, output and error. */
     static final int INPUT = 0;

@@ -25,6 +25,8 @@ public final class Output {
   public static final Flag FORMAT = Flag.text(
       "--format", "table", "output format: table, json, or a template over the JSON fields ({{.id}})")
       .oneOf("table", "json");
+  public static final Flag INSPECT_FORMAT = FORMAT.shorthand("-f");
+  public static final Flag PRETTY = Flag.toggle("--pretty", "print in a human-readable format (the default)");
   public static final Flag QUIET = Flag.toggle("--quiet", "-q", "show ids only");
 
   private Output() {}
@@ -38,7 +40,8 @@ public final class Output {
   public static void one(Invocation in, Message object, Supplier<String> json, Runnable text) {
     switch (OutputFormat.of(in)) {
       case OutputFormat.Json ignored -> in.out().print(json.get() + System.lineSeparator());
-      case OutputFormat.Custom custom -> in.printAsIs(in.expanded(custom.expand(MessageValue.of(object))));
+      case OutputFormat.Custom custom ->
+          in.printAsIs(in.expanded(custom.expand(new MessageValue(DockerFields.usedIn(custom.text())).of(object))));
       case OutputFormat.Table ignored -> text.run();
       case OutputFormat.Ids ignored -> text.run();
     }
@@ -62,7 +65,11 @@ public final class Output {
 
   /** Returns an object's JSON with JSON text as an additional field. */
   public static String json(Message object, String name, String part) {
-    String whole = json(object);
+    return withField(json(object), name, part);
+  }
+
+  /** Adds JSON text as a field to a JSON object. */
+  public static String withField(String whole, String name, String part) {
     String fields = whole.substring(0, whole.lastIndexOf('}')).stripTrailing();
     // Line breaks occur only between fields, as they are escaped in texts.
     return fields + (fields.equals("{") ? "" : ",") + "\n  \"" + name + "\": "
@@ -71,6 +78,10 @@ public final class Output {
 
   public static String json(Message object) {
     return print(JsonFormat.printer(), object);
+  }
+
+  public static String jsonWithZeros(Message object) {
+    return print(JsonFormat.printer().alwaysPrintFieldsWithNoPresence(), object);
   }
 
   public static String jsonLine(Message object) {
@@ -89,11 +100,9 @@ public final class Output {
    * Converts messages to values for templates. Fields have their JSON names, and exist whether they are set or not. A message
    * that is not set is nil, which templates can check.
    */
-  private static final class MessageValue {
+  private record MessageValue(DockerFields dockerFields) {
 
-    private MessageValue() {}
-
-    static Value of(Message message) {
+    Value of(Message message) {
       return switch (message) {
         case Timestamp moment -> Value.text(Times.exact(moment));
         case com.google.protobuf.Duration span ->
@@ -102,17 +111,18 @@ public final class Output {
           SequencedMap<String, Value> fields = new LinkedHashMap<>();
           message.getDescriptorForType().getFields()
               .forEach(field -> fields.put(field.getJsonName(), field(message, field)));
+          dockerFields.addTo(fields, message.getDescriptorForType());
           yield Value.fields(fields);
         }
       };
     }
 
-    private static Value field(Message message, FieldDescriptor field) {
+    private Value field(Message message, FieldDescriptor field) {
       if (field.isMapField()) {
         return mapping(message, field);
       }
       if (field.isRepeated()) {
-        return Value.sequence(((List<?>) message.getField(field)).stream().map(MessageValue::single).toList());
+        return Value.sequence(((List<?>) message.getField(field)).stream().map(this::single).toList());
       }
       return field.hasPresence() && !message.hasField(field) ? Value.NOTHING : single(message.getField(field));
     }
@@ -120,7 +130,7 @@ public final class Output {
     /**
      * Maps with text values become maps, as templates may read missing keys; other maps become objects with the keys as fields.
      */
-    private static Value mapping(Message message, FieldDescriptor field) {
+    private Value mapping(Message message, FieldDescriptor field) {
       FieldDescriptor key = field.getMessageType().findFieldByNumber(1);
       FieldDescriptor value = field.getMessageType().findFieldByNumber(2);
       List<Message> entries = ((List<?>) message.getField(field)).stream().map(Message.class::cast).toList();
@@ -133,7 +143,7 @@ public final class Output {
       return Value.fields(fields);
     }
 
-    private static Value single(Object value) {
+    private Value single(Object value) {
       return switch (value) {
         case Message part -> of(part);
         case ByteString bytes -> Value.text(bytes);

@@ -170,7 +170,7 @@ public final class Parser {
 
     static void check(Flag flag, String value) {
       fault(flag, value).ifPresent(fault -> {
-        throw flag.kind() == Flag.Kind.LATE_SPAN ? new UsageException(fault) : flag.refusal(value, fault);
+        throw flag.refusal(value, fault);
       });
     }
 
@@ -178,7 +178,7 @@ public final class Parser {
       return switch (flag.kind()) {
         case UNSIGNED -> number("ParseUint", value, BigInteger.ZERO, MAX_UNSIGNED);
         case SIGNED -> number("ParseInt", value, LEAST_SIGNED, MAX_SIGNED);
-        case SPAN, LATE_SPAN -> Durations.parse(value).isPresent() ? Optional.empty() : Optional.of(Durations.fault(value));
+        case SPAN -> Durations.parse(value).isPresent() ? Optional.empty() : Optional.of(Durations.fault(value));
         case SWITCH -> TRUE.contains(value) || FALSE.contains(value) ? Optional.empty()
             : Optional.of("strconv.ParseBool: parsing \"" + value + "\": invalid syntax");
         case TEXT, LIST -> Optional.empty();

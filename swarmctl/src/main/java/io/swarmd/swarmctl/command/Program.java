@@ -70,11 +70,11 @@ public final class Program {
   private void run(Parser.Line line) {
     CommandPath place = line.place();
     Optional<String> stray = place.command().isPresent() ? Optional.empty() : Parser.strayWord(line);
-    if (place.path().isEmpty() && stray.isPresent()) {
+    if (stray.filter(word -> !word.equals("help")).isPresent()) {
       throw new UsageException("unknown command \"" + stray.get() + "\" for \"" + place.fullName() + "\"",
           meant(place, stray.get()));
     }
-    Parser.Request request = Parser.read(line);
+    Parser.Request request = Parser.read(TailShorthand.expand(line, this::invocation));
     boolean wantsHelp = request.flags().containsKey(CommandPath.HELP.name());
     if (place.path().isEmpty() && !wantsHelp
         && request.flags().getOrDefault(CommandPath.VERSION.name(), List.of("false")).getLast().equals("true")) {
@@ -83,14 +83,16 @@ public final class Program {
     }
     if (wantsHelp || place.command().isEmpty()) {
       session.out().print(Help.whole(place));
-      stray.map(word -> meant(place, word)).filter(hint -> !hint.isEmpty()).ifPresent(session.out()::println);
       return;
     }
     Command command = place.command().get();
     command.rule().check(request.arguments());
-    String socket = destination(request.flags());
-    command.body().run(new Invocation(session, socket, !request.flags().containsKey(NO_RESOLVE), request.flags(),
-        request.arguments()));
+    command.body().run(invocation(request));
+  }
+
+  private Invocation invocation(Parser.Request request) {
+    return new Invocation(session, destination(request.flags()), !request.flags().containsKey(NO_RESOLVE), request.flags(),
+        request.arguments());
   }
 
   private String destination(Map<String, List<String>> flags) {

@@ -98,7 +98,7 @@ public final class DependencyCommands<T extends Message> {
         Command.of("create", "Create a " + name, "<" + name + " name>", ArgumentRule.one(create, create), creation,
             this::create),
         Command.of("inspect", "Inspect " + name + "s", "<" + name + " ID or name>...",
-            ArgumentRule.some("inspect command takes a single " + name + " ID or name"), List.of(Output.FORMAT),
+            ArgumentRule.some("inspect command takes a single " + name + " ID or name"), List.of(Output.INSPECT_FORMAT, Output.PRETTY),
             in -> Output.each(in, typed -> inspect(in, typed))),
         Command.of("ls", "List " + name + "s", "", ArgumentRule.none("ls command takes no arguments"),
             listing.flags(filters.flag()), in -> listing.show(in, () -> newestFirst(in))),

@@ -30,7 +30,7 @@ public final class ExtensionCommands {
         Command.of("create", "Register a resource kind", "<name>", ArgumentRule.one(name, name),
             List.of(DESCRIPTION, NewLabels.FLAG), ExtensionCommands::create),
         Command.of("inspect", "Inspect extensions", "<extension ID>...", ArgumentRule.some("extension ID missing"),
-            List.of(Output.FORMAT), in -> Output.each(in, id -> inspect(in, id))),
+            List.of(Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, id -> inspect(in, id))),
         Command.of("remove", "Remove extensions", "<extension ID>...", ArgumentRule.some("extension ID missing"),
             List.of(), ExtensionCommands::remove).alias("rm")));
   }

@@ -17,13 +17,14 @@ record Column<R>(String title, Shown shown, boolean state, Function<R, String> t
     Optional<Function<R, Timestamp>> since) {
 
   /** In which tables the column appears; templates can use all columns. */
-  enum Shown { ALWAYS, WIDE, WIDE_OR_DIFFERING, BY_NAME }
+  enum Shown { ALWAYS, WIDE, WIDE_OR_DIFFERING, BY_NAME, ON_TERMINAL, WIDE_OR_PIPED }
 
-  boolean isInTable(boolean wide, List<R> rows) {
+  boolean isInTable(boolean wide, boolean terminal, List<R> rows) {
     if (shown == Shown.WIDE_OR_DIFFERING) {
       return wide || rows.stream().map(text).filter(value -> !value.isEmpty()).distinct().count() > 1;
     }
-    return shown == Shown.ALWAYS || wide && shown == Shown.WIDE;
+    return shown == Shown.ALWAYS || (wide && shown == Shown.WIDE) || (terminal && shown == Shown.ON_TERMINAL)
+        || ((wide || !terminal) && shown == Shown.WIDE_OR_PIPED);
   }
 
   String field() {

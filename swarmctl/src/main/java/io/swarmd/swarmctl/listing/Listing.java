@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -80,6 +81,16 @@ public final class Listing<R> {
   /** The next columns appear in wide tables, and in others while rows have different values. An empty one does not count. */
   public Listing<R> wideOrDiffering() {
     return new Listing<>(padding, id, json, Shown.WIDE_OR_DIFFERING, columns);
+  }
+
+  /** The next columns appear only on terminals, so that scripts keep reading the released table. */
+  public Listing<R> onTerminal() {
+    return new Listing<>(padding, id, json, Shown.ON_TERMINAL, columns);
+  }
+
+  /** On terminals, the next columns appear only in wide tables. */
+  public Listing<R> wideOrPiped() {
+    return new Listing<>(padding, id, json, Shown.WIDE_OR_PIPED, columns);
   }
 
   /** The next columns appear in no table, only in templates. */
@@ -230,13 +241,15 @@ public final class Listing<R> {
 
     static <R> Writer<R> table(Invocation in, Listing<R> listing, boolean wide) {
       boolean colors = in.colors();
+      OptionalInt width = wide || in.on("--no-trunc") ? OptionalInt.empty() : in.terminalWidth();
       return rows -> {
-        List<Column<R>> columns = listing.columns().stream().filter(column -> column.isInTable(wide, rows)).toList();
+        List<Column<R>> columns = listing.columns().stream()
+            .filter(column -> column.isInTable(wide, in.writesToTerminal(), rows)).toList();
         Instant now = in.now();
         Columns table = Columns.table(listing.padding(), columns.stream().map(Column::title).toArray(String[]::new))
             .painted(column -> colors && columns.get(column).state());
         rows.forEach(row -> table.line(columns.stream().map(column -> column.value(row, now)).toArray(String[]::new)));
-        return text(table.text(), rows, row -> columns.stream().map(column -> column.text().apply(row)).toList());
+        return text(table.text(width), rows, row -> columns.stream().map(column -> column.text().apply(row)).toList());
       };
     }
 

@@ -68,7 +68,7 @@ public final class NetworkCommands {
         Command.of("ls", "List networks", "", ArgumentRule.none("ls command takes no arguments"),
             NETWORKS.flags(FILTERS.flag()), in -> NETWORKS.show(in, () -> find(in))),
         Command.of("inspect", "Inspect networks", "<network ID>...", ArgumentRule.some("network ID missing"),
-            List.of(Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
+            List.of(Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
         NetworkCheckCommand.command(),
         Command.of("remove", "Remove networks", "<network ID>...", ArgumentRule.some("network ID missing"), List.of(),
             NetworkCommands::remove).alias("rm"),

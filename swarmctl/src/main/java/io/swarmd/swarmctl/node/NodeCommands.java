@@ -50,6 +50,7 @@ import io.swarmd.swarmctl.text.Pairs;
 import io.swarmd.swarmctl.usage.TopCommands;
 import io.swarmd.swarmctl.volume.DrainedVolumes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,7 @@ public final class NodeCommands {
     return Group.of("node", "Node management", () -> List.of(
         NodeList.command(), TopCommands.ofNodes(NodeList.FILTERS.flag(), NodeList::find),
         Command.of("inspect", "Inspect nodes", "<node ID>...", ArgumentRule.some("node ID missing"),
-            List.of(ALL, Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
+            List.of(ALL, Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
         TaskHistory.command("node", "node ID", NodeCommands::addTasks), NodeChanges.update(), NodeChanges.activate(),
         NodeChanges.pause(), NodeChanges.drain(), NodeChanges.promote(), NodeChanges.demote(),
         Command.of("remove", "Remove nodes", "<node ID>...", ArgumentRule.some("missing node ID"), List.of(FORCE),
@@ -150,7 +151,8 @@ public final class NodeCommands {
     private static List<Node> find(Invocation in) {
       ListNodesRequest.Builder request = ListNodesRequest.newBuilder();
       FILTERS.askIfGiven(in, request::getFiltersBuilder);
-      return in.control().listNodes(request.build()).getNodesList();
+      List<Node> nodes = in.control().listNodes(request.build()).getNodesList();
+      return in.writesToTerminal() ? nodes.stream().sorted(Comparator.comparing(node -> Names.of(node))).toList() : nodes;
     }
 
     /** Empty for workers; a star marks the leader. */

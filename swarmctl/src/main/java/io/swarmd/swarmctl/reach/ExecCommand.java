@@ -4,7 +4,6 @@ import io.swarmd.api.v1.FindTaskResponse;
 import io.swarmd.api.v1.FromTask;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.TaskCommand;
-import io.swarmd.api.v1.TerminalSize;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -12,13 +11,10 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.CommandExit;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LocalTerminal;
 import io.swarmd.swarmctl.command.UsageException;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -119,61 +115,6 @@ public final class ExecCommand {
     stream.write(bytes, 0, bytes.length);
     if (stream.checkError()) { // also flushes
       throw new CommandExit(0);
-    }
-  }
-
-  /**
-   * Switches the local terminal to raw mode, so that all keys go to the task. The old mode is restored at the end, also when the
-   * program is killed. Uses the program {@code stty}, as Java cannot do this.
-   */
-  private static final class LocalTerminal implements AutoCloseable {
-
-    private final String before;
-    private final Thread atExit = new Thread(this::restore);
-
-    private LocalTerminal(String before) {
-      this.before = before;
-      Runtime.getRuntime().addShutdownHook(atExit);
-    }
-
-    static LocalTerminal enterRawMode() {
-      LocalTerminal terminal = new LocalTerminal(
-          stty("-g").orElseThrow(() -> new CommandException("cannot configure the terminal: stty is required")));
-      stty("raw", "-echo");
-      return terminal;
-    }
-
-    /** Returns the terminal's size, if it has one. */
-    static Optional<TerminalSize> size() {
-      return stty("size").map(text -> text.split(" ")).filter(numbers -> numbers.length == 2).map(numbers ->
-          TerminalSize.newBuilder().setRows(Integer.parseInt(numbers[0])).setColumns(Integer.parseInt(numbers[1])).build())
-          .filter(size -> size.getRows() > 0 && size.getColumns() > 0);
-    }
-
-    /** Returns the output of {@code stty}; empty when it fails. It inherits standard input, which selects the terminal. */
-    private static Optional<String> stty(String... arguments) {
-      List<String> command = new ArrayList<>(List.of("stty"));
-      command.addAll(Arrays.asList(arguments));
-      try {
-        Process process = new ProcessBuilder(command).redirectInput(Redirect.INHERIT).redirectError(Redirect.DISCARD).start();
-        String message = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
-        return process.waitFor() == 0 ? Optional.of(message) : Optional.empty();
-      } catch (IOException missing) {
-        return Optional.empty();
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        return Optional.empty();
-      }
-    }
-
-    private void restore() {
-      stty(before);
-    }
-
-    @Override
-    public void close() {
-      restore();
-      Runtime.getRuntime().removeShutdownHook(atExit);
     }
   }
 }

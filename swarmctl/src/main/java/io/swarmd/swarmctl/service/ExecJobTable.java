@@ -55,7 +55,7 @@ final class ExecJobTable {
     }
     if (any) {
       in.out().println();
-      table.print(in.out());
+      table.print(in.out(), in.terminalWidth());
     }
     if (!below.isEmpty()) {
       in.out().println();

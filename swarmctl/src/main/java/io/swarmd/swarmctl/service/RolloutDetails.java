@@ -47,7 +47,7 @@ final class RolloutDetails {
       }
     }
     in.out().println();
-    table.print(in.out());
+    table.print(in.out(), in.terminalWidth());
     NextSteps.of(service).forEach(in.out()::println);
   }
 

@@ -25,7 +25,7 @@ final class ScalingTable {
         Scaling.of(service.getSpec()).map(ScalingText::rule).orElse(""), ScalingText.reason(service).orElseThrow(),
         lastChange(in, service)));
     in.out().println();
-    table.print(in.out());
+    table.print(in.out(), in.terminalWidth());
   }
 
   /** Empty if the count has never changed. */

@@ -50,8 +50,8 @@ import io.swarmd.swarmctl.task.TaskTable;
 import io.swarmd.swarmctl.usage.TopCommands;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -71,7 +71,7 @@ public final class ServiceCommands {
         TaskHistory.command("service", "service ID", ServiceCommands::addTasks), ServiceList.status(),
         TopCommands.ofServices(ServiceList.FILTERS.flag(), ServiceList::find),
         Command.of("inspect", "Inspect services", "<service ID>...", ArgumentRule.some("service ID missing"),
-            List.of(ALL, Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
+            List.of(ALL, Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
         ServiceCreation.command(), ServiceChanges.update(), ServiceChanges.rollback(), ServiceChanges.scale(),
         RunCommands.promote(), VersionCommands.history(), VersionCommands.diff(),
         RunCommands.stop(), RunCommands.start(), RunCommands.restart(), RunCommands.run(), StickySlots.forget(),
@@ -114,7 +114,7 @@ public final class ServiceCommands {
     private record Row(Service service, ServiceStatus status) {
 
       String mode() {
-        return word(ServiceMode.of(service));
+        return ServiceStatusTable.modeName(ServiceMode.of(service));
       }
     }
 
@@ -129,17 +129,6 @@ public final class ServiceCommands {
         .column("Tasks", row -> Replicas.whole(row.service, row.status))
         .column("Ports", row -> PortText.published(row.service.getEndpoint().getPortsList()))
         .age("Updated", row -> row.service.getMeta().getUpdatedAt());
-    private static final Listing<Row> STANDINGS = Listing.<Row>of(
-        2, row -> row.service.getId(), row -> Output.json(row.status))
-        .column("Name", row -> row.service.getSpec().getAnnotations().getName())
-        .column("Mode", Row::mode)
-        .column("Desired", row -> Long.toUnsignedString(row.status.getDesiredTasks()))
-        .column("Running", row -> Long.toUnsignedString(row.status.getRunningTasks()))
-        .column("Completed", row -> Long.toUnsignedString(row.status.getCompletedTasks()))
-        .state("Update", row -> row.service.hasUpdateStatus() ? row.service.getUpdateStatus().getState().name() : "")
-        .column("Message", row -> row.service.getUpdateStatus().getMessage())
-        .byName()
-        .column("ID", row -> row.service.getId());
     private static final Filters<ListServicesRequest.Filters.Builder, Service> FILTERS =
         Filters.<ListServicesRequest.Filters.Builder, Service>none()
             .ask("id", ListServicesRequest.Filters.Builder::addIdPrefixes)
@@ -155,21 +144,16 @@ public final class ServiceCommands {
     }
 
     static Command status() {
-      return Command.of("status", "Show the replica counts and update status of services", "[<service ID>...]",
-          any -> {}, STANDINGS.flags(FILTERS.flag()), in -> STANDINGS.show(in, () -> rows(in, named(in)),
-              rows -> {
-                List<Service> services = rows.stream().map(Row::service).toList();
-                ScalingTable.print(in, services);
-                ExecJobTable.print(in, services);
-                RolloutDetails.print(in, services);
-                StickySlots.print(in, services);
-              }));
+      return Command.of("status", "Show the state of services, and its reason", "[<service ID>...]",
+          any -> {}, ServiceStatusTable.LISTING.flags(FILTERS.flag()), in -> ServiceStatusTable.show(in, () -> named(in)));
     }
 
     private static List<Service> find(Invocation in) {
       ListServicesRequest.Builder request = ListServicesRequest.newBuilder();
       FILTERS.askIfGiven(in, request::getFiltersBuilder);
-      return FILTERS.apply(in, in.control().listServices(request.build()).getServicesList());
+      List<Service> services = FILTERS.apply(in, in.control().listServices(request.build()).getServicesList());
+      return !in.writesToTerminal() ? services
+          : services.stream().sorted(Comparator.comparing(service -> service.getSpec().getAnnotations().getName())).toList();
     }
 
     private static List<Service> named(Invocation in) {
@@ -186,15 +170,11 @@ public final class ServiceCommands {
     private static Predicate<Service> ofMode(String word) {
       List<ServiceMode> modes =
           Arrays.stream(ServiceMode.values()).filter(mode -> mode != ServiceMode.UNSET).toList();
-      if (modes.stream().noneMatch(mode -> word(mode).equals(word))) {
+      if (modes.stream().noneMatch(mode -> ServiceStatusTable.modeName(mode).equals(word))) {
         throw new IllegalArgumentException(
-            "must be one of " + modes.stream().map(ServiceList::word).collect(Collectors.joining(", ")));
+            "must be one of " + modes.stream().map(ServiceStatusTable::modeName).collect(Collectors.joining(", ")));
       }
-      return service -> word(ServiceMode.of(service)).equals(word);
-    }
-
-    private static String word(ServiceMode mode) {
-      return mode == ServiceMode.UNSET ? "" : mode.name().toLowerCase(Locale.ROOT).replace('_', '-');
+      return service -> ServiceStatusTable.modeName(ServiceMode.of(service)).equals(word);
     }
   }
 
@@ -302,13 +282,12 @@ public final class ServiceCommands {
         rollback(in, stored);
         return;
       }
-      if (!spec.getTask().hasRestart()) {
-        spec.getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.ANY);
-      }
       if (spec.build().equals(stored.getSpec()) && !in.given("--image")) {
         throw new UsageException("no changes detected");
       }
-      Progress.follow(in, change(in, request(in, stored, spec.build()).setResolveImage(BoolValue.of(in.given("--image")))));
+      Service changed = change(in, request(in, stored, spec.build()).setResolveImage(BoolValue.of(in.given("--image"))));
+      ReplacedItems.warn(in, stored.getSpec(), spec.build());
+      Progress.follow(in, changed);
     }
 
     private static void rollback(Invocation in, Service stored) {

@@ -116,10 +116,10 @@ public final class VersionCommands {
     ContainerSpec then = version.getTask().getContainer();
     in.warn(Stream.concat(
         then.getSecretsList().stream().filter(secret -> !now.getSecretsList().contains(secret))
-            .map(secret -> "secret " + secret.getSecretName() + " keeps its present data: older secrets are not kept"),
+            .map(secret -> "secret " + secret.getSecretName() + " keeps its current data: older secrets are not kept"),
         then.getConfigsList().stream().filter(config -> !now.getConfigsList().contains(config))
             .map(config -> "config " + config.getConfigName()
-                + " keeps its present data: the data of that version is no longer available"))
+                + " keeps its current data: the data of that version is no longer available"))
         .toList());
   }
 

@@ -5,9 +5,11 @@ import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -21,6 +23,7 @@ import io.swarmd.swarmctl.lookup.Lookup;
 import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.Replicas;
 import io.swarmd.swarmctl.service.progress.Statuses;
+import io.swarmd.swarmctl.status.ManagerStatuses;
 import io.swarmd.swarmctl.task.PortText;
 import io.swarmd.swarmctl.task.TaskHistory;
 import java.util.Comparator;
@@ -29,6 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The commands for stacks, as {@code docker stack} has them. A label on its objects identifies a stack. */
@@ -54,10 +58,11 @@ public final class StackCommands {
       .oneOf("always", "changed", "never");
   static final Flag QUIET = Progress.QUIET;
 
-  private record StackRow(String name, long services) {
+  private record StackRow(String name, long services, ObjectStatus status) {
 
     String json() {
-      return Output.json(Annotations.newBuilder().setName(name).build(), "services", Long.toString(services));
+      return ManagerStatuses.addTo(
+          Output.json(Annotations.newBuilder().setName(name).build(), "services", Long.toString(services)), status);
     }
   }
 
@@ -65,7 +70,10 @@ public final class StackCommands {
 
   private static final Listing<StackRow> STACKS = Listing.of(2, StackRow::name, StackRow::json)
       .column("Name", StackRow::name)
-      .column("Services", row -> Long.toString(row.services));
+      .column("Services", row -> Long.toString(row.services))
+      .onTerminal()
+      .state("State", row -> row.status.getState())
+      .column("Reason", row -> row.status.getReason());
   private static final Listing<ServiceRow> SERVICES = Listing.<ServiceRow>of(
       2, row -> row.service.getId(), row -> Output.json(VisibleFields.of(row.service)))
       .column("ID", row -> row.service.getId())
@@ -112,7 +120,9 @@ public final class StackCommands {
   private static List<StackRow> stacks(Invocation in) {
     Map<String, Long> counts = services(in, "").stream().collect(Collectors.groupingBy(
         service -> Stack.of(service.getSpec().getAnnotations()), TreeMap::new, Collectors.counting()));
-    return counts.entrySet().stream().map(stack -> new StackRow(stack.getKey(), stack.getValue())).toList();
+    Function<String, ObjectStatus> statuses = ManagerStatuses.ofKind(in, StatusRules.STACK);
+    return counts.entrySet().stream()
+        .map(stack -> new StackRow(stack.getKey(), stack.getValue(), statuses.apply(stack.getKey()))).toList();
   }
 
   /** @param stack empty for all */

@@ -23,6 +23,8 @@ import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.CountSource;
+import io.swarmd.model.history.SpecDifference;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.label.LabelWarnings;
@@ -135,11 +137,25 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
       in.warn(warnings.stream().filter(warning -> !printedWarnings.contains(warning)).toList());
       return created.getService();
     }
-    print("Updating service " + name + " (id: " + service.getId() + ")");
-    UpdateServiceResponse updated = withFreePorts(() -> update(service, spec));
+    UpdateServiceResponse updated = updateAndPrint(service, spec);
     ManagerWarnings.print(in, updated.getCountWarning());
     in.warn(updated.hasAdvice() ? updated.getAdvice().getWarningsList() : ofOlderLeader(updated.getService()));
     return updated.getService();
+  }
+
+  /** Only the response shows whether anything changed. Scripts get Docker's line in either case. */
+  private UpdateServiceResponse updateAndPrint(Service service, ServiceSpec spec) {
+    String name = StoredStack.name(service);
+    boolean unchanged = false;
+    try {
+      UpdateServiceResponse updated = withFreePorts(() -> update(service, spec));
+      Service after = updated.getService();
+      unchanged = in.writesToTerminal() && after.getJobStatus().equals(service.getJobStatus())
+          && SpecDifference.between(ResolvedImages.storedSpec(service), ResolvedImages.storedSpec(after), id -> id).isEmpty();
+      return updated;
+    } finally {
+      print(unchanged ? "Service " + name + " is up to date" : "Updating service " + name + " (id: " + service.getId() + ")");
+    }
   }
 
   /** The files define the whole spec, so a concurrent write by a schedule, the scaler or an update is no reason to abort. */

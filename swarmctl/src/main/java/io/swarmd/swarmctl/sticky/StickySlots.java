@@ -52,22 +52,22 @@ public final class StickySlots {
     }
     if (any) {
       in.out().println();
-      table.print(in.out());
+      table.print(in.out(), in.terminalWidth());
     }
   }
 
   public static Command forget() {
-    return Command.of("forget", "Unpin sticky slots, so that they start on any node without their data", "<service ID>.<slot>...",
-        ArgumentRule.some("slot missing, such as web.2"), List.of(FORCE), in -> in.forEachArgument(typed -> forget(in, typed)));
+    return Command.of("forget", "Unpin replicas, so that they start on any node without their data", "<service ID>.<slot>...",
+        ArgumentRule.some("slot missing, such as web.2"), List.of(FORCE), in -> in.forEachArgument(typed -> forget(in, typed))).alias("unpin");
   }
 
   public static Command home() {
-    return Command.of("home", "Pin a sticky slot to the node that has its data; nothing is copied", "<service ID>.<slot> <node>",
+    return Command.of("home", "Pin a replica to the node that has its data; nothing is copied", "<service ID>.<slot> <node>",
         words -> {
           if (words.size() != 2) {
             throw new UsageException("home command takes a slot, such as web.2, and a node");
           }
-        }, List.of(FORCE), StickySlots::setHome);
+        }, List.of(FORCE), StickySlots::setHome).alias("pin");
   }
 
   /** @param volumes the names of its volumes with their own homes, which take precedence over the slot's */

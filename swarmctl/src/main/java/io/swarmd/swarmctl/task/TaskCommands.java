@@ -42,7 +42,7 @@ public final class TaskCommands {
   public static Group group() {
     return Group.of("task", "Task management", () -> List.of(TaskList.command(),
         Command.of("inspect", "Inspect tasks", "<task ID>...", ArgumentRule.some("task ID missing"),
-            List.of(Output.FORMAT), in -> Output.each(in, id -> inspect(in, id))),
+            List.of(Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, id -> inspect(in, id))),
         Command.of("remove", "Remove tasks", "<task ID>...", ArgumentRule.some("task ID missing"), List.of(),
             in -> in.forEachArgument(id -> remove(in, id))).alias("rm"),
         LogCommands.ofTasks(), ExecCommand.command()));

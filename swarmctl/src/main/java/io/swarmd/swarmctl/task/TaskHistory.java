@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /** Lists tasks with their history and errors, like {@code docker service ps} (control sheet, 18.3). */
 public final class TaskHistory {
 
-  private static final Flag NO_TRUNC = Flag.toggle("--no-trunc", "do not truncate errors");
+  private static final Flag NO_TRUNC = Flag.toggle("--no-trunc", "do not truncate output");
   private static final int SHOWN_ERROR = 30;
 
   /**
@@ -109,7 +109,8 @@ public final class TaskHistory {
     Set<String> numberedFromZero = selection.addTo(filters, in);
     List<Task> tasks = in.listTasks(filters);
     RowData data = new RowData(new Names(in).learn(tasks), TaskRoles.fetch(in, tasks),
-        in.on(Output.QUIET.name()) ? WaitingReasons.NONE : WaitingReasons.ask(in, tasks), in.on(NO_TRUNC.name()), in.now());
+        in.on(Output.QUIET.name()) ? WaitingReasons.NONE : WaitingReasons.ask(in, tasks),
+        in.on(NO_TRUNC.name()) || in.writesToTerminal(), in.now());
     return history(FILTERS.apply(in, tasks.stream().map(task -> {
       boolean numbered = task.getSlot() != 0 || numberedFromZero.contains(task.getServiceId());
       String place = numbered ? Long.toUnsignedString(task.getSlot()) : task.getNodeId();

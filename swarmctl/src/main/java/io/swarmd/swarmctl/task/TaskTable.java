@@ -32,7 +32,7 @@ public final class TaskTable {
             Long.toUnsignedString(task.getSlot()), task.getSpec().getContainer().getImage(),
             task.getDesiredState().name(), lastState(in, task), names.node(task.getNodeId()),
             String.join(",", TaskGpus.of(task)))));
-    table.print(in.out());
+    table.print(in.out(), in.terminalWidth());
   }
 
   private static String[] cells(boolean withLast, String... cells) {

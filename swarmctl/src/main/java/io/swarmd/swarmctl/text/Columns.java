@@ -7,9 +7,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Aligns text in columns. A column is as wide as its longest cell plus the padding, within neighbouring lines that have this
@@ -83,6 +85,25 @@ public final class Columns {
     text().forEach(out::println);
   }
 
+  /** Prints a {@link #table} without colors. */
+  public void print(PrintStream out, OptionalInt terminalWidth) {
+    text(terminalWidth).stream().flatMap(String::lines).forEach(out::println);
+  }
+
+  /** Returns the rows of a {@link #table}. On a terminal, a row may have several lines. */
+  public List<String> text(OptionalInt terminalWidth) {
+    if (terminalWidth.isEmpty()) {
+      return text();
+    }
+    TerminalTable table = new TerminalTable(terminalWidth.getAsInt());
+    String[] titles = lines.getFirst();
+    List<String[]> rows = lines.subList(2, lines.size());
+    IntStream.range(0, titles.length).forEach(at -> table.add(titles[at],
+        rows.stream().map(row -> at < row.length ? row[at] : "").toList(),
+        painted.test(at) ? StateColor::paint : UnaryOperator.identity()));
+    return table.text(rows.size());
+  }
+
   /** Returns the formatted lines. */
   public List<String> text() {
     List<String> printed = new ArrayList<>();
@@ -133,17 +154,20 @@ public final class Columns {
     return lines.get(row).length - 1;
   }
 
-  private static int length(String text) {
+  static int length(String text) {
     return text.codePointCount(0, text.length());
   }
 
   /** Colours of states: good ones, temporary or paused ones, and bad ones. */
   private enum StateColor {
 
-    GREEN("\u001b[32m", Set.of("ACTIVE", "COMPLETE", "COMPLETED", "REACHABLE", "READY", "RUNNING", "SERVING")),
+    GREEN("\u001b[32m", Set.of("ACTIVE", "COMPLETE", "COMPLETED", "REACHABLE", "READY", "RUNNING", "SERVING", "LEADER",
+        "SCHEDULED")),
     YELLOW("\u001b[33m", Set.of("ACCEPTED", "ASSIGNED", "DRAIN", "NEW", "PAUSE", "PAUSED", "PENDING", "PREPARING",
-        "STARTING", "UNKNOWN", "UPDATING")),
-    RED("\u001b[31m", Set.of("DISCONNECTED", "DOWN", "FAILED", "NOT_SERVING", "ORPHANED", "REJECTED", "UNREACHABLE"));
+        "STARTING", "UNKNOWN", "UPDATING", "DEGRADED", "RESTARTING", "ROLLING BACK", "AWAITING PROMOTION", "UPDATE PAUSED",
+        "ROLLBACK PAUSED")),
+    RED("\u001b[31m", Set.of("DISCONNECTED", "DOWN", "FAILED", "NOT_SERVING", "ORPHANED", "REJECTED", "UNREACHABLE",
+        "CRASH LOOP", "UNHEALTHY"));
 
     private static final String END = "\u001b[0m";
 
@@ -158,7 +182,7 @@ public final class Columns {
     /** Adds colour to a text that starts with a known state. */
     public static String paint(String text) {
       int end = text.indexOf(' ');
-      String word = end < 0 ? text : text.substring(0, end);
+      String word = end < 0 || of(text).isPresent() ? text : text.substring(0, end);
       return of(word).map(color -> color.begin + word + END + text.substring(word.length())).orElse(text);
     }
 

@@ -56,12 +56,12 @@ public final class HomeCommands {
       if (words.size() != 2) {
         throw new UsageException("home command takes a volume and a node");
       }
-    }, List.of(FORCE), HomeCommands::setHome);
+    }, List.of(FORCE), HomeCommands::setHome).alias("pin");
   }
 
   static Command forget() {
     return Command.of("forget", "Unpin local volumes, so that their tasks start on any node without the data", "<volume name>...",
-        ArgumentRule.some("volume name missing"), List.of(FORCE), in -> in.forEachArgument(name -> forget(in, name)));
+        ArgumentRule.some("volume name missing"), List.of(FORCE), in -> in.forEachArgument(name -> forget(in, name))).alias("unpin");
   }
 
   /** Lists them in the format that the flags ask for. */

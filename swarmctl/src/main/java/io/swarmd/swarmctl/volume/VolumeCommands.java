@@ -74,7 +74,7 @@ public final class VolumeCommands {
         Command.of("ls", "List volumes", "", ArgumentRule.none("ls command takes no arguments"),
             VOLUMES.flags(FILTERS.flag(), HomeCommands.LOCAL), VolumeCommands::list),
         Command.of("inspect", "Inspect volumes", "<volume ID or name>...", ArgumentRule.some("volume ID or name missing"),
-            List.of(Output.FORMAT), in -> Output.each(in, typed -> inspect(in, typed))),
+            List.of(Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
         Command.of("update", "Update a volume", "<volume ID or name>",
             ArgumentRule.one("volume ID or name missing", "update command takes exactly 1 argument"),
             Flag.together(List.of(AVAILABILITY), LabelChanges.FLAGS), VolumeCommands::update),

@@ -1,6 +1,8 @@
 package io.swarmd.alerts;
 
+import com.google.common.base.Suppliers;
 import io.swarmd.api.Service;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.status.NodeFacts;
@@ -15,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Evaluates a service only when its input has changed or a deadline has passed. Not thread-safe. */
 final class ServiceStatusCache {
@@ -35,7 +39,12 @@ final class ServiceStatusCache {
 
   List<ObjectStatus> all(StoreView view, Instant now) {
     readNodes(view);
-    List<ObjectStatus> all = view.all(Table.SERVICE).stream().map(service -> evaluate(service, view, now).status()).toList();
+    // One pass over the tasks costs less than a search for each.
+    Supplier<Map<String, List<Task>>> tasks =
+        Suppliers.memoize(() -> view.all(Table.TASK).stream().collect(Collectors.groupingBy(Task::getServiceId)))::get;
+    List<ObjectStatus> all = view.all(Table.SERVICE).stream()
+        .map(service -> evaluate(service, () -> tasks.get().getOrDefault(service.getId(), List.of()), view, now).status())
+        .toList();
     if (byService.size() > all.size()) {
       byService.keySet().removeIf(id -> view.get(Table.SERVICE, id).isEmpty());
     }
@@ -48,13 +57,13 @@ final class ServiceStatusCache {
     if (service.isEmpty()) {
       byService.remove(id);
     }
-    return service.map(found -> evaluate(found, view, now));
+    return service.map(found -> evaluate(found, () -> List.copyOf(view.find(Index.TASK_BY_SERVICE, id)), view, now));
   }
 
-  private Evaluation evaluate(Service service, StoreView view, Instant now) {
+  private Evaluation evaluate(Service service, Supplier<List<Task>> tasks, StoreView view, Instant now) {
     Optional<Evaluation> last = Optional.ofNullable(byService.get(service.getId()));
     ServiceStatuses.Input input = last.filter(known -> known.version() == view.version()).map(Evaluation::input)
-        .orElseGet(() -> new ServiceStatuses.Input(service, List.copyOf(view.find(Index.TASK_BY_SERVICE, service.getId())),
+        .orElseGet(() -> new ServiceStatuses.Input(service, tasks.get(),
             view.get(Table.RESOURCE, ExecRuns.resourceId(service.getId())), nodes));
     Optional<Evaluation> valid = last.filter(known -> known.clock().holdsAt(now) && known.input().equals(input));
     StatusClock clock = valid.map(Evaluation::clock).orElseGet(() -> new StatusClock(now));

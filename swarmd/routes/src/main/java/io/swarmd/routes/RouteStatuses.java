@@ -35,7 +35,7 @@ final class RouteStatuses {
           .orElseGet(() -> StateName.SERVING.with(Level.OK, ""));
     }
     String service = route.getServiceName();
-    String checks = "see its checks: swarmctl route inspect " + route.getName();
+    String checks = "see its checks: swarmctl route ls --format json";
     String logs = "check which port it listens on: swarmctl service logs " + service;
     return switch (ReasonCode.valueOf(route.getReason())) {
       case ROUTE_WITHOUT_TASK -> StatusList.routeWithoutTasks(service);

@@ -4,25 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.alerts.WebhookSender.DeliveryError;
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Resource;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Secret;
-import io.swarmd.api.Service;
-import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.BackupTarget;
-import io.swarmd.api.v1.Notice;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.VolumeBackupState;
-import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.backups.volume.BackedUpVolumes;
-import io.swarmd.controlapi.ControlService;
-import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
@@ -32,7 +24,6 @@ import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.oneoff.OneOff;
-import io.swarmd.model.problem.ServiceProblems;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.route.ProxySecrets;
@@ -40,24 +31,16 @@ import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.simulation.cluster.Cluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.simulation.machine.TaskBehavior;
-import io.swarmd.simulation.network.Conditions;
-import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.Index;
 import io.swarmd.store.Records;
-import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.simulated.LogFaults;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,48 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Webhook alerts and job timeouts. */
 @Tag("longer")
-class ProblemsTest {
-
-  private static final TaskBehavior CRASHING = behavior(1, Duration.ofSeconds(5));
-  private static final TaskBehavior HANGING = behavior(0, Duration.ofDays(20));
-
-  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
-  private final List<String> lines = new ArrayList<>();
-  private final List<Integer> tries = new ArrayList<>();
-  private Optional<DeliveryError> refusal = Optional.empty();
-  private final Cluster cluster = new Cluster(environment, 3,
-      ProblemsTest::swarmd, LogFaults.NONE, new Observer() {
-        @Override
-        public CompletableFuture<Optional<DeliveryError>> webhookIsCalled(WebhookSettings to, String text, List<Notice> notices) {
-          tries.add(text.length());
-          if (refusal.isEmpty()) {
-            lines.addAll(text.lines().toList());
-          }
-          return CompletableFuture.completedFuture(refusal);
-        }
-      });
-
-  ProblemsTest() {
-    cluster.addWorker("w1");
-    cluster.addWorker("w2");
-    setBehavior(TaskBehavior.CALM);
-    cluster.network().conditions(Conditions.GOOD);
-    cluster.start();
-    advance(10);
-    cluster.leader().flatMap(SimulatedManager::store).orElseThrow().update(tx -> tx.create(Table.SECRET, InternalSecrets.with(
-        Webhook.SETTINGS, WebhookSettings.newBuilder().setUrl("http://chat.test").build(), Optional.empty())));
-  }
-
-  private static NodeDescription swarmd(String id) {
-    NodeDescription.Builder node = NodeDescription.newBuilder().setHostname(id);
-    node.getEngineBuilder().putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
-    return node.build();
-  }
-
-  private static TaskBehavior behavior(double end, Duration work) {
-    Duration second = Duration.ofSeconds(1);
-    return new TaskBehavior(second, second, second, 0, 0, 0, 0, end, Duration.ofSeconds(10), work, 0);
-  }
+class ProblemsTest extends MonitoredSwarm {
 
   @Test
   void healthySwarmSendsNothingThroughUpdatesAndElections() {
@@ -190,7 +132,7 @@ class ProblemsTest {
     setBehavior(CRASHING);
     create("web", spec -> spec.getReplicatedBuilder().setReplicas(1));
     advance(3600);
-    assertThat(lines).singleElement().asString().startsWith("Problem: service web: 0 of 1 run");
+    assertThat(lines).singleElement().asString().startsWith("Problem: service web: crash loop");
 
     setBehavior(TaskBehavior.CALM);
     advance(300);
@@ -286,7 +228,7 @@ class ProblemsTest {
     refusal = Optional.empty();
     advance(600);
     assertThat(lines).hasSize(services + 1).doesNotHaveDuplicates().filteredOn(line -> line.matches(".*service s0(:.*)?"))
-        .satisfiesExactly(began -> assertThat(began).contains("1 task pending: node.labels.a==b: no suitable node"),
+        .satisfiesExactly(began -> assertThat(began).contains("pending, 0 of 1 running: node.labels.a==b: no suitable node"),
             ended -> assertThat(ended).isEqualTo("Resolved: service s0"));
     assertThat(tries).allMatch(length -> length < 1990, "fits into a message of Discord");
     assertThat(Webhook.state(view().get(Table.SECRET, Webhook.STATE)).getError()).isEmpty();
@@ -312,7 +254,7 @@ class ProblemsTest {
     electAnother(600);
     assertThat(tasks("import")).extracting(task -> task.getStatus().getState() + " " + task.getStatus().getErr())
         .containsExactly("FAILED timed out after 10m", "FAILED timed out after 10m");
-    assertThat(lines).containsExactly("Problem: service import: timed out after 10m");
+    assertThat(lines).containsExactly("Problem: service import: failed: timed out after 10m");
 
     setBehavior(TaskBehavior.CALM);
     update("import", spec -> spec.getTaskBuilder().setForceUpdate(1));
@@ -354,59 +296,10 @@ class ProblemsTest {
     advance(5);
     electAnother(95);
     assertThat(view().all(Table.SERVICE)).containsExactly(service("web-run-none"));
-    assertThat(ServiceProblems.of(service("web-run-none"), tasks("web-run-none"), _ -> false)).isEmpty();
+    assertThat(status("web-run-none").getLevel()).isEqualTo(ObjectStatus.Level.IDLE);
     advance(100);
     assertThat(view().all(Table.SERVICE)).isEmpty();
     assertThat(view().all(Table.TASK)).isEmpty();
     assertThat(lines).isEmpty();
-  }
-
-  private void setBehavior(TaskBehavior behavior) {
-    cluster.workers().forEach(worker -> worker.machine().behavior(behavior));
-  }
-
-  private void create(String name, Consumer<ServiceSpec.Builder> change) {
-    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
-    spec.getAnnotationsBuilder().setName(name);
-    spec.getReplicatedBuilder().setReplicas(1);
-    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/app:1");
-    change.accept(spec);
-    control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(_ -> { }));
-    environment.runFor(Duration.ofMillis(200));
-  }
-
-  private void update(String name, Consumer<ServiceSpec.Builder> change) {
-    Service service = service(name);
-    ServiceSpec.Builder spec = service.getSpec().toBuilder();
-    change.accept(spec);
-    control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
-        .setServiceVersion(service.getMeta().getVersion()).setSpec(spec).build(), new Answers().then(_ -> { }));
-    advance(1);
-    assertThat(service(name).getSpec()).isNotEqualTo(service.getSpec());
-  }
-
-  private Service service(String name) {
-    return view().byName(Table.SERVICE, name).iterator().next();
-  }
-
-  private List<Task> tasks(String name) {
-    return List.copyOf(view().find(Index.TASK_BY_SERVICE, service(name).getId()));
-  }
-
-  private void electAnother(int thenSeconds) {
-    cluster.group().elect((cluster.leader().orElseThrow().member() + 1) % cluster.managers().size());
-    advance(thenSeconds);
-  }
-
-  private void advance(int seconds) {
-    environment.runFor(Duration.ofSeconds(seconds));
-  }
-
-  private ControlService control() {
-    return cluster.leader().flatMap(SimulatedManager::control).orElseThrow();
-  }
-
-  private StoreView view() {
-    return cluster.leader().flatMap(SimulatedManager::store).orElseThrow().view();
   }
 }

@@ -44,6 +44,7 @@ final class MetricNames {
       Map.entry("swarm_node_disk_free_bytes", "Free space on the disk that has the state directory."),
       Map.entry("swarm_node_info", "The IDs of the swarm and this node."),
       Map.entry("swarm_node_manager", "Whether this node is a manager."),
+      Map.entry("swarm_object_status", "Status level: 0 unknown, 1 idle, 2 ok, 3 progress, 4 warning, 5 critical."),
       Map.entry("swarm_raft_snapshot_latency_seconds", "Time to take a snapshot of the managers' state."),
       Map.entry("swarm_raft_transaction_latency_seconds", "Time from proposing a log entry until its outcome is known."),
       Map.entry("swarm_volume_backup_problem", "1 while the last backup of a volume has failed, or one is overdue."),

@@ -12,6 +12,7 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.BackupPlace;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.RouteStatus;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.backups.volume.BackedUpVolumes;
@@ -85,6 +86,11 @@ public final class SwarmCollector implements MultiCollector {
         gauge("swarm_manager_backup_problem", backups.stream().collect(Collectors.toMap(SwarmBackupRecord::describe,
                 place -> SwarmBackupRecord.problem(place, Instant.now()).isPresent() ? 1 : 0, Math::max))
             .entrySet().stream().map(place -> point(Labels.of("place", place.getKey()), place.getValue()))),
+        gauge("swarm_object_status", now.filter(ManagerState::isLeader).stream()
+            .flatMap(leader -> leader.statuses().current().stream())
+            .collect(Collectors.toMap(status -> Labels.of("kind", status.getKind(), "name", status.getName()),
+                ObjectStatus::getLevelValue, Math::max))
+            .entrySet().stream().map(object -> point(object.getKey(), object.getValue()))),
         gauge("swarm_route_problem", routes.stream().map(route -> point(of(route), route.getProblem().isEmpty() ? 0 : 1))),
         gauge("swarm_route_certificate_expiry_seconds", routes.stream().filter(RouteStatus::hasExpiresAt)
             .map(route -> point(of(route), (double) route.getExpiresAt().getSeconds()))),

@@ -38,15 +38,33 @@ public record SpecDifference(String field, String before, String after, boolean 
 
   private static final int SHORT = 60;
 
+  /** Clients add these to a spec that has none. */
+  private static final Map<String, String> DEFAULTS =
+      Map.of("restart condition", "any", "restart delay", "5s", "stop grace period", "10s");
+
   /** @param networkNames returns the name of a network for its id */
   public static List<SpecDifference> between(ServiceSpec before, ServiceSpec after, UnaryOperator<String> networkNames) {
-    SortedMap<String, Text> old = new Fields(networkNames).of(before);
-    SortedMap<String, Text> now = new Fields(networkNames).of(after);
+    SortedMap<String, Text> old = fields(before, networkNames);
+    SortedMap<String, Text> now = fields(after, networkNames);
     SortedSet<String> names = new TreeSet<>(old.keySet());
     names.addAll(now.keySet());
     return names.stream().filter(name -> !old.getOrDefault(name, Text.NONE).equals(now.getOrDefault(name, Text.NONE)))
         .map(name -> new SpecDifference(name, old.getOrDefault(name, Text.NONE).value, now.getOrDefault(name, Text.NONE).value,
-            now.getOrDefault(name, old.getOrDefault(name, Text.NONE)).open)).toList();
+            now.getOrDefault(name, old.getOrDefault(name, Text.NONE)).open))
+        .filter(difference -> !difference.onlySpellsOutDefault()).toList();
+  }
+
+  private static SortedMap<String, Text> fields(ServiceSpec spec, UnaryOperator<String> networkNames) {
+    SortedMap<String, Text> fields = new Fields(networkNames).of(spec);
+    // It is the zero value, but not the default.
+    if (spec.getTask().hasRestart()) {
+      fields.putIfAbsent("restart condition", new Text("none", true));
+    }
+    return fields;
+  }
+
+  private boolean onlySpellsOutDefault() {
+    return (before.isEmpty() || after.isEmpty()) && (before + after).equals(DEFAULTS.get(field));
   }
 
   /** What changed, in few words: {@code image web:2}, {@code env VERSION}, {@code no label tier}. */

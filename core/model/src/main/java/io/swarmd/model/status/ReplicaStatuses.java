@@ -28,6 +28,7 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
 
   /** Docker's default. Managers do not know the health check of an image. */
   private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(30);
+  private static final String NO_RESOURCES = "insufficient resources";
   private static final Pattern DEPENDENCY = Pattern.compile(ReasonCode.WAITING + " for ([\\w.-]+): ");
 
   Optional<ObjectStatus.Builder> of(Replica replica) {
@@ -50,8 +51,7 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
       return Optional.of(!StatusRules.isProblem(pending) && replica.failsRepeatedly() ? failing(replica) : pending);
     }
     if (ReasonCode.NOT_HEALTHY_YET.isIn(error)) {
-      // The rest of the error is the check's output.
-      return Optional.of(StateName.UNHEALTHY.with(Level.WARNING, "its health check has not passed yet").setTaskId(task.getId())
+      return Optional.of(StateName.UNHEALTHY.with(Level.WARNING, error).setTaskId(task.getId())
           .setSince(task.getMeta().getCreatedAt()).setNextStep(inspect(task)));
     }
     return Optional.of(replica.failures().isEmpty() ? starting(task) : failing(replica));
@@ -108,11 +108,13 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
       return status.setCause(StatusRules.causedByService(dependency.group(1)))
           .setNextStep("check the service that it depends on: " + dependency.group(1));
     }
-    return status.setCause(StatusRules.causedByError(error)).setNextStep(placementAdvice(task, error));
+    // Services that ask for different amounts lack the same resource.
+    String cause = error.contains(NO_RESOURCES) ? error.replaceAll("[\\d.]+( [KMGT]iB)?", "") : error;
+    return status.setCause(StatusRules.causedByError(cause)).setNextStep(placementAdvice(task, error));
   }
 
   private static String placementAdvice(Task task, String error) {
-    if (error.contains("insufficient resources")) {
+    if (error.contains(NO_RESOURCES)) {
       return "lower the reservations or the replicas, or add a node";
     }
     return error.contains("constraints not satisfied") ? "change the constraints, or add or activate a node that meets them"

@@ -9,7 +9,6 @@ import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.visibility.VisibleFields;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 
 /** What the statuses of all kinds have in common. Pure. */
 public final class StatusRules {
@@ -34,10 +33,6 @@ public final class StatusRules {
 
   public static boolean isProblem(ObjectStatusOrBuilder status) {
     return status.getLevelValue() >= Level.WARNING_VALUE;
-  }
-
-  public static String levelName(ObjectStatus status) {
-    return status.getLevel().name().toLowerCase(Locale.ROOT);
   }
 
   /** The cause of problems that follow from this node's. */

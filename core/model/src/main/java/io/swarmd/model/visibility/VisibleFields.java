@@ -155,7 +155,7 @@ public final class VisibleFields {
       UpdateStatus message
       """);
   private static final Pattern CONTENT = Pattern.compile(
-      "(?s)(?<=unhealthy container).*|(?<=\\bexec): \".*|(?<=executable file) `.*|(?<=\\bcommand) \".*"
+      "(?s)(?<=unhealthy container|not healthy yet).*|(?<=\\bexec): \".*|(?<=executable file) `.*|(?<=\\bcommand) \".*"
           + "|(?<=" + ReasonCode.DUMP_FAILED + "-?\\d{1,10}): .*");
 
   private static final Filter FOR_USERS = new Filter(VisibleFields::isForUsers, false);

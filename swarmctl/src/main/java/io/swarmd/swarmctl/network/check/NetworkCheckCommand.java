@@ -87,7 +87,7 @@ public final class NetworkCheckCommand {
     if (!shown.isEmpty()) {
       Columns table = Columns.table(2, "From", "To", "Time", "Result");
       shown.forEach(path -> table.line(path.getFromNode(), path.getToNode(), time(path), result(path)));
-      table.print(in.out());
+      table.print(in.out(), in.terminalWidth());
     }
     if (shown.size() < check.getWaysCount()) {
       in.out().println(check.getWaysCount() - shown.size() + " paths are working: --format json shows them all");

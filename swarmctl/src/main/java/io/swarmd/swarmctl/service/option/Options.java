@@ -385,11 +385,11 @@ public final class Options {
         restart(Flag.text("--restart-condition", "any", "restart condition: any, on-failure (or failure), none")
             .oneOf("any", "on-failure", "none"),
             (given, policy) -> policy.setCondition(condition(given.text()))),
-        restart(Flag.lateSpan("--restart-delay", Durations.format(RestartRule.DEFAULT_DELAY), "delay between restart attempts"),
+        restart(Flag.span("--restart-delay", Durations.format(RestartRule.DEFAULT_DELAY), "delay between restart attempts"),
             (given, policy) -> policy.setDelay(given.span())),
         restart(Flag.unsigned("--restart-max-attempts", "0", "maximum number of restarts, 0 for unlimited"),
             (given, policy) -> policy.setMaxAttempts(given.number())),
-        restart(Flag.lateSpan("--restart-window", "0s", "window in which restart attempts are counted"),
+        restart(Flag.span("--restart-window", "0s", "window in which restart attempts are counted"),
             (given, policy) -> policy.setWindow(given.span())));
 
     private RestartOptions() {}

@@ -50,7 +50,7 @@ final class UpdateOptions {
             (given, c) -> c.setFailureAction(onFailure(given))),
         originals(Flag.unsigned(name("parallelism"), "0", "maximum tasks replaced at once, 0 for all" + which),
             (given, c) -> c.setParallelism(given.number())),
-        originals(Flag.lateSpan(name("delay"), "0s", "delay between tasks" + which),
+        originals(Flag.span(name("delay"), "0s", "delay between tasks" + which),
             (given, c) -> c.setDelay(given.span())),
         originals(Flag.text(name("order"), "stop-first", "stop-first or start-first" + which)
             .oneOf("stop-first", "start-first"),

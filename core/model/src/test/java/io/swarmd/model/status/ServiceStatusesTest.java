@@ -1,0 +1,57 @@
+package io.swarmd.model.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.ObjectStatus.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ServiceStatusesTest {
+
+  private static ObjectStatus withWaitingTasks(String... errors) {
+    Service.Builder service = Service.newBuilder().setId("web");
+    service.getSpecBuilder().getReplicatedBuilder().setReplicas(errors.length);
+    List<Task> tasks = IntStream.range(0, errors.length).mapToObj(at -> Task.newBuilder().setSlot(at + 1L)
+        .setDesiredState(TaskState.RUNNING).setStatus(TaskStatus.newBuilder().setState(TaskState.PENDING).setErr(errors[at]))
+        .build()).toList();
+    return ServiceStatuses.of(new ServiceStatuses.Input(service.build(), tasks, Optional.empty(), NodeFacts.of(List.of())),
+        Optional.empty(), new StatusClock(Instant.EPOCH.plus(Duration.ofHours(1))));
+  }
+
+  private static List<String> withRoute(ObjectStatus.Builder service, ObjectStatus.Builder route) {
+    return StatusList.of(Stream.of(route.setKind("route").setCause("service web"), service.setKind("service"))
+            .map(status -> status.setId("id").setServiceId("id").setName("web").setStack("shop").build())).stream()
+        .map(status -> status.getKind() + " " + status.getLevel()).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"waits for the backup of volume media", "waits for the restore of volume media"})
+  void taskWaitingForVolumeIsNoProblemAndHidesNone(String held) {
+    assertThat(withWaitingTasks(held).getLevel()).isEqualTo(Level.PROGRESS);
+    assertThat(withWaitingTasks(held, "no suitable node").getReason()).isEqualTo("no suitable node");
+  }
+
+  @Test
+  void closedPortBreaksServiceAndStack() {
+    assertThat(withRoute(StateName.RUNNING.with(Level.OK, ""), StateName.PORT_CLOSED.with(Level.CRITICAL, "")))
+        .containsExactly("service CRITICAL", "route CRITICAL", "stack CRITICAL");
+  }
+
+  @Test
+  void routeOfStoppedServiceIsNoProblem() {
+    assertThat(withRoute(StateName.STOPPED.with(Level.IDLE, ""), StatusList.routeWithoutTasks("web")))
+        .containsExactly("service IDLE", "route IDLE", "stack IDLE");
+  }
+}

@@ -1,0 +1,2 @@
+/** Presents the managers' statuses. */
+package io.swarmd.swarmctl.status;

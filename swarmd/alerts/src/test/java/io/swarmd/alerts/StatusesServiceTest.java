@@ -1,0 +1,90 @@
+package io.swarmd.alerts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ListStatusesRequest;
+import io.swarmd.api.v1.ListStatusesResponse;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.StatusesGrpc;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.ControlFixture;
+import io.swarmd.model.access.Policy;
+import io.swarmd.model.service.Stack;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class StatusesServiceTest {
+
+  private final StatusBoard board = new StatusBoard(List.of());
+  private final ControlFixture control = new ControlFixture().serving(manager -> List.of(new StatusesService(manager, board)));
+
+  @AfterEach
+  void close() {
+    control.close();
+  }
+
+  private ListStatusesResponse list(String kind) {
+    return control.call(_ -> StatusesGrpc.newFutureStub(control.channel)
+        .listStatuses(ListStatusesRequest.newBuilder().setKind(kind).build()));
+  }
+
+  private String seenBy(String user) {
+    control.user = User.newBuilder().setName(user).setWay(User.Way.CERTIFICATE).build();
+    return list("").toString();
+  }
+
+  private void addUnhealthy(String stack) {
+    Service.Builder service = Service.newBuilder().setId(stack).setSpec(ControlFixture.spec(stack + "_web"));
+    service.getSpecBuilder().getAnnotationsBuilder().putLabels(Stack.LABEL, stack);
+    control.store.commit(service.build());
+    control.store.commit(Task.newBuilder().setId(stack).setServiceId(stack).setSlot(1).setDesiredState(TaskState.RUNNING)
+        .setStatus(TaskStatus.newBuilder().setState(TaskState.FAILED)
+            .setErr(stack.equals("pay") ? "not healthy yet: hush" : "dockerexec: unhealthy container: hush")).build());
+  }
+
+  @Test
+  void teamsSeeTheirOwnAndViewersNoOutput() {
+    addUnhealthy("shop");
+    addUnhealthy("pay");
+    control.store.commit(Policy.EXTENSION);
+    control.store.commit(new Policy(AccessPolicy.newBuilder().addAdmins("erin").addViewers("vera")
+        .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("alice")).build()).toResource(Optional.empty()));
+    control.environment.runFor(Duration.ofMillis(1));
+    assertThat(seenBy("erin")).contains("shop_web", "pay_web", "hush").doesNotContain("incomplete");
+    assertThat(seenBy("alice")).contains("shop_web", "hush").doesNotContain("pay");
+    assertThat(seenBy("vera")).contains("shop_web", "pay_web", "Unhealthy").doesNotContain("hush");
+    assertThatThrownBy(() -> seenBy("stranger")).hasMessageStartingWith("PERMISSION_DENIED");
+  }
+
+  @Test
+  void rejectsUnknownKind() {
+    assertThatThrownBy(() -> list("services")).hasMessageStartingWith("INVALID_ARGUMENT: kind");
+  }
+
+  @Test
+  void answersWithoutLeadershipAndSaysSo() {
+    addUnhealthy("shop");
+    control.store.group().depose();
+    control.environment.runDue();
+    assertThat(list("service").toString()).contains("shop_web", "incomplete");
+  }
+
+  @Test
+  void unchangedServiceIsNotEvaluatedAgain() {
+    ServiceStatusCache cache = new ServiceStatusCache();
+    addUnhealthy("pay");
+    ObjectStatus first = cache.all(control.store.view(), control.environment.now()).getFirst();
+    addUnhealthy("shop");
+    assertThat(cache.all(control.store.view(), control.environment.now())).hasSize(2).first().isSameAs(first);
+  }
+}
