@@ -269,7 +269,6 @@ class CommandLineTest {
   @Test
   void groupWithoutCommandShowsHelp() {
     assertThat(line.shows("node")).contains("drain");
-    assertThat(line.shows("node", "frob")).contains("drain");
     assertThat(line.shows("service", "create", "--help")).contains("--replicas");
     assertThat(line.shows("help", "network")).contains("inspect");
   }

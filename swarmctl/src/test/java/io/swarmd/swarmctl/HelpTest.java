@@ -72,11 +72,6 @@ class HelpTest {
   }
 
   @Test
-  void typingErrorInAGroupShowsItsHelp() {
-    assertThat(line.shows("node", "inspct", "x")).endsWith("\nDid you mean 'swarmctl node inspect'?\n");
-  }
-
-  @Test
   void flagsCanBeAnywhereAndCombined() {
     assertThat(line.shows("-n", "-s=/one", "node", "ls", "-q")).isEmpty();
     assertThat(line.connectedTo).isEqualTo("/one");

@@ -98,8 +98,8 @@ class ListingTest {
     assertThat(line.shows("node", "inspect", "n1", "n2", "--format",
         "{{.id}} {{.spec.annotations.labels.zone}} {{.status.state}}{{if .managerStatus}} manager{{end}}"))
         .isEqualTo("n1 a READY\nn2 a DOWN\n");
-    assertThat(line.run("node", "inspect", "n1", "--format", "{{.ID}}")).isEqualTo(255);
-    assertThat(line.err).contains("can't evaluate field ID: there are only id, meta, spec");
+    assertThat(line.run("node", "inspect", "n1", "--format", "{{.Key}}")).isEqualTo(255);
+    assertThat(line.err).contains("can't evaluate field Key: there are only id, meta, spec");
   }
 
   @Test

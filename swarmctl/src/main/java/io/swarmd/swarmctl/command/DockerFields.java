@@ -62,6 +62,7 @@ record DockerFields(List<String> names) {
   private static Optional<Value> embedded(String name, Map<String, Value> fields, Descriptor type) {
     boolean hasNoSpec = type.equals(Network.getDescriptor()) || type.equals(Volume.getDescriptor());
     return (hasNoSpec ? List.of("spec", "meta") : EMBEDDED).stream().map(fields::get)
-        .flatMap(part -> part instanceof Value.Fields(var inner) ? Stream.ofNullable(inner.get(name)) : Stream.empty()).findFirst();
+        .flatMap(part -> part instanceof Value.Fields(var inner) ? Stream.ofNullable(inner.get(name)) : Stream.empty())
+        .findFirst();
   }
 }

@@ -61,7 +61,8 @@ public final class StatusCommand {
     in.out().println("  Reason:     " + root.getReason());
     group.stream().skip(1).collect(Collectors.groupingBy(ObjectStatus::getKind, LinkedHashMap::new,
             Collectors.mapping(ObjectStatus::getName, Collectors.toList())))
-        .forEach((kind, names) -> in.out().println("  Same cause: " + plural(kind, names.size()) + " " + String.join(", ", names)));
+        .forEach((kind, names) ->
+            in.out().println("  Same cause: " + plural(kind, names.size()) + " " + String.join(", ", names)));
     if (!root.getNextStep().isEmpty()) {
       in.out().println("  Next step:  " + root.getNextStep());
     }

@@ -58,7 +58,8 @@ public final class StickySlots {
 
   public static Command forget() {
     return Command.of("forget", "Unpin replicas, so that they start on any node without their data", "<service ID>.<slot>...",
-        ArgumentRule.some("slot missing, such as web.2"), List.of(FORCE), in -> in.forEachArgument(typed -> forget(in, typed))).alias("unpin");
+        ArgumentRule.some("slot missing, such as web.2"), List.of(FORCE), in -> in.forEachArgument(typed -> forget(in, typed)))
+        .alias("unpin");
   }
 
   public static Command home() {

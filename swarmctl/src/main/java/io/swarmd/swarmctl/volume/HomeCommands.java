@@ -61,7 +61,8 @@ public final class HomeCommands {
 
   static Command forget() {
     return Command.of("forget", "Unpin local volumes, so that their tasks start on any node without the data", "<volume name>...",
-        ArgumentRule.some("volume name missing"), List.of(FORCE), in -> in.forEachArgument(name -> forget(in, name))).alias("unpin");
+        ArgumentRule.some("volume name missing"), List.of(FORCE), in -> in.forEachArgument(name -> forget(in, name)))
+        .alias("unpin");
   }
 
   /** Lists them in the format that the flags ask for. */

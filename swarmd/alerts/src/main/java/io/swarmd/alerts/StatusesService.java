@@ -84,7 +84,8 @@ final class StatusesService extends StatusesGrpc.StatusesImplBase {
 
   private Stream<ObjectStatus> lostQuorum(StoreView view) {
     ManagerGroup group = manager.managers();
-    return group.members().stream().filter(member -> group.leaderlessSinceNanos().isPresent() && member.raftId() == group.ownRaftId())
+    return group.members().stream()
+        .filter(member -> group.leaderlessSinceNanos().isPresent() && member.raftId() == group.ownRaftId())
         .map(self -> SwarmStatuses.withoutLeader(self.nodeId(), view, group.members()));
   }
 

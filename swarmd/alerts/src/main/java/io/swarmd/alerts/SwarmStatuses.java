@@ -41,14 +41,16 @@ final class SwarmStatuses {
         .map(id -> ProblemRules.of(StatusRules.RECORD, "record " + id, id, UnreadableRecordException.message(id)).build())
         .map(problem -> StateName.DAMAGED.of(problem, "see docs/reference/messages.md#internal-records"));
     return Stream.concat(features.stream().flatMap(feature ->
-        UnreadableRecordException.skipping(() -> feature.statuses(all, visible, now).toList()).orElse(List.of()).stream()), records);
+        UnreadableRecordException.skipping(() -> feature.statuses(all, visible, now).toList()).orElse(List.of()).stream()),
+            records);
   }
 
   static Stream<ObjectStatus> betweenNodes(StoreView view, List<ManagerGroup.Member> managers) {
     Collection<Node> nodes = view.all(Table.NODE);
     return Stream.of(ofManagers(view, managers).stream(),
         ProblemRules.ofUpgrade(nodes).map(problem -> StateName.INCOMPLETE.of(problem, "upgrade swarmd on these nodes")).stream(),
-        PathProblems.of(nodes).stream().map(problem -> StateName.UNREACHABLE.of(problem, "test it: swarmctl network check NETWORK")))
+        PathProblems.of(nodes).stream()
+            .map(problem -> StateName.UNREACHABLE.of(problem, "test it: swarmctl network check NETWORK")))
         .flatMap(statuses -> statuses);
   }
 

@@ -42,7 +42,8 @@ final class BackupStatuses {
         : StateName.BACKUP_PROBLEM.with(Level.WARNING, "")
             .setNextStep("fix the cause, then: swarmctl volume backup " + state.getVolume());
     status.setReason(ProblemRules.line(String.join("; ", problems.values())));
-    problems.forEach((id, text) -> status.addAlerts(ProblemRules.of(StatusRules.BACKUP, id, "volume " + state.getVolume(), text)));
+    problems.forEach((id, text) ->
+        status.addAlerts(ProblemRules.of(StatusRules.BACKUP, id, "volume " + state.getVolume(), text)));
     return Optional.of(status.setCause(BackedUpVolumes.home(state.getVolume(), view).filter(NodeFitness::down)
         .map(node -> StatusRules.causedByNode(node.getId())).orElse("")));
   }

@@ -1,29 +1,18 @@
 package io.swarmd.model.problem;
 
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeRole;
-import io.swarmd.api.NodeStatus;
-import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Problem;
-import io.swarmd.model.node.DiskLabels;
-import io.swarmd.model.node.ExecutorFailure;
-import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.model.time.WireTime;
-import io.swarmd.model.volume.ShownVolume;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The problems of nodes, managers and volumes. {@link ServiceProblems} has those of services. Pure. */
+/** Creates problems, and finds those that concern several nodes. Pure. */
 public final class ProblemRules {
 
   public static final String MANAGERS = "managers";
@@ -31,8 +20,6 @@ public final class ProblemRules {
   public static final String QUORUM = "quorum";
   public static final String UPGRADE = "upgrade";
 
-  /** A node that has just joined, or looks for a new leader, is not ready for a moment. */
-  private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
   private static final int MAX_LISTED_NODES = 5;
   private static final int MAX_NAME_LENGTH = 100;
   private static final int MAX_TEXT_LENGTH = 300;
@@ -54,33 +41,9 @@ public final class ProblemRules {
         : line.substring(0, line.offsetByCodePoints(0, maxLength)) + "...";
   }
 
-  public static Optional<Problem> ofNode(Node node) {
-    NodeStatus status = node.getStatus();
-    if (NodeFitness.down(node)) {
-      String reason = ExecutorFailure.of(node.getDescription()).map(failure -> ": " + failure).orElse("");
-      Problem.Builder down = ofNode(node, "is down" + reason).setGrave(true);
-      return Optional.of((status.hasDownSince() ? down.setSince(status.getDownSince()) : down).build());
-    }
-    if (status.getState() != NodeStatus.State.READY) {
-      return Optional.of(ofNode(node, "is " + status.getState().name().toLowerCase(Locale.ROOT))
-          .setCountsFrom(WireTime.timestamp(WireTime.instant(node.getMeta().getUpdatedAt()).plus(GRACE_PERIOD))).build());
-    }
-    return diskProblem(node.getDescription()).map(text -> ofNode(node, text).build());
-  }
-
-  private static Problem.Builder ofNode(Node node, String text) {
-    return of(NODE, node.getId(), NodeName.of(node), text);
-  }
-
-  private static Optional<String> diskProblem(NodeDescription node) {
-    return DiskLabels.full(node).map(why -> "accepts no new tasks: " + why)
-        .or(() -> Optional.ofNullable(node.getEngine().getLabelsMap().get(DiskLabels.STATE_USED))
-            .map(used -> "is low on disk space: the disk of its state directory is " + used + " full"));
-  }
-
   /** For a node that returned before it was reported as down. */
   public static Problem ofShortOutage(Node node) {
-    return ofNode(node, "was down briefly, and its tasks were replaced").setGrave(true).build();
+    return of(NODE, node.getId(), NodeName.of(node), "was down briefly, and its tasks were replaced").setGrave(true).build();
   }
 
   /** @param unreachable the managers that the leader does not reach */
@@ -119,12 +82,5 @@ public final class ProblemRules {
     return nodes.stream().sorted(Comparator.comparing((Node node) -> !isManager(node)).thenComparing(node -> NodeName.of(node)))
         .limit(MAX_LISTED_NODES).map(NodeName::of).collect(Collectors.joining(", "))
         + (nodes.size() > MAX_LISTED_NODES ? " and " + (nodes.size() - MAX_LISTED_NODES) + " more" : "");
-  }
-
-  /** A cluster volume has a reason only while something does not work. */
-  public static Optional<Problem> ofVolume(Volume volume, UnaryOperator<String> nodeName) {
-    ShownVolume shown = ShownVolume.of(volume, nodeName);
-    return shown.reason().isEmpty() ? Optional.empty() : Optional.of(of("volume", volume.getId(),
-        volume.getSpec().getAnnotations().getName(), "is " + shown.state() + ": " + shown.reason()).build());
   }
 }

@@ -37,7 +37,8 @@ public final class NodeStatuses {
 
   private static ObjectStatus down(Node node) {
     Optional<String> failure = ExecutorFailure.of(node.getDescription());
-    ObjectStatus.Builder status = StateName.DOWN.with(Level.CRITICAL, failure.orElse("the managers receive no heartbeats from it"))
+    ObjectStatus.Builder status =
+        StateName.DOWN.with(Level.CRITICAL, failure.orElse("the managers receive no heartbeats from it"))
         .setCause(StatusRules.causedByNode(node.getId()))
         .setNextStep(failure.isPresent() ? "check the container engine on " + NodeName.of(node) : checkMachine(node));
     if (node.getStatus().hasDownSince()) {

@@ -67,7 +67,8 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     }
     status.setTaskId(failed.getId());
     if (!replica.failedHealthCheck() && status.getReason().contains("out of memory")) {
-      return status.setAction("edit").setNextStep("give it more memory: swarmctl service update " + service + " --limit-memory SIZE");
+      return status.setAction("edit")
+          .setNextStep("give it more memory: swarmctl service update " + service + " --limit-memory SIZE");
     }
     return status.setAction(StateName.FAILED.isStateOf(status) ? "restart" : "")
         .setNextStep("read the logs: swarmctl service logs " + service);

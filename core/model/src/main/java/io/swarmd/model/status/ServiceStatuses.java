@@ -114,7 +114,8 @@ public final class ServiceStatuses {
 
   private ObjectStatus.Builder withAlert(ObjectStatus.Builder status) {
     String count = isJob ? "" : ", " + running + " of " + desired + " running";
-    return status.addAlerts(StatusRules.alert(status, status.getState().toLowerCase(Locale.ROOT) + count + ": " + status.getReason())
+    return status.addAlerts(StatusRules.alert(status,
+        status.getState().toLowerCase(Locale.ROOT) + count + ": " + status.getReason())
         .setGrave(status.getLevel() == Level.CRITICAL));
   }
 
@@ -157,7 +158,8 @@ public final class ServiceStatuses {
 
   private Optional<ObjectStatus.Builder> trouble() {
     // Slots that the service no longer needs keep their last tasks.
-    boolean hasVacancy = desired == 0 || completed + replicas.stream().map(Replica::current).filter(Replica::isLive).count() < desired;
+    boolean hasVacancy = desired == 0
+        || completed + replicas.stream().map(Replica::current).filter(Replica::isLive).count() < desired;
     long nextSet = service.getRollout().getNextSet();
     return Stream.concat(replicas.stream(), nextSet == 0 ? Stream.empty() : replicasOf(nextSet).stream())
         .filter(replica -> hasVacancy || Replica.isLive(replica.current())).flatMap(replica -> troubleOf(replica).stream())
@@ -188,7 +190,8 @@ public final class ServiceStatuses {
   private ObjectStatus.Builder jobState() {
     Optional<String> timeout = TimeLimit.failure(service);
     if (timeout.isPresent()) {
-      return StateName.FAILED.with(Level.WARNING, timeout.get()).setSince(service.getLimitedRun().getExceededAt()).setAction("run")
+      return StateName.FAILED.with(Level.WARNING, timeout.get()).setSince(service.getLimitedRun().getExceededAt())
+          .setAction("run")
           .setNextStep("find out why it is slow, or raise the label " + TimeLimit.LABEL);
     }
     if (completed < desired) {

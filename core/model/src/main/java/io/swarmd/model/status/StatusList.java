@@ -100,7 +100,8 @@ public final class StatusList {
     ofKind(StatusRules.SERVICE).stream().filter(service -> !service.getCause().isEmpty())
         .forEach(service -> causeOfService.put(asCause(service), service.getCause()));
     Map<String, List<ObjectStatus>> groups = sorted.stream().filter(StatusRules::isProblem)
-        .collect(Collectors.groupingBy(status -> causes(status, causeOfService).getLast(), LinkedHashMap::new, Collectors.toList()));
+        .collect(Collectors.groupingBy(status -> causes(status, causeOfService).getLast(), LinkedHashMap::new,
+            Collectors.toList()));
     List<ObjectStatus> all = new ArrayList<>();
     groups.forEach((cause, group) -> group.stream().sorted(Comparator.comparing(status -> causes(status, causeOfService).size()))
         .forEach(status -> all.add(status.toBuilder().setCause(group.size() > 1 ? cause : "").build())));

@@ -27,7 +27,8 @@ public final class LocalVolumeStatuses {
 
   /** Identifies the volume in its status. */
   public static ObjectStatus named(String volume, ObjectStatus.Builder status, StoreView visible) {
-    String stack = visible.find(Index.SERVICE_BY_MOUNT, volume).stream().map(service -> Stack.of(service.getSpec().getAnnotations()))
+    String stack = visible.find(Index.SERVICE_BY_MOUNT, volume).stream()
+        .map(service -> Stack.of(service.getSpec().getAnnotations()))
         .filter(name -> volume.startsWith(name + "_")).findFirst().orElse("");
     return status.setKind(StatusRules.VOLUME).setId(volume).setName(volume).setStack(stack).build();
   }
