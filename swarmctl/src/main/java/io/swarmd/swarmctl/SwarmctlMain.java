@@ -35,6 +35,7 @@ import io.swarmd.swarmctl.stack.StackCommands;
 import io.swarmd.swarmctl.status.StatusCommand;
 import io.swarmd.swarmctl.task.TaskCommands;
 import io.swarmd.swarmctl.volume.VolumeCommands;
+import io.swarmd.swarmctl.watch.EventsCommand;
 import io.swarmd.swarmctl.watch.WatchCommand;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -119,7 +120,7 @@ public final class SwarmctlMain {
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
         Section.of("Swarm management", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
             ClusterCommands.group(), NodeCommands.group(), StatusCommand.command(), HealthCommand.command(),
-            WatchCommand.command(), WebhookCommands.group()),
+            EventsCommand.command(), WatchCommand.command(), WebhookCommands.group()),
         Section.of("Extensions", ExtensionCommands.group(), DependencyCommands.resources()),
         Section.of("Client", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),
             Help.command(whole), VERSION)),

@@ -10,6 +10,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CapacityGrpc;
+import io.swarmd.api.v1.HostUsage;
 import io.swarmd.api.v1.ListNodeCapacitiesRequest;
 import io.swarmd.api.v1.ListNodeCapacitiesResponse;
 import io.swarmd.api.v1.ListUsageRequest;
@@ -183,5 +184,15 @@ class TopCommandsTest {
     line.fails("top takes one node, or none for all", "node", "top", "n1", "n2");
     refusal = Status.UNIMPLEMENTED;
     line.fails("no usage data: this manager or the leader runs an earlier release or is a Docker Engine", "node", "top");
+  }
+
+  @Test
+  void hostUsageLeavesPipedColumnsUnchanged() {
+    List<String> before = table("node", "top", "--format", "wide");
+    figures.putHosts("n1", HostUsage.newBuilder().setCpus(3.9).setMemoryBytes(1 << 29).setMemoryTotalBytes(1 << 30).build());
+
+    assertThat(table("node", "top", "--format", "wide")).isEqualTo(before);
+    assertThat(table("node", "top", "--format", "{{.Name}}|{{.HostCPU}}|{{.HostMemory}}"))
+        .contains("host-n1|390.0% of 400%|512 MiB of 1 GiB", "host-n2|-|-");
   }
 }

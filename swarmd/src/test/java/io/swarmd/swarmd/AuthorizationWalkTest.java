@@ -110,6 +110,8 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.Plans", Access.MANAGERS),
       Map.entry("swarmd.v1.StackMounts", Access.MANAGERS),
       Map.entry("swarmd.v1.UsageReports", Access.WORKERS_TOO),
+      Map.entry("swarmd.v1.History", Access.MANAGERS),
+      Map.entry("swarmd.v1.HistorySegments", Access.MANAGERS),
       Map.entry("swarmd.v1.Usage", Access.MANAGERS),
       Map.entry("swarmd.v1.Replica", Access.MANAGERS));
 

@@ -11,6 +11,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.HostUsage;
 import io.swarmd.api.v1.ListNodeCapacitiesRequest;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
@@ -54,7 +55,11 @@ public final class TopCommands {
    *
    * @param tasks how many tasks should have metrics
    */
-  private record Row<T>(T object, String name, long tasks, UsageOf usage) {
+  private record Row<T>(T object, String name, long tasks, UsageOf usage, HostUsage host) {
+
+    Row(T object, String name, long tasks, UsageOf usage) {
+      this(object, name, tasks, usage, HostUsage.getDefaultInstance());
+    }
 
     UsageRates use() {
       return usage.getUse();
@@ -108,18 +113,37 @@ public final class TopCommands {
         .column("CPU", row -> UsageFormat.cpu(row.use(), row.object.getDescription().getResources().getNanoCpus()))
         .column("Memory", row -> UsageFormat.memory(row.use(), row.object.getDescription().getResources().getMemoryBytes())))
         .column("Disk Free", row -> freeDisk(row.object))
-        .wide()).column("ID", TopCommands::id);
+        .wide()).column("ID", TopCommands::id)
+        .byName().column("Host CPU", TopCommands::hostCpu).column("Host Memory", row -> UsageFormat.memory(row.host));
     Listing<Row<Placed>> tasks = tasks(false);
     return Command.of("top", "Show CPU, memory, network and free disk of nodes, or the usage of one node's tasks", "[<node ID>]",
         ArgumentRule.most(1, "top takes one node, or none for all"), flags(all, filter, tasks), in -> {
           if (in.arguments().isEmpty()) {
-            show(in, all, () -> nodeRows(in, nodes.apply(in)));
+            show(in, in.drawsOutput() && !in.given(Output.FORMAT.name()) ? machines() : all, () -> nodeRows(in, nodes.apply(in)));
           } else {
             String id = Objects.node(in.control(), in.argument()).getId();
             show(in, tasks, () -> taskRows(in, ListUsageRequest.newBuilder().setNodeId(id),
                 ListTasksRequest.Filters.newBuilder().addNodeIds(id)));
           }
         });
+  }
+
+  /** For terminals only, as scripts rely on the other table's columns. */
+  private static Listing<Row<Node>> machines() {
+    return Listing.<Row<Node>>of(2, TopCommands::id, row -> json(row.object, row))
+        .column("Name", Row::name)
+        .state("Status", row -> row.object.getStatus().getState().name())
+        .column("Host CPU", TopCommands::hostCpu)
+        .column("Host Memory", row -> UsageFormat.memory(row.host))
+        .column("Disk Free", row -> freeDisk(row.object))
+        .column("Tasks", row -> Long.toString(row.tasks))
+        .column("Task CPU", row -> UsageFormat.cpu(row.use(), 0))
+        .column("Task Memory", row -> UsageFormat.memory(row.use(), 0));
+  }
+
+  private static String hostCpu(Row<Node> row) {
+    return !row.host.hasCpus() ? UsageFormat.NONE : UsageFormat.cpu(UsageRates.newBuilder().setCpus(row.host.getCpus()).build(),
+        row.object.getDescription().getResources().getNanoCpus());
   }
 
   /** Formats each target of an autoscaled service, with the current usage in the same unit. */
@@ -180,7 +204,7 @@ public final class TopCommands {
   /** Explains missing metrics, even if only some are missing: a partial sum looks like a complete one. */
   private static <T> void explainGaps(Invocation in, List<Row<T>> rows) {
     long missing = rows.stream().mapToLong(row -> Math.max(0, row.tasks - row.usage.getTasks())).sum();
-    if (rows.stream().noneMatch(row -> row.usage.getTasks() > 0)) {
+    if (rows.stream().noneMatch(row -> row.usage.getTasks() > 0 || row.host.hasMemoryBytes())) {
       in.err().println("no usage data: " + (missing == 0 ? "no tasks are running" : NO_USAGE_HINT));
     } else if (missing > 0) {
       in.err().println((missing == 1 ? "1 task has" : missing + " tasks have") + " no usage data: " + NO_USAGE_HINT);
@@ -196,13 +220,15 @@ public final class TopCommands {
   }
 
   private static List<Row<Node>> nodeRows(Invocation in, List<Node> nodes) {
-    Function<String, UsageOf> usage = byId(queryUsage(in, ListUsageRequest.newBuilder()).getNodesList());
+    ListUsageResponse measured = queryUsage(in, ListUsageRequest.newBuilder());
+    Function<String, UsageOf> usage = byId(measured.getNodesList());
     // The leader has counted the tasks, so that they need not all be listed.
     Map<String, Integer> tasks = in.capacity().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listNodeCapacities(
         ListNodeCapacitiesRequest.newBuilder().addAllNodeIds(nodes.stream().map(Node::getId).toList()).build())
         .getNodesList().stream().collect(Collectors.toMap(NodeCapacity::getNodeId, NodeCapacity::getTasks));
     return nodes.stream().map(node -> new Row<>(node, Names.of(node).isEmpty() ? node.getId() : Names.of(node),
-        tasks.getOrDefault(node.getId(), 0), usage.apply(node.getId()))).toList();
+        tasks.getOrDefault(node.getId(), 0), usage.apply(node.getId()),
+        measured.getHostsOrDefault(node.getId(), HostUsage.getDefaultInstance()))).toList();
   }
 
   private static List<Row<Placed>> taskRows(Invocation in, ListUsageRequest.Builder of, ListTasksRequest.Filters.Builder which) {

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.usage;
 
+import io.swarmd.api.v1.HostUsage;
 import io.swarmd.api.v1.UsageRates;
 import io.swarmd.model.resource.Amounts;
 import java.math.BigDecimal;
@@ -36,6 +37,11 @@ final class UsageFormat {
   static String memory(UsageRates use, long limitBytes) {
     String used = use.hasMemoryBytes() ? Amounts.bytes(use.getMemoryBytes()) : NONE;
     return limitBytes == 0 ? used : used + " of " + Amounts.bytes(limitBytes);
+  }
+
+  static String memory(HostUsage host) {
+    return host.hasMemoryBytes()
+        ? Amounts.bytes(host.getMemoryBytes()) + " of " + Amounts.bytes(host.getMemoryTotalBytes()) : NONE;
   }
 
   static String received(UsageRates use) {

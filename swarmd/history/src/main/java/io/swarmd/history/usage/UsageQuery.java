@@ -15,6 +15,7 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.time.WireTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.FloatBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
@@ -41,6 +42,7 @@ public final class UsageQuery {
   /** Positions in the current file: of the series whose CPU and memory count, and of those whose requests do. */
   private final BitSet resources = new BitSet();
   private final BitSet requests = new BitSet();
+  private float[] run = new float[0];
 
   private UsageQuery(HistoryScope scope, Rights rights) {
     this.scope = scope;
@@ -82,7 +84,7 @@ public final class UsageQuery {
       for (int i = 0; i < minute.getAddedCount(); i++) {
         select(minute.getAdded(i), minute.getFirstAdded() + i);
       }
-      ByteBuffer values = minute.getValues().asReadOnlyByteBuffer().slice();
+      FloatBuffer values = minute.getValues().asReadOnlyByteBuffer().asFloatBuffer();
       Totals sums = new Totals();
       sum(values, resources, Totals.CPUS, sums);
       sum(values, requests, Totals.REQUESTS, sums);
@@ -93,16 +95,33 @@ public final class UsageQuery {
     }
   }
 
-  /** Adds a metric and the one after it. */
-  private static void sum(ByteBuffer values, BitSet positions, int metric, Totals sums) {
-    int end = Math.min(positions.length(), values.limit() / Totals.SERIES_BYTES);
-    for (int position = Math.max(0, positions.nextSetBit(0)); position < end; position++) {
-      if (positions.get(position)) {
-        long pair = values.getLong(position * Totals.SERIES_BYTES + metric * Float.BYTES);
-        sums.add(metric, Float.intBitsToFloat((int) (pair >>> Float.SIZE)));
-        sums.add(metric + 1, Float.intBitsToFloat((int) pair));
+  /** Adds a metric and the one after it. A week has millions of values, so runs of positions are copied at once. */
+  private void sum(FloatBuffer values, BitSet positions, int metric, Totals sums) {
+    int count = values.limit() / Totals.METRICS;
+    if (run.length < values.limit()) {
+      run = new float[values.limit()];
+    }
+    int start = positions.nextSetBit(0);
+    while (start >= 0 && start < count) {
+      int end = Math.min(count, positions.nextClearBit(start));
+      int length = (end - start) * Totals.METRICS;
+      values.get(start * Totals.METRICS, run, 0, length);
+      sums.add(metric, sumOfRun(metric, length));
+      sums.add(metric + 1, sumOfRun(metric + 1, length));
+      start = positions.nextSetBit(end);
+    }
+  }
+
+  private double sumOfRun(int metric, int length) {
+    double sum = 0;
+    boolean isMeasured = false;
+    for (int i = metric; i < length; i += Totals.METRICS) {
+      if (run[i] >= 0) {
+        sum += run[i];
+        isMeasured = true;
       }
     }
+    return isMeasured ? sum : Double.NaN;
   }
 
   private boolean namesServices() {

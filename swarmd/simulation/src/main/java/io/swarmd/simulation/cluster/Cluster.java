@@ -23,6 +23,9 @@ import io.swarmd.ca.bootstrap.FirstObjects;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.usage.UsageTracker;
+import io.swarmd.history.SwarmHistory;
+import io.swarmd.history.segment.SegmentFiles;
+import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.simulation.certificate.NodeCertificate;
 import io.swarmd.simulation.certificate.SimulatedAcme;
@@ -99,6 +102,13 @@ public class Cluster implements Managers {
           environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images.from(place),
           () -> backups.from(place), volumeCalls.from(place), observer));
     }
+  }
+
+  /** Has a manager keep a history from its next start on. Its timers would slow down simulations that do not need it. */
+  public void recordHistory(SimulatedManager manager, SegmentFiles files) {
+    EventLoop timeouts = environment.newLoop("history-calls");
+    manager.recordHistory(new SwarmHistory.Storage(files,
+        other -> new HistoryCalls(timeouts, network, manager, managers.get((int) other.raftId() - 1))));
   }
 
   public SimulatedAcme acme() {

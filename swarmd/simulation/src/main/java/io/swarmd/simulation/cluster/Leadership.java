@@ -1,6 +1,7 @@
 package io.swarmd.simulation.cluster;
 
 import io.swarmd.alerts.AlertsFeature;
+import io.swarmd.alerts.StatusBoard;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
 import io.swarmd.api.v1.CommandEnd;
@@ -13,6 +14,7 @@ import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.leader.LeaderLoop;
+import io.swarmd.leader.StatusSource;
 import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
@@ -40,6 +42,7 @@ final class Leadership {
   private final String nodeId;
   private final Observer observer;
   private final List<LeaderLoop> loops;
+  private final StatusSource statuses;
   private final Deque<Runnable> stops = new ArrayDeque<>();
   private Optional<Long> term = Optional.empty();
   private Optional<Dispatcher> dispatcher = Optional.empty();
@@ -56,11 +59,13 @@ final class Leadership {
     RoutesFeature routes = new RoutesFeature(hosts, usage.proxies());
     BackupsFeature backups = new BackupsFeature(volumes, keepers, Optional.empty(), secrets);
     HomesFeature homes = new HomesFeature(volumeNodes);
+    StatusBoard board = new StatusBoard(List.of(routes, backups, homes));
+    this.statuses = board.source(environment, store, group);
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         secrets, NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
         drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images),
-        List.of(routes, backups, homes, new AlertsFeature(observer::webhookIsCalled, List.of(routes, backups, homes))));
+        List.of(routes, backups, homes, new AlertsFeature(observer::webhookIsCalled, board)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 
@@ -68,6 +73,10 @@ final class Leadership {
   private CompletableFuture<CommandEnd> runCommand(String taskId, String job, TaskCommand command) {
     observer.commandRuns(taskId, job);
     return CompletableFuture.completedFuture(CommandEnd.newBuilder().setExitCode(0).build());
+  }
+
+  StatusSource statuses() {
+    return statuses;
   }
 
   Optional<Dispatcher> dispatcher() {

@@ -18,6 +18,7 @@ import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.network.NetworkLimits;
 import io.swarmd.dispatcher.usage.UsageTracker;
+import io.swarmd.history.SwarmHistory;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
@@ -55,11 +56,12 @@ public final class SimulatedManager {
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
   private BackupNodes volumes = BackupNodes.NONE;
+  private Optional<SwarmHistory.Storage> historyStorage = Optional.empty();
   private Optional<Running> running = Optional.empty();
 
   /** The parts that are lost in a crash. */
   private record Running(ProcessEnvironment process, LocalStore store, Leadership leadership, ControlService control,
-      NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage) {}
+      NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage, Optional<SwarmHistory> history) {}
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
       DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, Supplier<BackupKeepers> keepers,
@@ -101,8 +103,12 @@ public final class SimulatedManager {
     ControlService control =
         new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());
+    Optional<SwarmHistory> history = historyStorage.map(storage ->
+        new SwarmHistory(new ManagerContext(process, store, members, Runnable::run), place(), storage,
+            new SwarmHistory.Sources(leadership.statuses(), usage::list, usage.proxies())));
+    history.ifPresent(SwarmHistory::start);
     running = Optional.of(new Running(process, store, leadership, control, networks,
-        new NodeCertificateService(store, process), usage));
+        new NodeCertificateService(store, process), usage, history));
     observer.managerStarted(store);
   }
 
@@ -145,6 +151,15 @@ public final class SimulatedManager {
     return running.map(now -> new VolumeBackupsService(
         new ManagerContext(now.process(), observer.storeOf("control-api", now.store()), members, Runnable::run), lister,
         Restic.Directories.NONE));
+  }
+
+  void recordHistory(SwarmHistory.Storage storage) {
+    historyStorage = Optional.of(storage);
+  }
+
+  /** Its history, while it runs and keeps one. */
+  public Optional<SwarmHistory> history() {
+    return running.flatMap(Running::history);
   }
 
   /** Whether this manager considers itself the leader. */

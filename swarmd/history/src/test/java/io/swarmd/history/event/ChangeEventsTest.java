@@ -1,0 +1,78 @@
+package io.swarmd.history.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.CountChange;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.store.Change;
+import io.swarmd.store.ChangeSet;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.simulated.StoreFixture;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ChangeEventsTest {
+
+  private final StoreView view = StoreFixture.leading(new SimulatedEnvironment(1)).view();
+
+  private <T extends Message> List<String> texts(Table<T> table, T before, T after) {
+    Change<T> change = new Change.Updated<>(table, after, before);
+    return ChangeEvents.of(change, new ChangeSet(1, List.of(change), view), "ann", Instant.EPOCH).stream()
+        .map(event -> event.getEvent().getText() + event.getDetail()).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      RUNNING | FAILED   | 3   | task: non-zero exit (3)     | task 2 crashed on n1 with exit code 3
+      RUNNING | FAILED   | 137 | out of memory: limit 1 GiB | task 2 crashed on n1 with exit code 137: out of memory: limit 1 GiB
+      RUNNING | FAILED   | 0   | unhealthy container: secret | task 2 failed on n1: unhealthy container
+      RUNNING | COMPLETE | 0   | ''                          | task 2 exited on n1 with exit code 0
+      READY   | REJECTED | 0   | no such image               | task 2 could not start on n1: no such image
+      SHUTDOWN | FAILED   | 143 | task: non-zero exit (143)   | ''
+      """)
+  void describesHowATaskEnded(TaskState desired, TaskState state, int exitCode, String error, String expected) {
+    Task before = Task.newBuilder().setServiceId("s1").setSlot(2).setNodeId("n1").setDesiredState(desired).build();
+    Task.Builder after = before.toBuilder();
+    after.getStatusBuilder().setState(state).setErr(error).getContainerBuilder().setExitCode(exitCode);
+
+    assertThat(String.join("", texts(Table.TASK, before, after.build()))).isEqualTo(expected);
+    assertThat(texts(Table.TASK, after.build(), after.setDesiredState(TaskState.REMOVE).build())).isEmpty();
+  }
+
+  @Test
+  void autoscalingHasItsCause() {
+    Service.Builder service = Service.newBuilder();
+    service.getSpecBuilder().getReplicatedBuilder().setReplicas(4);
+    Service before = service.build();
+    service.getSpecBuilder().getReplicatedBuilder().setReplicas(8);
+    service.getScalingBuilder().getLastChangeBuilder().setFrom(4).setTo(8).setCause(CountChange.Cause.CPU).setPercent(135);
+
+    assertThat(texts(Table.SERVICE, before, service.build())).containsExactly("autoscaled from 4 to 8 tasks, as CPU was at 135%");
+  }
+
+  @Test
+  void aRestoreHasAStartAndAnEnd() {
+    VolumeBackupState.Builder state = VolumeBackupState.newBuilder().setVolume("db");
+    VolumeRun.Builder run = VolumeRun.newBuilder().setId("r1").setSnapshot("0123abcd");
+    Resource idle = VolumeBackup.resource(state.build(), Optional.empty());
+    Resource running = VolumeBackup.resource(state.setRun(run).build(), Optional.empty());
+    Resource failed = VolumeBackup.resource(state.clearRun().setLastRestore(run.setError("disk full")).build(), Optional.empty());
+
+    assertThat(texts(Table.RESOURCE, idle, running)).containsExactly("restore of backup 0123abcd started");
+    assertThat(texts(Table.RESOURCE, running, failed)).containsExactly("restore of backup 0123abcd failed: disk full");
+    assertThat(texts(Table.RESOURCE, failed, failed)).isEmpty();
+  }
+}
