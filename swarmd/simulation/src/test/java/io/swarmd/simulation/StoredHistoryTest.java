@@ -80,10 +80,12 @@ class StoredHistoryTest {
     asAnn(control -> control.createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answer<>()));
   }
 
+  /** Uses the store itself, as the simulation's wrapped transactions have no author. */
   private void asAnn(Consumer<ControlService> call) {
+    ControlService control = new ControlService(environment, leader().store().orElseThrow(), leader().members(), Runnable::run);
     Context.current().withValue(CallingUser.KEY, User.newBuilder().setName("ann").build())
         .withValue(Author.LISTENER, leader().history().orElseThrow().authors())
-        .run(() -> call.accept(leader().control().orElseThrow()));
+        .run(() -> call.accept(control));
     advance(Duration.ofSeconds(30));
   }
 

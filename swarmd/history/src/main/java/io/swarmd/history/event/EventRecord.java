@@ -23,8 +23,8 @@ record EventRecord(ByteBuffer bytes) {
   static byte[] encode(StoredEvent stored) {
     HistoryEvent event = stored.getEvent();
     byte[] body = stored.toBuilder().clearKey().build().toByteArray();
-    long group =
-        Fingerprint.of(event.getType(), event.getKind(), event.getName(), event.getStack(), event.getNodeId(), stored.getService());
+    long group = Fingerprint.of(
+        event.getType(), event.getKind(), event.getName(), event.getStack(), event.getNodeId(), stored.getService());
     return ByteBuffer.allocate(HEADER_BYTES + body.length).putLong(EventPosition.micros(WireTime.instant(event.getAt())))
         .putLong(stored.getKey()).putLong(group).putInt(event.getTaskId().hashCode()).put(body).array();
   }

@@ -23,6 +23,7 @@ record EventSubject(String kind, String name, String stack, String nodeId) {
   static final String VOLUME = "volume";
 
   private static final int MAX_TEXT_LENGTH = 300;
+  private static final Pattern CUT_EXEC_ERROR = Pattern.compile("\\b(exec|executable file)$");
   private static final Pattern LINE_BREAKS = Pattern.compile("\\R+");
 
   static EventSubject service(Annotations service) {
@@ -48,7 +49,8 @@ record EventSubject(String kind, String name, String stack, String nodeId) {
 
   /** Continues a text with an error, if there is one. The output of commands is left out, as it may hold passwords. */
   static String because(String error) {
-    return error.isEmpty() ? "" : ": " + line(VisibleFields.withoutOutput(error));
+    String safe = CUT_EXEC_ERROR.matcher(VisibleFields.withoutOutput(error)).replaceFirst("cannot run its command");
+    return safe.isEmpty() ? "" : ": " + line(safe);
   }
 
   static String line(String text) {

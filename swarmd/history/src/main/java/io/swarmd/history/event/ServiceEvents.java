@@ -161,7 +161,8 @@ final class ServiceEvents {
 
   private Optional<StoredEvent.Builder> outcome() {
     UpdateStatus update = after.getUpdateStatus();
-    if (update.getState() == before.getUpdateStatus().getState()) {
+    // A scheduled service has an update status only for clients that wait for one.
+    if (update.getState() == before.getUpdateStatus().getState() || Schedule.isSet(after.getSpec().getAnnotations())) {
       return Optional.empty();
     }
     String took = update.hasStartedAt()

@@ -11,7 +11,6 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.task.TaskStates;
-import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.regex.Pattern;
@@ -45,7 +44,7 @@ final class TaskEvents {
         : " on " + NodeName.of(view.get(Table.NODE, task.getNodeId()), task.getNodeId());
     int exitCode = task.getStatus().getContainer().getExitCode();
     String how = exitCode > 0 || (isComplete && !isRun) ? " with exit code " + exitCode : "";
-    String why = EventSubject.because(EXIT_ERROR.matcher(VisibleFields.withoutOutput(task.getStatus().getErr())).replaceFirst(""));
+    String why = EventSubject.because(EXIT_ERROR.matcher(task.getStatus().getErr()).replaceFirst(""));
 
     StoredEvent.Builder event = EventSubject.service(service).on(task.getNodeId())
         .event(isRun ? EventType.RUN : EventType.CRASH, isRun && isComplete ? Level.OK : Level.WARNING, what + where + how + why);

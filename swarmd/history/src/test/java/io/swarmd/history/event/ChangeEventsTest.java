@@ -7,11 +7,13 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.CountChange;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
@@ -40,6 +42,7 @@ class ChangeEventsTest {
       RUNNING | FAILED   | 137 | out of memory: limit 1 GiB | task 2 crashed on n1 with exit code 137: out of memory: limit 1 GiB
       RUNNING | FAILED   | 0   | unhealthy container: secret | task 2 failed on n1: unhealthy container
       RUNNING | COMPLETE | 0   | ''                          | task 2 exited on n1 with exit code 0
+      RUNNING | FAILED   | 0   | exec: "secret": not found   | task 2 failed on n1: cannot run its command
       READY   | REJECTED | 0   | no such image               | task 2 could not start on n1: no such image
       SHUTDOWN | FAILED   | 143 | task: non-zero exit (143)   | ''
       """)
@@ -50,6 +53,16 @@ class ChangeEventsTest {
 
     assertThat(String.join("", texts(Table.TASK, before, after.build()))).isEqualTo(expected);
     assertThat(texts(Table.TASK, after.build(), after.setDesiredState(TaskState.REMOVE).build())).isEmpty();
+  }
+
+  @Test
+  void aScheduledServiceHasNoUpdateOutcome() {
+    Service.Builder service = Service.newBuilder();
+    service.getSpecBuilder().getAnnotationsBuilder().putLabels(Schedule.LABEL, "@daily");
+    Service before = service.build();
+    service.getUpdateStatusBuilder().setState(UpdateStatus.UpdateState.COMPLETED);
+
+    assertThat(texts(Table.SERVICE, before, service.build())).isEmpty();
   }
 
   @Test

@@ -95,6 +95,5 @@ class EventQueryTest {
 
     assertThat(segments.sizesByName().values().stream().mapToLong(size -> size).sum()).isBetween(30L << 20, 33L << 20);
     assertThat(texts(ListEventsRequest.newBuilder(), SampleRights.SHOP_MEMBER)).containsExactly("updated", "crashed");
-    for (Rights r : List.of(Rights.EVERYTHING, SampleRights.SHOP_MEMBER)) for (int i=0;i<3;i++) { var b=java.lang.management.ManagementFactory.getThreadMXBean(); long t=b.getCurrentThreadCpuTime(); EventQuery.run(segments, ListEventsRequest.getDefaultInstance(), r); System.out.println("TMP events "+(b.getCurrentThreadCpuTime()-t)/1000000); }
   }
 }

@@ -14,7 +14,6 @@ import io.swarmd.history.segment.Segments;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
 import io.swarmd.store.route.ProxyReports;
 import io.swarmd.store.simulated.StoreFixture;
@@ -89,7 +88,6 @@ class UsageQueryTest {
     IntStream.range(0, 300).forEach(i -> addService("shop", "service" + i, 1));
     IntStream.range(0, 7 * 24 * 60).forEach(_ -> sampleAfter(60));
 
-    for (var s : List.of(HistoryScope.newBuilder(), HistoryScope.newBuilder().setStack("shop"), HistoryScope.newBuilder().setService("shop_service7"), HistoryScope.newBuilder().setSince(WireTime.timestamp(now.minusSeconds(86400))))) for (int i=0;i<3;i++) { var b=java.lang.management.ManagementFactory.getThreadMXBean(); long t=b.getCurrentThreadCpuTime(); cpus(s, Rights.EVERYTHING); System.out.println("TMP usage "+(b.getCurrentThreadCpuTime()-t)/1000000); }
     assertThat(cpus(HistoryScope.newBuilder(), SampleRights.SHOP_MEMBER)).hasSizeBetween(380, 400).containsOnly(300.0);
     assertThat(segments.sizesByName().values().stream().mapToLong(size -> size).sum()).isLessThan(50L << 20);
   }

@@ -86,6 +86,10 @@ public final class SimulatedManager {
     return member;
   }
 
+  public ManagerGroup members() {
+    return members;
+  }
+
   public String place() {
     return place(member);
   }

@@ -40,7 +40,8 @@ record Damage(Path directory, Path file, int offset, Map<Path, byte[]> before) {
 
   private static boolean mayBeDamaged(Path file) {
     String name = file.getFileName().toString();
-    return !name.startsWith("raft-meta") && !name.equals("in_use.lock") && !name.startsWith("LOG");
+    return !name.startsWith("raft-meta") && !name.equals("in_use.lock") && !name.startsWith("LOG")
+        && !file.getParent().endsWith("history");
   }
 
   private static List<Path> files(Path directory) throws IOException {
