@@ -79,7 +79,7 @@ final class StatusesService extends StatusesGrpc.StatusesImplBase {
   private String whyNotAsked(StoreView view) {
     return manager.managers().leader().flatMap(leader -> view.get(Table.NODE, leader.nodeId()))
         .filter(node -> Release.FIFTH.isUnknownTo(node.getDescription()))
-        .map(node -> Release.nameWithVersion(node) + " runs an earlier release").orElse("has just changed");
+        .map(node -> Release.nameWithVersion(node) + " runs an earlier release").orElse("did not respond");
   }
 
   private Stream<ObjectStatus> lostQuorum(StoreView view) {

@@ -206,6 +206,9 @@ public final class LeaderProxy implements ServerInterceptor {
     /** How long to wait for the old leader after a change: it still answers earlier calls if it only handed over. */
     static final Duration LAST_ANSWER = Duration.ofSeconds(1);
 
+    /** Without a quorum, no new leader ends the wait for a silent one. */
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+
     private final ServerCall<Q, R> inbound;
     private final CallFactory<Q, R> factory;
     private final LeaderSearch search;
@@ -278,6 +281,9 @@ public final class LeaderProxy implements ServerInterceptor {
       call.sendMessage(request);
       call.halfClose();
       relays.add(answer, leader);
+      if (asksForStatuses(inbound)) {
+        search.after(STATUS_TIMEOUT, answer::timeOut);
+      }
       if (answer.closed) {
         relays.remove(answer);
       }
@@ -308,11 +314,19 @@ public final class LeaderProxy implements ServerInterceptor {
       private Metadata headers = new Metadata();
       private R message;
       private volatile boolean givenUp;
+      private volatile boolean timedOut;
       private volatile boolean closed;
 
       Answer(Member leader, ClientCall<Q, R> call) {
         this.leader = leader;
         this.call = call;
+      }
+
+      void timeOut() {
+        if (!closed) {
+          timedOut = true;
+          call.cancel("the leader does not respond", null);
+        }
       }
 
       @Override
@@ -339,6 +353,10 @@ public final class LeaderProxy implements ServerInterceptor {
       public void onClose(Status ended, Metadata trailers) {
         closed = true;
         relays.remove(this);
+        if (timedOut && !ended.isOk() && !cancelled) {
+          context.run(() -> sendTo(new Target.Here()));
+          return;
+        }
         Status status = givenUp && !ended.isOk() ? StreamRelay.OVERTAKEN : LostConnection.normalized(ended);
         if (status.getCode() == Status.Code.UNAVAILABLE && !repeated && !cancelled) {
           repeat(leader);

@@ -38,6 +38,9 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.Version;
 import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.ExplainTasksResponse;
+import io.swarmd.api.v1.ListStatusesRequest;
+import io.swarmd.api.v1.ListStatusesResponse;
+import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.controlapi.ControlService;
@@ -109,6 +112,7 @@ class LeaderProxyTest {
         new ControlService(environment, store, managers, Runnable::run), interceptors));
     builder.addService(ServerInterceptors.interceptForward(new Beats(address), interceptors));
     builder.addService(ServerInterceptors.interceptForward(new Explainer(address), interceptors));
+    builder.addService(ServerInterceptors.interceptForward(new SilentOnLeader(address), interceptors));
     HealthService health = new HealthService(HealthService.RAFT);
     health.set(HealthService.RAFT, true);
     builder.addService(health);
@@ -509,5 +513,31 @@ class LeaderProxyTest {
 
     assertThat(List.of(stale, conflict, missing)).extracting(call -> ReasonTrailer.read(call.exceptionNow()))
         .containsExactly("OUT_OF_SEQUENCE", "PORT_IN_USE", "OTHER");
+  }
+
+  @Test
+  void followerListsStatusesIfTheLeaderIsSilent() {
+    serve(LEADER.address(), leaderStore.store(), listening());
+    serve("follower", followerStore.store(), calledBy(SELF), proxy(Port.CONTROL_SOCKET));
+    var answer = StatusesGrpc.newFutureStub(channel("follower")).listStatuses(ListStatusesRequest.getDefaultInstance());
+    environment.runFor(Duration.ofSeconds(4));
+    assertThat(atLeader).hasSize(1);
+    assertThat(answer).succeedsWithin(Duration.ZERO);
+  }
+
+  private static final class SilentOnLeader extends StatusesGrpc.StatusesImplBase {
+    private final String address;
+
+    SilentOnLeader(String address) {
+      this.address = address;
+    }
+
+    @Override
+    public void listStatuses(ListStatusesRequest request, StreamObserver<ListStatusesResponse> observer) {
+      if (!address.equals(LEADER.address())) {
+        observer.onNext(ListStatusesResponse.getDefaultInstance());
+        observer.onCompleted();
+      }
+    }
   }
 }
