@@ -84,13 +84,13 @@ public final class SwarmHistory implements SegmentSource, AutoCloseable {
     this.segments = new Segments(manager.environment(), storage.files());
     this.copier = new SegmentCopier(loop, segments, manager.managers(), storage.others(), minute -> currentMinute = minute);
     this.journal = new EventJournal(segments);
-    this.outages = new OutageRecorder(manager, nodeId, loop, sources.statuses(), journal);
+    this.outages = new OutageRecorder(manager, nodeId, loop, sources.statuses(), journal, copier);
     this.usage = new UsageRecorder(segments, sources.proxies());
   }
 
   public void start() {
     new ChangeRecorder(manager.environment(), loop, manager.store(), journal, copier, authors, outages::checkSoon).start();
-    outages.start(copier);
+    outages.start();
     loop.schedule(SAMPLE_PERIOD, this::sample);
     loop.schedule(SAMPLE_PERIOD, this::copy);
   }

@@ -19,6 +19,7 @@ import io.swarmd.controlapi.call.Author;
 import io.swarmd.history.SwarmHistory;
 import io.swarmd.history.segment.MemoryFiles;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.simulation.cluster.CheckedCluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
@@ -186,6 +187,24 @@ class StoredHistoryTest {
     assertThat(first).filteredOn(event -> event.getNodeId().equals(cluster.workers().getFirst().nodeId()))
         .extracting(event -> event.getText().split("[: ]", 2)[0]).containsExactly("down", "recovered");
     assertThat(new StoredHistoryTest().simulateOutage()).isEqualTo(first);
+  }
+
+  @Test
+  void followersHaveAnOutageWithinSeconds() {
+    start(1);
+    String nodeId = cluster.workers().getFirst().nodeId();
+    cluster.crash(cluster.workers().getFirst(), true);
+    for (int second = 0; second < 60 && !isDown(nodeId); second++) {
+      advance(Duration.ofSeconds(1));
+    }
+    advance(Duration.ofSeconds(3));
+    cluster.crash(leader());
+
+    assertThat(events("outage")).extracting(HistoryEvent::getNodeId).contains(nodeId);
+  }
+
+  private boolean isDown(String nodeId) {
+    return NodeFitness.down(leader().store().orElseThrow().view().get(Table.NODE, nodeId).orElseThrow());
   }
 
   private List<HistoryEvent> simulateOutage() {

@@ -31,6 +31,7 @@ public final class OutageRecorder {
   private final ManagerGroup managers;
   private final StatusSource statuses;
   private final EventJournal journal;
+  private final SegmentCopier copier;
   private final String nodeId;
 
   /** Present while this manager leads. */
@@ -38,7 +39,8 @@ public final class OutageRecorder {
   private Optional<Long> recordedLeaderlessSince = Optional.empty();
   private boolean scheduled;
 
-  public OutageRecorder(ManagerContext manager, String nodeId, EventLoop loop, StatusSource statuses, EventJournal journal) {
+  public OutageRecorder(ManagerContext manager, String nodeId, EventLoop loop, StatusSource statuses, EventJournal journal,
+      SegmentCopier copier) {
     this.environment = manager.environment();
     this.store = manager.store();
     this.managers = manager.managers();
@@ -46,9 +48,10 @@ public final class OutageRecorder {
     this.loop = loop;
     this.statuses = statuses;
     this.journal = journal;
+    this.copier = copier;
   }
 
-  public void start(SegmentCopier copier) {
+  public void start() {
     managers.onChange(() -> loop.execute(this::checkSoon));
     store.onLeadership(loop, term -> {
       problems = Optional.empty();
@@ -81,6 +84,12 @@ public final class OutageRecorder {
     checkLeader();
     Instant now = environment.now();
     problems.ifPresent(known -> known.update(statuses.current(), store.view(), now).forEach(event -> add(event, now)));
+    if (store.leading().isEmpty()) {
+      // The leader checks after the same changes. Only it has the result, and it may be the next to fail.
+      loop.schedule(BATCH_DELAY, () -> {
+        var _ = copier.copyFrom(ManagerGroup.Member::leader);
+      });
+    }
   }
 
   private void checkLeader() {
