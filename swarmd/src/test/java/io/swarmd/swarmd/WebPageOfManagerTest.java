@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.grpc.Channel;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
@@ -205,7 +206,7 @@ class WebPageOfManagerTest {
   }
 
   private String withKey(HttpClient browser, String path) {
-    return keys.containsKey(browser) ? path + "?key=" + keys.get(browser) : path;
+    return keys.containsKey(browser) ? path + (path.contains("?") ? "&" : "?") + "key=" + keys.get(browser) : path;
   }
 
   /** Goes to the provider, and returns what the page's script would then send to finish the login. */
@@ -265,7 +266,7 @@ class WebPageOfManagerTest {
       apply(swarm, provider, "oidc:shop-devs");
       HttpClient alice = browser();
       HttpClient bob = browser();
-      try (WebUiLauncher page = WebUiLauncher.of(options("--web-login", "--web-changes"))) {
+      try (WebUiLauncher page = WebUiLauncher.of(options("--web-login", "--web-changes", "--web-manage"))) {
         page.show(manager::ownManager);
         logInsAreChecked(provider, alice, bob);
         for (String query : List.of("", "?key=", "?key=" + keys.get(bob))) {
@@ -288,6 +289,8 @@ class WebPageOfManagerTest {
         assertThat(post(alice, "/api/services/" + shop + "/replicas", "{'replicas':1}").statusCode()).isEqualTo(200);
         assertThat(get(alice, "/api/nodes/" + readyNodes(swarm).getFirst().getId() + "/drain").statusCode()).isEqualTo(403);
 
+        membersReadOnlyTheirOwn(swarm, alice, pay);
+        membersChangeOnlyTheirOwn(alice, shop, pay, readyNodes(swarm).getFirst().getId());
         apply(swarm, provider, "carol");
         assertThat(ofAlice.until("event: again")).doesNotContain("pay_", pay);
         assertThat(get(alice, "/api/live").body()).contains("user alice@example.org has no role");
@@ -309,6 +312,33 @@ class WebPageOfManagerTest {
         bob.shutdownNow();
       }
       certificatesNameUsers(manager::ownManager);
+    }
+  }
+
+  private void membersReadOnlyTheirOwn(LocalSwarm swarm, HttpClient alice, String pay) throws Exception {
+    await().untilAsserted(() -> assertThat(get(alice, "/api/changes").body()).contains("\"statuses\":{\""));
+    await().untilAsserted(() -> assertThat(get(alice, "/api/events").body()).contains("shop_late", "alice@example.org"));
+    for (String path : List.of("changes", "events", "events?service=pay_web", "usage", "logs?service=pay_web")) {
+      HttpResponse<String> response = get(alice, "/api/" + path);
+      assertThat(response.statusCode() + response.body()).as(path).startsWith("200").doesNotContain("pay_", pay);
+    }
+    String task = swarm.control("m1").listTasks(ListTasksRequest.newBuilder()
+        .setFilters(ListTasksRequest.Filters.newBuilder().addServiceIds(pay)).build()).getTasks(0).getId();
+    for (String path : List.of("tasks/" + task, "logs?task=" + task, "services/" + pay + "/settings")) {
+      assertThat(get(alice, "/api/" + path).statusCode()).as(path).isEqualTo(404);
+    }
+    assertThat(get(alice, "/api/volumes/backups?volume=pay_db").statusCode()).isEqualTo(403);
+  }
+
+  private void membersChangeOnlyTheirOwn(HttpClient alice, String shop, String pay, String node) throws Exception {
+    assertThat(post(alice, "/api/plans/restart", "{'service':'" + shop + "'}").body()).contains("Replaces 1 task");
+    assertThat(post(alice, "/api/services/" + shop + "/reveal", "{}").statusCode()).isEqualTo(200);
+    String others = "{'service':'" + pay + "','node':'" + node + "','volume':'pay_db','backup':'1','role':'worker'}";
+    for (String path : List.of("plans/rollback", "actions/edit", "services/" + pay + "/reveal")) {
+      assertThat(post(alice, "/api/" + path, others).statusCode()).as(path).isEqualTo(404);
+    }
+    for (String path : List.of("plans/drain", "actions/activate", "plans/backup", "actions/restore", "join")) {
+      assertThat(post(alice, "/api/" + path, others).statusCode()).as(path).isEqualTo(403);
     }
   }
 

@@ -38,12 +38,16 @@ final class NodeLogSearch {
   private static final int MAX_CONCURRENT_READS = 4;
   private static final int MIN_TAIL = 64;
   private static final int TAIL_GROWTH = 8;
+  private static final int LONG_TAIL = 2000;
+  private static final long WHOLE_LOG = Long.MAX_VALUE;
   /** Engines count each part of this size as a line. */
   private static final int ENGINE_LINE_BYTES = 16 << 10;
 
   private final EventLoop loop;
   private final LogOptions options;
   private final LogFilter filter;
+  /** Shortly after the end of the range, as the two streams are not exactly in order. Empty without a range. */
+  private final Optional<Instant> stopAfter;
   private final int limit;
   private final Consumer<List<LogMessage>> receiver;
   private final LastLines found;
@@ -57,6 +61,8 @@ final class NodeLogSearch {
     this.loop = loop;
     this.options = options;
     this.filter = new LogFilter(search);
+    this.stopAfter =
+        options.since().filter(_ -> search.hasUntil()).map(_ -> WireTime.instant(search.getUntil()).plusSeconds(1));
     this.limit = Math.clamp(search.getLimit(), 1, LogFilter.MAX_LINES);
     this.receiver = receiver;
     this.found = new LastLines(limit, LastLines.NODE_BYTES);
@@ -111,6 +117,7 @@ final class NodeLogSearch {
     private final LastLines matches = new LastLines(limit, LastLines.NODE_BYTES);
     private LogReading reading = () -> {};
     private long linesRead;
+    private boolean isPastRange;
 
     Pass(LoggedTask task, long tail, List<LogMessage> earlierResult) {
       this.task = task;
@@ -122,8 +129,9 @@ final class NodeLogSearch {
     void start() {
       passes.add(this);
       Optional<Instant> since = found.droppedUntil().or(options::since);
+      OptionalLong last = tail == WHOLE_LOG ? OptionalLong.empty() : OptionalLong.of(tail);
       try {
-        reading = task.logs().read(new LogOptions(options.streams(), false, OptionalLong.of(tail), since), this);
+        reading = task.logs().read(new LogOptions(options.streams(), false, last, since), this);
       } catch (RuntimeException failure) {
         failed(failure);
       }
@@ -141,6 +149,14 @@ final class NodeLogSearch {
 
     @Override
     public void line(LogLine line) {
+      if (isPastRange) {
+        return;
+      }
+      if (tail == WHOLE_LOG && line.at().isAfter(stopAfter.orElseThrow())) {
+        isPastRange = true;
+        ended();
+        return;
+      }
       linesRead += 1 + line.data().size() / ENGINE_LINE_BYTES;
       if (filter.matches(line.at(), line.data())) {
         matches.add(LogMessage.newBuilder().setContext(context).setTimestamp(WireTime.timestamp(line.at()))
@@ -151,12 +167,18 @@ final class NodeLogSearch {
     @Override
     public void ended() {
       complete(() -> {
-        if (linesRead >= tail && matches.droppedUntil().isEmpty()) {
-          new Pass(task, tail * TAIL_GROWTH, matches.lines()).start();
+        // Podman counts each write as a line, so a full tail may have fewer.
+        if (linesRead >= tail / 2 && matches.droppedUntil().isEmpty()) {
+          new Pass(task, nextTail(), matches.lines()).start();
         } else {
           matches.lines().forEach(found::add);
         }
       });
+    }
+
+    /** For a range far from the end, the Engine's scan is quicker than reading all later lines. */
+    private long nextTail() {
+      return tail >= LONG_TAIL && stopAfter.isPresent() && matches.lines().isEmpty() ? WHOLE_LOG : tail * TAIL_GROWTH;
     }
 
     @Override
@@ -170,6 +192,7 @@ final class NodeLogSearch {
     private void complete(Runnable step) {
       loop.execute(() -> {
         if (passes.remove(this)) {
+          reading.cancel();
           step.run();
           proceed();
         }

@@ -319,4 +319,20 @@ class LogBrokerTest {
     assertThat(reader.lines()).containsExactly("last words");
     assertThat(reader.outlet().text().orElseThrow()).endsWith("reasons: node w2 is not available");
   }
+
+  @Test
+  void aSearchFiltersForOlderNodesAndWaitsOnlyForThoseThatRespond() {
+    fixture.nodes("n1", "n2");
+    fixture.commit(running("t1", "n1"), running("t2", "n2"));
+    Listening one = fixture.listen("n1");
+    fixture.listen("n2");
+    SubscribeLogsRequest.Builder search = request(LogSelector.newBuilder().addTaskIds("t1").addTaskIds("t2"), false).toBuilder();
+    search.getPastBuilder().addServiceNames("web").getSearchBuilder().setText("error").setLimit(5);
+    Reader reader = fixture.read(search.build());
+    Publishing slow = fixture.publish(one).line("t1", "fine");
+    fixture.pass(Duration.ofSeconds(3));
+    slow.line("t1", "an ERROR").close();
+    assertThat(reader.lines()).containsExactly("an ERROR");
+    assertThat(reader.outlet().text().orElseThrow()).endsWith("reasons: node n2 does not respond");
+  }
 }

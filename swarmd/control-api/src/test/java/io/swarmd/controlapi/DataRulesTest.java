@@ -21,11 +21,14 @@ import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.PlanAvailabilityRequest;
 import io.swarmd.api.v1.PlanDrainRequest;
 import io.swarmd.api.v1.PlanDrainResponse;
 import io.swarmd.api.v1.PlanHomesRequest;
 import io.swarmd.api.v1.PlanHomesResponse;
+import io.swarmd.api.v1.PlansGrpc;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TestDeploymentRequest;
@@ -334,6 +337,9 @@ class DataRulesTest {
     pin("shop_data");
     pin("unused");
     assertThat(planDrain(false).getRefusal()).startsWith("a has volume shop_data (shop_db). Add --move-data");
+    ChangePlan plan = control.serving(PlansTest::plans).call(_ -> PlansGrpc.newFutureStub(control.channel)
+        .planAvailability(PlanAvailabilityRequest.newBuilder().setNodeId("a").setDrain(true).build()));
+    assertThat(plan.getRefusal()).startsWith("a has volume shop_data (shop_db). Move data and drain");
     assertThat(planDrain(true).getToMoveMap()).containsOnlyKeys("shop_data");
     assertThat(planDrain(true).getNotesList()).containsExactly("volume unused stays on a: no service mounts it");
     UpdateNodeRequest.Builder drain = UpdateNodeRequest.newBuilder().setNodeId("a")

@@ -99,4 +99,13 @@ class WebOptionsTest {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     assertThat(SecretFile.warning("--web-password-file", file)).isEmpty();
   }
+
+  @Test
+  void managingNeedsChangesAndALogin() {
+    assertRejected("--web-manage needs --web-changes", "--listen-web", "8080", "--web-login", "--web-manage");
+    assertThatThrownBy(() -> settings("--listen-web", "8080", "--web-changes", "--web-manage"))
+        .hasMessageStartingWith("--web-manage needs a login");
+    assertThat(settings("--listen-web", "8080", "--web-login", "--web-changes").manage()).isFalse();
+    assertThat(settings("--listen-web", "8080", "--web-login", "--web-changes", "--web-manage").manage()).isTrue();
+  }
 }

@@ -50,6 +50,9 @@ final class ServicePlan {
     }
     List<String> differences = differences();
     plan.addAllChanges(differences);
+    if (before.getRollout().hasTrial() && after.getSpec().equals(before.getSpec())) {
+      plan.addChanges("Promotes the new version.");
+    }
     addNewImage();
     addTasks();
     String stack = Stack.of(after.getSpec().getAnnotations());
@@ -129,7 +132,7 @@ final class ServicePlan {
 
   private void addTrial() {
     plan.addChanges(RolloutPolicy.of(after.getSpec()).flatMap(RolloutPolicy::canaries)
-        .map(share -> "Replaces " + ScalingText.tasks(share.of(tasks.size())) + " with canaries. The others follow a promotion.")
+        .map(share -> "Replaces " + ScalingText.tasks(share.of(tasks.size())) + " now, and the others after a promotion.")
         .orElse("Starts a second set of tasks, which gets the traffic after a promotion."));
   }
 

@@ -25,4 +25,13 @@ class SessionsTest {
     assertThat(sessions.isValid("", now)).isFalse();
     assertThat(sessions.isValid("9999999999.", now)).isFalse();
   }
+
+  @Test
+  void logoutEndsOnlyItsOwnSession() {
+    String ticket = sessions.begin(now);
+    String other = sessions.begin(now);
+    sessions.end(ticket, now);
+    assertThat(sessions.isValid(ticket, now)).isFalse();
+    assertThat(sessions.isValid(other, now)).isTrue();
+  }
 }
