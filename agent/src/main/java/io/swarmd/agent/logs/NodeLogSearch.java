@@ -62,7 +62,7 @@ final class NodeLogSearch {
     this.options = options;
     this.filter = new LogFilter(search);
     this.stopAfter =
-        options.since().filter(_ -> search.hasUntil()).map(_ -> WireTime.instant(search.getUntil()).plusSeconds(1));
+        options.since().filter(_ -> search.hasUntil()).map(_ -> WireTime.instant(search.getUntil()).plusMillis(50));
     this.limit = Math.clamp(search.getLimit(), 1, LogFilter.MAX_LINES);
     this.receiver = receiver;
     this.found = new LastLines(limit, LastLines.NODE_BYTES);

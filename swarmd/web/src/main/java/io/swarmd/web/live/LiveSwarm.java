@@ -199,7 +199,7 @@ public final class LiveSwarm implements AutoCloseable {
       Thread.ofVirtual().name("web-publish").start(updates::publish);
       Thread.ofVirtual().name("web-changes").start(watcher.context.wrap(watcher::follow));
       Thread.ofVirtual().name("web-managers").start(watcher.context.wrap(watcher::pollManagers));
-      Thread.ofVirtual().name("web-statuses").start(watcher.context.wrap(watcher.statuses));
+      Thread.ofVirtual().name("web-statuses").start(watcher.context.wrap(watcher::pollStatuses));
       return watcher;
     }
 
@@ -288,6 +288,13 @@ public final class LiveSwarm implements AutoCloseable {
         } catch (Failure noManager) {
           pause(POLL_MILLIS);
         }
+      }
+    }
+
+    private void pollStatuses() {
+      while (!context.isCancelled()) {
+        statuses.tick();
+        pause(StatusPoller.TICK_MILLIS);
       }
     }
 

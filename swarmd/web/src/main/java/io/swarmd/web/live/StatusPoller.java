@@ -1,6 +1,5 @@
 package io.swarmd.web.live;
 
-import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.ListStatusesRequest;
 import io.swarmd.api.v1.ListStatusesResponse;
@@ -10,23 +9,22 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.web.entry.Entry;
 import io.swarmd.web.entry.StatusEntry;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Copies the managers' statuses to the live items: soon after a change, and regularly, as time and checks change them too. */
-final class StatusPoller implements Runnable {
+final class StatusPoller {
 
-  private static final Duration MIN_INTERVAL = Duration.ofMillis(400);
-  private static final long IDLE_MILLIS = 1500;
+  static final long TICK_MILLIS = 400;
+  private static final int MAX_IDLE_TICKS = 5;
 
   private final Managers managers;
   private final LiveUpdates updates;
-  private final Semaphore changes = new Semaphore(0);
+  private final AtomicBoolean changed = new AtomicBoolean(true);
+  private int idleTicks;
   private Optional<ListStatusesResponse> shown = Optional.empty();
 
   StatusPoller(Managers managers, LiveUpdates updates) {
@@ -36,21 +34,14 @@ final class StatusPoller implements Runnable {
 
   /** Any thread may call. */
   void swarmChanged() {
-    changes.release();
+    changed.set(true);
   }
 
-  /** Runs until the gRPC context is cancelled. */
-  @Override
-  public void run() {
-    try {
-      while (!Context.current().isCancelled()) {
-        changes.drainPermits();
-        show(query());
-        Thread.sleep(MIN_INTERVAL);
-        var _ = changes.tryAcquire(IDLE_MILLIS, TimeUnit.MILLISECONDS);
-      }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
+  /** Call this regularly. It asks the manager only if that is due. */
+  void tick() {
+    if (changed.getAndSet(false) || ++idleTicks >= MAX_IDLE_TICKS) {
+      idleTicks = 0;
+      show(query());
     }
   }
 
