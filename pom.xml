@@ -93,6 +93,7 @@
     <lit-html.version>3.2.1</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <axe-core.version>4.10.1</axe-core.version>
     <jetty.version>12.1.15</jetty.version>
     <jackson.version>2.20.1</jackson.version>
     <prometheus.version>1.8.0</prometheus.version>

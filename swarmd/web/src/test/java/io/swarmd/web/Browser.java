@@ -4,21 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.WebSocket;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -26,31 +25,26 @@ import java.util.stream.Stream;
 /** Headless Chromium, controlled with the DevTools protocol. Opens only pages of this product on loopback. */
 public final class Browser implements AutoCloseable {
 
-  private static final int SECONDS = 30;
+  private static final int SECONDS = 90;
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Path profile;
   private final Process process;
-  private final WebSocket tools;
   private final Map<Integer, CompletableFuture<JsonNode>> asked = new ConcurrentHashMap<>();
   private int calls;
+  private Optional<String> tab = Optional.empty();
 
-  private Browser(Path program) throws IOException, InterruptedException {
+  /** Chromium reads commands from descriptor 3 and answers on 4. Unlike a port, these reach into a network namespace. */
+  private Browser(List<String> prefix) throws IOException {
     profile = Files.createTempDirectory("browser");
-    process = new ProcessBuilder(program.toString(), "--headless=new", "--no-sandbox", "--remote-debugging-port=0",
-        "--user-data-dir=" + profile, "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars", "--no-first-run",
-        "--disable-background-networking", "--disable-component-update", "--disable-sync", "--ignore-certificate-errors",
-        "about:blank").redirectErrorStream(true).redirectOutput(profile.resolve("log").toFile()).start();
-    HttpClient client = HttpClient.newHttpClient();
-    String port = port();
-    JsonNode pages = JSON.readTree(client.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/json/list"))
-        .build(), BodyHandlers.ofString()).body());
-    String page = "";
-    for (JsonNode one : pages) {
-      page = one.path("type").asText().equals("page") ? one.path("webSocketDebuggerUrl").asText() : page;
-    }
-    tools = client.newWebSocketBuilder().buildAsync(URI.create(page), new ResponseListener()).join();
-    call("Page.enable", Map.of());
+    List<String> command = new ArrayList<>(prefix);
+    command.addAll(List.of("sh", "-c", "exec \"$@\" 3<&0 4>&1 >&2", "sh", program().orElseThrow().toString(), "--headless=new",
+        "--no-sandbox", "--remote-debugging-pipe", "--user-data-dir=" + profile, "--disable-gpu", "--disable-dev-shm-usage",
+        "--hide-scrollbars", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+        "--ignore-certificate-errors", "--no-startup-window"));
+    process = new ProcessBuilder(command).redirectError(profile.resolve("log").toFile()).start();
+    Thread.ofPlatform().daemon().start(this::readResponses);
+    newWindow();
   }
 
   /** Returns the path of an installed Chromium, if there is one. */
@@ -59,40 +53,33 @@ public final class Browser implements AutoCloseable {
         .map(name -> Path.of(directory, name))).filter(Files::isExecutable).findFirst();
   }
 
-  public static Browser start() throws IOException, InterruptedException {
-    return new Browser(program().orElseThrow());
+  /** @param prefix the words before the command, such as those that enter a network namespace */
+  public static Browser start(List<String> prefix) throws IOException {
+    return new Browser(prefix);
   }
 
-  /** Reads the port that the browser chose from the file where it writes it. */
-  private String port() throws IOException, InterruptedException {
-    Path portFile = profile.resolve("DevToolsActivePort");
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
-    while (!Files.exists(portFile) || Files.readAllLines(portFile).size() < 2) {
-      if (System.nanoTime() > end || !process.isAlive()) {
-        throw new IOException("the browser does not start: " + Files.readString(profile.resolve("log")));
-      }
-      TimeUnit.MILLISECONDS.sleep(50);
-    }
-    return Files.readAllLines(portFile).getFirst();
+  /** Further calls go to the new window. The others stay visible. */
+  public void newWindow() {
+    tab = Optional.empty();
+    JsonNode target = call("Target.createTarget", Map.of("url", "about:blank", "newWindow", true)).path("targetId");
+    tab = Optional.of(call("Target.attachToTarget", Map.of("targetId", target, "flatten", true)).path("sessionId").asText());
   }
 
-  private final class ResponseListener implements WebSocket.Listener {
-    private final StringBuilder text = new StringBuilder();
-
-    @Override
-    public CompletionStage<?> onText(WebSocket socket, CharSequence part, boolean isLast) {
-      text.append(part);
-      if (isLast) {
-        try {
-          JsonNode message = JSON.readTree(text.toString());
+  private void readResponses() {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try (InputStream responses = process.getInputStream()) {
+      for (int next = responses.read(); next >= 0; next = responses.read()) {
+        if (next == 0) {
+          JsonNode message = JSON.readTree(text.toByteArray());
           Optional.ofNullable(asked.remove(message.path("id").asInt())).ifPresent(answer -> answer.complete(message));
-        } catch (IOException impossible) {
-          throw new IllegalStateException(impossible);
+          text.reset();
+        } else {
+          text.write(next);
         }
-        text.setLength(0);
       }
-      socket.request(1);
-      return null;
+      throw new IOException("the browser has exited: " + Files.readString(profile.resolve("log")));
+    } catch (IOException closed) {
+      asked.values().forEach(answer -> answer.completeExceptionally(closed));
     }
   }
 
@@ -102,7 +89,12 @@ public final class Browser implements AutoCloseable {
     asked.put(id, answer);
     ObjectNode message = JsonNodeFactory.instance.objectNode().put("id", id).put("method", method);
     message.set("params", JSON.valueToTree(parameters));
-    tools.sendText(message.toString(), true).join();
+    tab.ifPresent(session -> message.put("sessionId", session));
+    try {
+      process.outputWriter(StandardCharsets.UTF_8).append(message + "\0").flush();
+    } catch (IOException closed) {
+      throw new UncheckedIOException(closed);
+    }
     JsonNode result = answer.orTimeout(SECONDS, TimeUnit.SECONDS).join();
     if (result.has("error")) {
       throw new IllegalStateException(method + ": " + result.path("error"));
@@ -146,6 +138,18 @@ public final class Browser implements AutoCloseable {
     call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "windowsVirtualKeyCode", code));
   }
 
+  /** Drags the mouse along a horizontal line. */
+  public void drag(int fromX, int toX, int y) {
+    mouse("mouseMoved", fromX, y);
+    mouse("mousePressed", fromX, y);
+    mouse("mouseMoved", toX, y);
+    mouse("mouseReleased", toX, y);
+  }
+
+  private void mouse(String type, int x, int y) {
+    call("Input.dispatchMouseEvent", Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", 1));
+  }
+
   public void type(String text) {
     call("Input.insertText", Map.of("text", text));
   }
@@ -158,7 +162,6 @@ public final class Browser implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    tools.abort();
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly().onExit().join();
     try (Stream<Path> files = Files.walk(profile)) {

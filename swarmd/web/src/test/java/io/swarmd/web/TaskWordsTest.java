@@ -22,7 +22,7 @@ class TaskWordsTest {
   @TempDir private Path directory;
 
   private String printed(String script) throws IOException {
-    try (Stream<Path> files = Files.list(PAGE)) {
+    try (Stream<Path> files = Files.list(PAGE.resolve("data"))) {
       for (Path file : files.toList()) {
         Files.copy(file, directory.resolve(file.getFileName()));
       }
@@ -37,20 +37,19 @@ class TaskWordsTest {
   @Test
   void taskStateIsUnknownOnDownNode() throws IOException {
     assertThat(printed("""
-        globalThis.matchMedia = () => ({addEventListener() {}});
-        const {message, state} = await import('./facts.js');
-        const {take} = await import('./swarm.js');
+        const {taskStatus} = await import('./tasks.js');
+        const {applyMessage} = await import('./state.js');
 
-        take({nodes: {up: {state: 'ready'}, down: {state: 'down'}}}, true);
+        applyMessage({nodes: {up: {state: 'ready'}, down: {state: 'down'}}}, true);
         for (const task of [
           {node: 'up', state: 'running', ends: true},
           {node: 'down', state: 'running', ends: true},
           {node: 'down', state: 'preparing', error: 'no node has it'},
           {node: 'down', state: 'failed', ends: true, error: 'it hangs'},
           {state: 'pending', error: 'no suitable node'}]) {
-          console.log(`${state(task)} (${message(task)})`);
+          console.log(`${taskStatus(task).state} (${taskStatus(task).reason})`);
         }
-        """).lines()).containsExactly("stopping ()", "unknown (its node is down)", "unknown (its node is down)",
-        "failed (it hangs)", "pending (no suitable node)");
+        """).lines()).containsExactly("Stopping ()", "Unknown (its node is down)", "Unknown (its node is down)",
+        "Failed (it hangs)", "Pending (no suitable node)");
   }
 }

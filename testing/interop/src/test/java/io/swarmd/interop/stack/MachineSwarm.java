@@ -122,7 +122,7 @@ public final class MachineSwarm implements AutoCloseable {
   }
 
   /** Adds a machine whose node is in no swarm. The caller must close it. */
-  Swarmd another(String name) {
+  public Swarmd another(String name) {
     return node(plugged(lan.machine(name)));
   }
 
