@@ -76,7 +76,7 @@ function availableActions(service, status) {
     {name: 'restart', label: 'Restart', on: manage && !status.schedule, open: () => confirmFor(service, 'restart', 'Restart')},
     {name: 'scale', label: 'Scale', on: change && service.mode === 'replicated', open: () => scale(service)},
     {name: 'edit', label: 'Edit', on: manage, open: () => attempt(editService(service))},
-    {name: 'rollback', label: 'Roll back', on: change && service.version, open: () => rollBack(service)},
+    {name: 'rollback', label: 'Roll back', on: change && service.rollback, open: () => rollBack(service)},
     {name: 'shell', label: 'Shell', on: running && !service.foreign, open: () => running && showShell(service.name, running)},
   ].filter(action => action.on);
 }

@@ -9,6 +9,8 @@ const PAGE_LINES = 300;
 const MAX_FOLLOWED_LINES = 2000;
 /** Nodes' clocks differ, so a new line may be dated before the last one. */
 const OVERLAP_MILLIS = 5000;
+/** The browser's clock may differ by more. */
+const SEARCH_OVERLAP_MILLIS = 300_000;
 
 /** @param {LogLine} line */
 function identity(line) {
@@ -39,6 +41,8 @@ export class Log {
   isPaused = false;
   /** Whether the view is scrolled to its end. */
   isAtEnd = true;
+  /** Spares nodes from searching the same lines again. */
+  searchedUntil = 0;
 
   /**
    * @param {Scope & {q: string}} query
@@ -61,7 +65,11 @@ export class Log {
       return this;
     }
     const last = this.lines.at(-1);
-    const page = await this.read(last ? {since: isoTime(Date.parse(last.at) - OVERLAP_MILLIS)} : {});
+    const since = Math.max(last ? Date.parse(last.at) - OVERLAP_MILLIS : 0, this.searchedUntil);
+    const page = await this.read(since ? {since: isoTime(since)} : {});
+    if (this.query.q && page.warnings.length === 0) {
+      this.searchedUntil = Date.now() - SEARCH_OVERLAP_MILLIS;
+    }
     // If more lines came than a page holds, the old ones go, so that no gap is hidden.
     const hasGap = !last || (page.more && page.lines[0]?.at > last.at);
     const all = hasGap ? page.lines : merge(this.lines, page.lines);

@@ -101,8 +101,8 @@ export function isProblem(status) {
   return status.level === 'critical' || status.level === 'warning';
 }
 
-/** Worst first. A stack only repeats the problems of its parts. */
+/** Worst first, and a cause before its effects. A stack only repeats the problems of its parts. */
 export function problems() {
   return [...swarm.statuses.values()].filter(status => isProblem(status) && status.kind !== 'stack')
-    .sort((one, other) => severityRank(one) - severityRank(other) || byName(one, other));
+    .sort((one, other) => (one.rank ?? 0) - (other.rank ?? 0));
 }

@@ -16,6 +16,7 @@
  * @property {string} [next] the next step
  * @property {string} [action] the name of the action that would fix it
  * @property {string} [cause] equal for problems with one cause
+ * @property {number} [rank] a problem's place in the managers' order
  * @property {string} [task] the id of the task whose output explains it
  * @property {number} [running]
  * @property {number} [desired]
@@ -40,7 +41,7 @@
  * @typedef {Named & Rollout & Autoscaling & {mode: string, image?: string, replicas?: number, version?: number,
  *   foreign?: boolean, ports?: string[], networks?: Record<string, string>, secrets?: string[], configs?: string[],
  *   volumes?: string[], constraints?: string[], sticky?: string, reservedCpus?: number, reservedMemory?: number,
- *   cpuLimit?: number, memoryLimit?: number}} Service
+ *   cpuLimit?: number, memoryLimit?: number, rollback?: boolean}} Service
  */
 
 /**
