@@ -120,7 +120,7 @@ class WebJobsTest {
   void seeAWholeStack() {
     user.clicks("shop").sees("shop_web Running 1/1", "shop_db Running 1/1", "shop_report Scheduled", "shop.test", "shop_orders")
         .audits("stack");
-    user.opens("routes").sees("shop.test OK", "task port").audits("routes");
+    user.opens("routes").sees("shop.test Serving", "task port").audits("routes");
   }
 
   @Test

@@ -50,6 +50,9 @@ export function taskStatus(task) {
   if (NOT_ENDED.has(task.state) && nodeOf(task)?.state === 'down') {
     return {state: 'Unknown', level: 'unknown', reason: 'its node is down'};
   }
+  if (task.state === 'ready' && !task.ends) {
+    return {state: 'Waiting to start', level: 'progress', reason: task.error ?? ''};
+  }
   const state = task.ends && task.state === 'running' ? 'stopping' : task.state;
   const reason = task.error ?? (task.exit ? `exit code ${task.exit}` : '');
   return {state: capitalize(state), level: STATE_LEVELS[state] ?? 'progress', reason};

@@ -21,6 +21,8 @@ import {routeStatus} from './routes.js';
 /** @import {TimeRange} from '../data/location.js' */
 /** @import {Level, Service} from '../data/types.js' */
 
+/** The tile of the routes stands for it. */
+const PROXY_SERVICE = 'swarmd-door';
 const MAX_CARD_SERVICES = 6;
 const MAX_OVERVIEW_NODES = 8;
 const MAX_RECENT_EVENTS = 7;
@@ -100,7 +102,7 @@ function stackCards() {
     return card('No services yet', html`<div class="body"><p>In a directory with a Compose file, run:</p>
       ${commandLine('swarmctl stack deploy NAME')}</div>`);
   }
-  const others = services.filter(service => !service.stack);
+  const others = services.filter(service => !service.stack && service.name !== PROXY_SERVICE);
   return html`<div class="stacks">${[...stacks].map(([stack, own]) => stackCard(stack, own))}
     ${when(others.length, () => stackCard('', others))}</div>`;
 }

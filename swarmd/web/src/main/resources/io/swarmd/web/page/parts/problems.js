@@ -23,12 +23,13 @@ export function problemList(all) {
   const withOutput = groups.filter(([first]) => first.task).slice(0, MAX_OUTPUTS);
   return groups.map(group => html`<section class="card problem ${group[0].level}">
     <header>
-      <h2>${statusLink(group[0])}${when(group.length > 1, () => ` and ${group.length - 1} more`)}</h2>
+      <h2>${statusLink(group[0])}</h2>
       ${badge(group[0])}<span class="muted">${age(group[0].since)}</span>
       <div class="actions">${problemActions(group[0])}</div>
     </header>
     ${explanation(group[0], withOutput.includes(group))}
-    ${when(group.length > 1, () => html`<ul class="chips">${group.slice(1).map(one => html`<li>${statusLink(one)}</li>`)}</ul>`)}
+    ${when(group.length > 1, () => html`<ul class="chips"><li class="muted">Same cause:</li>
+      ${group.slice(1).map(one => html`<li>${statusLink(one)}</li>`)}</ul>`)}
   </section>`);
 }
 

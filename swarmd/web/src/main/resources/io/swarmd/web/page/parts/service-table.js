@@ -2,7 +2,7 @@
 
 import {byteSize, percent, relativeTime, total} from '../data/format.js';
 import {routesOf, usage} from '../data/queries.js';
-import {isProblem, severityRank, statusOf} from '../data/state.js';
+import {isProblem, severityRank, statusOf, swarm} from '../data/state.js';
 import {html} from '../lib/lit-html.js';
 import {badge, stacked} from './basics.js';
 import {objectLink, routeLink} from './links.js';
@@ -20,10 +20,11 @@ export function worstServicesFirst(services) {
 
 /** @param {Status} status */
 export function replicaCount({running = 0, desired = 0, nextRun, object}) {
-  if (nextRun && !running) {
+  if (nextRun) {
     return `next run ${relativeTime(nextRun)}`;
   }
-  return object ? `${running}/${desired}` : '–';
+  const isJob = swarm.services.get(object ?? '')?.mode.endsWith('job');
+  return object ? `${running}/${desired}${isJob ? ' done' : ''}` : '–';
 }
 
 /** @param {Service[]} services */
