@@ -18,8 +18,7 @@ import {replicaCount, totalUsage, worstServicesFirst} from '../parts/service-tab
 import {eventLine, timelineEvents, usageCharts} from '../parts/timeline.js';
 import {routeStatus} from './routes.js';
 
-/** @import {TimeRange} from '../data/location.js' */
-/** @import {Level, Service} from '../data/types.js' */
+/** @import {Level, Service, SwarmEvent} from '../data/types.js' */
 
 /** The tile of the routes stands for it. */
 const PROXY_SERVICE = 'swarmd-door';
@@ -107,11 +106,16 @@ function stackCards() {
     ${when(others.length, () => stackCard('', others))}</div>`;
 }
 
-/** @param {TimeRange} range */
-function recentEvents(range) {
-  return loaded(timelineEvents({}, range), ({events}) => (events.length === 0 ? emptyNote('No events.')
-    : html`<ul class="rows">${events.slice(0, MAX_RECENT_EVENTS).map(event =>
-      html`<li>${eventLine(event)}<span class="muted">${age(event.at)}</span></li>`)}</ul>`));
+/**
+ * Repeated events take one line.
+ *
+ * @param {SwarmEvent[]} events
+ */
+function recentEvents(events) {
+  const groups = Map.groupBy(events, event => `${event.name} ${event.type === 'crash' ? '' : event.text}`);
+  const lines = [...groups.values()].slice(0, MAX_RECENT_EVENTS).map(same => html`<li>${eventLine(same[0])}
+    <span class="muted">${when(same.length > 1, () => `${same.length} times, `)}${age(same[0].at)}</span></li>`);
+  return lines.length ? html`<ul class="rows">${lines}</ul>` : emptyNote('No events.');
 }
 
 export function overviewPage() {
@@ -128,7 +132,8 @@ export function overviewPage() {
     ${stackCards()}
     ${usageCharts({}, range, openTimeline, false)}
     <div class="columns">
-      ${card('Recent events', recentEvents(range), html`<a class="muted" href="#/timeline">Timeline</a>`)}
+      ${card('Recent events', loaded(timelineEvents({}, range), ({events}) => recentEvents(events)),
+        html`<a class="muted" href="#/timeline">Timeline</a>`)}
       ${card('Machines', machineTable(worstNodesFirst().slice(0, MAX_OVERVIEW_NODES)),
         html`<a class="muted" href="#/nodes">All nodes</a>`)}
     </div>`);

@@ -33,13 +33,26 @@ export function timelineEvents(scope, range) {
 }
 
 /**
+ * A crash loop can fill the list, which must not hide the deployment that started it.
+ *
+ * @param {Scope} scope
+ * @param {TimeRange} range
+ */
+function markedEvents(scope, range) {
+  const {events = [], more = false} = timelineEvents(scope, range).data ?? {};
+  const types = more && !param('type') ? ['deploy', 'outage'] : [];
+  const important = types.flatMap(type => eventsOf(scope, range, {limit: MAX_EVENTS, type}).data?.events ?? []);
+  return [...events.filter(event => !types.includes(event.type)), ...important];
+}
+
+/**
  * @param {Scope} scope
  * @param {TimeRange} range
  * @param {(range: string) => void} onSelect
  * @param {boolean} withRequests adds their charts if a route has had any
  */
 export function usageCharts(scope, range, onSelect, withRequests) {
-  const events = timelineEvents(scope, range).data?.events ?? [];
+  const events = markedEvents(scope, range);
   return loaded(historyOf(scope, range), past => html`<div class="columns">
     ${CHARTS.slice(0, withRequests && past.requests.some(rate => rate) ? 4 : 2).map(({metric, title, format}) =>
       chartCard({title, format, at: past.at, values: past[metric], range, events, onSelect}))}</div>`);
