@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Headless Chromium, controlled with the DevTools protocol. Opens only pages of this product on loopback. */
+/** Headless Chromium, controlled with the DevTools protocol. Opens only pages of this product. */
 public final class Browser implements AutoCloseable {
 
   private static final int SECONDS = 90;
@@ -41,7 +41,7 @@ public final class Browser implements AutoCloseable {
     command.addAll(List.of("sh", "-c", "exec \"$@\" 3<&0 4>&1 >&2", "sh", program().orElseThrow().toString(), "--headless=new",
         "--no-sandbox", "--remote-debugging-pipe", "--user-data-dir=" + profile, "--disable-gpu", "--disable-dev-shm-usage",
         "--hide-scrollbars", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
-        "--ignore-certificate-errors", "--no-startup-window"));
+        "--ignore-certificate-errors", "--no-proxy-server", "--no-startup-window"));
     process = new ProcessBuilder(command).redirectError(profile.resolve("log").toFile()).start();
     Thread.ofPlatform().daemon().start(this::readResponses);
     newWindow();

@@ -10,6 +10,7 @@ import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Machine;
 import io.swarmd.web.Browser;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Ten everyday jobs in the web UI, on a manager and a worker with Docker Engines. Each builds on the one before. */
 @Timeout(600)
-@Needs({Tools.ROOT, "dockerd", "chromium", "haproxy", "restic", "curl"})
+@Needs({Tools.ROOT, "dockerd", "chromium", "haproxy", "restic", "curl", "openssl"})
 @Execution(ExecutionMode.SAME_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WebJobsTest {
@@ -72,24 +73,31 @@ class WebJobsTest {
 
   @BeforeAll
   static void deploy(@TempDir Path directory) throws IOException {
-    Path password = Files.writeString(directory.resolve("password"), PASSWORD);
-    List<String> web = List.of("--listen-web", "" + PORT, "--web-changes", "--web-manage", "--web-password-file", "" + password);
+    Files.writeString(directory.resolve("password"), PASSWORD);
     Engines engines = new Engines(_ -> Engine.program());
     machines = MachineSwarm.start(1, 2, (machine, state) -> switch (machine.name()) {
-      case "m1" -> Stream.concat(engines.prepare(machine, state).stream(), web.stream()).toList();
+      case "m1" -> Stream.concat(engines.prepare(machine, state).stream(), webFlags(machine, directory)).toList();
       case "m2" -> engines.prepare(machine, state);
       default -> List.of("--executor", "process");
     });
     ctl("node pause m1");
     ctl("stack deploy -d -c " + Files.writeString(directory.resolve("compose.yaml"), STACK) + " shop");
     ctl("backup target add attic node:m1:" + machines.directory().resolve("backups"));
-    browser = Browser.start(machines.running().machine().inNetwork());
+    // Not on a node: Chromium aborts its requests whenever an interface is added.
+    browser = Browser.start(machines.client().inNetwork());
     machines.swarm().awaitRunning("shop_db", 1);
     machines.swarm().awaitRunning("shop_web", 1);
     ctl("node activate m1");
-    user = new WebUser(browser, PORT);
+    user = new WebUser(browser, "https://" + machines.ipv4(machines.running().machine()) + ":" + PORT);
     user.usesDesktop();
     user.opens("").fills("Password", PASSWORD).pressesEnter().sees("Overview");
+  }
+
+  private static Stream<String> webFlags(Machine machine, Path directory) {
+    machine.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=m1",
+        "-keyout", directory + "/key", "-out", directory + "/cert").orFail();
+    return Stream.of("--listen-web", "0.0.0.0:" + PORT, "--tlscert", directory + "/cert", "--tlskey", directory + "/key",
+        "--web-changes", "--web-manage", "--web-password-file", directory + "/password");
   }
 
   @AfterAll

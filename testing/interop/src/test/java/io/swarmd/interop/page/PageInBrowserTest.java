@@ -74,7 +74,7 @@ class PageInBrowserTest {
   private void serve(Access access) throws IOException {
     page = WebPage.start(new WebPage.Settings(new Listener.Tcp("127.0.0.1", 0, Optional.empty()), access, "m1", true, false),
         manager::channel);
-    user = new WebUser(browser, page.port());
+    user = new WebUser(browser, "http://localhost:" + page.port());
     user.usesDesktop();
   }
 
@@ -183,7 +183,7 @@ class PageInBrowserTest {
     try (Browser other = Browser.start(List.of())) {
       for (int window = 0; window < 8; window++) {
         other.newWindow();
-        new WebUser(other, page.port()).opens("service/harmful/logs").sees("Download", "listening on port 80");
+        new WebUser(other, user.origin()).opens("service/harmful/logs").sees("Download", "listening on port 80");
       }
     }
   }

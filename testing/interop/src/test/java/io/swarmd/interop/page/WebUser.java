@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Uses the web UI by the texts and labels that a person sees. Screenshots are written to {@code target/page}. */
-public record WebUser(Browser browser, int port) {
+public record WebUser(Browser browser, String origin) {
 
   private static final int ENTER = 13;
   private static final int PHONE_WIDTH = 390;
@@ -26,7 +26,7 @@ public record WebUser(Browser browser, int port) {
 
   /** @param path follows {@code #/} */
   public WebUser opens(String path) {
-    browser.open("http://localhost:" + port + "/#/" + path);
+    browser.open(origin + "/#/" + path);
     return this;
   }
 

@@ -40,6 +40,11 @@ export function percent(share) {
   return share === undefined ? MISSING : `${Number((share * 100).toFixed(share < 0.1 ? 1 : 0))}%`;
 }
 
+/** @param {number} [value] */
+export function decimal(value) {
+  return value === undefined ? MISSING : `${Number(value.toFixed(value < 1 ? 2 : 1))}`;
+}
+
 /** @param {number} [bytes] */
 export function byteSize(bytes) {
   if (bytes === undefined) {
@@ -57,7 +62,7 @@ export function byteRate(bytesPerSecond) {
 
 /** @param {number} [rate] */
 export function perSecond(rate) {
-  return rate === undefined ? MISSING : `${Number(rate.toFixed(rate < 1 ? 2 : 1))}/s`;
+  return rate === undefined ? MISSING : `${decimal(rate)}/s`;
 }
 
 /**

@@ -10,7 +10,7 @@ import {logView} from '../parts/logs.js';
 import {timelineView} from '../parts/timeline.js';
 
 export function timelinePage() {
-  return pageWith('Timeline', {summary: ['100% CPU is one core']}, timelineView({}));
+  return pageWith('Timeline', {}, timelineView({}));
 }
 
 export function logsPage() {

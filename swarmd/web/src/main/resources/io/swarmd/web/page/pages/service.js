@@ -55,7 +55,7 @@ export function servicePage(nameOrId) {
  */
 function serviceSummary(service, status) {
   if (status.reason && (status.level === 'ok' || status.level === 'idle') && !status.schedule) {
-    return status.reason;
+    return `${replicaCount(status)}, ${status.reason}`;
   }
   return status.schedule || service.mode.endsWith('job') ? '' : `${replicaCount(status)} running`;
 }

@@ -107,7 +107,7 @@ class TimeChart extends HTMLElement {
     for (const close of Map.groupBy(this.spec.events, event => Math.round(position(event) / spacing)).values()) {
       const [worst] = close.sort((one, other) => severityRank(one) - severityRank(other));
       ctx.fillStyle = themeColor(worst.level);
-      ctx.globalAlpha = 0.3;
+      ctx.globalAlpha = 0.2;
       ctx.fillRect(position(worst), bbox.top, devicePixelRatio, bbox.height);
       ctx.globalAlpha = 1;
       ctx.beginPath();

@@ -1,7 +1,7 @@
 // Usage charts with the events of the same time.
 
 import {withParams} from '../data/api.js';
-import {byteRate, byteSize, exactTime, now, percent, perSecond} from '../data/format.js';
+import {byteRate, byteSize, decimal, exactTime, now, perSecond} from '../data/format.js';
 import {currentLocation, href, param, parseRange} from '../data/location.js';
 import {eventsOf, historyOf} from '../data/queries.js';
 import {html} from '../lib/lit-html.js';
@@ -21,7 +21,7 @@ const EVENT_TYPES = [['', 'All events'], ['deploy', 'Deployments'], ['crash', 'C
   ['scale', 'Scaling'], ['backup', 'Backups']];
 
 /** @type {{metric: Metric, title: string, format: (value?: number) => string}[]} */
-const CHARTS = [{metric: 'cpus', title: 'CPU', format: percent}, {metric: 'memory', title: 'Memory', format: byteSize},
+const CHARTS = [{metric: 'cpus', title: 'CPU cores', format: decimal}, {metric: 'memory', title: 'Memory', format: byteSize},
   {metric: 'requests', title: 'Requests', format: perSecond}, {metric: 'errors', title: 'Errors', format: perSecond}];
 
 /**
@@ -80,9 +80,10 @@ export function timelineView(scope, moreCharts) {
       <div class="actions"><span class="muted wide">Drag over a chart to ${hasLogs ? 'open its logs' : 'zoom in'}</span>
         <a class="button" href=${logsHref(scope, range.name)}>Logs of this range</a></div>
     </div>
-    ${usageCharts(scope, range, onSelect, true)}${moreCharts}
+    ${usageCharts(scope, range, onSelect, true)}
     ${card('Events', loaded(timelineEvents(scope, range), ({events, more}) => html`${eventTable(events)}
-      ${when(more, () => html`<footer>Only the last ${events.length} events are shown. Choose a type or a range.</footer>`)}`))}`;
+      ${when(more, () => html`<footer>Only the last ${events.length} events are shown. Choose a type or a range.</footer>`)}`))}
+    ${moreCharts}`;
 }
 
 /** @param {SwarmEvent} event */
