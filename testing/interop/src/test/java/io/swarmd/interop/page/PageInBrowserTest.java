@@ -11,6 +11,7 @@ import io.swarmd.api.v1.ListEventsResponse;
 import io.swarmd.api.v1.ListStatusesResponse;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.testtools.Needs;
 import io.swarmd.web.Browser;
 import io.swarmd.web.FakeManager;
@@ -18,6 +19,7 @@ import io.swarmd.web.TestObjects;
 import io.swarmd.web.WebPage;
 import io.swarmd.web.access.Access;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,7 +121,8 @@ class PageInBrowserTest {
     manager.put(TestObjects.network("n1", HARMFUL, "10.0.1.0/24"), TestObjects.secret("x1", HARMFUL),
         TestObjects.volume("v1", HARMFUL, "no node has it"));
     manager.respond(ListEventsResponse.newBuilder()
-        .addEvents(HistoryEvent.newBuilder().setKind("service").setName(HARMFUL).setText("created")).build());
+        .addEvents(HistoryEvent.newBuilder().setKind("service").setName(HARMFUL).setText("created")
+            .setAt(WireTime.timestamp(Instant.now()))).build());
     user.usesPhone();
 
     new TreeMap<>(Map.of("swarm", "Recent events", "services", "Pending 1", "service/harmful", "\\u001b[31mred\\u202eder\\rno",
