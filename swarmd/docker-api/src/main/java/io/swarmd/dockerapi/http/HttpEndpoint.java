@@ -46,6 +46,7 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.internal.HttpConnection;
@@ -205,6 +206,8 @@ public final class HttpEndpoint implements AutoCloseable {
     configuration.setServerAuthority(new HostPort("localhost"));
     // Routes decode encoded slashes; no file is served by its path.
     configuration.setUriCompliance(UriCompliance.UNSAFE);
+    // Clients check the name in the certificate. Jetty would answer a bare 400 to one that has accepted another name.
+    configuration.addCustomizer(new SecureRequestCustomizer(false));
     return new EmptyHostConnection(configuration);
   }
 
