@@ -39,7 +39,7 @@ public final class ServiceStatuses {
   /** Of replicas with different troubles, the one that explains most speaks for the service. */
   private static final List<String> PRECEDENCE = Stream.of(StateName.UNHEALTHY, StateName.CRASH_LOOP, StateName.FAILED,
       StateName.PENDING, StateName.DEGRADED, StateName.RESTARTING, StateName.STARTING).map(StateName::toString).toList();
-  private static final Comparator<ObjectStatus.Builder> MOST_TELLING_FIRST =
+  private static final Comparator<ObjectStatus.Builder> BY_PRECEDENCE =
       Comparator.comparingInt(ObjectStatus.Builder::getLevelValue).reversed()
           .thenComparing(status -> PRECEDENCE.indexOf(status.getState()))
           .thenComparing(status -> WireTime.instant(status.getSince()));
@@ -163,7 +163,7 @@ public final class ServiceStatuses {
     long nextSet = service.getRollout().getNextSet();
     return Stream.concat(replicas.stream(), nextSet == 0 ? Stream.empty() : replicasOf(nextSet).stream())
         .filter(replica -> hasVacancy || Replica.isLive(replica.current())).flatMap(replica -> troubleOf(replica).stream())
-        .min(MOST_TELLING_FIRST).or(this::missingTasks);
+        .min(BY_PRECEDENCE).or(this::missingTasks);
   }
 
   private Optional<ObjectStatus.Builder> missingTasks() {
