@@ -581,7 +581,7 @@ class VolumeBackupsTest {
   }
 
   private Optional<String> problem(Instant now) {
-    return BackupsFeature.withoutStorage().statuses(store().view(), store().view(), now).flatMap(it -> it.getAlertsList().stream())
+    return BackupsFeature.withoutStorage().statuses(store().view(), store().view(), now).flatMap(s -> s.getAlertsList().stream())
         .filter(problem -> problem.getId().startsWith("data")).map(each -> each.getName() + ": " + each.getText()).findAny();
   }
 
