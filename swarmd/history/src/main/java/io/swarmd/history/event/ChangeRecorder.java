@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Records the events of committed changes. The leader writes them at once. A follower holds them back, and writes only those that
@@ -29,7 +30,7 @@ public final class ChangeRecorder implements Subscription.Watcher {
 
   private static final Duration HOLD_TIME = Duration.ofSeconds(2);
 
-  /** After its start a manager replays old changes, and cannot tell when their removals happened. */
+  /** The first changes that a manager sees may be replayed, and it cannot tell when their removals happened. */
   private static final Duration REPLAY_TIME = Duration.ofSeconds(10);
   private static final int MAX_HELD_EVENTS = 10_000;
 
@@ -40,7 +41,6 @@ public final class ChangeRecorder implements Subscription.Watcher {
   private final SegmentCopier copier;
   private final RecentAuthors authors;
   private final Runnable onPossibleOutage;
-  private final long startNanos;
   private final List<Held> held = new ArrayList<>();
 
   /** @param earliest no manager has recorded it with an earlier time */
@@ -48,6 +48,7 @@ public final class ChangeRecorder implements Subscription.Watcher {
 
   /** The changes after this version are this leader's own, so nobody has recorded them. */
   private long ledFromVersion = Long.MAX_VALUE;
+  private OptionalLong firstChangeNanos = OptionalLong.empty();
 
   public ChangeRecorder(Environment environment, EventLoop loop, Store store, EventJournal journal, SegmentCopier copier,
       RecentAuthors authors, Runnable onPossibleOutage) {
@@ -58,7 +59,6 @@ public final class ChangeRecorder implements Subscription.Watcher {
     this.copier = copier;
     this.authors = authors;
     this.onPossibleOutage = onPossibleOutage;
-    this.startNanos = environment.monotonicNanos();
   }
 
   public void start() {
@@ -79,6 +79,9 @@ public final class ChangeRecorder implements Subscription.Watcher {
 
   @Override
   public void onChanges(ChangeSet transaction) {
+    if (firstChangeNanos.isEmpty()) {
+      firstChangeNanos = OptionalLong.of(environment.monotonicNanos());
+    }
     String user = authors.userOf(transaction);
     for (Change<?> change : transaction.changes()) {
       if (ChangeEvents.mayHaveEvents(change)) {
@@ -90,7 +93,7 @@ public final class ChangeRecorder implements Subscription.Watcher {
   private <T extends Message> void record(Change<T> change, ChangeSet transaction, String user) {
     Optional<Instant> noted = AuditNote.of(transaction).map(AuditNote::at);
     boolean isTimeUnknown = change instanceof Change.Deleted && user.isEmpty()
-        && environment.monotonicNanos() - startNanos < REPLAY_TIME.toNanos();
+        && environment.monotonicNanos() - firstChangeNanos.orElseThrow() < REPLAY_TIME.toNanos();
     for (StoredEvent event : ChangeEvents.of(change, transaction, user, noted.orElseGet(environment::now))) {
       if (transaction.version() > ledFromVersion) {
         journal.add(event);
@@ -131,7 +134,7 @@ public final class ChangeRecorder implements Subscription.Watcher {
 
   private void release(List<Held> due) {
     Instant earliest = due.stream().map(Held::earliest).min(Comparator.naturalOrder()).orElseThrow();
-    journal.addMissing(due.stream().map(Held::event).toList(), earliest);
+    journal.addMissing(due.stream().map(Held::event).toList(), earliest, environment.now());
     due.clear();
     if (!held.isEmpty()) {
       scheduleRelease();

@@ -1,14 +1,18 @@
 package io.swarmd.history.event;
 
 import io.swarmd.api.v1.HistoryEvent;
+import io.swarmd.api.v1.HistoryScope;
+import io.swarmd.api.v1.ListEventsRequest;
 import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.history.segment.Category;
 import io.swarmd.history.segment.Fingerprint;
 import io.swarmd.history.segment.Segment;
 import io.swarmd.history.segment.Segments;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.history.EventType;
 import io.swarmd.model.time.WireTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -19,6 +23,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 
 /** Writes events to the segments of their category. Used on one loop. */
@@ -27,6 +32,9 @@ public final class EventJournal {
   /** More events of one type and object in an hour are repeats, unless a user caused them. */
   private static final int MAX_PER_HOUR = 20;
   private static final int MAX_UNWRITTEN = 1000;
+
+  /** An older event may be missing because it has expired. Written again, it would displace a recent hour. */
+  private static final Duration MAX_REPLAY_AGE = Duration.ofDays(1);
 
   private final Segments segments;
   private final Map<Long, Integer> counts = new HashMap<>();
@@ -85,9 +93,10 @@ public final class EventJournal {
   }
 
   /** Adds the events that no segment since the given time has. */
-  void addMissing(List<StoredEvent> events, Instant since) {
+  void addMissing(List<StoredEvent> events, Instant since, Instant now) {
     Map<Long, StoredEvent> missing = new LinkedHashMap<>();
-    events.forEach(event -> missing.put(event.getKey(), event));
+    events.stream().filter(event -> WireTime.instant(event.getEvent().getAt()).isAfter(now.minus(MAX_REPLAY_AGE)))
+        .forEach(event -> missing.put(event.getKey(), event));
     for (Segment segment : segments.between(since, Instant.MAX)) {
       EventRecord.in(segment, segments).forEach(record -> missing.remove(record.key()));
       if (missing.isEmpty()) {
@@ -95,6 +104,12 @@ public final class EventJournal {
       }
     }
     missing.values().forEach(this::add);
+  }
+
+  Optional<String> lastNameOfNode(String nodeId) {
+    ListEventsRequest request = ListEventsRequest.newBuilder().setType(EventType.NODE.word()).setLimit(1)
+        .setScope(HistoryScope.newBuilder().setNodeId(nodeId)).build();
+    return EventQuery.run(segments, request, Rights.EVERYTHING).getEventsList().stream().findFirst().map(HistoryEvent::getName);
   }
 
   Collection<StoredEvent> latestOfEachStatus() {

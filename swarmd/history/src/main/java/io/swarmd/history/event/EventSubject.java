@@ -12,7 +12,6 @@ import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.visibility.VisibleFields;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The object that an event is about. */
@@ -30,8 +29,8 @@ record EventSubject(String kind, String name, String stack, String nodeId) {
     return new EventSubject(SERVICE, service.getName(), Stack.of(service), "");
   }
 
-  static EventSubject node(Optional<Node> node, String id) {
-    return new EventSubject(NODE, NodeName.of(node, id), "", id);
+  static EventSubject node(Node node) {
+    return new EventSubject(NODE, NodeName.of(node), "", node.getId());
   }
 
   static EventSubject volume(String name) {

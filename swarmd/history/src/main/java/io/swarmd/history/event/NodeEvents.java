@@ -7,7 +7,6 @@ import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.model.history.EventType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Describes joins, drains and changes of role. Outages come from {@link StatusEvents}. Pure. */
 final class NodeEvents {
@@ -39,6 +38,6 @@ final class NodeEvents {
   }
 
   private static StoredEvent.Builder event(Node node, Level level, String text) {
-    return EventSubject.node(Optional.of(node), node.getId()).event(EventType.NODE, level, text);
+    return EventSubject.node(node).event(EventType.NODE, level, text);
   }
 }

@@ -9,6 +9,7 @@ import io.swarmd.leader.StatusSource;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.history.EventType;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
@@ -114,8 +115,11 @@ public final class OutageRecorder {
     return Duration.ofNanos(environment.monotonicNanos() - sinceNanos);
   }
 
+  /** After a start without a quorum, the store may not have this node yet. */
   private EventSubject self() {
-    return EventSubject.node(store.view().get(Table.NODE, nodeId), nodeId);
+    String name = store.view().get(Table.NODE, nodeId).filter(Node::hasDescription).map(NodeName::of)
+        .or(() -> journal.lastNameOfNode(nodeId)).orElse(nodeId);
+    return new EventSubject(EventSubject.NODE, name, "", nodeId);
   }
 
   private void add(StoredEvent.Builder event, Instant at) {

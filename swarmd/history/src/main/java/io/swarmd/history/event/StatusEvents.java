@@ -1,5 +1,6 @@
 package io.swarmd.history.event;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.api.v1.StoredEvent;
@@ -66,7 +67,7 @@ final class StatusEvents {
   }
 
   private static StoredEvent.Builder problem(ObjectStatus status, StoreView view) {
-    String nodeId = status.getKind().equals(EventSubject.NODE) ? status.getId() : "";
+    String nodeId = view.get(Table.NODE, status.getId()).map(Node::getId).orElse("");
     StoredEvent.Builder event = new EventSubject(status.getKind(), status.getName(), status.getStack(), nodeId)
         .event(EventType.OUTAGE, status.getLevel(), lowerCase(status.getState()))
         .setDetail(EventSubject.because(status.getReason())).setStatusId(status.getId()).setState(status.getState());

@@ -15,6 +15,7 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.history.EventType;
 import io.swarmd.model.time.WireTime;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,21 @@ class EventQueryTest {
     assertThat(texts(ListEventsRequest.newBuilder(), SampleRights.SHOP_MEMBER)).containsExactly("updated: env KEY", "saved");
     assertThat(texts(ListEventsRequest.newBuilder(), SampleRights.VIEWER))
         .containsExactly("updated", "saved", "removed", "drained");
+  }
+
+  @Test
+  void aReplayAddsNeitherKnownNorExpiredEvents() {
+    StoredEvent.Builder known = WEB.event(EventType.DEPLOY, Level.PROGRESS, "known");
+    add(0, known);
+    StoredEvent.Builder missing = known.clone().setKey(1);
+    missing.getEventBuilder().setText("missing");
+    StoredEvent.Builder expired = known.clone().setKey(2);
+    expired.getEventBuilder().setText("expired").setAt(WireTime.timestamp(START.minus(Duration.ofDays(9))));
+
+    journal.addMissing(List.of(expired.build(), known.build(), missing.build()), Instant.EPOCH, START);
+
+    assertThat(texts(ListEventsRequest.newBuilder(), Rights.EVERYTHING)).containsExactly("known", "missing");
+    assertThat(segments.between(Instant.EPOCH, Instant.MAX)).flatMap(segments::records).hasSize(2);
   }
 
   @Test
