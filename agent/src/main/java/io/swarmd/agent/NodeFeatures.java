@@ -87,7 +87,8 @@ public final class NodeFeatures {
   }
 
   Optional<HostMeter> hostMeter() {
-    return measuredState.map(state -> new HostMeter(KernelFiles.OF_MACHINE, () -> List.of(state, engineData.get().orElse(state))));
+    return measuredState.map(state ->
+        new HostMeter(KernelFiles.OF_MACHINE, () -> List.of(state, engineData.get().orElse(state))));
   }
 
   /** Adds engine labels to each description of the node. The executor's own labels take precedence. */

@@ -93,8 +93,8 @@ public final class MemoryManager implements AutoCloseable {
       leadership = undo.keep(new Leadership(environment, store,
           () -> store.update(transaction -> writeMissing(transaction, initialObjects, environment.random())), leading));
       ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, connections.group(), connections.others());
-      services().forEach(service -> connections.server().addService(ServerInterceptors.intercept(service, parts.accessWithAuthors(),
-          proxy)));
+      services().forEach(service -> connections.server().addService(ServerInterceptors.intercept(service,
+          parts.accessWithAuthors(), proxy)));
       server = connections.server().build().start();
     } catch (IOException failed) {
       undo.all();

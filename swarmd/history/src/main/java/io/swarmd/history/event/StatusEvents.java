@@ -47,8 +47,8 @@ final class StatusEvents {
         events.add(problem(status, view).setProblemSince(last == null ? now.getEpochSecond() : last.getProblemSince()));
         open.put(key, events.getLast().build());
       } else if (last != null && (status.getLevel() == Level.OK || status.getLevel() == Level.IDLE)) {
-        boolean isRecovery = status.getLevel() == Level.OK;
-        events.add(resolved(open.remove(key), status.getLevel(), isRecovery ? "recovered" : lowerCase(status.getState()), now));
+        String text = status.getLevel() == Level.OK ? "recovered" : "is " + lowerCase(status.getState()) + "; problem ended";
+        events.add(resolved(open.remove(key), status.getLevel(), text, now));
       }
     }
     for (String key : vanished) {
