@@ -149,7 +149,7 @@ class WebJobsTest {
     machines.nodes().forEach(node -> node.docker("tag", PythonImage.NAME, "shop:2").orFail());
 
     user.opens("service/shop_web").clicks("Edit").fills("Image", "shop:2").fills("Value of MODE", "sale").audits("edit")
-        .clicks("Review").sees("shop:2", "MODE", "stack deploy").clicks("Update service");
+        .clicks("Review").sees("shop:2", "MODE", "deploy of stack shop overwrites").clicks("Update service");
 
     awaitSite("sale hush");
     user.sees("shop_web Running", "shop:2");

@@ -3,7 +3,7 @@
 import {messageOf, request} from '../data/api.js';
 import {poll} from '../data/connection.js';
 import {redraw} from '../data/redraw.js';
-import {refreshResources} from '../data/resource.js';
+import {refreshResources, resource} from '../data/resource.js';
 import {html} from '../lib/lit-html.js';
 import {button, commandLine, notice, when} from '../parts/basics.js';
 import {showToast} from '../parts/toast.js';
@@ -22,6 +22,8 @@ import {dialogButtons, inputField, openDialog} from './dialog.js';
  * @property {boolean} [isDestructive] the user has to type the subject
  * @property {boolean} [isPreview] the user may only see the plan
  */
+
+const REPLAN_SECONDS = 3;
 
 class Confirmation {
   /** @type {Plan | undefined} */ plan;
@@ -71,7 +73,19 @@ class Confirmation {
     poll();
   }
 
+  /** A refusal may end by itself, such as that of a busy volume. */
+  followRefusal() {
+    const refused = this.plan;
+    resource(`plan ${this.action.name}`, REPLAN_SECONDS, async () => {
+      const current = await request(`plans/${this.action.name}`, this.body);
+      this.plan = this.plan === refused ? current : this.plan;
+    });
+  }
+
   view() {
+    if (this.plan?.refusal) {
+      this.followRefusal();
+    }
     return this.plan ? this.planView(this.plan) : this.formView();
   }
 
