@@ -44,6 +44,7 @@ class PlansTest {
   private ChangePlan plan(int replicas, Consumer<ServiceSpec.Builder> change) {
     ServiceSpec.Builder spec = ControlFixture.spec("shop_web");
     spec.getReplicatedBuilder().setReplicas(replicas);
+    spec.getTaskBuilder().setForceUpdate(1);
     spec.getAnnotationsBuilder().putLabels(Stack.LABEL, "shop");
     // The first object of a store has version 0, which an update would not raise.
     control.ingress();
@@ -84,5 +85,11 @@ class PlansTest {
   @Test
   void theSameSpecIsRefused() {
     assertThat(plan(1, _ -> {}).getRefusal()).isEqualTo("Nothing would change.");
+  }
+
+  @Test
+  void undoingOnlyARestartIsPointedOut() {
+    assertThat(plan(2, spec -> spec.getTaskBuilder().setForceUpdate(0)).getWarningsList()).singleElement().asString()
+        .startsWith("This only undoes a restart");
   }
 }

@@ -53,6 +53,9 @@ final class ServicePlan {
     if (before.getRollout().hasTrial() && after.getSpec().equals(before.getSpec())) {
       plan.addChanges("Promotes the new version.");
     }
+    if (differences.isEmpty() && after.getSpec().getTask().getForceUpdate() < before.getSpec().getTask().getForceUpdate()) {
+      plan.addWarnings("This only undoes a restart, and changes no setting. To undo an update, roll back to an earlier version.");
+    }
     addNewImage();
     addTasks();
     String stack = Stack.of(after.getSpec().getAnnotations());

@@ -63,6 +63,16 @@ function variableEditor(service, variables) {
     ${notice('critical', error)}</fieldset>`;
 }
 
+/** @param {Variable[]} variables */
+function typedValues(variables) {
+  const kept = variables.filter(one => !one.isRemoved);
+  const twice = kept.find(one => one.isNew && kept.some(other => other !== one && other.name.trim() === one.name.trim()));
+  if (twice) {
+    throw new Error(`The variable ${twice.name} is listed twice.`);
+  }
+  return Object.fromEntries(kept.filter(one => one.value !== undefined).map(one => [one.name.trim(), one.value]));
+}
+
 /** @param {Service} service */
 export async function editService(service) {
   /** @type {{image: string, cpus: string, memory: string, variables: string[]}} */
@@ -79,8 +89,7 @@ export async function editService(service) {
       ${inputField('Memory limit', values, 'memory', {placeholder: 'none, or 512M'})}</div>`,
     body: () => ({
       service: service.id, image: changed('image'), cpus: changed('cpus'), memory: changed('memory'),
-      set: Object.fromEntries(variables.filter(one => !one.isRemoved && one.value !== undefined)
-        .map(one => [one.name.trim(), one.value])),
+      set: typedValues(variables),
       remove: variables.filter(one => one.isRemoved && !one.isNew).map(one => one.name),
     }),
   });

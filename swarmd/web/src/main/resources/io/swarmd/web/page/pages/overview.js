@@ -112,7 +112,7 @@ function stackCards() {
  * @param {SwarmEvent[]} events
  */
 function recentEvents(events) {
-  const groups = Map.groupBy(events, event => `${event.name} ${event.type === 'crash' ? '' : event.text}`);
+  const groups = Map.groupBy(events, event => `${event.name} ${event.text}`);
   const lines = [...groups.values()].slice(0, MAX_RECENT_EVENTS).map(same => html`<li>${eventLine(same[0])}
     <span class="muted">${when(same.length > 1, () => `${same.length} times, `)}${age(same[0].at)}</span></li>`);
   return lines.length ? html`<ul class="rows">${lines}</ul>` : emptyNote('No events.');

@@ -2,8 +2,8 @@
 
 import {closeDialog, dialogButtons, openDialog} from '../actions/dialog.js';
 import {withParams} from '../data/api.js';
-import {href} from '../data/location.js';
-import {allRoutes, storedVolumes} from '../data/queries.js';
+import {href, parseRange} from '../data/location.js';
+import {allRoutes, eventsOf, storedVolumes} from '../data/queries.js';
 import {redraw} from '../data/redraw.js';
 import {resource} from '../data/resource.js';
 import {index, swarm} from '../data/state.js';
@@ -34,10 +34,14 @@ function candidates(query) {
   const listed = (/** @type {string} */ page, /** @type {string} */ q) => withParams(href(page), {q});
   const volumes = new Set([...storedVolumes().data?.volumes ?? [], ...swarm.volumes.values()].map(one => one.name));
   const addresses = taskAddresses(query);
+  const deployments = eventsOf({}, parseRange('7d'), {type: 'deploy', limit: 1000}).data?.events ?? [];
+  const removed = new Set(deployments.map(event => event.name));
+  services.forEach(service => removed.delete(service.name));
   return [
     ...[...stacks.keys()].map(name => hit('Stack', name, href('stack', name))),
     ...services.map(one =>
       hit('Service', one.name, href('service', one.name), one.id, one.image, ...Object.values(one.networks ?? {}))),
+    ...[...removed].map(name => hit('Removed service', name, href('service', name))),
     ...nodes.map(one => hit('Node', one.name, nodeHref(one), one.id, one.host, one.address)),
     ...(allRoutes().data?.routes ?? []).map(one => hit('Route', one.name, listed('routes', one.name))),
     ...[...volumes].map(name => hit('Volume', name, href('volume', name))),
