@@ -16,7 +16,7 @@ class PageFilesTest {
   private static final Pattern IMPORT = Pattern.compile("from '(\\..+)'|<(?:link|script).*(?:src|href)=\"([^\"]+)\"");
   /** The XML namespace of SVG looks like a URL, but nothing is loaded from it. */
   private static final String SVG = "http://www.w3.org/2000/svg";
-  private static final Pattern EXTERNAL_URL = Pattern.compile("https?:|//[a-z0-9-]+\\.[a-z]|@import|url\\(");
+  private static final Pattern EXTERNAL_URL = Pattern.compile("https?:|//[a-z0-9-]+\\.[a-z]|@import(?! \\{)|url\\(");
   private static final Pattern READS_HTML = Pattern.compile("innerHTML|outerHTML|insertAdjacentHTML|document\\.write|eval\\(");
 
   private static List<Path> files() throws IOException {

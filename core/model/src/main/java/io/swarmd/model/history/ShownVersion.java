@@ -54,8 +54,8 @@ public record ShownVersion(long number, Timestamp since, String changes, String 
     return switch (update.getState()) {
       case COMPLETED, ROLLBACK_COMPLETED -> "completed";
       case PAUSED, ROLLBACK_PAUSED -> "paused" + why;
-      case UPDATING -> current ? "in progress" : "not finished";
-      case ROLLBACK_STARTED -> current ? "in progress" : why.isEmpty() ? "not finished" : "failed" + why;
+      case UPDATING -> current ? "under way" : "not finished";
+      case ROLLBACK_STARTED -> current ? "under way" : why.isEmpty() ? "not finished" : "failed" + why;
       case UNKNOWN, UNRECOGNIZED -> "";
     };
   }

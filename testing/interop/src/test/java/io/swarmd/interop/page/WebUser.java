@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.swarmd.interop.Swarm;
 import io.swarmd.web.Browser;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,7 @@ public record WebUser(Browser browser, String origin) {
 
   /** Waits until the visible text, with single spaces, passes. */
   public WebUser checks(Consumer<String> assertion) {
-    await().ignoreException(IllegalStateException.class).untilAsserted(() -> {
+    await().atMost(Swarm.PATIENCE).ignoreException(IllegalStateException.class).untilAsserted(() -> {
       String text = browser.text().replaceAll("\\s+", " ");
       assertThat(text).doesNotContain("Page error");
       assertion.accept(text);

@@ -22,7 +22,7 @@ import {pastTaskTable, taskTable} from '../parts/task-table.js';
 import {networkCharts, timelineView} from '../parts/timeline.js';
 import {missingPage} from './history.js';
 
-/** @import {Service, Status} from '../data/types.js' */
+/** @import {Service, Status, Version} from '../data/types.js' */
 
 /** @param {string} nameOrId */
 export function servicePage(nameOrId) {
@@ -87,11 +87,20 @@ function logsTab(service) {
   return logView({service: service.name, task}, dropdown('task', options));
 }
 
+/**
+ * The API keeps the words that scripts read.
+ *
+ * @param {Version} version
+ */
+function updateResult({update}) {
+  return update === 'under way' ? 'in progress' : update;
+}
+
 /** @param {Service} service */
 function versionsTab(service) {
   return html`<div class="card">${loaded(versionsOf(service), ({versions}) => dataTable('versions', versions.toReversed(), [
     {title: 'Version', cell: version => version.number},
-    {title: 'Changes', cell: version => html`${version.changes}<small>${version.update}</small>`, style: 'text'},
+    {title: 'Changes', cell: version => html`${version.changes}<small>${updateResult(version)}</small>`, style: 'text'},
     {title: 'Created', cell: version => age(version.since), style: 'wide muted'},
     {title: 'Action', style: 'number', cell: version => (version === versions.at(-1) ? html`<span class="tag">Current</span>`
       : when(mayChange(service), () => button('Roll back', () => rollBack(service, version.number), 'small')))},

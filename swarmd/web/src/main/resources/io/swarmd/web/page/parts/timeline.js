@@ -12,7 +12,7 @@ import {objectLink} from './links.js';
 import {dataTable} from './table.js';
 
 /** @import {TimeRange} from '../data/location.js' */
-/** @import {Metric, Scope, SwarmEvent, Usage} from '../data/types.js' */
+/** @import {Metric, Scope, SwarmEvent, Usage, UsageHistory} from '../data/types.js' */
 
 const MAX_EVENTS = 1000;
 /** Logs open this long before and after an event. */
@@ -55,7 +55,20 @@ export function usageCharts(scope, range, onSelect, withRequests) {
   const events = markedEvents(scope, range);
   return loaded(historyOf(scope, range), past => html`<div class="columns">
     ${CHARTS.slice(0, withRequests && past.requests.some(rate => rate) ? 4 : 2).map(({metric, title, format}) =>
-      chartCard({title, format, at: past.at, values: past[metric], range, events, onSelect}))}</div>`);
+      chartCard({title, format, at: past.at, values: past[metric], range: filled(range, past, events), events, onSelect}))}
+  </div>`);
+}
+
+/**
+ * Leaves out the time before anything was recorded, so that a new service does not have an almost empty chart.
+ *
+ * @param {TimeRange} range
+ * @param {UsageHistory} past
+ * @param {SwarmEvent[]} events
+ */
+function filled(range, past, events) {
+  const first = Math.min(parseRange('15m').since, ...past.at.slice(0, 1), ...events.map(event => event.at));
+  return range.until ? range : {...range, since: Math.max(range.since, first)};
 }
 
 /**
