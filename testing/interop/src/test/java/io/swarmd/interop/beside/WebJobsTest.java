@@ -4,6 +4,7 @@ import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.page.WebUser;
 import io.swarmd.interop.stack.MachineSwarm;
@@ -114,12 +115,12 @@ class WebJobsTest {
 
   private static void awaitSite(String content) {
     String address = machines.ipv4(machines.running().machine());
-    await().untilAsserted(() ->
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
         assertThat(machines.client().run("curl", "-sm5", "-H", "Host: shop.test", address).text()).contains(content));
   }
 
   private static void awaitOrders(String content) {
-    await().ignoreExceptions()
+    await().atMost(Swarm.PATIENCE).ignoreExceptions()
         .untilAsserted(() -> assertThat(ctl("task exec shop_db.1 cat /data/orders")).isEqualTo(content));
   }
 
