@@ -40,8 +40,7 @@ final class ServiceStatusCache {
   List<ObjectStatus> all(StoreView view, Instant now) {
     readNodes(view);
     // One pass over the tasks costs less than a search for each.
-    Supplier<Map<String, List<Task>>> tasks =
-        Suppliers.memoize(() -> view.all(Table.TASK).stream().collect(Collectors.groupingBy(Task::getServiceId)));
+    var tasks = Suppliers.memoize(() -> view.all(Table.TASK).stream().collect(Collectors.groupingBy(Task::getServiceId)));
     List<ObjectStatus> all = view.all(Table.SERVICE).stream()
         .map(service -> evaluate(service, () -> tasks.get().getOrDefault(service.getId(), List.of()), view, now).status())
         .toList();
