@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 public record DockerContext(Path home, String name, String host, boolean isLogin) {
 
   private static final String MARK = "swarmctl login";
+  private static final String SETTINGS = "config.json";
 
   static Optional<String> variable(Function<String, String> environment, String name) {
     return Optional.ofNullable(environment.apply(name)).filter(value -> !value.isEmpty());
@@ -49,7 +50,7 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
     if (variable(environment, "DOCKER_HOST").isPresent()) {
       return Optional.empty();
     }
-    Path settings = home(environment).resolve("config.json");
+    Path settings = home(environment).resolve(SETTINGS);
     Optional<String> chosen = variable(environment, "DOCKER_CONTEXT");
     String name = chosen.isPresent() ? chosen.get() : Files.isReadable(settings) ? text(json(settings), "currentContext") : "";
     return Optional.of(named(name, environment)).filter(DockerContext::isLogin);
@@ -130,8 +131,26 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
     for (Map.Entry<String, String> file : files.entrySet()) {
       replace(certificates().resolve(file.getKey()), file.getValue());
     }
+    describe(address, MARK + ": " + user);
+  }
+
+  /** Creates or replaces the context, as {@code docker context create} does. */
+  public void save(SshTarget manager, String description) throws IOException {
+    describe(manager.url(), description);
+  }
+
+  /** Makes this the current context, as {@code docker context use} does. Other settings are kept. */
+  public void use() throws IOException {
+    Path file = home.resolve(SETTINGS);
+    Struct.Builder settings = Files.exists(file) ? json(file).toBuilder() : Struct.newBuilder();
+    // The file may be a link into a repository of the user's settings.
+    replace(Files.exists(file) ? file.toRealPath() : file,
+        JsonFormat.printer().print(settings.putFields("currentContext", Values.of(name))) + "\n");
+  }
+
+  private void describe(String address, String description) throws IOException {
     replace(file(), JsonFormat.printer().omittingInsignificantWhitespace().print(Structs.of("Name", Values.of(name),
-        "Metadata", Values.of(Structs.of("Description", Values.of(MARK + ": " + user))),
+        "Metadata", Values.of(Structs.of("Description", Values.of(description))),
         "Endpoints", Values.of(Structs.of("docker",
             Values.of(Structs.of("Host", Values.of(address), "SkipTLSVerify", Values.of(false))))))));
   }
