@@ -52,6 +52,8 @@ final class RouteSettings {
     if (!word(in, CA).isEmpty()) {
       settings.setAcmeCaBytes(certificates(in, CA));
     }
+    // An older leader would only say that it does not know the field.
+    LeaderRelease.check(in, Need.of(settings.build()));
     var _ = LeaderRelease.call(in, Need.of(settings.build()), () -> in.routes()
         .updateDoorSettings(UpdateDoorSettingsRequest.newBuilder().setSettings(settings).addAllFields(fields)
             .build()));

@@ -78,12 +78,20 @@ public final class Services {
     };
   }
 
-  /** Deletes the service; the orchestrator then stops its tasks. */
+  /** Like {@link #remove(RemoveServiceRequest)}, and holds the service's routes for their next owner. */
   public Function<Transaction, RemoveServiceResponse> remove(RemoveServiceRequest request, Instant now) {
+    Function<Transaction, RemoveServiceResponse> removal = remove(request);
+    return tx -> {
+      RouteHandover.release(Calls.unfiltered(tx), find(tx, request.getServiceId()), ServiceSpec.getDefaultInstance(), now);
+      return removal.apply(tx);
+    };
+  }
+
+  /** Deletes the service; the orchestrator then stops its tasks. */
+  public Function<Transaction, RemoveServiceResponse> remove(RemoveServiceRequest request) {
     Refusal.unlessGiven(request.getServiceId());
     return tx -> {
       Service removed = find(tx, request.getServiceId());
-      RouteHandover.release(Calls.unfiltered(tx), removed, ServiceSpec.getDefaultInstance(), now);
       tx.delete(Table.SERVICE, request.getServiceId());
       Versions.deleteHistory(tx, request.getServiceId());
       return RemoveServiceResponse.newBuilder().addAllWarnings(DataRules.ofRemoval(tx, removed).getWarningsList()).build();
