@@ -1,10 +1,13 @@
 package io.swarmd.history.event;
 
 import com.google.protobuf.Message;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeSpec;
 import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.history.segment.SegmentCopier;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -101,9 +104,14 @@ public final class ChangeRecorder implements Subscription.Watcher {
         hold(new Held(event, WireTime.instant(change.table().meta(change.object()).getUpdatedAt())));
       }
     }
-    if (change.table() == Table.TASK || change.table() == Table.NODE) {
+    if (change.table() == Table.TASK || change.wasOrIs(Node.class, ChangeRecorder::isUnavailable)) {
       onPossibleOutage.run();
     }
+  }
+
+  /** Other changes of nodes, such as joins, can wait for the periodic check. */
+  private static boolean isUnavailable(Node node) {
+    return NodeFitness.down(node) || node.getSpec().getAvailability() != NodeSpec.Availability.ACTIVE;
   }
 
   /** The other managers have recorded what was skipped. */
