@@ -45,6 +45,11 @@ public final class EngineMachine implements AutoCloseable {
     return "machine" + number;
   }
 
+  /** Holds the sockets and logs. */
+  public Path directory() {
+    return directory;
+  }
+
   public String address() {
     return "10.77.0." + (100 + number % 100);
   }

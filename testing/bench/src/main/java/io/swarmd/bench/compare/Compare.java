@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -39,6 +40,9 @@ public final class Compare implements Callable<Integer> {
 
   @Option(names = "--containers", description = "Measure the rows with real containers")
   private boolean containers;
+
+  @Option(names = "--deploys", description = "Measure the rows that compare with Docker Compose; needs docker-compose")
+  private boolean deploys;
 
   @Option(names = "--million", description = "Measure a million tasks, too; takes minutes and 12 GiB of memory")
   private boolean million;
@@ -121,7 +125,10 @@ public final class Compare implements Callable<Integer> {
       return CommandLine.ExitCode.USAGE;
     }
     if (containers) {
-      Arrays.stream(Row.values()).filter(Row::needsContainers).forEach(only::add);
+      Arrays.stream(Row.values()).filter(row -> row.needsContainers() && !row.isDeployRow()).forEach(only::add);
+    }
+    if (deploys) {
+      Arrays.stream(Row.values()).filter(Row::isDeployRow).forEach(only::add);
     }
     if (teams) {
       Arrays.stream(Row.values()).filter(Row::isTeamsRow).forEach(only::add);
@@ -133,6 +140,9 @@ public final class Compare implements Callable<Integer> {
       (json ? System.err : System.out).println(Commands.run(List.of("dockerd", "--version")) + "\n");
     } else if (wanted.removeIf(Row::needsContainers)) {
       System.err.println("compare: the rows with containers are left out, since they need Docker Engines");
+    }
+    if (release == null && !DeployedStack.hasCompose() && wanted.removeIf(Row::isDeployRow)) {
+      System.err.println("compare: the rows with deploys are left out, since docker-compose is not on the path");
     }
     Path root = Path.of(System.getProperty("swarmd.root", "."));
     Plan plan = new Plan(root, measured == null ? root : measured.toAbsolutePath(), release == null && engines, engineFailovers,
@@ -176,8 +186,8 @@ public final class Compare implements Callable<Integer> {
     if (json) {
       lines.forEach(line -> System.out.println(JsonLine.render(line)));
     } else {
-      System.out.println(lines.stream().collect(Collectors.partitioningBy(line -> line.row().isTeamsRow())).values().stream()
-          .filter(table -> !table.isEmpty()).map(MarkdownTable::render).collect(Collectors.joining("\n\n")));
+      System.out.println(lines.stream().collect(Collectors.groupingBy(Line::other, TreeMap::new, Collectors.toList())).values()
+          .stream().map(MarkdownTable::render).collect(Collectors.joining("\n\n")));
     }
   }
 

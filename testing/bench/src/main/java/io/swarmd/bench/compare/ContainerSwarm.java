@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class ContainerSwarm implements Measured {
 
-  private static final String IMAGE = "sleeper:1";
+  static final String IMAGE = "sleeper:1";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -58,7 +58,7 @@ final class ContainerSwarm implements Measured {
   }
 
   /** Each import would give the image another id, and swarmd would then send it from node to node. */
-  private static void loadImage(EngineMachine machine) {
+  static void loadImage(EngineMachine machine) {
     Path saved = Path.of(System.getProperty("java.io.tmpdir"), "sleeper.tar");
     if (Files.exists(saved)) {
       machine.engine("load", "--input", saved.toString());

@@ -16,6 +16,7 @@ record Plan(Path root, Path measured, boolean withEngines, int engineFailovers, 
 
   /** The baseline for {@link Side#SWARMD}. */
   Side other(Row row) {
-    return row.isTeamsRow() ? Side.NO_POLICY : release.isPresent() ? Side.RELEASE : Side.ENGINE;
+    Side docker = row.isDeployRow() ? Side.COMPOSE : Side.ENGINE;
+    return row.isTeamsRow() ? Side.NO_POLICY : release.isPresent() ? Side.RELEASE : docker;
   }
 }

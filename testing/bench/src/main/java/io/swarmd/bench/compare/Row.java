@@ -13,6 +13,12 @@ enum Row {
   REMOVE("its 20 containers are removed", Unit.SECONDS, new TimesAsFast(2.5)),
   DOCKER_LISTS("`docker service ls`, `service ps` and `node ls`", Unit.SECONDS, new TimesAsFast(1.0)),
   MEMORY_BESIDE_ENGINE("memory of an idle worker; swarmd's comes on top of its Engine's", Unit.MIB, new AtMost(100)),
+  DEPLOY_UNCHANGED("ten services are deployed and waited for: nothing changed", Unit.SECONDS, new TimesAsFast(1.0)),
+  DEPLOY_ONE("one changed, without the monitor period", Unit.SECONDS, new TimesAsFast(1.0)),
+  DEPLOY_ALL("all changed, likewise", Unit.SECONDS, new TimesAsFast(1.0)),
+  DEPLOY_FIRST("the first deploy, likewise", Unit.SECONDS, new TimesAsFast(1.0)),
+  DEPLOY_DOWNTIME("downtime of a single replica during its update", Unit.SECONDS, new TimesAsFast(1.0)),
+  DEPLOY_MEMORY("the daemon's memory a minute later; for Compose, the Engine's", Unit.MIB, new AtMost(220)),
   THIRD_THOUSAND("new services, one caller: third thousand of a new manager", Unit.PER_SECOND, new TimesAsFast(0.8)),
   AFTER_12000("the same after 12,000 calls", Unit.PER_SECOND, new TimesAsFast(1.2)),
   THREE_MANAGERS("the same, three warm managers", Unit.PER_SECOND, new TimesAsFast(1.0)),
@@ -50,7 +56,12 @@ enum Row {
 
   /** Whether both sides need Engines for the row. */
   boolean needsContainers() {
-    return compareTo(MEMORY_BESIDE_ENGINE) <= 0;
+    return compareTo(DEPLOY_MEMORY) <= 0;
+  }
+
+  /** Whether the row compares with Docker Compose. */
+  boolean isDeployRow() {
+    return compareTo(DEPLOY_UNCHANGED) >= 0 && compareTo(DEPLOY_MEMORY) <= 0;
   }
 
   /** Whether the row compares a policy of 20 teams with none, and is measured only on request. */

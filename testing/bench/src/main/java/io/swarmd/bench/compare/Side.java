@@ -4,6 +4,7 @@ package io.swarmd.bench.compare;
 enum Side {
   SWARMD("swarmd"),
   ENGINE("Docker Engine"),
+  COMPOSE("Docker Compose"),
   RELEASE("The other checkout"),
   /** In the rows of teams, where {@link #SWARMD} has a policy. */
   NO_POLICY("No policy");

@@ -22,6 +22,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
 
   static final List<Subject> ALL = List.of(
       new Subject(EnumSet.range(Row.FIRST_SERVICE, Row.MEMORY_BESIDE_ENGINE), Containers::measure),
+      new Subject(EnumSet.range(Row.DEPLOY_UNCHANGED, Row.DEPLOY_MEMORY), DeployedStack::measure),
       new Subject(EnumSet.of(Row.THIRD_THOUSAND, Row.AFTER_12000), Calls::oneCaller),
       new Subject(EnumSet.of(Row.THREE_MANAGERS), Calls::threeManagers),
       new Subject(EnumSet.of(Row.CALLERS_16, Row.CALLERS_64), Calls::manyCallers),
@@ -270,7 +271,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
   }
 
   /** The programs themselves: their start, and their memory while idle. */
-  private static final class Programs {
+  static final class Programs {
 
     private static final int STARTS = 3;
     private static final int LISTS = 7;
@@ -309,7 +310,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       return (System.nanoTime() - start) / 1e9;
     }
 
-    private static void settle() {
+    static void settle() {
       Polling.pause(SETTLE_TIME);
     }
 
@@ -318,7 +319,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       return mib(pid);
     }
 
-    private static double mib(long pid) {
+    static double mib(long pid) {
       return ProcessUse.of(pid).residentKib() / KIB_PER_MIB;
     }
   }
