@@ -83,6 +83,7 @@ class WireContractTest {
         PACKAGE + "Service.scaling", PACKAGE + "CreateServiceRequest.count_source", PACKAGE + "UpdateServiceRequest.count_source",
         PACKAGE + "CreateServiceResponse.count_warning", PACKAGE + "UpdateServiceResponse.count_warning",
         PACKAGE + "UpdateServiceRequest.keep_generated_mounts",
+        PACKAGE + "UpdateServiceRequest.skip_unchanged", PACKAGE + "UpdateServiceResponse.skipped_at",
         PACKAGE + "CreateServiceRequest.check_cluster", PACKAGE + "UpdateServiceRequest.check_cluster",
         PACKAGE + "CreateServiceResponse.advice", PACKAGE + "UpdateServiceResponse.advice",
         PACKAGE + "RemoveServiceResponse.warnings", PACKAGE + "UpdateNodeResponse.warnings",

@@ -61,9 +61,9 @@ import io.swarmd.api.UpdateVolumeRequest;
 import io.swarmd.api.UpdateVolumeResponse;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.AdviseOnServiceResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -71,12 +71,12 @@ import java.util.function.Supplier;
 /** A fake Control service with objects from the test. It records requests for changes. */
 final class FakeControl extends FakeDependencies {
 
-  final List<Node> nodes = new ArrayList<>();
-  final List<Service> services = new ArrayList<>();
-  final List<Task> tasks = new ArrayList<>();
-  final List<Network> networks = new ArrayList<>();
-  final List<Cluster> clusters = new ArrayList<>();
-  final List<Volume> volumes = new ArrayList<>();
+  final List<Node> nodes = new CopyOnWriteArrayList<>();
+  final List<Service> services = new CopyOnWriteArrayList<>();
+  final List<Task> tasks = new CopyOnWriteArrayList<>();
+  final List<Network> networks = new CopyOnWriteArrayList<>();
+  final List<Cluster> clusters = new CopyOnWriteArrayList<>();
+  final List<Volume> volumes = new CopyOnWriteArrayList<>();
   /** The status for requests about a service; OK to return the service. */
   Supplier<Status> absence = () -> Status.OK;
   /** Runs at each request for tasks, for example to let time pass. */

@@ -36,21 +36,21 @@ import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.UpdateResourceResponse;
 import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateSecretResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The part of the fake Control service for secrets, configs and networks. It records requests for changes. */
 abstract class FakeDependencies extends ControlGrpc.ControlImplBase {
 
-  final List<Secret> secrets = new ArrayList<>();
-  final List<Config> configs = new ArrayList<>();
-  final List<Resource> resources = new ArrayList<>();
-  final List<Message> changes = new ArrayList<>();
+  final List<Secret> secrets = new CopyOnWriteArrayList<>();
+  final List<Config> configs = new CopyOnWriteArrayList<>();
+  final List<Resource> resources = new CopyOnWriteArrayList<>();
+  final List<Message> changes = new CopyOnWriteArrayList<>();
   /** All list requests. */
-  final List<Message> questions = new ArrayList<>();
+  final List<Message> questions = new CopyOnWriteArrayList<>();
   Status refusal = Status.OK;
   /** Selects the changes that it refuses, if it refuses any. */
   Predicate<Message> refused = request -> true;

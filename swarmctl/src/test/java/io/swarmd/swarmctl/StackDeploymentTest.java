@@ -117,7 +117,7 @@ class StackDeploymentTest {
     line.control.services.set(0, Service.newBuilder().setId("web-id").setSpec(stored).build());
 
     assertThat(line.shows("stack", "deploy", "-c", file("web: {image: nginx}"), "shop"))
-        .contains("Updating service shop_web (id: web-id)\n");
+        .contains("Service shop_web is up to date (id: web-id)\n");
     assertThat(changes(UpdateServiceRequest.class).getLast().getSpec()).isEqualTo(stored.build());
     line.shows("stack", "deploy", "-c", file("web: {image: httpd}"), "shop");
     assertThat(changes(UpdateServiceRequest.class).getLast().getSpec().getTask().getContainer().getImage())

@@ -80,10 +80,20 @@ class StackOrderTest {
   void eachServiceIsStoredAfterThoseThatItWaitsFor() throws IOException {
     String services = MIGRATED + "a: {image: host, deploy: {labels: {swarmd.depends-on: 'app,z'}}}\nz: {image: host}";
     deployed(services);
-    line.shows(command(services));
+    line.shows(command(services.replace("image: host", "image: host, user: ann")));
 
     assertThat(updates()).extracting(UpdateServiceRequest::getServiceId).containsExactly("migrate", "app", "z", "a");
     assertThat(updates()).as("managers say which tasks no node can run").allMatch(UpdateServiceRequest::getCheckCluster);
+  }
+
+  @Test
+  void anUnchangedServiceIsStoredIfAChangedOneWaitsForIt() throws IOException {
+    String services = "app: {image: host, user: ann, depends_on: [db]}\ndb: {image: host}\nother: {image: host}";
+    deployed(services);
+    line.shows(command(services.replace("ann", "bob")));
+
+    assertThat(updates()).filteredOn(update -> !update.getSkipUnchanged()).extracting(UpdateServiceRequest::getServiceId)
+        .containsExactly("db", "app");
   }
 
   @Test

@@ -25,8 +25,10 @@ import io.swarmd.api.Task;
 import io.swarmd.swarmctl.connection.SocketConnection;
 import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,10 +60,27 @@ class StartUpCache {
       // The first request to a manager may be so slow that the program would take it for one that requires TLS.
       ControlGrpc.newBlockingStub(SocketConnection.connect(socket.toString())).listNodes(ListNodesRequest.getDefaultInstance());
       int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(),
-          LINES.stream().map(line -> "--socket " + socket + " " + line).toList()).waitFor();
+          Stream.concat(LINES.stream(), deploys()).map(line -> "--socket " + socket + " " + line).toList()).waitFor();
       assertThat(code).as("see rehearsal.log in target/start").isZero();
     }
     PROGRAM.installCache(jar);
+  }
+
+  /** The first deploy of a stack, and one that changes nothing. */
+  private Stream<String> deploys() throws IOException {
+    Path file = Files.writeString(directory.resolve("compose.yaml"), """
+        services:
+          app:
+            image: host
+            command: sleep 1
+            environment: {A: "${A:-1}"}
+            ports: ["8080:80"]
+            volumes: ["data:/data"]
+            healthcheck: {test: "true", interval: 1s}
+            deploy: {replicas: 0, update_config: {monitor: 1ms}}
+        volumes: {data: {}}
+        """);
+    return Stream.of("", " --timeout 2s").map(flags -> "stack deploy -c " + file + " shop" + flags);
   }
 
   /** Sets all fields that real nodes have: classes that are not used here would be loaded from the jars at each start. */

@@ -129,6 +129,28 @@ class StackDeployTest {
   }
 
   @Test
+  void anUnchangedDeployStoresNothingOnceTheRollbackTargetIsCurrent() throws IOException {
+    String file = """
+        services: {web: {image: img, secrets: [pw], configs: [pw], volumes: ['data:/data'], deploy: {replicas: 0}}}
+        secrets: {pw: {file: ./pw}}
+        configs: {pw: {file: ./pw}}
+        volumes: {data: {}}
+        """;
+    write("pw", "one");
+    deploy("same", file);
+    await("its address").until(() -> service("same_web").getEndpoint().getVirtualIpsCount() == 1);
+    deploy("same", file);
+    Service before = service("same_web");
+    String files = swarmctl("secret", "inspect", "--format=json", "same_pw");
+
+    assertThat(deploy("same", file, "--wait")).contains("Service same_web is up to date", "converged")
+        .doesNotContain("Updating", "waiting", "progress");
+    assertThat(service("same_web")).isEqualTo(before);
+    assertThat(before.getPreviousSpec()).as("as with Docker, a rollback undoes the last deploy").isEqualTo(before.getSpec());
+    assertThat(swarmctl("secret", "inspect", "--format=json", "same_pw")).contains("index").isEqualTo(files);
+  }
+
+  @Test
   void dryRunReportsChanges() throws IOException {
     String file = """
         services:

@@ -27,20 +27,27 @@ public final class LeaderRelease {
 
   /** Queries the manager only if the spec adds such a label. */
   public static void check(Invocation in, Service stored, ServiceSpec spec) {
+    check(() -> managers(in), stored, spec);
+  }
+
+  public static void check(Supplier<List<Node>> managers, Service stored, ServiceSpec spec) {
     if (Label.anyIn(spec.getAnnotations().getLabelsMap()) || !BackupLabels.of(spec).isEmpty()) {
-      Need.ofLabels(stored, spec).ifPresent(need -> check(in, need));
+      Need.ofLabels(stored, spec).ifPresent(need -> check(managers.get(), need));
     }
   }
 
   /** Whether all managers have the release; false if unknown. */
-  public static boolean isKnownToAll(Invocation in, Release release) {
-    List<Node> managers = managers(in);
+  public static boolean isKnownToAll(List<Node> managers, Release release) {
     return !managers.isEmpty() && managers.stream().allMatch(node ->
         Release.of(node.getDescription()).filter(its -> !its.isBefore(release)).isPresent());
   }
 
   public static void check(Invocation in, Need need) {
-    rejectionReason(need, managers(in)).ifPresent(why -> {
+    check(managers(in), need);
+  }
+
+  private static void check(List<Node> managers, Need need) {
+    rejectionReason(need, managers).ifPresent(why -> {
       throw new CommandException(why);
     });
   }

@@ -106,7 +106,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   List<TestedObject> testOnManagers(Invocation in, List<Service> removed) {
     wanted.services.forEach((name, spec) -> {
       try {
-        LeaderRelease.check(in, stored.services.getOrDefault(name, Service.getDefaultInstance()), spec);
+        LeaderRelease.check(stored::managers, stored.services.getOrDefault(name, Service.getDefaultInstance()), spec);
       } catch (CommandException tooOld) {
         reject("is rejected: " + tooOld.getMessage(), wanted.origin(StackSpecs.SERVICE, name));
       }

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The output of {@code --dry-run}: what a deploy would create, change, restart and remove. Pure.
+ * What a deploy would create, change, restart and remove, as {@code --dry-run} prints it. Pure.
  *
  * @param sameSecrets those that keep their data
  * @param unbuilt the services whose images a deploy would build first
@@ -68,6 +68,16 @@ record DeployPreview(StackSpecs wanted, StoredStack stored, Set<String> sameSecr
       }
     });
     return lines;
+  }
+
+  /** Whether writing the spec would neither change the service, nor run it, nor resume its update. */
+  boolean isUnchanged(ServiceSpec spec) {
+    Service service = stored.services.get(spec.getAnnotations().getName());
+    if (service == null || SpecChange.isUpdating(service) || service.getWaitsForOthers()) {
+      return false;
+    }
+    boolean runsAgain = ServiceMode.of(service).job() && !EffectiveService.isScheduled(service);
+    return !runsAgain && next(spec, service).equals(service.getSpec());
   }
 
   /** @param restarted the services so far whose tasks are replaced; this one may be added */

@@ -3,13 +3,12 @@ package io.swarmd.swarmctl.stack;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ConfigSpec;
-import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
+import io.swarmd.api.v1.PlanMountsResponse;
 import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.api.v1.TestedObject;
 import io.swarmd.compose.problem.Problem;
@@ -25,6 +24,7 @@ import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Pending;
 import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.nio.file.Path;
@@ -45,8 +45,8 @@ final class StackDeployment {
   private final StackSpecs wanted;
   private final StoredStack stored;
   private final DeployCheck check;
-  /** Null until they are needed. */
-  private List<Node> nodes;
+  private final Pending<Optional<Set<Path>>> allowedPaths;
+  private final Pending<Boolean> onNode;
 
   private StackDeployment(Invocation in, Project project) {
     this.in = in;
@@ -54,6 +54,10 @@ final class StackDeployment {
     wanted = new StackSpecs(project, problems);
     wanted.warnings.forEach(this::warn);
     failOnProblems();
+    // Connects first, so that a failure or a password prompt comes once.
+    in.control();
+    allowedPaths = Pending.start(this::queryAllowedPaths);
+    onNode = Pending.start(() -> Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null)));
     stored = new StoredStack(in, project, wanted);
     check = new DeployCheck(project, wanted, stored, problems);
     wanted.services.replaceAll(this::withStoredMode);
@@ -70,19 +74,21 @@ final class StackDeployment {
   /** The objects that a team member would deploy. Queries no registry and builds no image. */
   static TestDeploymentRequest specs(Invocation in, Project project) {
     StackDeployment deployment = new StackDeployment(in, project);
-    deployment.translateBinds(deployment.allowedPaths().orElse(Set.of())::contains);
+    deployment.translateBinds(deployment.allowedPaths.get().orElse(Set.of())::contains);
     deployment.failOnProblems();
     return deployment.check.request();
   }
 
   private void deploy() {
-    boolean isOnNode = Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null));
-    Optional<Set<Path>> allowed = allowedPaths();
+    boolean isOnNode = onNode.get();
+    Optional<Set<Path>> allowed = allowedPaths.get();
     ProjectBinds binds = translateBinds(path -> allowed.map(paths -> paths.contains(path)).orElse(isOnNode));
-    FirstHealthCheck.waitFor(in, wanted.services);
+    FirstHealthCheck.waitFor(stored.managers(), wanted.services);
     check.checkStored();
     failOnProblems();
     List<Service> removed = in.on(StackCommands.PRUNE.name()) ? orphans() : List.of();
+    StackMounts mounts = new StackMounts(in, wanted.services, new OlderManagerMounts(in, stored.services));
+    Pending<PlanMountsResponse> knownMounts = Pending.start(mounts::planKnown);
     Set<String> sameSecrets = check.testOnManagers(in, removed).stream().filter(TestedObject::getSameData)
         .map(TestedObject::getName).collect(Collectors.toSet());
     failOnProblems();
@@ -95,10 +101,9 @@ final class StackDeployment {
         warn(changed);
       }
     });
-    StackMounts mounts = new StackMounts(in, wanted.services, new OlderManagerMounts(in, stored.services));
-    mounts.addKnown();
+    mounts.apply(knownMounts.get());
     List<String> staying = removed.isEmpty() ? orphans().stream().map(StoredStack::name).toList() : List.of();
-    StackVolumes volumes = new StackVolumes(in, project, wanted.services, stored.services);
+    StackVolumes volumes = new StackVolumes(in, project, wanted.services, stored);
     volumes.check(staying);
 
     boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
@@ -116,8 +121,8 @@ final class StackDeployment {
         tested.forEach(object -> in.warn(object.getWarningsList()));
       }
     }
+    DeployPreview preview = new DeployPreview(wanted, stored, sameSecrets, images.unbuilt());
     if (isDryRun) {
-      DeployPreview preview = new DeployPreview(wanted, stored, sameSecrets, images.unbuilt());
       List<String> lines = new ArrayList<>();
       removed.forEach(service -> lines.add("Would remove service " + StoredStack.name(service)));
       lines.addAll(preview.objects());
@@ -131,9 +136,9 @@ final class StackDeployment {
     WriteOrder order = WriteOrder.of(wanted.services, stored.services, removed, other -> check.accepts(in, other));
     StackWriter writer = new StackWriter(in, wanted, stored, order, mounts.printedWarnings());
     order.removedFirst().forEach(writer::remove);
-    writer.putObjects();
+    writer.putObjects(sameSecrets);
     volumes.storeHomes();
-    List<Service> deployed = writer.putServices();
+    StackProgress.Deployed deployed = writer.putServices(preview::isUnchanged);
     writer.removeUnusedFiles();
     StackProgress.follow(in, project.name(), deployed);
     mounts.checkPulledImages();
@@ -155,22 +160,15 @@ final class StackDeployment {
   /** Why the cluster does not support packed directories. Users who cannot see nodes get the managers' error instead. */
   private Optional<String> noDirectories() {
     return olderManager().or(() -> Optional.of("no node has both swarmd and a Docker Engine")
-        .filter(_ -> !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksDirectories)));
+        .filter(_ -> !stored.nodes().isEmpty() && stored.nodes().stream().noneMatch(NodeRules::unpacksDirectories)));
   }
 
   private Optional<String> olderManager() {
-    if (nodes == null) {
-      try {
-        nodes = in.listNodes();
-      } catch (StatusRuntimeException hidden) {
-        nodes = List.of();
-      }
-    }
-    return new Need(Release.FOURTH, "that").rejection(nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList());
+    return new Need(Release.FOURTH, "that").rejection(stored.managers());
   }
 
   /** The paths that a member of a team may mount; empty for users who may mount all. */
-  private Optional<Set<Path>> allowedPaths() {
+  private Optional<Set<Path>> queryAllowedPaths() {
     try {
       GetRightsResponse rights = in.access().getRights(GetRightsRequest.getDefaultInstance());
       return rights.getAdmin() || rights.getTeamsCount() == 0 ? Optional.empty() : Optional.of(rights.getTeamsList().stream()

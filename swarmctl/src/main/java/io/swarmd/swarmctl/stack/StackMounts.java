@@ -31,9 +31,9 @@ final class StackMounts {
     this.fallback = fallback;
   }
 
-  /** Adds the mounts that do not depend on images, which may not be built yet. */
-  void addKnown() {
-    apply(plan(true));
+  /** Plans the mounts that do not depend on images, which may not be built yet. */
+  PlanMountsResponse planKnown() {
+    return plan(true);
   }
 
   /** Also adds the volumes of the images. Returns whether any mount changed. */
@@ -61,7 +61,7 @@ final class StackMounts {
     in.warn(warnings.stream().filter(warned::add).toList());
   }
 
-  private void apply(PlanMountsResponse plan) {
+  void apply(PlanMountsResponse plan) {
     Iterator<PlannedMounts> planned = plan.getServicesList().iterator();
     wanted.replaceAll((_, spec) -> new ServiceMounts(spec).with(planned.next().getMountsList()));
   }

@@ -33,16 +33,18 @@ final class StackVolumes {
   private final Project project;
   private final Map<String, ServiceSpec> wanted;
   private final Map<String, Service> stored;
+  private final List<Node> nodes;
   private final Set<String> warned = new HashSet<>();
   private List<PlannedHomes> groups = List.of();
   private List<String> unusable = List.of();
 
   /** @param wanted the specs by name */
-  StackVolumes(Invocation in, Project project, Map<String, ServiceSpec> wanted, Map<String, Service> stored) {
+  StackVolumes(Invocation in, Project project, Map<String, ServiceSpec> wanted, StoredStack stored) {
     this.in = in;
     this.project = project;
     this.wanted = wanted;
-    this.stored = stored;
+    this.stored = stored.services;
+    this.nodes = stored.nodes();
   }
 
   /**
@@ -62,7 +64,6 @@ final class StackVolumes {
     if (names.isEmpty()) {
       return;
     }
-    List<Node> nodes = in.listNodes();
     if (nodes.size() > 1) {
       wanted.values().forEach(spec -> warnOfDirectories(spec, noHomes.isEmpty()));
     }
@@ -88,7 +89,7 @@ final class StackVolumes {
         .setKeepData(in.on(StackCommands.KEEP_DATA.name()))
         .setOnManager(Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null))).build();
     return LocalVolumes.plan(() -> in.localVolumes().planHomes(request),
-        () -> HomePlan.of(request, stored, in.listNodes(), query -> LocalVolumes.list(in, query)
+        () -> HomePlan.of(request, stored, nodes, query -> LocalVolumes.list(in, query)
             .orElse(ListLocalVolumesResponse.newBuilder().setNoHomes("the manager's swarmd is too old").build())));
   }
 

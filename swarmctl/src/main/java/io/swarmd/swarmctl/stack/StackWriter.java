@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.stack;
 
 import com.google.protobuf.BoolValue;
+import com.google.protobuf.Timestamp;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigSpec;
@@ -23,7 +24,6 @@ import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.CountSource;
-import io.swarmd.model.history.SpecDifference;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.label.Label.Target;
@@ -33,27 +33,45 @@ import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.SpecChange;
 import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Pending;
 import io.swarmd.swarmctl.registry.DockerLogins;
 import io.swarmd.swarmctl.registry.Registry;
 import io.swarmd.swarmctl.service.ServiceCommands.ManagerWarnings;
+import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes the calls of a deploy, and prints a line for each.
  *
  * @param printedWarnings those of the plan, which managers may repeat when a service is created
+ * @param logins a cache, as a credential helper is a program that may prompt
  */
-record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOrder order, Set<String> printedWarnings) {
+record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOrder order, Set<String> printedWarnings,
+    Map<Registry, Optional<String>> logins) {
 
   /** Managers write to services all the time, but never so often that this many updates in a row fail. */
   private static final int MAX_ATTEMPTS = 20;
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+  StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOrder order, Set<String> printedWarnings) {
+    this(in, wanted, stored, order, printedWarnings, new ConcurrentHashMap<>());
+  }
 
   private void print(String what) {
     in.out().println(what);
@@ -66,8 +84,12 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
     stored.services.remove(StoredStack.name(service));
   }
 
-  /** Stores all but the services. Existing networks and cluster volumes never change. */
-  void putObjects() {
+  /**
+   * Stores all but the services. Existing networks and cluster volumes never change.
+   *
+   * @param sameSecrets those that have their data already
+   */
+  void putObjects(Set<String> sameSecrets) {
     wanted.networks.forEach((name, spec) -> {
       if (!stored.networks.containsKey(name)) {
         print("Creating network " + name);
@@ -76,7 +98,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
             in.control().createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build()).getNetwork().getId());
       }
     });
-    wanted.secrets.forEach((name, spec) -> stored.secrets.put(name, put(name, spec)));
+    wanted.secrets.forEach((name, spec) -> stored.secrets.put(name, put(name, spec, sameSecrets.contains(name))));
     wanted.configs.forEach((name, spec) -> stored.configs.put(name, put(name, spec)));
     wanted.volumes.forEach((name, spec) -> {
       if (!stored.volumes.contains(name)) {
@@ -87,12 +109,15 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
     });
   }
 
-  private Secret put(String name, SecretSpec spec) {
+  private Secret put(String name, SecretSpec spec, boolean hasSameData) {
     in.warn(LabelWarnings.of(Target.SECRET, spec.getAnnotations().getLabelsMap()));
     Secret secret = stored.secrets.get(name);
     if (secret == null) {
       print("Creating secret " + name);
       return in.control().createSecret(CreateSecretRequest.newBuilder().setSpec(spec).build()).getSecret();
+    }
+    if (hasSameData && secret.getSpec().equals(spec.toBuilder().clearData().build())) {
+      return secret;
     }
     return in.control().updateSecret(UpdateSecretRequest.newBuilder().setSecretId(secret.getId())
         .setSecretVersion(secret.getMeta().getVersion()).setSpec(spec).build()).getSecret();
@@ -105,18 +130,46 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
       print("Creating config " + name);
       return in.control().createConfig(CreateConfigRequest.newBuilder().setSpec(spec).build()).getConfig();
     }
+    if (config.getSpec().equals(spec)) {
+      return config;
+    }
     return in.control().updateConfig(UpdateConfigRequest.newBuilder().setConfigId(config.getId())
         .setConfigVersion(config.getMeta().getVersion()).setSpec(spec).build()).getConfig();
   }
 
-  /** Stores the services and returns them as they are stored, in dependency order. */
-  List<Service> putServices() {
-    order.written().forEach(spec -> stored.services.put(spec.getAnnotations().getName(), put(stored.withIds(spec))));
+  /** @param isUnchanged whether a spec is expected to change nothing, so that its place in the order does not matter */
+  StackProgress.Deployed putServices(Predicate<ServiceSpec> isUnchanged) {
+    Map<String, UpdateServiceResponse> confirmed = confirm(isUnchanged);
+    for (ServiceSpec spec : order.written()) {
+      String name = spec.getAnnotations().getName();
+      Service before = stored.services.get(name);
+      if (confirmed.containsKey(name)) {
+        stored.services.put(name, report(before, confirmed.get(name)));
+      } else {
+        stored.services.put(name, before == null ? create(stored.withIds(spec)) : change(before, stored.withIds(spec)));
+      }
+    }
     order.removedLast().forEach(this::remove);
     List<Service> deployed = wanted.services.keySet().stream().map(stored.services::get).toList();
-    deployed.stream().filter(service -> isAdvisedLast(service.getSpec()))
-        .forEach(service -> in.warn(ManagerWarnings.ask(in, service)));
-    return deployed;
+    Pending.map(deployed.stream().filter(service -> isAdvisedLast(service.getSpec())).toList(),
+        service -> ManagerWarnings.ask(in, service)).forEach(in::warn);
+    Stream<Timestamp> leaderTimes = Stream.concat(confirmed.values().stream().map(UpdateServiceResponse::getSkippedAt),
+        deployed.stream().map(service -> service.getMeta().getUpdatedAt()));
+    return new StackProgress.Deployed(deployed, leaderTimes.map(WireTime::instant).max(Instant::compareTo).orElse(Instant.EPOCH));
+  }
+
+  /**
+   * Sends the unchanged services all at once. Managers decide whether to store them, as somebody may have changed one since it
+   * was read. They hold a changed service until the deploy has written those it waits for, so these are always stored.
+   */
+  private Map<String, UpdateServiceResponse> confirm(Predicate<ServiceSpec> isUnchanged) {
+    Map<Boolean, List<ServiceSpec>> specs = order.written().stream().collect(Collectors.partitioningBy(isUnchanged));
+    Set<String> awaited = specs.get(false).stream().map(ServiceSpec::getAnnotations)
+        .flatMap(changed -> StartOrder.of(changed).stream().map(other -> other.name(changed))).collect(Collectors.toSet());
+    return Pending.map(specs.get(true), spec -> {
+      String name = spec.getAnnotations().getName();
+      return Map.entry(name, update(stored.services.get(name), stored.withIds(spec), !awaited.contains(name)));
+    }).stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   /** Some advice depends on later services: on whether a helper program runs, or on a route's middleware or last owner. */
@@ -125,46 +178,50 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
         || TraefikLabels.arePresent(spec) || order.takers().contains(spec.getAnnotations().getName());
   }
 
-  private Service put(ServiceSpec spec) {
-    String name = spec.getAnnotations().getName();
-    Service service = stored.services.get(name);
-    if (service == null) {
-      print("Creating service " + name);
-      CreateServiceResponse created = withFreePorts(() -> in.control().createService(CreateServiceRequest.newBuilder()
-          .setSpec(withLogin(spec)).setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build()));
-      ManagerWarnings.print(in, created.getCountWarning());
-      List<String> warnings = created.hasAdvice() ? created.getAdvice().getWarningsList() : ofOlderLeader(created.getService());
-      in.warn(warnings.stream().filter(warning -> !printedWarnings.contains(warning)).toList());
-      return created.getService();
-    }
-    UpdateServiceResponse updated = updateAndPrint(service, spec);
-    ManagerWarnings.print(in, updated.getCountWarning());
-    in.warn(updated.hasAdvice() ? updated.getAdvice().getWarningsList() : ofOlderLeader(updated.getService()));
-    return updated.getService();
+  private Service create(ServiceSpec spec) {
+    print("Creating service " + spec.getAnnotations().getName());
+    CreateServiceResponse created = withFreePorts(() -> in.control().createService(CreateServiceRequest.newBuilder()
+        .setSpec(withLogin(spec)).setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build()));
+    ManagerWarnings.print(in, created.getCountWarning());
+    List<String> warnings = created.hasAdvice() ? created.getAdvice().getWarningsList() : ofOlderLeader(created.getService());
+    in.warn(warnings.stream().filter(warning -> !printedWarnings.contains(warning)).toList());
+    return created.getService();
   }
 
-  /** Only the response shows whether anything changed. Scripts get Docker's line in either case. */
-  private UpdateServiceResponse updateAndPrint(Service service, ServiceSpec spec) {
-    String name = StoredStack.name(service);
-    boolean unchanged = false;
+  private Service change(Service before, ServiceSpec spec) {
     try {
-      UpdateServiceResponse updated = withFreePorts(() -> update(service, spec));
-      Service after = updated.getService();
-      unchanged = in.writesToTerminal() && after.getJobStatus().equals(service.getJobStatus())
-          && SpecDifference.between(ResolvedImages.storedSpec(service), ResolvedImages.storedSpec(after), id -> id).isEmpty();
-      return updated;
-    } finally {
-      print(unchanged ? "Service " + name + " is up to date" : "Updating service " + name + " (id: " + service.getId() + ")");
+      return report(before, withFreePorts(() -> update(before, spec, false)));
+    } catch (StatusRuntimeException rejected) {
+      printUpdating(before);
+      throw rejected;
     }
+  }
+
+  /** Only the response shows whether anything changed. */
+  private Service report(Service before, UpdateServiceResponse response) {
+    Service after = response.getService();
+    if (SpecChange.isUpdating(before) || !after.getJobStatus().equals(before.getJobStatus())
+        || !ResolvedImages.storedSpec(before).equals(ResolvedImages.storedSpec(after))) {
+      printUpdating(before);
+    } else if (!in.writesToTerminal() || !StackProgress.isDrawn(in)) {
+      print("Service " + StoredStack.name(before) + " is up to date (id: " + before.getId() + ")");
+    }
+    ManagerWarnings.print(in, response.getCountWarning());
+    in.warn(response.hasAdvice() ? response.getAdvice().getWarningsList() : ofOlderLeader(after));
+    return after;
+  }
+
+  private void printUpdating(Service service) {
+    print("Updating service " + StoredStack.name(service) + " (id: " + service.getId() + ")");
   }
 
   /** The files define the whole spec, so a concurrent write by a schedule, the scaler or an update is no reason to abort. */
-  private UpdateServiceResponse update(Service seen, ServiceSpec spec) {
+  private UpdateServiceResponse update(Service seen, ServiceSpec spec, boolean skipUnchanged) {
     Service service = seen;
     for (int tries = 1;; tries++) {
       try {
         return in.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
-          .setResolveImage(BoolValue.of(false))
+            .setResolveImage(BoolValue.of(false)).setSkipUnchanged(skipUnchanged)
             .setServiceVersion(service.getMeta().getVersion()).setSpec(withLogin(StoredStack.kept(spec, service.getSpec())))
             .setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build());
       } catch (StatusRuntimeException rejected) {
@@ -208,8 +265,8 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
       return spec;
     }
     ServiceSpec.Builder with = spec.toBuilder();
-    DockerLogins.of(in::variable).find(Registry.of(spec.getTask().getContainer().getImage())).ifPresent(login ->
-        with.getTaskBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistryAuth(login));
+    logins.computeIfAbsent(Registry.of(spec.getTask().getContainer().getImage()), DockerLogins.of(in::variable)::find)
+        .ifPresent(login -> with.getTaskBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistryAuth(login));
     return with.build();
   }
 

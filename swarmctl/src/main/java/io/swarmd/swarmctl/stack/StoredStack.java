@@ -1,5 +1,7 @@
 package io.swarmd.swarmctl.stack;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.ContainerSpec;
@@ -8,13 +10,17 @@ import io.swarmd.api.ListNetworksRequest;
 import io.swarmd.api.ListSecretsRequest;
 import io.swarmd.api.ListVolumesRequest;
 import io.swarmd.api.NetworkAttachmentConfig;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Volume;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Pending;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -23,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The stored objects that a stack has or uses, by name. A deploy adds those it stores. */
 final class StoredStack {
@@ -35,22 +42,45 @@ final class StoredStack {
   final Map<String, Config> configs = new TreeMap<>();
   /** Cluster volumes. */
   final Set<String> volumes = new HashSet<>();
+  private final Pending<List<Node>> nodes;
 
   StoredStack(Invocation in, Project project, StackSpecs wanted) {
-    StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
-    in.control().listNetworks(ListNetworksRequest.getDefaultInstance()).getNetworksList()
-        .forEach(network -> networks.put(network.getSpec().getAnnotations().getName(), network.getId()));
     String sent = UploadedFileName.prefix(project.name());
-    in.control().listSecrets(ListSecretsRequest.newBuilder().setFilters(ListSecretsRequest.Filters.newBuilder()
-            .addAllNames(names(project.secrets())).addNamePrefixes(sent)).build()).getSecretsList()
-        .forEach(secret -> secrets.put(secret.getSpec().getAnnotations().getName(), secret));
-    in.control().listConfigs(ListConfigsRequest.newBuilder().setFilters(ListConfigsRequest.Filters.newBuilder()
-            .addAllNames(names(project.configs())).addNamePrefixes(sent)).build()).getConfigsList()
-        .forEach(config -> configs.put(config.getSpec().getAnnotations().getName(), config));
-    if (!wanted.volumes.isEmpty()) {
-      in.control().listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList()
-          .forEach(volume -> volumes.add(volume.getSpec().getAnnotations().getName()));
+    var allNetworks = Pending.start(() -> in.control().listNetworks(ListNetworksRequest.getDefaultInstance()));
+    var itsSecrets = Pending.start(() -> in.control().listSecrets(ListSecretsRequest.newBuilder().setFilters(
+        ListSecretsRequest.Filters.newBuilder().addAllNames(names(project.secrets())).addNamePrefixes(sent)).build()));
+    var itsConfigs = Pending.start(() -> in.control().listConfigs(ListConfigsRequest.newBuilder().setFilters(
+        ListConfigsRequest.Filters.newBuilder().addAllNames(names(project.configs())).addNamePrefixes(sent)).build()));
+    Supplier<List<Volume>> allVolumes = wanted.volumes.isEmpty() ? List::of
+        : Pending.start(() -> in.control().listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList());
+    nodes = Pending.start(() -> visibleNodes(in));
+
+    StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
+    allNetworks.get().getNetworksList()
+        .forEach(network -> networks.put(network.getSpec().getAnnotations().getName(), network.getId()));
+    itsSecrets.get().getSecretsList().forEach(secret -> secrets.put(secret.getSpec().getAnnotations().getName(), secret));
+    itsConfigs.get().getConfigsList().forEach(config -> configs.put(config.getSpec().getAnnotations().getName(), config));
+    allVolumes.get().forEach(volume -> volumes.add(volume.getSpec().getAnnotations().getName()));
+  }
+
+  private static List<Node> visibleNodes(Invocation in) {
+    try {
+      return in.listNodes();
+    } catch (StatusRuntimeException failed) {
+      if (failed.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+        throw failed;
+      }
+      return List.of();
     }
+  }
+
+  /** Empty for users who cannot see nodes. */
+  List<Node> nodes() {
+    return nodes.get();
+  }
+
+  List<Node> managers() {
+    return nodes().stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList();
   }
 
   private static List<String> names(Map<String, FileObject> objects) {

@@ -2,10 +2,10 @@ package io.swarmd.swarmctl.stack;
 
 import io.swarmd.api.Config;
 import io.swarmd.api.Secret;
-import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Pending;
 import io.swarmd.swarmctl.service.VersionCommands;
 import java.util.Collection;
 import java.util.List;
@@ -24,10 +24,9 @@ record UnusedFiles(Map<String, Secret> secrets, Map<String, Config> configs) {
     pending.forEach(unused::excludeUsedBy);
     stored.services.values().forEach(service -> List.of(service.getSpec(), service.getPreviousSpec())
         .forEach(unused::excludeUsedBy));
-    for (Service service : stored.services.values()) {
-      if (!unused.names().isEmpty()) {
-        VersionCommands.versions(in, service).forEach(version -> unused.excludeUsedBy(version.getSpec()));
-      }
+    if (!unused.names().isEmpty()) {
+      Pending.map(stored.services.values(), service -> VersionCommands.versions(in, service))
+          .forEach(versions -> versions.forEach(version -> unused.excludeUsedBy(version.getSpec())));
     }
     return unused;
   }

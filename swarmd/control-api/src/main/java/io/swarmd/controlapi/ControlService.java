@@ -1,5 +1,7 @@
 package io.swarmd.controlapi;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.CreateConfigRequest;
@@ -252,7 +254,8 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
     MountAdvice mounts = new MountAdvice(images, store.view());
     calls.writeThen(observer, () -> serviceUpdate.update(request, images), answer -> warnings
         .of(answer.getService(), request.getCheckCluster()).thenApply(advice -> answer.toBuilder().mergeAdvice(advice).build())
-        .thenCompose(advised -> mounts.addTo(advised, request)));
+        .thenCompose(advised -> mounts.addTo(advised, request))
+        .thenCompose(advised -> advised.hasSkippedAt() ? calls.ifStillLeading(advised) : completedFuture(advised)));
   }
 
   @Override

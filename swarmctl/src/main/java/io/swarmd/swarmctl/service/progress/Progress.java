@@ -2,11 +2,7 @@ package io.swarmd.swarmctl.service.progress;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.swarmd.api.ControlGrpc.ControlBlockingStub;
-import io.swarmd.api.GetServiceRequest;
-import io.swarmd.api.ListServiceStatusesRequest;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
-import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateStatus.UpdateState;
@@ -30,6 +26,7 @@ import io.swarmd.swarmctl.task.WaitingReasons;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -58,8 +55,6 @@ public final class Progress {
   static final Duration LOOK_AGAIN = Duration.ofMillis(250);
   /** How long tasks must run before the service counts as converged, unless its update configuration sets a time. */
   private static final Duration STEADY = Duration.ofSeconds(5);
-  /** Timeout of one request. */
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
   /** How long managers may fail to answer, for example during an election. */
   private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
   /** Codes after which trying again is pointless. */
@@ -74,17 +69,17 @@ public final class Progress {
   private final Reasons reasons;
   private final Deadline deadline;
   private final boolean listsTasks;
+  private final MonitorPeriod monitor;
   private long answered;
   private long count;
   private boolean troubled;
   private boolean waitsForOthers;
   private Optional<Long> pausedSince = Optional.empty();
-  private boolean verifying;
-  private long reached;
   private String lastLine = "no response from a manager yet";
 
   /** @param listsTasks whether the display gets a line for each task */
-  Progress(Invocation in, Service asked, Display display, boolean listsTasks) {
+  Progress(Invocation in, Service asked, Instant leaderTime, Display display, boolean listsTasks) {
+    this.monitor = new MonitorPeriod(asked, leaderTime);
     this.listsTasks = listsTasks;
     this.in = in;
     this.asked = asked;
@@ -100,7 +95,7 @@ public final class Progress {
   public static void follow(Invocation in, Service service) {
     if (isWanted(in)) {
       try (InterruptNotice _ = InterruptNotice.onInterrupt(in, "service", service.getSpec().getAnnotations().getName())) {
-        new Progress(in, service, display(in), in.drawsErrors()).run();
+        new Progress(in, service, WireTime.instant(service.getMeta().getUpdatedAt()), display(in), in.drawsErrors()).run();
       }
     }
   }
@@ -116,7 +111,7 @@ public final class Progress {
   }
 
   private void run() {
-    while (!done()) {
+    while (!done(id -> Snapshot.read(in, id))) {
       if (deadline.isExpired()) {
         throw late(in.span(TIMEOUT.name()));
       }
@@ -147,9 +142,10 @@ public final class Progress {
     return "; see 'service ps " + name + "'";
   }
 
-  boolean done() {
+  /** @param read takes the service's id */
+  boolean done(Function<String, Snapshot> read) {
     try {
-      boolean done = check();
+      boolean done = check(read.apply(asked.getId()));
       answered = in.nanos();
       return done;
     } catch (StatusRuntimeException unanswered) {
@@ -163,12 +159,9 @@ public final class Progress {
   }
 
   /** Checks the service once, and returns whether its final state is reached. */
-  private boolean check() {
-    ControlBlockingStub control = in.control().withDeadlineAfter(REQUEST_TIMEOUT);
-    Service stored =
-        control.getService(GetServiceRequest.newBuilder().setServiceId(asked.getId()).build()).getService();
-    ServiceStatus status = control.listServiceStatuses(
-        ListServiceStatusesRequest.newBuilder().addServices(asked.getId()).build()).getStatuses(0);
+  private boolean check(Snapshot snapshot) {
+    Service stored = snapshot.service();
+    ServiceStatus status = snapshot.status();
     troubled = false;
     waitsForOthers = stored.getWaitsForOthers();
     if (EffectiveService.isStopped(stored.getSpec())) {
@@ -189,8 +182,7 @@ public final class Progress {
     }
     pausedSince = Optional.empty();
     Service service = EffectiveService.of(stored);
-    List<Task> current = control.listTasks(ListTasksRequest.newBuilder().setFilters(ListTasksRequest.Filters
-        .newBuilder().addServiceIds(asked.getId()).setUpToDate(!scheduled)).build()).getTasksList().stream()
+    List<Task> current = snapshot.tasks().get().stream()
         .filter(task -> !scheduled || task.getJobIteration().equals(service.getJobStatus().getJobIteration()))
         .filter(task -> TaskRole.of(stored, task) != TaskRole.KEPT && TaskRole.of(stored, task) != TaskRole.DROPPED).toList();
     reasons.ask(current);
@@ -203,7 +195,7 @@ public final class Progress {
     standing.permanentFailure().ifPresent(why -> {
       throw new CommandException(why + seeTasks());
     });
-    return isFinal(standing, steady(service));
+    return isFinal(standing, current, steady(service));
   }
 
   /** That pause is no failure: the service has come as far as its labels let it. */
@@ -229,24 +221,24 @@ public final class Progress {
   }
 
   /** A job is final when it is complete; a service when its tasks have run for a while and no update is in progress. */
-  private boolean isFinal(ServiceProgress standing, Duration steady) {
+  private boolean isFinal(ServiceProgress standing, List<Task> current, Duration steady) {
     if (!standing.reached()) {
-      verifying = false;
+      monitor.reset();
       return false;
     }
     if (standing.job()) {
-      display.printLine("job " + name + " complete");
+      display.finish("job " + name + " complete");
       return true;
     }
-    if (!verifying) {
-      verifying = true;
-      reached = in.nanos();
+    boolean starts = monitor.observe(current, in.nanos());
+    boolean isStable = monitor.hasLasted(steady, in.nanos());
+    if (starts && !isStable) {
       display.printLine(VERIFYING + Durations.format(steady) + " to verify that tasks are stable");
     }
-    if (standing.replacing() || in.nanos() - reached < steady.toNanos()) {
+    if (standing.replacing() || !isStable) {
       return false;
     }
-    display.printLine("verify: service " + name + " converged");
+    display.finish("verify: service " + name + " converged");
     return true;
   }
 
@@ -268,6 +260,11 @@ public final class Progress {
 
     /** Prints a permanent line. */
     void printLine(String line);
+
+    /** Reports success. */
+    default void finish(String line) {
+      printLine(line);
+    }
 
     record Silence() implements Display {
 

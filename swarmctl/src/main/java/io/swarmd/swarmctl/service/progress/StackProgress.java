@@ -1,15 +1,18 @@
 package io.swarmd.swarmctl.service.progress;
 
 import io.swarmd.api.Service;
+import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.Invocation;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Waits for all services of a stack together, so that one that fails ends the waiting for those that depend on it. Without a
@@ -19,9 +22,11 @@ public final class StackProgress {
 
   /** Long enough for services that fail until another one is up, and for a node that restarts. */
   private static final Duration STUCK_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(125);
 
   private final Invocation in;
   private final String stack;
+  private final boolean isDrawn;
   private final Progress.Display display;
   private final List<WatchedService> services = new ArrayList<>();
   /** When a service that waits for no other was last seen in progress. */
@@ -30,27 +35,37 @@ public final class StackProgress {
   private StackProgress(Invocation in, String stack) {
     this.in = in;
     this.stack = stack;
+    this.isDrawn = isDrawn(in);
     this.display = Progress.display(in);
     this.lastWork = in.nanos();
   }
 
   /**
-   * Does nothing without the wait flag.
-   *
-   * @param deployed in dependency order, so that an error names the root cause
+   * @param services in dependency order, so that an error names the root cause
+   * @param leaderTime when the leader answered the last call
    */
-  public static void follow(Invocation in, String stack, List<Service> deployed) {
-    if (Progress.isWanted(in)) {
+  public record Deployed(List<Service> services, Instant leaderTime) {}
+
+  /** Whether the services will have live lines on a terminal. */
+  public static boolean isDrawn(Invocation in) {
+    return Progress.isWanted(in) && in.drawsErrors() && !in.on(Progress.QUIET.name());
+  }
+
+  /** Does nothing without the wait flag. */
+  public static void follow(Invocation in, String stack, Deployed deployed) {
+    if (Progress.isWanted(in) && !deployed.services().isEmpty()) {
       try (Progress.InterruptNotice _ = Progress.InterruptNotice.onInterrupt(in, "stack", stack)) {
         new StackProgress(in, stack).run(deployed);
       }
     }
   }
 
-  private void run(List<Service> deployed) {
-    deployed.forEach(service -> services.add(new WatchedService(service)));
+  private void run(Deployed deployed) {
+    deployed.services().forEach(service -> services.add(new WatchedService(service, deployed.leaderTime())));
+    boolean restartsOthers = deployed.services().stream()
+        .flatMap(service -> StartOrder.of(service.getSpec().getAnnotations()).stream()).anyMatch(StartOrder.Dependency::restart);
     Deadline deadline = in.deadline(Progress.TIMEOUT.name());
-    while (!isDone()) {
+    while (!isDone() || restartsOthers && !isStillDone()) {
       List<WatchedService> open = unfinished();
       WatchedService cause = open.stream().filter(service -> !service.progress.waitsForOthers()).findFirst()
           .orElse(open.getFirst());
@@ -66,7 +81,7 @@ public final class StackProgress {
           throw cause.progress.late(STUCK_TIMEOUT);
         }
       }
-      in.sleep(Progress.LOOK_AGAIN);
+      in.sleep(POLL_INTERVAL);
     }
   }
 
@@ -74,44 +89,71 @@ public final class StackProgress {
     return services.stream().filter(service -> !service.done).toList();
   }
 
+  /** Managers restart the dependents of a service a moment after its update has ended. */
+  private boolean isStillDone() {
+    in.sleep(POLL_INTERVAL);
+    return isDone();
+  }
+
   private boolean isDone() {
-    List<WatchedService> earlier = services.stream().filter(service -> service.done).toList();
-    unfinished().forEach(WatchedService::poll);
-    if (unfinished().isEmpty()) {
-      // They may have failed while others were waited for.
-      earlier.forEach(WatchedService::poll);
-    }
-    if (in.drawsErrors()) {
-      display.show("stack " + stack + ": " + (services.size() - unfinished().size()) + " out of " + services.size()
-          + " services ready",
-          unfinished().stream().limit(Progress.TaskLines.MAX).map(service -> "  " + service.name + ": " + service.shown)
-          .toList());
+    // Also those that were done: they may fail while others are waited for.
+    Function<String, Snapshot> snapshots = Snapshot.readAll(in, services.stream().map(service -> service.id).toList());
+    services.forEach(service -> service.poll(snapshots));
+    if (isDrawn) {
+      draw();
     }
     return unfinished().isEmpty();
+  }
+
+  /** Lines that have scrolled off the screen cannot be redrawn, so a large stack shows only unfinished services. */
+  private void draw() {
+    int width = services.stream().mapToInt(service -> service.name.length()).max().orElse(0);
+    List<WatchedService> listed = services.size() <= Progress.TaskLines.MAX ? services : unfinished();
+    display.show("stack " + stack + ": " + (services.size() - unfinished().size()) + " out of " + services.size()
+        + " services ready", listed.stream().limit(Progress.TaskLines.MAX).map(service -> service.line(width)).toList());
   }
 
   /** One service. Its lines go to the display of the stack. */
   private final class WatchedService implements Progress.Display {
 
+    final String id;
     final String name;
     final Progress progress;
     boolean done;
     String shown = "";
+    private boolean isVerifying;
     private final Duration grace;
     private final Set<String> printed = new HashSet<>();
+    /** The output of the current poll. A service that is ready at once has no progress to report. */
+    private final List<String> lines = new ArrayList<>();
     private long maxDone;
     private long lastStuck;
     private Optional<Long> stuckSince = Optional.empty();
 
-    WatchedService(Service service) {
+    WatchedService(Service service, Instant leaderTime) {
+      id = service.getId();
       name = service.getSpec().getAnnotations().getName();
-      progress = new Progress(in, service, this, false);
+      progress = new Progress(in, service, leaderTime, this, false);
       // A new task may need the port or resources of one that is still stopping.
       grace = WireTime.duration(service.getSpec().getTask().getContainer().getStopGracePeriod());
     }
 
-    void poll() {
-      done = progress.done();
+    String line(int nameWidth) {
+      String state = done ? "ready    " : isVerifying ? "verifying" : progress.waitsForOthers() ? "waiting  " : "starting ";
+      return "  " + name + " ".repeat(nameWidth - name.length() + 2) + state + "  " + shown.replaceFirst("^\\w+ progress: ", "");
+    }
+
+    void poll(Function<String, Snapshot> snapshots) {
+      boolean isFirst = shown.isEmpty();
+      try {
+        done = progress.done(snapshots);
+      } finally {
+        if (isFirst && done) {
+          lines.remove(name + ": " + shown);
+        }
+        lines.forEach(display::printLine);
+        lines.clear();
+      }
       if (progress.count() > maxDone) {
         maxDone = progress.count();
         stuckSince = Optional.empty();
@@ -133,17 +175,26 @@ public final class StackProgress {
 
     @Override
     public void show(String headline, List<String> tasks) {
-      if (!headline.equals(shown) && !in.drawsErrors()) {
-        display.printLine(name + ": " + headline);
+      if (!headline.equals(shown) && !isDrawn) {
+        lines.add(name + ": " + headline);
       }
+      isVerifying &= headline.equals(shown);
       shown = headline;
     }
 
     @Override
+    public void finish(String line) {
+      if (!isDrawn) {
+        printLine(line);
+      }
+    }
+
+    @Override
     public void printLine(String line) {
-      // On a terminal the panel shows that a service is being verified.
-      if (!(in.drawsErrors() && line.startsWith(Progress.VERIFYING)) && printed.add(line)) {
-        display.printLine(line.contains(name) ? line : name + ": " + line);
+      if (isDrawn && line.startsWith(Progress.VERIFYING)) {
+        isVerifying = true;
+      } else if (printed.add(line)) {
+        lines.add(line.contains(name) ? line : name + ": " + line);
       }
     }
   }

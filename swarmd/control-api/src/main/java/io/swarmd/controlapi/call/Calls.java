@@ -145,12 +145,22 @@ public final class Calls {
         : !CODES_OF_STATE.contains(Status.fromThrowable(cause).getCode())) {
       return CompletableFuture.failedFuture(cause);
     }
-    CompletableFuture<R> answer = new CompletableFuture<>();
-    waiting.add(answer);
-    store.readBarrier().whenCompleteAsync((_, unconfirmed) -> answer.completeExceptionally(
-        unconfirmed == null && store.leading().equals(term) ? cause : new StoreException(StoreException.Reason.NOT_LEADER)),
-        workers);
-    return answer;
+    return stillLeads(term).thenCompose(_ -> CompletableFuture.failedFuture(cause));
+  }
+
+  /** For the response to a write that stored nothing, which is a read too. */
+  public <R> CompletableFuture<R> ifStillLeading(R response) {
+    return stillLeads(store.leading()).thenApply(_ -> response);
+  }
+
+  private CompletableFuture<Void> stillLeads(Optional<Long> term) {
+    CompletableFuture<Void> leads = new CompletableFuture<>();
+    waiting.add(leads);
+    store.readBarrier().whenCompleteAsync((_, unconfirmed) -> {
+      boolean isLeader = unconfirmed == null && term.isPresent() && store.leading().equals(term);
+      complete(leads, null, isLeader ? null : new StoreException(StoreException.Reason.NOT_LEADER));
+    }, workers);
+    return leads;
   }
 
   /** The rights are those of the head, so a change of the policy counts for the very next write. */

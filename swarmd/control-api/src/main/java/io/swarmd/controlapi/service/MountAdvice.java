@@ -18,13 +18,18 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.image.ImageLookup;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Adds the {@link MountWarnings} to the response of one create or update. */
 public final class MountAdvice {
 
+  private record Query(String image, List<String> nodeIds) {}
+
+  private final Map<Query, CompletableFuture<DeclaredVolumes>> queried = new ConcurrentHashMap<>();
   private final ImageLookup images;
   private final StoreView before;
   private final String managerId = Caller.current().forwardedBy().orElse(Caller.current().nodeId());
@@ -65,9 +70,15 @@ public final class MountAdvice {
       return CompletableFuture.completedFuture(DeclaredVolumes.NOT_QUERIED);
     }
     List<String> nodeIds = Stream.concat(Stream.of(managerId), stored.flatMap(this::nodeWithTask).stream()).toList();
-    return images.findVolumesOn(spec, nodeIds).thenCompose(image ->
+    return query(spec, nodeIds).thenCompose(image ->
         image.isMissing() && image.silentNodes().isEmpty() && stored.isPresent()
-            ? images.findVolumesOn(stored.get().getSpec(), nodeIds) : CompletableFuture.completedFuture(image));
+            ? query(stored.get().getSpec(), nodeIds) : CompletableFuture.completedFuture(image));
+  }
+
+  /** The services of a stack often share an image. */
+  private CompletableFuture<DeclaredVolumes> query(ServiceSpec spec, List<String> nodeIds) {
+    return queried.computeIfAbsent(new Query(ResolvedImages.exactReference(spec.getTask().getContainer()), nodeIds),
+        _ -> images.findVolumesOn(spec, nodeIds));
   }
 
   private Optional<String> nodeWithTask(Service service) {

@@ -111,6 +111,9 @@ public final class ServiceUpdate {
         .setServiceVersion(seenVersion(stored, request.getServiceVersion())).build();
     Service changed = DataRules.heldForHandover(tx, count.applyTo(changed(tx, stored, counted).toBuilder()).build());
     NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
+    if (request.getSkipUnchanged() && withoutVersions(changed).equals(withoutVersions(stored))) {
+      return response(tx, stored, stored, count).setSkippedAt(WireTime.timestamp(environment.now())).build();
+    }
     Versions.keep(tx, stored, changed, environment.now());
     RouteHandover.release(Calls.unfiltered(tx), stored, changed.getSpec(), environment.now());
     Service written = RouteUse.checkService(tx, stored.getSpec(), tx.update(Table.SERVICE, changed));
@@ -118,8 +121,17 @@ public final class ServiceUpdate {
       Versions.keep(tx, written, blocked, environment.now());
       tx.update(Table.SERVICE, blocked);
     });
+    return response(tx, stored, written, count).build();
+  }
+
+  private static Service withoutVersions(Service service) {
+    return service.toBuilder().clearMeta().clearSpecVersion().clearPreviousSpecVersion().build();
+  }
+
+  private static UpdateServiceResponse.Builder response(Transaction tx, Service stored, Service written,
+      RequestedReplicas count) {
     return UpdateServiceResponse.newBuilder().setService(ResolvedImages.forClients(written)).setCountWarning(count.warning())
-        .setAdvice(DataRules.check(tx, stored.getSpec(), written)).build();
+        .setAdvice(DataRules.check(tx, stored.getSpec(), written));
   }
 
   /**
