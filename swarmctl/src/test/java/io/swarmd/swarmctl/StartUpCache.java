@@ -60,7 +60,7 @@ class StartUpCache {
       // The first request to a manager may be so slow that the program would take it for one that requires TLS.
       ControlGrpc.newBlockingStub(SocketConnection.connect(socket.toString())).listNodes(ListNodesRequest.getDefaultInstance());
       int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(),
-          Stream.concat(LINES.stream(), deploys()).map(line -> "--socket " + socket + " " + line).toList()).waitFor();
+          Stream.concat(deploys(), LINES.stream()).map(line -> "--socket " + socket + " " + line).toList()).waitFor();
       assertThat(code).as("see rehearsal.log in target/start").isZero();
     }
     PROGRAM.installCache(jar);
