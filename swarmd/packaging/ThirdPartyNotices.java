@@ -25,7 +25,7 @@ import org.xml.sax.SAXException;
 
 /**
  * Writes the list of the libraries on the programs' class paths, with their licenses and notices. Run it as
- * {@code java ThirdPartyNotices.java CHECKOUT OUTPUT PROGRAM.jar...}.
+ * {@code java ThirdPartyNotices.java CHECKOUT OUTPUT PROGRAM.jar...}, with {@code -Dclient=true} for the client archive.
  *
  * <p>It reads the poms that Maven copies next to the jars. A license plugin in this module would report Maven's merged
  * dependency graph, but the packages hold both programs' class paths, which differ in libraries and versions.
@@ -119,13 +119,15 @@ final class ThirdPartyNotices {
       throw new IllegalStateException("Licenses are missing:\n[ERROR] " + String.join("\n[ERROR] ", errors));
     }
     Path runtimeNotice = Path.of(System.getProperty("java.home"), "NOTICE");
-    if (Files.exists(runtimeNotice)) {
+    boolean isClient = Boolean.getBoolean("client");
+    if (!isClient && Files.exists(runtimeNotice)) {
       addText("Java runtime: NOTICE", Files.readString(runtimeNotice));
     }
     List<String> lines = new ArrayList<>();
-    lines.add(Files.readString(checkout.resolve("swarmd/packaging/licenses/header.txt"))
+    lines.add(Files.readString(checkout.resolve("swarmd/packaging/licenses/" + (isClient ? "client-header.txt" : "header.txt")))
         .replace("@JAVA_VERSION@", Runtime.version().toString())
         .replace("@JAVA_VENDOR@", System.getProperty("java.vendor") + " (" + System.getProperty("java.vendor.url") + ")"));
+    lines.add(Files.readString(checkout.resolve("swarmd/packaging/licenses/about-libraries.txt")));
     lines.addAll(rows);
     String rule = "=".repeat(80);
     titlesByText.forEach((text, titles) -> lines.addAll(List.of("", rule, String.join("\n", titles), rule, "", text)));

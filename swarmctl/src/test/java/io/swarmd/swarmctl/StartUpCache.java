@@ -62,6 +62,10 @@ class StartUpCache {
       int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(),
           Stream.concat(deploys(), LINES.stream()).map(line -> "--socket " + socket + " " + line).toList()).waitFor();
       assertThat(code).as("see rehearsal.log in target/start").isZero();
+      if (System.getProperty("program.java") != null) { // only packaging needs the list, for the client archive
+        List<String> lines = LINES.stream().map(line -> "--socket " + socket + " " + line).toList();
+        assertThat(PROGRAM.startListingRun(jar, TrainingRun.class.getName(), lines).waitFor()).isZero();
+      }
     }
     PROGRAM.installCache(jar);
   }

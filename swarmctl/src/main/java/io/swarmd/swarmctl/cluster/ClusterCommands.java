@@ -30,6 +30,7 @@ import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.provision.ProvisionCommands;
 import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Pairs;
 import java.io.IOException;
@@ -60,6 +61,7 @@ public final class ClusterCommands {
                 in.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList())),
         Command.of("inspect", "Inspect clusters", "<cluster name>...", ArgumentRule.some("cluster name missing"),
             List.of(Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
+        ProvisionCommands.clusterCreate(),
         ClusterUpdate.command(),
         ClusterBackup.command(),
         SwarmBackupCommands.list(),

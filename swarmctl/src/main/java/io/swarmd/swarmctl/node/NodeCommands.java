@@ -42,6 +42,7 @@ import io.swarmd.swarmctl.listing.Filters;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.provision.ProvisionCommands;
 import io.swarmd.swarmctl.sticky.DrainedSlots;
 import io.swarmd.swarmctl.task.TaskHistory;
 import io.swarmd.swarmctl.task.TaskTable;
@@ -74,7 +75,7 @@ public final class NodeCommands {
         Command.of("inspect", "Inspect nodes", "<node ID>...", ArgumentRule.some("node ID missing"),
             List.of(ALL, Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
         TaskHistory.command("node", "node ID", NodeCommands::addTasks), NodeChanges.update(), NodeChanges.activate(),
-        NodeChanges.pause(), NodeChanges.drain(), NodeChanges.promote(), NodeChanges.demote(),
+        NodeChanges.pause(), NodeChanges.drain(), NodeChanges.promote(), NodeChanges.demote(), ProvisionCommands.nodeAdd(),
         Command.of("remove", "Remove nodes", "<node ID>...", ArgumentRule.some("missing node ID"), List.of(FORCE),
             NodeCommands::remove).alias("rm")));
   }

@@ -69,6 +69,14 @@ public record BuiltProgram(Path root, String name, String options) {
         .redirectOutput(start.resolve("rehearsal.log").toFile()).start();
   }
 
+  /** Starts a run that lists its classes in {@code start/classes.txt}. From that list, any JVM can create its own cache. */
+  public Process startListingRun(Path jar, String main, List<String> arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of(java(), "@" + root.resolve("bin").resolve(name + ".options"), "-Xshare:off",
+        "-XX:DumpLoadedClassList=" + jar.resolveSibling("start/classes.txt"), "-cp", jar.toString(), main));
+    command.addAll(arguments);
+    return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+  }
+
   /**
    * Moves the recorded cache to where the program loads it. A program that starts meanwhile finds either the old or the new file
    * complete.

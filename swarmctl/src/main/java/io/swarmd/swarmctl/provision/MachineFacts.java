@@ -1,0 +1,108 @@
+package io.swarmd.swarmctl.provision;
+
+import io.swarmd.swarmctl.connection.SshTarget;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What inspect.sh has found on a machine. Pure. */
+record MachineFacts(SshTarget target, Replies found, Optional<Membership> membership) {
+
+  private static final Map<String, Integer> MIN_VERSIONS = Map.of("debian", 12, "ubuntu", 22);
+
+  static MachineFacts of(SshTarget target, Replies found) {
+    return new MachineFacts(target, found, found.all("certificate").stream().findFirst().map(Membership::of));
+  }
+
+  static String name(SshTarget target) {
+    return target.url().substring(SshTarget.SCHEME.length());
+  }
+
+  String name() {
+    return name(target);
+  }
+
+  /** Differs even between clones of one disk image. */
+  String identity() {
+    return found.text("identity");
+  }
+
+  String hostname() {
+    return found.text("hostname");
+  }
+
+  String user() {
+    return found.text("user");
+  }
+
+  String architecture() {
+    return found.text("architecture");
+  }
+
+  String distribution() {
+    return found.text("distribution");
+  }
+
+  /** Debian's testing branch has no number. */
+  boolean canInstallPackages() {
+    String[] parts = distribution().split("[ .]", -1);
+    return MIN_VERSIONS.containsKey(parts[0])
+        && (parts.length == 1 || ServerPackage.VERSIONS.compare(parts[1], MIN_VERSIONS.get(parts[0]).toString()) >= 0);
+  }
+
+  boolean hasSystemd() {
+    return found.has("systemd");
+  }
+
+  /** Empty if neither ufw nor firewalld is active. */
+  String firewall() {
+    return found.text("firewall");
+  }
+
+  /** By Debian's names. */
+  List<String> missingPackages() {
+    return found.all("missing").stream().sorted().toList();
+  }
+
+  /** Empty unless swarmd is completely installed. */
+  String version() {
+    return found.text("version");
+  }
+
+  /** As in {@code docker info}, or "unknown" without an answer; empty if the service does not run. */
+  String state() {
+    return found.text("state");
+  }
+
+  boolean isInDockerSwarm() {
+    return found.has("docker-swarm");
+  }
+
+  /** Whether swarmd runs outside its service, or would enter a swarm by its own flags. */
+  boolean hasCustomStart() {
+    return found.has("custom-start");
+  }
+
+  /** Includes a node that has no certificate yet. */
+  boolean isInSwarm() {
+    return membership.isPresent() || !Set.of("", "inactive", "unknown").contains(state());
+  }
+
+  boolean isIn(String swarmId) {
+    return membership.filter(member -> member.swarmId().equals(swarmId)).isPresent();
+  }
+
+  String nodeId() {
+    return membership.map(Membership::nodeId).orElse("");
+  }
+
+  /** Whether {@code cluster create} began this node's swarm, and did not finish. */
+  boolean isUnfinishedFounder() {
+    return membership.isPresent() && List.of("create", "create " + nodeId()).contains(found.text("unfinished"));
+  }
+
+  boolean hasUnfinishedJoin(String swarmId) {
+    return found.text("unfinished").equals("join " + swarmId) && (membership.isEmpty() || isIn(swarmId));
+  }
+}

@@ -1,0 +1,32 @@
+package io.swarmd.swarmctl.provision;
+
+import io.swarmd.swarmctl.text.Columns;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/** What a command will do, in the order of its arguments. */
+record Plan(SwarmFacts swarm, List<MachinePlan> machines) {
+
+  boolean changesMachines() {
+    return machines.stream().anyMatch(machine -> !machine.changes().isEmpty());
+  }
+
+  List<String> text(OptionalInt terminalWidth) {
+    Columns table = Columns.table(2, "Machine", "Address", "Role", "Changes");
+    machines.forEach(machine -> table.line(machine.facts().name(), machine.address().toString(),
+        machine.role() == MachinePlan.Role.WORKER ? "worker" : "manager",
+        machine.changes().isEmpty() ? "none" : String.join("; ", machine.changes())));
+    return Stream.concat(table.text(terminalWidth).stream().flatMap(String::lines),
+        machines.stream().flatMap(machine -> machine.swarmd().stream()).distinct().map(file -> "Package: " + file.path()))
+        .toList();
+  }
+
+  List<String> warnings() {
+    List<String> exposed = machines.stream()
+        .filter(machine -> machine.isNew() && machine.facts().firewall().isEmpty() && !AddressChoice.isPrivate(machine.address()))
+        .map(machine -> machine.address().toString()).toList();
+    return exposed.isEmpty() ? List.of() : List.of("no ufw or firewalld protects " + String.join(", ", exposed)
+        + ": let only nodes reach port " + swarm.dataPathPort() + "/udp, whose traffic is neither authenticated nor encrypted");
+  }
+}

@@ -1,0 +1,132 @@
+package io.swarmd.swarmctl.provision;
+
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.connection.Destination;
+import io.swarmd.swarmctl.connection.SshTarget;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** {@code cluster create} and {@code node add}. */
+public final class ProvisionCommands {
+
+  private static final String MACHINES = "<[user@]host[:port]>...";
+  private static final ArgumentRule SOME_MACHINES = ArgumentRule.some("name the machines, such as root@server1");
+  private static final String MANAGERS = "--managers";
+  private static final Flag PACKAGE =
+      Flag.text("--package", "swarmd's .deb file, or a directory that has it; by default it is next to the client");
+  private static final Flag DRY_RUN = Flag.toggle("--dry-run", "only show the plan");
+  private static final Flag YES = Flag.toggle("--yes", "-y", "apply the plan without confirmation");
+
+  private final Invocation in;
+  private final List<SshTarget> targets;
+  private final AddressChoice addresses;
+  private final OptionalInt managers;
+  private final List<ServerPackage> packages;
+
+  /** Rejects bad input before anything connects. */
+  private ProvisionCommands(Invocation in) {
+    this.in = in;
+    targets = targets(in.arguments());
+    addresses = AddressChoice.parse(in.list(AddressChoice.FLAG.name()), targets);
+    managers = in.given(MANAGERS) ? OptionalInt.of(Math.clamp(in.number(MANAGERS), 0, Integer.MAX_VALUE)) : OptionalInt.empty();
+    if (managers.orElse(1) % 2 == 0) {
+      throw new UsageException(MANAGERS + " must be an odd number, such as 1, 3 or 5");
+    }
+    packages = in.given(PACKAGE.name()) ? ServerPackage.at(Path.of(in.text(PACKAGE.name()))) : ServerPackage.besideClient();
+  }
+
+  public static Command clusterCreate() {
+    Flag managers =
+        Flag.unsigned(MANAGERS, "", "number of managers, taken from the first machines; by default 3 if possible, else 1");
+    return Command.of("create", "Set up machines over ssh as a new swarm", MACHINES, SOME_MACHINES,
+        List.of(AddressChoice.FLAG, DRY_RUN, managers, SwarmContext.NAME, PACKAGE, YES),
+        in -> new ProvisionCommands(in).create());
+  }
+
+  public static Command nodeAdd() {
+    Flag managers = Flag.unsigned(MANAGERS, "", "promote the first machines until the swarm has this many managers");
+    return Command.of("add", "Set up machines over ssh and add them to the swarm", MACHINES, SOME_MACHINES,
+        List.of(AddressChoice.FLAG, DRY_RUN, managers, PACKAGE, YES), in -> new ProvisionCommands(in).add());
+  }
+
+  private static List<SshTarget> targets(List<String> arguments) {
+    List<SshTarget> targets = new ArrayList<>();
+    for (String argument : arguments) {
+      try {
+        SshTarget target = SshTarget.parse(argument.strip());
+        if (targets.contains(target)) {
+          throw new UsageException(argument + " is named twice");
+        }
+        targets.add(target);
+      } catch (IllegalArgumentException malformed) {
+        throw new UsageException(malformed.getMessage());
+      }
+    }
+    return targets;
+  }
+
+  private void create() {
+    SwarmContext context = SwarmContext.of(in);
+    try (Machines machines = new Machines(in)) {
+      List<MachineFacts> facts = machines.inspect(targets);
+      Optional<MachineFacts> existing = Planner.existingManager(facts);
+      MachineFacts first = existing.orElse(facts.getFirst());
+      Problems problems = new Problems();
+      existing.ifPresent(member -> problems.attempt(member.name(), () -> Planner.requireRunning(member)));
+      problems.failIfAny(Problems.UNCHANGED);
+
+      Invocation manager = in.at(Destination.HOST + first.target().url());
+      SwarmFacts swarm = existing.isPresent() ? SwarmFacts.read(manager) : SwarmFacts.NONE;
+      Plan plan = new Planner(facts, swarm, packages, addresses).create(managers);
+      if (isApproved(plan, "Context: " + context.name() + ", for " + context.host(plan, first.target()), machines)) {
+        new Setup(machines, plan, manager).apply();
+        context.saveAndUse(plan, first.target());
+        machines.shell(first).call("finish");
+        in.out().println("The swarm is ready. The current context is now " + context.name() + ".");
+      }
+    }
+  }
+
+  private void add() {
+    if (SwarmFacts.read(in).workerToken().isEmpty()) {
+      throw new CommandException("only admins may add nodes");
+    }
+    try (Machines machines = new Machines(in)) {
+      List<MachineFacts> facts = machines.inspect(targets);
+      // The inspection may have waited for an earlier join.
+      SwarmFacts swarm = SwarmFacts.read(in);
+      Plan plan = new Planner(facts, swarm, packages, addresses).add(managers);
+      if (isApproved(plan, "Swarm: " + swarm.id() + ", at " + swarm.joinAddress(), machines)) {
+        new Setup(machines, plan, in).apply();
+        in.out().println(targets.size() == 1 ? "The node is ready." : "The nodes are ready.");
+      }
+    }
+  }
+
+  /** Shows the plan, and returns false for a dry run. */
+  private boolean isApproved(Plan plan, String destination, Machines machines) {
+    plan.text(in.terminalWidth()).forEach(in.out()::println);
+    in.out().println(destination);
+    in.out().flush();
+    in.warn(plan.warnings());
+    if (in.on(DRY_RUN.name())) {
+      return false;
+    }
+    if (plan.changesMachines() && !in.on(YES.name())) {
+      if (!in.typesOnTerminal()) {
+        throw new CommandException("there is no terminal to confirm this plan: add --yes");
+      }
+      in.confirm(YES, "This changes the machines as shown.", "nothing was changed");
+      machines.requireSameSwarms(plan);
+    }
+    return true;
+  }
+}

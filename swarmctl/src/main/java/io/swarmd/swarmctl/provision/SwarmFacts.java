@@ -1,0 +1,76 @@
+package io.swarmd.swarmctl.provision;
+
+import io.swarmd.api.Cluster;
+import io.swarmd.api.ListClustersRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.RaftMemberStatus;
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Invocation;
+import java.util.List;
+import java.util.Optional;
+
+/** The swarm that machines join. */
+record SwarmFacts(Cluster cluster, List<Node> nodes) {
+
+  /** One that has yet to be created. */
+  static final SwarmFacts NONE = new SwarmFacts(Cluster.getDefaultInstance(), List.of());
+  private static final int DEFAULT_DATA_PATH_PORT = 4789;
+
+  static SwarmFacts read(Invocation manager) {
+    Cluster cluster = manager.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList().stream()
+        .findFirst().orElseThrow(() -> new CommandException("the manager has no cluster yet: wait until it has started"));
+    return new SwarmFacts(cluster, manager.listNodes());
+  }
+
+  boolean exists() {
+    return !id().isEmpty();
+  }
+
+  String id() {
+    return cluster.getId();
+  }
+
+  String workerToken() {
+    return cluster.getRootCa().getJoinTokens().getWorker();
+  }
+
+  String dataPathPort() {
+    return Integer.toString(cluster.getVXLANUDPPort() == 0 ? DEFAULT_DATA_PATH_PORT : cluster.getVXLANUDPPort());
+  }
+
+  Optional<Node> node(String id) {
+    return nodes.stream().filter(node -> node.getId().equals(id)).findFirst();
+  }
+
+  String joinAddress() {
+    return nodes.stream().filter(node -> node.getManagerStatus().getLeader()).map(node -> node.getManagerStatus().getAddr())
+        .findFirst().orElseThrow(() -> new CommandException("the swarm has no leader: see 'swarmctl health'"));
+  }
+
+  List<IpAddress> addresses() {
+    return nodes.stream().flatMap(node -> address(node).stream()).toList();
+  }
+
+  static Optional<IpAddress> address(Node node) {
+    return IpAddress.parse(node.getManagerStatus().getAddr().replaceAll(":\\d+$|[\\[\\]]", ""))
+        .or(() -> IpAddress.parse(node.getStatus().getAddr()));
+  }
+
+  static boolean isManager(Node node) {
+    return node.getSpec().getDesiredRole() == NodeRole.MANAGER;
+  }
+
+  static boolean isReady(Node node) {
+    return node.getStatus().getState() == NodeStatus.State.READY && (!isManager(node)
+        || node.getManagerStatus().getReachability() == RaftMemberStatus.Reachability.REACHABLE);
+  }
+
+  /** Omits the tokens. */
+  @Override
+  public String toString() {
+    return "swarm " + id();
+  }
+}

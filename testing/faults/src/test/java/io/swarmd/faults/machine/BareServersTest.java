@@ -1,0 +1,210 @@
+package io.swarmd.faults.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.swarmd.testtools.Checkout;
+import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.engine.Output;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Types docs/start/servers.md on the laptop of {@code swarmd/packaging/test/bare-servers}. The tests are stages, in order. */
+@Tag("on-change")
+@Needs({"mmdebstrap", "pebble", "actionlint"})
+@Timeout(1200)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class BareServersTest {
+
+  private static final Machine FIRST = new Machine(1, Map.of());
+  private static final Machine SPARE = new Machine(4, Map.of());
+  private static final Machine LAPTOP = new Machine(8, Map.of());
+  private static final String SHELL = "export PATH=~/swarmctl/bin:$PATH CURL_CA_BUNDLE=/srv/root.crt\n";
+  private static final String NODES = "docker node ls --format '{{.Hostname}} {{.Status}} {{if .ManagerStatus}}manager{{end}}'";
+
+  private static String page;
+  private static boolean failed;
+
+  @RegisterExtension
+  static final TestExecutionExceptionHandler FAILURES = (_, failure) -> {
+    failed = true;
+    System.err.println(FIRST.log());
+    throw failure;
+  };
+
+  @BeforeAll
+  @Timeout(1800)
+  static void startMachines(@TempDir Path directory) throws IOException {
+    page = Files.readString(Checkout.file("docs/start/servers.md"));
+    Machine.prepare();
+    if (System.getProperty("packages") == null) {
+      script("swarmd/packaging/test/quick-deb", Machine.ROOT, directory.resolve("new.deb"));
+      Output.of(new ProcessBuilder("sh", "-c", "mv new.deb $(dpkg-deb -W --showformat \"$0\" new.deb)",
+          "swarmd_${Version}_${Architecture}.deb").directory(directory.toFile())).orFail();
+      script("swarmd/packaging/client/build", directory);
+    }
+    script("swarmd/packaging/test/bare-servers", System.getProperty("packages", directory.toString()), 1, 2, 3, 4);
+    Path shopRoot = Checkout.file("target/shop-root.tar");
+    if (Files.notExists(shopRoot)) {
+      script("docs/examples/shop/images/make", "root", directory.resolve("root.tar"));
+      Files.move(directory.resolve("root.tar"), shopRoot);
+    }
+    Output.of(Machine.script("on", "8", "cat > /srv/shop-root.tar").redirectInput(shopRoot.toFile())).orFail();
+  }
+
+  @BeforeEach
+  void needEarlierStages() {
+    assumeFalse(failed, "an earlier stage has failed");
+  }
+
+  @AfterAll
+  static void switchOff() {
+    Machine.stopAll();
+  }
+
+  private static void script(String path, Object... arguments) {
+    List<String> command = Stream.concat(Stream.of(Checkout.file(path)), Stream.of(arguments)).map(Object::toString).toList();
+    Output.of(new ProcessBuilder(command), new byte[0], Duration.ofMinutes(20)).orFail();
+  }
+
+  private static String block(String heading, String language) {
+    int start = page.indexOf("```" + language + "\n", page.indexOf("## " + heading)) + language.length() + "```\n".length();
+    return page.substring(start, page.indexOf("```", start));
+  }
+
+  private static Output as(String user, String commands) {
+    return LAPTOP.attempt("cd ~" + user + "; runuser -u " + user + " -- bash -ec '" + commands.replace("'", "'\\''") + "'");
+  }
+
+  private static String type(String commands) {
+    return as("me", SHELL + commands).orFail();
+  }
+
+  private static String fails(String commands) {
+    Output output = as("me", SHELL + commands);
+    assertThat(output.exitCode()).as(output.text()).isEqualTo(255);
+    return output.text();
+  }
+
+  @Test
+  @Order(1)
+  void theClientStartsFromAnyPath() {
+    assertThat(as("me", block("1.", "sh") + "swarmctl version").orFail()).startsWith("swarmctl swarmd");
+    assertThat(type("cp -r swarmctl 'my tools'; ln -s 'my tools/bin/swarmctl' link; HOME=/usr busybox sh link version"))
+        .startsWith("swarmctl swarmd").hasLineCount(1);
+    assertThat(fails("PATH=/usr/bin ./link version")).contains("needs Java 25 or later, but none was found");
+    assertThat(fails("install -D /bin/true old/bin/java; echo 'JAVA_VERSION=\"17.0.2\"' > old/release; "
+        + "JAVA_HOME=old PATH=/usr/bin ./link version")).contains("old/bin/java is Java 17.0.2");
+    assertThat(type("ls swarmctl/lib; cat swarmctl/THIRD-PARTY-NOTICES swarmctl/bin/*.options")).contains("io.grpc:grpc-api")
+        .doesNotContain("rocksdb", "HugePages");
+  }
+
+  @Test
+  @Order(2)
+  void nothingChangesWithoutAnApprovedPlan() {
+    assertThat(type("swarmctl cluster create --dry-run -y root@m1")).contains("create the swarm");
+    assertThat(fails("swarmctl cluster create root@m1")).contains("add --yes");
+    type("""
+        ssh-keygen -q -t ed25519 -N '' -f other; echo "changed $(cat other.pub)" >> .ssh/known_hosts
+        printf 'Host one\\nHostName m1\\nUser root\\nHost two\\nHostName m2\\nHostKeyAlias changed\\n' > .ssh/config
+        chmod 600 .ssh/config; docker context create taken --docker host=ssh://root@m4
+        """);
+    assertThat(fails("swarmctl cluster create -y root@m1 one")).contains("one: is the same machine as root@m1");
+    assertThat(fails("swarmctl cluster create -y root@m1 root@two")).contains("HAS CHANGED", "Host key verification failed");
+    assertThat(fails("swarmctl cluster create -y --name taken root@m1")).contains("the docker context taken exists");
+    assertThat(FIRST.attempt("command -v dockerd swarmd haproxy").text()).isEmpty();
+  }
+
+  @Test
+  @Order(3)
+  void oneCommandCreatesTheSwarm() {
+    String shown = type("echo y | script -qec 'stty cols 130 rows 40; " + block("2.", "sh") + "' /dev/null");
+    assertThat(shown.replaceAll(" +", " ")).contains("[y/N]")
+        .contains(block("2.", "text").replaceAll(" +", " ").lines().skip(1).toList());
+    assertThat(type(NODES).lines()).containsExactly("m1 Ready manager", "m2 Ready manager", "m3 Ready manager");
+  }
+
+  @Test
+  @Order(4)
+  void theShopAnswersOverHttps() {
+    LAPTOP.run("""
+        curl -sSf -d '{"host": "shop.example.com", "addresses": ["198.51.100.2", "198.51.100.3", "198.51.100.4"]}' m8:8055/add-a
+        curl -sSf --cacert /srv/pebble.crt -o /srv/root.crt https://198.51.100.9:15000/roots/0
+        """);
+    // The machines share two cores with other tests, so heartbeats may be late.
+    type("""
+        docker swarm update --dispatcher-heartbeat 20s
+        swarmctl cluster update default --acme-url https://198.51.100.9:14000/dir --acme-ca /srv/pebble.crt
+        shop/images/make build /srv/shop-root.tar
+        """);
+    assertThat(type(block("4.", "sh"))).contains("\"version\":\"1\"");
+  }
+
+  @Test
+  @Order(5)
+  void theCiJobDeploysTheNextVersion() {
+    String job = block("Deploy from CI", "yaml");
+    assertThat(job).hasLineCount(10);
+    Output.of(new ProcessBuilder("actionlint", "-"), job.getBytes(StandardCharsets.UTF_8)).orFail();
+    LAPTOP.run("useradd -m ci; cp -r ~me/shop ~ci; chown -R ci: ~ci; cp ~me/swarmctl_*.tar.gz /srv/client.tar.gz");
+    Map<String, String> settings = Map.of("secrets.SSH_KEY", type("cat .ssh/id_ed25519"),
+        "vars.KNOWN_HOSTS", type("ssh-keygen -F m1"), "vars.CLIENT_URL", "http://m8:8000/client.tar.gz");
+    String variables = Pattern.compile("([A-Z_]+): (?:\"\\$\\{\\{ )?([\\w.]+)").matcher(job).results()
+        .map(found -> found.group(1) + "='" + settings.getOrDefault(found.group(2), found.group(2)) + "'")
+        .collect(Collectors.joining(" ", "export CI=true ", "; cd shop\n"));
+    as("ci", "sed -i 's/^VERSION = .*/VERSION = \"2\"/' shop/app/shop.py").orFail();
+    Pattern.compile("- run: (.*)").matcher(job).results().forEach(step -> as("ci", variables + step.group(1)).orFail());
+    assertThat(type(block("4.", "sh").lines().toList().getLast())).contains("\"version\":\"2\"");
+  }
+
+  @Test
+  @Order(6)
+  void aRepetitionChangesNothingAndAnotherSwarmIsRefused() {
+    assertThat(type("swarmctl cluster create root@m3 one root@m2")).contains("for ssh://root@m1", "The swarm is ready");
+    assertThat(fails("swarmctl cluster create -y --name second root@m4 root@m1")).contains("root@m1: is in another swarm");
+  }
+
+  @Test
+  @Order(7)
+  void aSudoUserAddsANodeBehindUfwAfterDpkgWasKilled() {
+    SPARE.run("""
+        apt-get -qq update; apt-get -qq install sudo; ufw allow 22/tcp; ufw --force enable
+        useradd -m admin; cp -r /root/.ssh ~admin; chown -R admin: ~admin
+        """);
+    assertThat(fails("swarmctl node add -y admin@m4")).contains("sudo without a password");
+    // dpkg reports each change of status to this program, which is its child.
+    SPARE.run("""
+        echo 'admin ALL=NOPASSWD: ALL' > /etc/sudoers.d/admin
+        echo 'status-logger=grep -q "swarmd: half-installed" && kill -KILL $PPID' > /etc/dpkg/dpkg.cfg.d/crash
+        """);
+    assertThat(fails("swarmctl node add -y admin@m4")).contains("dpkg", "repeat the command");
+    assertThat(SPARE.run("rm /etc/dpkg/dpkg.cfg.d/crash; dpkg --audit || true")).contains("swarmd");
+
+    type("swarmctl node add -y admin@m4");
+    assertThat(type(NODES)).endsWith("m4 Ready");
+    assertThat(type("docker -H ssh://admin@m4 info")).contains("Swarm: active");
+    assertThat(SPARE.run("journalctl; ls /etc/swarmd /var/cache"))
+        .doesNotContain("SWMTKN", "unfinished-setup", "swarmctl-setup");
+    assertThat(SPARE.attempt("grep -rlE 'SWMTKN-1-\\w{50}' /etc /root /home /tmp /var/log /var/lib/swarmd").text()).isEmpty();
+  }
+}
