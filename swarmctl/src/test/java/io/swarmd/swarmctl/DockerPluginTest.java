@@ -99,10 +99,14 @@ class DockerPluginTest {
   }
 
   @Test
-  void rejectsRemoteCluster() throws Exception {
-    assertThat(run(Map.of(), plugin.toString(), "--host", "ssh://machine.test", "deploy", "-c", file, "shop"))
-        .isEqualTo(new ProcessResult(255, "", "Error: docker deploy works on a manager's machine, and docker is set to "
-            + "ssh://machine.test: run it there\n"));
+  @Needs("docker")
+  void followsDockerToARemoteCluster() throws Exception {
+    Files.writeString(directory.resolve("swarmctl"), "#!/bin/sh\necho \"$@\"\n");
+    assertThat(run(Map.of(), plugin.toString(), "--host", "ssh://machine.test", "deploy", "shop").out)
+        .isEqualTo("--host ssh://machine.test stack deploy shop\n");
+    run("docker", "context", "create", "far", "--docker", "host=ssh://machine.test");
+    assertThat(run(Map.of(), plugin.toString(), "--context", "far", "deploy", "shop").out)
+        .isEqualTo("--context far stack deploy shop\n");
   }
 
   @Test

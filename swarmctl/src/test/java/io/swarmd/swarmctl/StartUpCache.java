@@ -59,11 +59,10 @@ class StartUpCache {
       fill(manager.control);
       // The first request to a manager may be so slow that the program would take it for one that requires TLS.
       ControlGrpc.newBlockingStub(SocketConnection.connect(socket.toString())).listNodes(ListNodesRequest.getDefaultInstance());
-      int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(),
-          Stream.concat(deploys(), LINES.stream()).map(line -> "--socket " + socket + " " + line).toList()).waitFor();
+      List<String> lines = Stream.concat(deploys(), LINES.stream()).map(line -> "--socket " + socket + " " + line).toList();
+      int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(), lines).waitFor();
       assertThat(code).as("see rehearsal.log in target/start").isZero();
       if (System.getProperty("program.java") != null) { // only packaging needs the list, for the client archive
-        List<String> lines = LINES.stream().map(line -> "--socket " + socket + " " + line).toList();
         assertThat(PROGRAM.startListingRun(jar, TrainingRun.class.getName(), lines).waitFor()).isZero();
       }
     }
