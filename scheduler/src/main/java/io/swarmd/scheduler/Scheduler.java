@@ -72,6 +72,7 @@ public final class Scheduler implements ControlLoop {
   private StickyTasks sticky;
   private Quotas quotas;
   private Successors successors;
+  private OutgoingTasks outgoing;
   /** The state of the present call. */
   private StoreView current;
   /** The tasks that are being written, with the version that was decided on. */
@@ -151,6 +152,7 @@ public final class Scheduler implements ControlLoop {
     forgetTeams();
     sticky = new StickyTasks(hosts, volumes);
     successors = new Successors();
+    outgoing = new OutgoingTasks();
     inFlight.clear();
     toRetry.clear();
     retryAt = Optional.empty();
@@ -209,6 +211,9 @@ public final class Scheduler implements ControlLoop {
 
   private void take(Change<?> change, Instant now) {
     toRetry.addAll(successors.dependingOn(change.id()));
+    if (change instanceof Change.Deleted<?>) {
+      outgoing.remove(change.id()).ifPresent(this::chargeAgain);
+    }
     sticky.update(change);
     quotas.update(change);
     switch (change.object()) {
@@ -230,6 +235,7 @@ public final class Scheduler implements ControlLoop {
 
   private void track(Task task, Instant now) {
     String id = task.getId();
+    outgoing.update(task, current).ifPresent(this::chargeAgain);
     switch (Standing.of(task)) {
       case NONE -> {
         recordFailure(task, now);
@@ -269,9 +275,14 @@ public final class Scheduler implements ControlLoop {
     }
   }
 
+  private void chargeAgain(String taskId) {
+    current.get(Table.TASK, taskId).ifPresent(this::chargeIfPlaced);
+  }
+
   private void charge(Task placed) {
     boolean isPreassigned = hosts.chargeOf(placed.getId()).map(Charge::preset).orElse(false);
-    hosts.charge(placed.getNodeId(), Charge.of(placed, isPreassigned));
+    Charge charge = Charge.of(placed, isPreassigned);
+    hosts.charge(placed.getNodeId(), outgoing.contains(placed.getId()) ? charge.inactive() : charge);
     volumes.observe(placed);
     quotas.countPlaced(placed);
   }

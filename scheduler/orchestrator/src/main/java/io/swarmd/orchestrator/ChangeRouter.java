@@ -62,6 +62,7 @@ final class ChangeRouter {
       state.tallies().get(task.getServiceId()).change(task.getSlot());
     }
     rebalancer.taskChanged(task, now);
+    state.handovers().taskChanged(task, change instanceof Change.Deleted<?>);
     if (lost.concerns(task)) {
       work().want(Slot.of(task), Reason.CHECK);
     }

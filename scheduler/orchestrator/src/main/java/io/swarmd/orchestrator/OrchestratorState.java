@@ -3,6 +3,7 @@ package io.swarmd.orchestrator;
 import io.swarmd.orchestrator.job.JobTally;
 import io.swarmd.orchestrator.restart.DelayedStarts;
 import io.swarmd.orchestrator.restart.RestartHistories;
+import io.swarmd.orchestrator.update.Handovers;
 import io.swarmd.orchestrator.work.Worklist;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -16,9 +17,13 @@ import java.util.Set;
  * @param tallies counts of the replicated jobs that were reconciled, by service id
  */
 record OrchestratorState(Worklist work, DelayedStarts starts, RestartHistories histories, Set<String> globals,
-    Map<String, JobTally> tallies) {
+    Map<String, JobTally> tallies, Handovers handovers) {
 
   OrchestratorState() {
-    this(new Worklist(), new DelayedStarts(), new RestartHistories(), new LinkedHashSet<>(), new HashMap<>());
+    this(new Worklist(), new DelayedStarts());
+  }
+
+  private OrchestratorState(Worklist work, DelayedStarts starts) {
+    this(work, starts, new RestartHistories(), new LinkedHashSet<>(), new HashMap<>(), new Handovers(work, starts));
   }
 }

@@ -121,7 +121,7 @@ final class SlotReconciler {
       Instant now) {
     switch (reason) {
       case CHECK -> restartFailed(service, slot, tasks, view, now);
-      case START -> release(slot, tasks);
+      case START -> startDue(service, slot, tasks, view, now);
       case NODE -> {
         followNode(service, slot, tasks, view, now);
         if (!state.work().inFlight(slot)) {
@@ -178,6 +178,23 @@ final class SlotReconciler {
     Instant made = failed.stream().map(TaskTime::made).max(Comparator.naturalOrder()).orElseThrow();
     return tasks.stream().filter(task -> TaskTime.made(task).isAfter(made)
         || task.getDesiredState() == TaskState.READY && !failed.contains(task)).toList();
+  }
+
+  private void startDue(Service service, Slot slot, Collection<Task> tasks, StoreView view, Instant now) {
+    // An update that is about to adopt the new task would miss it once the old one has stopped.
+    slotUpdate.step(service, slot, updatable(service, tasks), view, now);
+    List<Task> allowed = new ArrayList<>();
+    for (Task task : tasks) {
+      if (state.starts().due(task.getId()) && !state.work().inFlight(slot)
+          && state.handovers().mayStart(service, task, tasks, view, now)) {
+        allowed.add(task);
+      }
+    }
+    if (state.work().inFlight(slot)) {
+      state.work().want(slot, Reason.START);
+    } else {
+      release(slot, allowed);
+    }
   }
 
   private void release(Slot slot, Collection<Task> tasks) {

@@ -121,6 +121,7 @@ public final class TaskOrchestrator implements ControlLoop {
     work.retry(now);
     updates.advance(now);
     rebalancer.advance(now);
+    state.handovers().advance(now);
     for (Slot slot : state.starts().fallDue(now)) {
       work.want(slot, Reason.CHECK);
       work.want(slot, Reason.START);
@@ -150,7 +151,7 @@ public final class TaskOrchestrator implements ControlLoop {
   @Override
   public Optional<Instant> nextWake() {
     return ControlLoop.earlier(ControlLoop.earlier(state.work().nextRetry(), updates.nextDue()),
-        ControlLoop.earlier(state.starts().nextDue(), rebalancer.nextDue()));
+        ControlLoop.earlier(ControlLoop.earlier(state.starts().nextDue(), state.handovers().nextDue()), rebalancer.nextDue()));
   }
 
   /** Reads the existing tasks when a new leader starts (orchestration sheet, section 8), before all services are reconciled. */

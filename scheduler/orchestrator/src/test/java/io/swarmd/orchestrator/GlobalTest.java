@@ -153,6 +153,7 @@ class GlobalTest {
     rig.given(other, running(other, "o", 0, "n1"));
     given("n1");
     update(GlobalTest::forced);
+    rig.tasks("g").filter(TaskStates::unassigned).forEach(task -> rig.report(task.getId(), TaskState.READY).settle());
     assertThat(rig.task("t-n1").getDesiredState()).isEqualTo(TaskState.SHUTDOWN);
     assertThat(rig.task("o").getDesiredState()).isEqualTo(TaskState.RUNNING);
   }

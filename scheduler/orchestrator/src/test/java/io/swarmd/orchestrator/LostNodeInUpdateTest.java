@@ -125,6 +125,8 @@ class LostNodeInUpdateTest {
       } else if (task.getDesiredState() == TaskState.RUNNING && TaskStates.observed(task) < newTasksGetTo.getNumber()
           && image(task).equals(NEW)) {
         rig.report(task.getId(), newTasksGetTo).settle();
+      } else if (task.getDesiredState() == TaskState.READY) {
+        rig.report(task.getId(), newTasksGetTo == TaskState.PREPARING ? newTasksGetTo : TaskState.READY).settle();
       }
     }
   }

@@ -82,6 +82,9 @@ class UpdateTest {
       } else if (task.getDesiredState() == TaskState.RUNNING && TaskStates.observed(task) < TaskState.RUNNING_VALUE) {
         rig.report(task.getId(), newTasksBecome).settle();
         acted = true;
+      } else if (task.getDesiredState() == TaskState.READY && TaskStates.observed(task) < TaskState.READY_VALUE) {
+        rig.report(task.getId(), TaskState.READY).settle();
+        acted = true;
       }
     }
     return acted;
@@ -95,6 +98,7 @@ class UpdateTest {
 
   /** Stops the old task of the first slot, then lets the new one fail after its release. */
   String firstNewTaskFails() {
+    rig.report(newTasks().getFirst().getId(), TaskState.READY).settle();
     rig.report("old1", TaskState.SHUTDOWN).settle();
     String failed = newTasks().getFirst().getId();
     rig.report(failed, TaskState.FAILED).settle();
@@ -242,7 +246,7 @@ class UpdateTest {
   void stopFirstWaitsAMinuteForATaskThatDoesNotStop() {
     given(1);
     newImage();
-    rig.pass(Duration.ofMillis(59_999));
+    rig.report(newTasks().getFirst().getId(), TaskState.READY).pass(Duration.ofMillis(59_999));
     assertThat(newTasks().getFirst().getDesiredState()).isEqualTo(TaskState.READY);
     rig.pass(Duration.ofMillis(1));
     assertThat(newTasks().getFirst().getDesiredState()).isEqualTo(TaskState.RUNNING);
@@ -267,8 +271,8 @@ class UpdateTest {
     rig.pass(Duration.ofMillis(1));
     assertThat(newTasks()).hasSize(2);
     agentsActUntilQuiet(TaskState.RUNNING);
-    rig.pass(Duration.ofMillis(20_999));
-    assertThat(state()).as("10 s after the last slot, then 11 s of watching").isEqualTo(UpdateState.UPDATING);
+    rig.pass(Duration.ofMillis(10_999));
+    assertThat(state()).as("11 s from the start of the last task").isEqualTo(UpdateState.UPDATING);
     rig.pass(Duration.ofMillis(1));
     assertThat(state()).isEqualTo(UpdateState.COMPLETED);
   }

@@ -40,11 +40,10 @@ class UpdateWithRefusingNodesTest {
       boolean atRefusing = refuses && task.getNodeId().equals(REJECTING);
       if (!TaskStates.wanted(task) && !TaskStates.terminal(task)) {
         rig.report(task.getId(), TaskState.SHUTDOWN).settle();
-      } else if (TaskStates.wanted(task) && atRefusing && task.getStatus().getErr().isEmpty()) {
+      } else if (TaskStates.unassigned(task) && atRefusing && task.getStatus().getErr().isEmpty()) {
         rig.update(Table.TASK, task.getId(), UpdateWithRefusingNodesTest::rejected).settle();
-      } else if (task.getDesiredState() == TaskState.RUNNING && !atRefusing
-          && TaskStates.observed(task) < TaskState.RUNNING_VALUE) {
-        rig.report(task.getId(), TaskState.RUNNING).settle();
+      } else if (!atRefusing && TaskStates.observed(task) < TaskStates.desired(task)) {
+        rig.report(task.getId(), task.getDesiredState()).settle();
       }
     }
   }

@@ -29,4 +29,9 @@ public record Charge(String taskId, String serviceId, Resources reserved, List<G
         task.getAssignedGenericResourcesList(), PortNumber.onHost(task.getEndpoint()),
         TaskStates.desired(task) <= TaskState.COMPLETE_VALUE, preset, task.getSlot(), task.getTaskSet());
   }
+
+  /** The same for a task that is about to shut down. */
+  public Charge inactive() {
+    return new Charge(taskId, serviceId, reserved, assigned, hostPorts, false, preset, slot, taskSet);
+  }
 }

@@ -4,6 +4,7 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -187,7 +188,7 @@ final class TaskData {
   }
 
   private Optional<Task> blockingTask(Destination free) {
-    return slot.stream().filter(this::mayRun).findFirst()
+    return slot.stream().filter(other -> mayRun(other) && !isPreparedNextTo(other, free)).findFirst()
         .or(() -> free.copy().flatMap(_ -> volumes.stream().flatMap(home -> Homes.carrier(home, view).stream()).findFirst()))
         .or(() -> volumes.stream().filter(home -> !home.isForgotten())
             .flatMap(home -> user(home, free.copy().filter(copy -> copy.sourceId().equals(home.nodeId())).isPresent()).stream())
@@ -208,6 +209,12 @@ final class TaskData {
     }
     return view.get(Table.SERVICE, other.getServiceId()).isEmpty()
         || (!TaskStates.wanted(other) && VolumeWriter.corrupt(other, task));
+  }
+
+  /** The orchestrator starts it only when the other has stopped (docs/reference/orchestration/services.md, 10.5). */
+  private boolean isPreparedNextTo(Task other, Destination free) {
+    return task.getDesiredState() == TaskState.READY && TaskStates.wanted(other)
+        && other.getStatus().getState() == TaskState.RUNNING && free.copy().isEmpty() && free.nodeId().equals(other.getNodeId());
   }
 
   /** A stopping task on a lost node has no relevant data, unless that node is the home, which the slot waits for anyway. */

@@ -30,7 +30,9 @@ import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +65,28 @@ class UpdateWhileMachinesFailTest {
       }
     }
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void stopFirstUpdateLeavesTasksOnTheirNodes() {
+    start(1);
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName("web");
+    spec.getReplicatedBuilder().setReplicas(WORKERS);
+    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/app:1");
+    control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), new Answers().then(done -> { }));
+    advance(Duration.ofSeconds(30));
+    Map<Long, String> before = nodeBySlot();
+
+    update();
+    advance(Duration.ofMinutes(1));
+
+    assertThat(service().getUpdateStatus().getState()).isEqualTo(UpdateState.COMPLETED);
+    assertThat(nodeBySlot()).isEqualTo(before);
+  }
+
+  private Map<Long, String> nodeBySlot() {
+    return view().all(Table.TASK).stream().filter(TaskStates::wanted).collect(Collectors.toMap(Task::getSlot, Task::getNodeId));
   }
 
   private void run(long seed) {

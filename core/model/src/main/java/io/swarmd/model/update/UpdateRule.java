@@ -57,7 +57,7 @@ public record UpdateRule(int parallelism, Duration delay, FailureAction failureA
   }
 
   /**
-   * How long tasks are monitored after each start, and after the last slot is done: longer than the delay between slots
+   * How long tasks are monitored after each start: longer than the delay between slots
    * (orchestration sheet, 10.3.5). Zero when failures are ignored.
    */
   public Duration watch() {

@@ -2,6 +2,7 @@ package io.swarmd.orchestrator.global;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
@@ -46,7 +47,10 @@ public record NodePlan(boolean create, List<Task> shutDown, List<Task> delete) {
     }
     Optional<Task> kept = standing.stream().filter(task -> !drift.dirty(task))
         .min(Comparator.comparing(TaskStates::terminal));
-    List<Task> others = standing.stream().filter(task -> kept.filter(task::equals).isEmpty()).toList();
+    // A running task is stopped when its replacement is prepared.
+    boolean isPreparing = kept.filter(task -> task.getDesiredState() == TaskState.READY && !task.getWaitsForOthers()).isPresent();
+    List<Task> others = standing.stream().filter(task -> kept.filter(task::equals).isEmpty())
+        .filter(task -> !isPreparing || task.getStatus().getState() != TaskState.RUNNING).toList();
     return new NodePlan(kept.isEmpty(), wanted(others), List.of());
   }
 

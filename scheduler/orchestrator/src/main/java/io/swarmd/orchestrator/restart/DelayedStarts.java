@@ -118,6 +118,11 @@ public final class DelayedStarts {
     return due.contains(taskId);
   }
 
+  /** Whether the task is due although the task that it waited for has not stopped. */
+  public boolean hasGivenUp(String taskId) {
+    return due(taskId) && byTask.get(taskId).awaited().isPresent();
+  }
+
   public Optional<Instant> nextDue() {
     return queue.isEmpty() ? Optional.empty() : Optional.of(queue.first().dueAt());
   }

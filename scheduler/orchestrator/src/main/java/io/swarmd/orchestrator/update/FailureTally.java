@@ -2,7 +2,9 @@ package io.swarmd.orchestrator.update;
 
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.model.update.UpdateRule;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +14,8 @@ import java.util.Optional;
  * update created.
  */
 final class FailureTally {
+
+  private static final Duration REPORT_TIME = Duration.ofSeconds(30);
 
   private final UpdateRule rule;
   private final int slots;
@@ -32,6 +36,22 @@ final class FailureTally {
 
   void started(String taskId, Instant now) {
     watched.computeIfPresent(taskId, (id, started) -> Optional.of(started.orElse(now)));
+  }
+
+  /** When the last monitor period ends; now at the earliest. A task that has not started counts as starting now. */
+  Instant watchedUntil(Instant now) {
+    return watched.values().stream().map(started -> started.orElse(now).plus(rule.watch())).filter(now::isBefore)
+        .max(Comparator.naturalOrder()).orElse(now);
+  }
+
+  /**
+   * Monitors a task that started under an earlier leader for the rest of its period. It may have failed while there was no
+   * leader, so its node gets time to report that.
+   */
+  void startedEarlier(String taskId, Instant start, Instant now) {
+    Instant earliest = now.plus(REPORT_TIME).minus(rule.watch());
+    Instant counted = start.isBefore(earliest) ? earliest : start;
+    started(taskId, counted.isAfter(now) ? now : counted);
   }
 
   /** Ignores the task: managers ended it, or it was lost with its node. */

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +62,7 @@ final class RollingUpdate {
   private final FailureTally tally;
   private final ArrayDeque<Slot> waiting;
   private final Map<Slot, Stage> active = new HashMap<>();
+  private final Set<Slot> failed = new HashSet<>();
   private boolean stopped;
   private boolean checking;
   private Optional<Instant> watchedUntil = Optional.empty();
@@ -120,6 +122,14 @@ final class RollingUpdate {
 
   FailureTally tally() {
     return tally;
+  }
+
+  void failedIn(Slot slot) {
+    failed.add(slot);
+  }
+
+  boolean hasFailedIn(Slot slot) {
+    return failed.contains(slot);
   }
 
   /** Returns the slots to update now, up to the update parallelism. */

@@ -91,10 +91,31 @@ public final class SlotUpdate {
     last = Optional.of(comparison);
     switch (comparison.step(updatable, view)) {
       case UpdateStep.Nothing nothing -> supervisor.finish(update, slot);
+      case UpdateStep.Keep keep when isPreparing(update, slot, keep, view) -> adopt(update, service, slot, keep, view, now);
       case UpdateStep.Keep keep -> keep(update, slot, keep, view, now);
-      case UpdateStep.Hold hold -> hold(update, service, slot, hold, now);
+      case UpdateStep.Hold hold -> hold(update, service, slot, hold, view, now);
       case UpdateStep.Replace replace ->
           replace(update, service, SlotVersions.of(service, updatable.getFirst()), slot, replace.old(), view, now);
+    }
+  }
+
+  private static boolean preparesFirst(RollingUpdate update, Slot slot, Task next, List<Task> old, StoreView view) {
+    // An update that tolerates the failure would otherwise never end.
+    return !update.startsFirst() && !update.hasFailedIn(slot) && Handovers.canPrepare(next, old, view);
+  }
+
+  private static boolean isPreparing(RollingUpdate update, Slot slot, UpdateStep.Keep keep, StoreView view) {
+    return !UpdateStep.released(keep.kept()) && keep.others().size() == 1
+        && preparesFirst(update, slot, keep.kept(), keep.others(), view);
+  }
+
+  /** Continues what an earlier update or leader began. A failure from that time does not count against this update. */
+  private void adopt(RollingUpdate update, Service service, Slot slot, UpdateStep.Keep keep, StoreView view, Instant now) {
+    Task next = keep.kept();
+    if (TaskStates.terminal(next)) {
+      replace(update, service, SlotVersions.of(service, next), slot, List.of(keep.others().getFirst(), next), view, now);
+    } else {
+      launched(update, slot, next, keep.others(), List.of(), false, view, now, now);
     }
   }
 
@@ -117,7 +138,7 @@ public final class SlotUpdate {
     });
   }
 
-  private void hold(RollingUpdate update, Service service, Slot slot, UpdateStep.Hold hold, Instant decided) {
+  private void hold(RollingUpdate update, Service service, Slot slot, UpdateStep.Hold hold, StoreView view, Instant decided) {
     if (service.getWaitsForOthers()) {
       supervisor.hold(update, slot, hold.others());
       return;
@@ -128,7 +149,7 @@ public final class SlotUpdate {
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(Writes.asksTheSame(service));
     writes.add(new Unit.Update<>(Table.TASK, beside ? TaskStates.desire(task, TaskState.RUNNING) : task));
-    List<Task> stopping = beside ? List.of() : hold.others();
+    List<Task> stopping = beside || preparesFirst(update, slot, task, hold.others(), view) ? List.of() : hold.others();
     writes.addAll(Writes.desire(stopping, TaskState.SHUTDOWN));
     launch(slot, writes, (committed, now) ->
         launched(update, slot, task, hold.others(), stopping, beside, committed, decided, now));
@@ -145,7 +166,8 @@ public final class SlotUpdate {
     writes.add(Writes.asksTheSame(service));
     writes.add(Writes.heldBy(slot, old));
     writes.add(Writes.create(task));
-    List<Task> stopping = update.startsFirst() || task.getWaitsForOthers() ? superfluous(old) : old;
+    boolean oneStays = update.startsFirst() || task.getWaitsForOthers() || preparesFirst(update, slot, task, old, view);
+    List<Task> stopping = oneStays ? superfluous(old) : old;
     writes.addAll(Writes.desire(stopping, TaskState.SHUTDOWN));
     launch(slot, writes, (committed, now) -> {
       if (task.getWaitsForOthers()) {
@@ -166,7 +188,7 @@ public final class SlotUpdate {
       StoreView committed, Instant decided, Instant now) {
     stopping.forEach(stopped -> starts.cancel(stopped.getId()));
     if (!beside) {
-      starts.add(start(task, slot, old, decided), committed);
+      starts.add(start(task, slot, stopping, decided), committed);
     }
     supervisor.made(update, slot, new Stage.Awaiting(task.getId(), vacant(slot, old)));
     committed.get(Table.TASK, task.getId()).ifPresent(stored -> supervisor.taskChanged(stored, committed, now));
@@ -181,7 +203,7 @@ public final class SlotUpdate {
   }
 
   /**
-   * The old tasks to stop at once. With start-first, the new task runs beside one old task, so that a slot never has more than
+   * The old tasks to stop at once. The new task runs or is prepared beside one old task, so that a slot never has more than
    * two. There are more when an update replaces another that was only half done.
    */
   private static List<Task> superfluous(List<Task> old) {

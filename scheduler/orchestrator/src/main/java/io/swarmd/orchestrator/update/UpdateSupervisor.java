@@ -161,7 +161,7 @@ public final class UpdateSupervisor {
       boolean spare = TaskStates.observed(task) == TaskState.RUNNING_VALUE || !needed.test(task);
       made(update, Slot.of(task), new Stage.Awaiting(task.getId(), spare));
       if (TaskStates.observed(task) == TaskState.RUNNING_VALUE) {
-        update.tally().started(task.getId(), now);
+        update.tally().startedEarlier(task.getId(), TaskTime.of(task).orElse(now), now);
       }
       if (TaskStates.observed(task) == TaskState.RUNNING_VALUE || spare && refused(task)) {
         update.done(Slot.of(task));
@@ -196,8 +196,9 @@ public final class UpdateSupervisor {
       return;
     }
     if (dirty.isEmpty()) {
-      update.watchUntil(now.plus(update.rule().watch()));
-      ends.add(Worklist.whole(service.getId()), now.plus(update.rule().watch()));
+      Instant end = update.tally().watchedUntil(now);
+      update.watchUntil(end);
+      ends.add(Worklist.whole(service.getId()), end);
     } else {
       update.requeue(dirty);
       takeTurns(update);
@@ -418,6 +419,7 @@ public final class UpdateSupervisor {
   }
 
   private void countEnd(RollingUpdate update, Task task, Instant now) {
+    update.failedIn(Slot.of(task));
     if (update.tally().ended(task.getId(), now) && !update.stopped()) {
       fail(update, task);
     }

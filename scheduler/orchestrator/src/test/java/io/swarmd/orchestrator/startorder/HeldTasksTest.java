@@ -107,6 +107,8 @@ class HeldTasksTest {
     waits(false);
     Task first = rig.wanted("s").stream().filter(task -> image(task).equals("image:2")).findFirst().orElseThrow();
     assertThat(first.getWaitsForOthers()).isFalse();
+    assertThat(TaskStates.wanted(rig.task("old1"))).isTrue();
+    rig.report(first.getId(), TaskState.READY).settle();
     boolean stopsFirst = order == UpdateOrder.STOP_FIRST;
     assertThat(TaskStates.wanted(rig.task("old1"))).isEqualTo(!stopsFirst);
     assertThat(first.getDesiredState()).isEqualTo(stopsFirst ? TaskState.READY : TaskState.RUNNING);
@@ -142,6 +144,7 @@ class HeldTasksTest {
 
     rig.given(rig.service("s").toBuilder().setWaitsForOthers(false).build()).start().settle();
     assertThat(held()).isEmpty();
+    rig.wanted("s").stream().filter(TaskStates::unassigned).forEach(task -> rig.report(task.getId(), TaskState.READY).settle());
     assertThat(TaskStates.wanted(rig.task("old1"))).isFalse();
   }
 

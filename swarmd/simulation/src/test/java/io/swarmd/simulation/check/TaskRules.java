@@ -116,7 +116,7 @@ final class TaskRules {
     Slot slot = Slot.of(task);
     List<Task> wanted = committed.after().find(Index.TASK_BY_SLOT,
         Index.slotKey(task.getServiceId(), slot.number(), slot.nodeId())).stream().filter(TaskStates::wanted).toList();
-    boolean waits = wanted.stream().anyMatch(Task::getWaitsForOthers);
+    boolean waits = wanted.stream().anyMatch(Task::getWaitsForOthers) || task.getDesiredState() == TaskState.READY;
     boolean replaces = committed.changes().stream().anyMatch(change -> leaves(change, slot));
     if (wanted.size() > 2 || wanted.size() == 2 && !replaces && !waits && !joins(task, committed)) {
       violations.add(wanted.size() + " tasks are meant to run in one slot: "
