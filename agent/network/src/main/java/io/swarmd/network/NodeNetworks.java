@@ -64,10 +64,14 @@ public final class NodeNetworks implements TaskNetworks {
   /** Gives the kernel time to send a process's last data and to close its connections. */
   private static final Duration FLUSH_DELAY = Duration.ofMillis(500);
 
+  /** Well within {@link Withdrawals#PROPAGATION_DELAY}. */
+  private static final Duration FLOW_RESET_DELAY = Duration.ofMillis(100);
+
   /** The claim on the machine's network namespace: only its holder manages networks there. */
   private static final String CLAIM = "swarmd-networks";
 
   private final EventLoop loop;
+  private final EventLoop flowResets;
   private final NetworkNamespace.Claim claim;
   private final Kernel kernel;
   private final KernelNames names;
@@ -111,7 +115,8 @@ public final class NodeNetworks implements TaskNetworks {
         () -> underlay.current().mtu(), () -> changed.run());
     tunnel.open();
     this.overlays = new Overlays(kernel, families, helpers.names(), new TrafficPaths(nodeId, own, underlay, tunnel));
-    VirtualIps virtualIps = new VirtualIps(families.ipv6());
+    this.flowResets = environment.newLoop("network-flows");
+    VirtualIps virtualIps = new VirtualIps(families.ipv6(), reset -> flowResets.schedule(FLOW_RESET_DELAY, reset));
     this.prober = new NetworkProber(environment);
     this.loop = environment.newLoop("networks");
     this.tasks = new OpenTasks(kernel, names, overlays, virtualIps, helpers,
@@ -383,6 +388,7 @@ public final class NodeNetworks implements TaskNetworks {
         return null;
       });
       loop.close();
+      flowResets.close();
       helpers.listener().ifPresent(NetworksListener::close);
       claim.close();
     }

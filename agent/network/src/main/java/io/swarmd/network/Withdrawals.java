@@ -1,16 +1,20 @@
 package io.swarmd.network;
 
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.task.ShownTask;
+import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.state.ClusterNetworks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -27,6 +31,10 @@ final class Withdrawals {
   static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
   private static final Duration DRAIN_POLL = Duration.ofMillis(100);
+  private static final Duration REQUEST_POLL = Duration.ofMillis(20);
+
+  /** A connection without data for this long is taken to be in a client's pool. */
+  private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
   private final EventLoop loop;
   private final Map<String, Leaving> leaving = new HashMap<>();
@@ -66,9 +74,40 @@ final class Withdrawals {
       if (task.settling() || task.task().isServing(state)) {
         return task;
       }
-      loop.schedule(PROPAGATION_DELAY, () -> drain(task, ShownTask.grace(task.task().task())));
+      if (hasAlternative(task.task())) {
+        loop.schedule(PROPAGATION_DELAY, () -> drain(task, ShownTask.grace(task.task().task())));
+      } else {
+        loop.execute(() -> finishRequests(task, PROPAGATION_DELAY));
+      }
       return new Leaving(task.task(), task.done(), true);
     });
+  }
+
+  /** Whether new connections are better off once all nodes avoid the task: another task takes them, or a proxy holds them. */
+  private boolean hasAlternative(OpenTask open) {
+    Task task = open.task();
+    String serviceId = task.getServiceId();
+    boolean inNetworks = task.getNetworksList().stream()
+        .flatMap(attachment -> state.members(attachment.getNetwork().getId()).endpoints().values().stream())
+        .anyMatch(endpoint -> endpoint.getServing() && endpoint.getServiceId().equals(serviceId));
+    boolean behindPorts = new LocalTask(task, open.outside(), false).ingressPorts()
+        .anyMatch(port -> !state.shares().getOrDefault(port, Map.of()).isEmpty());
+    return inNetworks || behindPorts || RouteProxy.is(task) || mayHaveRoute(open);
+  }
+
+  /** Only nodes with a proxy know the routes. */
+  private boolean mayHaveRoute(OpenTask open) {
+    return !proxies(open).isEmpty() && (state.proxy().config().isEmpty()
+        || state.proxy().routes().values().stream().anyMatch(route -> route.getServiceId().equals(open.task().getServiceId())));
+  }
+
+  /** Gives requests in flight as much time as they have with other replicas. */
+  private void finishRequests(Leaving task, Duration left) {
+    if (!task.done().isDone() && left.isPositive() && inspect(task.task(), namespace -> namespace.hasActiveClients(IDLE_TIME))) {
+      loop.schedule(REQUEST_POLL, () -> finishRequests(task, left.minus(REQUEST_POLL)));
+    } else {
+      drain(task, ShownTask.grace(task.task().task()));
+    }
   }
 
   private void drain(Leaving task, Duration left) {
@@ -79,14 +118,22 @@ final class Withdrawals {
     }
   }
 
-  /** A proxy on a lost node will never close its connections. */
   private boolean isUsedByProxy(OpenTask task) {
-    Set<IpAddress> proxies = RequiredNetworks.overlayIds(task.task()).stream()
+    Set<IpAddress> proxies = proxies(task);
+    return !proxies.isEmpty() && inspect(task, namespace -> namespace.isConnected(proxies));
+  }
+
+  /** A proxy on a lost node will never close its connections. */
+  private Set<IpAddress> proxies(OpenTask task) {
+    return RequiredNetworks.overlayIds(task.task()).stream()
         .flatMap(id -> state.members(id).endpoints().values().stream()).filter(NetworkEndpoint::getDoor)
         .filter(proxy -> state.isReady(proxy.getNodeId())).flatMap(proxy -> proxy.getAddressesList().stream())
         .flatMap(address -> Subnet.parseAddress(address).stream()).collect(Collectors.toSet());
-    return !proxies.isEmpty() && BestEffort.count("list the connections of task " + task.task().getId(),
-        () -> task.namespace().isConnected(proxies) ? 1 : 0) > 0;
+  }
+
+  private static boolean inspect(OpenTask task, Predicate<NetworkNamespace> connections) {
+    return BestEffort.count("list the connections of task " + task.task().getId(),
+        () -> connections.test(task.namespace()) ? 1 : 0) > 0;
   }
 
   /** Removes a task that has ended. */

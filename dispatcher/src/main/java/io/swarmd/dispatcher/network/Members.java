@@ -17,6 +17,7 @@ final class Members {
   private final PublishedPorts published;
   private final Map<String, AttachedTask> tasks = new HashMap<>();
   private final Map<String, NetworkNode> nodes = new HashMap<>();
+  private final Map<String, Integer> servingByService = new HashMap<>();
   private boolean tunnelsPublished;
 
   Members(Topics topics, PublishedPorts published) {
@@ -43,7 +44,11 @@ final class Members {
     if (now.equals(before)) {
       return;
     }
-    boolean urgent = before.filter(this::receivesConnections).isPresent() && now.filter(this::receivesConnections).isEmpty();
+    boolean endsOutage = now.filter(task -> task.serving() && !servingByService.containsKey(task.serviceId())).isPresent();
+    boolean urgent = endsOutage
+        || (before.filter(this::receivesConnections).isPresent() && now.filter(this::receivesConnections).isEmpty());
+    now.ifPresent(task -> countServing(task, 1));
+    before.ifPresent(task -> countServing(task, -1));
     now.ifPresent(task -> {
       task.endpoints().forEach(endpoint -> publish(endpoint.getNetworkId(), item(endpoint), urgent));
       task.own().stream().filter(endpoint -> topics.network(endpoint.getNetworkId()).isPresent()).forEach(endpoint -> {
@@ -71,6 +76,12 @@ final class Members {
     });
     if (urgent) {
       published.markUrgent();
+    }
+  }
+
+  private void countServing(AttachedTask task, int more) {
+    if (task.serving()) {
+      servingByService.merge(task.serviceId(), more, (count, added) -> count + added == 0 ? null : count + added);
     }
   }
 

@@ -14,7 +14,7 @@ final class PendingChanges {
   private final Map<Topic, Boolean> changed = new LinkedHashMap<>();
   private final Set<String> topicsChanged = new LinkedHashSet<>();
 
-  /** @param urgent whether other nodes may still send packets to a task that has ended */
+  /** @param urgent whether other nodes may still send packets to a task that has ended, or know no task of a service */
   void changed(Topic topic, boolean urgent) {
     changed.merge(topic, urgent, Boolean::logicalOr);
   }

@@ -439,4 +439,17 @@ class NetworkFeedTest {
     environment.runDue();
     assertThat(ReceivedItems.after(atNextManager.take()).items()).filteredOn(item -> item.getNode().hasTunnel()).hasSize(2);
   }
+
+  @Test
+  void sendsFirstServingTaskOfAServiceImmediately() {
+    RecordingOutlet<NetworksMessage> outlet = quiet("a");
+    store.commit(in("b2", "b", TaskState.ASSIGNED));
+    outlet.take();
+
+    store.commit(in("first", "b", TaskState.RUNNING).toBuilder().setServiceId("single").build());
+    assertThat(changes(outlet.take())).anyMatch(change -> change.getEndpoint().getServing());
+
+    store.commit(in("second", "b", TaskState.RUNNING).toBuilder().setServiceId("single").build());
+    assertThat(outlet.take()).isEmpty();
+  }
 }

@@ -7,6 +7,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -190,6 +191,9 @@ public interface NetworkNamespace extends AutoCloseable {
 
   /** Returns whether a program here has an open TCP connection with one of these addresses. */
   boolean isConnected(Set<IpAddress> peers);
+
+  /** Returns whether an accepted TCP connection was opened or has carried data within this time. */
+  boolean hasActiveClients(Duration within);
 
   /** Claims a role in this namespace for this process. Returns empty while another process has it. */
   Optional<Claim> claim(String role);

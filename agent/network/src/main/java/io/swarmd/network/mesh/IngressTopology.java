@@ -45,4 +45,9 @@ record IngressTopology(Optional<IngressPeer> self, Set<IngressPeer> peers, Set<S
     return new IngressTopology(
         self, peers, gateways, links, state.nodes().values().stream().anyMatch(NetworkNode::getEngine));
   }
+
+  /** False for the first container, which may have brought a new bridge with it. */
+  boolean differsOnlyInContainers(IngressTopology before) {
+    return !before.containers.isEmpty() && before.equals(new IngressTopology(self, peers, gateways, before.containers, engines));
+  }
 }

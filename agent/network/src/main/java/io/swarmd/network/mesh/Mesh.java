@@ -187,8 +187,9 @@ public final class Mesh implements PublishedPorts {
   private void write() {
     IngressTopology now = IngressTopology.of(last.state, last.node, last.tasks, hostPorts.gateways());
     if (!topology.equals(Optional.of(now))) {
+      boolean onlyContainers = topology.filter(now::differsOnlyInContainers).isPresent();
       topology = Optional.empty();
-      gateways = routing.apply(now).gateways();
+      gateways = onlyContainers ? routing.applyContainers(now, gateways) : routing.apply(now).gateways();
       topology = Optional.of(now);
     }
     Publication publication = publication(now.peers());

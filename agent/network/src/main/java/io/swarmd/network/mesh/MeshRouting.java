@@ -66,8 +66,7 @@ final class MeshRouting {
     if (routed) {
       missing.add("the routes to other nodes");
     }
-    gateways.ports().stream().filter(port -> !hairpinPorts.contains(port)).forEach(node::enableHairpin);
-    hairpinPorts = gateways.ports();
+    enableHairpin(gateways);
     if (Forwarding.enable(node, present, gateways.links(), topology.self().isPresent())) {
       missing.add("IP forwarding");
     }
@@ -76,6 +75,21 @@ final class MeshRouting {
       missing.add("the rules in Docker's table");
     }
     return new Applied(gateways, missing);
+  }
+
+  /** Like {@link #apply}, if only containers have come or gone since that returned these gateways. */
+  Gateways applyContainers(IngressTopology topology, Gateways before) {
+    Gateways gateways = Gateways.of(topology.gateways(), node.read());
+    if (!gateways.links().equals(before.links())) {
+      return apply(topology).gateways();
+    }
+    enableHairpin(gateways);
+    return gateways;
+  }
+
+  private void enableHairpin(Gateways gateways) {
+    gateways.ports().stream().filter(port -> !hairpinPorts.contains(port)).forEach(node::enableHairpin);
+    hairpinPorts = gateways.ports();
   }
 
   /** Checks the firewall rules in the background. Completes with descriptions of the missing ones, for the log. */

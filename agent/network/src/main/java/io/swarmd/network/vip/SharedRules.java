@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -24,10 +25,12 @@ final class SharedRules {
 
   private final List<Boolean> families;
   private final Backends backends;
+  private final Executor background;
   private final Map<String, TaskRules> tasks = new HashMap<>();
 
   /** @param families the address families to write rules for: true for IPv4, false for IPv6 */
-  SharedRules(List<Boolean> families, Set<String> networkIds) {
+  SharedRules(List<Boolean> families, Set<String> networkIds, Executor background) {
+    this.background = background;
     this.families = families;
     this.backends = new Backends(networkIds);
   }
@@ -35,7 +38,7 @@ final class SharedRules {
   /** Adds a task. If the namespace already has rules under another id, the task takes them over. */
   void add(String taskId, NetworkNamespace namespace) {
     TaskRules there = tasks.values().stream().filter(rules -> rules.isIn(namespace)).findFirst()
-        .orElseGet(() -> new TaskRules(namespace));
+        .orElseGet(() -> new TaskRules(namespace, background));
     tasks.values().remove(there);
     tasks.put(taskId, there);
   }

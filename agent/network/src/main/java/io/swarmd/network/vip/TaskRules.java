@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -21,6 +22,7 @@ final class TaskRules {
   private static final int DEFAULT_BACKENDS = 10;
 
   private final NetworkNamespace namespace;
+  private final DatagramResets datagrams;
   /** Whether the rules in the namespace are known. */
   private boolean certain;
   /** Whether connections from before this daemon's start have been checked. */
@@ -29,7 +31,8 @@ final class TaskRules {
   /** The largest number of backends that the rules support. */
   private int maxBackends = DEFAULT_BACKENDS;
 
-  TaskRules(NetworkNamespace namespace) {
+  TaskRules(NetworkNamespace namespace, Executor background) {
+    this.datagrams = new DatagramResets(namespace, background);
     this.namespace = namespace;
   }
 
@@ -120,9 +123,7 @@ final class TaskRules {
    * @param lost selects those of the given addresses that no longer have a task
    */
   void resetConnections(Set<IpAddress> retired, Set<IpAddress> gone, Function<Set<IpAddress>, Set<IpAddress>> lost) {
-    if (!retired.isEmpty()) {
-      namespace.forgetDatagrams(retired);
-    }
+    datagrams.add(retired);
     Set<IpAddress> ended = connectionsChecked ? gone : lost.apply(namespace.trackedDestinations());
     if (!ended.isEmpty()) {
       namespace.endConnections(ended);

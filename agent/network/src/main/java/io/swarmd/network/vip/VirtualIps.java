@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
@@ -16,11 +17,18 @@ import java.util.stream.Collectors;
 public final class VirtualIps {
 
   private final List<Boolean> families;
+  private final Executor background;
   private final Map<Set<String>, SharedRules> byNetworks = new HashMap<>();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
 
   /** @param ipv6 whether this machine supports IPv6 */
   public VirtualIps(boolean ipv6) {
+    this(ipv6, Runnable::run);
+  }
+
+  /** @param background resets datagram flows after their rules have changed */
+  public VirtualIps(boolean ipv6, Executor background) {
+    this.background = background;
     this.families = ipv6 ? List.of(true, false) : List.of(true);
   }
 
@@ -30,7 +38,7 @@ public final class VirtualIps {
    */
   public void add(String taskId, NetworkNamespace namespace, Set<String> networkIds) {
     remove(taskId);
-    byNetworks.computeIfAbsent(networkIds, ids -> new SharedRules(families, ids)).add(taskId, namespace);
+    byNetworks.computeIfAbsent(networkIds, ids -> new SharedRules(families, ids, background)).add(taskId, namespace);
   }
 
   /** Writes the rules of a task now, if managers have sent the network state. */

@@ -7,6 +7,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ public final class FakeNamespace implements NetworkNamespace {
   private static long lastMac = 0x02_00_00_00_00_00L;
 
   private Path path;
+  private volatile boolean activeClients;
   private final Predicate<FakeNamespace> endsWhenClosed;
   private final Map<String, FakeLink> links = new HashMap<>();
   private final Set<KernelObject> others = new HashSet<>();
@@ -330,6 +332,15 @@ public final class FakeNamespace implements NetworkNamespace {
   @Override
   public boolean isServed(boolean datagrams, int port) {
     return false;
+  }
+
+  @Override
+  public boolean hasActiveClients(Duration within) {
+    return activeClients;
+  }
+
+  public void setActiveClients(boolean active) {
+    activeClients = active;
   }
 
   @Override

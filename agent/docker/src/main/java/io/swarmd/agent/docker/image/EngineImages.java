@@ -140,6 +140,9 @@ final class EngineImages {
 
   /** Whether the Engine can save the image. The containerd image store may lack layers even of images that run. */
   boolean isComplete(JsonNode image) {
+    if (!image.has("Descriptor")) {
+      return true;
+    }
     JsonNode platforms = manifests(image);
     return platforms.isEmpty() || platforms.valueStream().anyMatch(EngineImages::isAvailable);
   }

@@ -27,7 +27,7 @@ final class LocalNames {
 
   /** Whether the reference is a tag that swarmd has set. It is read under the lock, because a task may be moving it. */
   synchronized boolean isOwnTag(String reference) {
-    return !reference.contains("sha256:")
+    return !reference.contains("sha256:") && ownTags.has(reference)
         && images.find(reference).filter(image -> ownTags.isOwn(reference, EngineImages.id(image))).isPresent();
   }
 

@@ -41,6 +41,11 @@ final class OwnTags {
     return id.equals(recorded);
   }
 
+  /** Whether swarmd has set the tag at some time. It may have been moved since. */
+  synchronized boolean has(String name) {
+    return idByTag.containsKey(key(name));
+  }
+
   synchronized void add(String name, String id) {
     idByTag.put(key(name), id);
     save();

@@ -93,7 +93,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
       return;
     }
     for (Received message : Received.split(into.asSlice(0, length).asByteBuffer().order(ByteOrder.nativeOrder()))) {
-      (socket == route ? reader.ofRouting(message.type(), message.body()) : Reader.ofFilter(message.type(), message.body()))
+      (socket == route ? reader.ofRouting(message.type(), message.body()) : reader.ofFilter(message.type(), message.body()))
           .ifPresent(listener);
     }
   }
@@ -132,11 +132,16 @@ final class DeletionWatch implements NetworkNamespace.Watch {
     private static final int NETCONFA_FORWARDING = 2;
     private static final int ALL_LINKS = -1;
     private static final int NEW_CHAIN = 0xA03;
+    private static final int NEW_GENERATION = 0xA0F;
+
+    /** The kernel keeps 15 characters. */
+    private static final String OUR_THREAD = NamespaceThread.NAME.substring(0, 15);
     /** Of a table, a chain, a rule, a set, and an element of a set. */
     private static final Set<Integer> FILTER_DELETIONS = Set.of(0xA02, 0xA05, 0xA08, 0xA0B, 0xA0E);
 
     /** swarmd's interfaces by index, as last reported. */
     private final Map<Integer, LinkInfo> links = new HashMap<>();
+    private boolean rulesDeleted;
 
     Reader(Collection<LinkInfo> present) {
       know(present);
@@ -178,14 +183,24 @@ final class DeletionWatch implements NetworkNamespace.Watch {
       return happened ? Optional.of(new Deletion.Other()) : Optional.empty();
     }
 
-    /** "swarmd" appears in its table names, and in the interface names of its rules in foreign chains. */
-    static Optional<Deletion> ofFilter(int type, ByteBuffer body) {
-      if (type != NEW_CHAIN && !FILTER_DELETIONS.contains(type)) {
+    /** Reports at the end of a transaction, which names its thread. swarmd itself deletes rules with each task. */
+    Optional<Deletion> ofFilter(int type, ByteBuffer body) {
+      if (type != NEW_GENERATION) {
+        rulesDeleted |= concernsOurRules(type, body);
         return Optional.empty();
       }
+      boolean isForeign = rulesDeleted && !StandardCharsets.ISO_8859_1.decode(body).toString().contains(OUR_THREAD);
+      rulesDeleted = false;
+      return isForeign ? Optional.of(new Deletion.OfPacketRules()) : Optional.empty();
+    }
+
+    /** "swarmd" appears in its table names, and in the interface names of its rules in foreign chains. */
+    private static boolean concernsOurRules(int type, ByteBuffer body) {
+      if (type != NEW_CHAIN && !FILTER_DELETIONS.contains(type)) {
+        return false;
+      }
       String text = StandardCharsets.ISO_8859_1.decode(body).toString();
-      return text.contains("DOCKER-USER") || text.contains(type == NEW_CHAIN ? "FORWARD" : OURS)
-          ? Optional.of(new Deletion.OfPacketRules()) : Optional.empty();
+      return text.contains("DOCKER-USER") || text.contains(type == NEW_CHAIN ? "FORWARD" : OURS);
     }
   }
 }

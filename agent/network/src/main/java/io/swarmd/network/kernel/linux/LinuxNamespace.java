@@ -26,6 +26,7 @@ import java.nio.channels.NetworkChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -345,6 +346,13 @@ final class LinuxNamespace implements NetworkNamespace {
   public boolean isConnected(Set<IpAddress> peers) {
     try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
       return ProgramSockets.isConnected(sockets, peers);
+    }
+  }
+
+  @Override
+  public boolean hasActiveClients(Duration within) {
+    try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
+      return ProgramSockets.hasActiveClients(sockets, within);
     }
   }
 

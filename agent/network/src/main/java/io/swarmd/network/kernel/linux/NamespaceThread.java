@@ -12,6 +12,8 @@ import java.util.function.Supplier;
  */
 final class NamespaceThread {
 
+  static final String NAME = "network-namespace";
+
   /** The usual stack size of a C program. */
   private static final long STACK_BYTES = 8 << 20;
 
@@ -39,7 +41,7 @@ final class NamespaceThread {
   }
 
   private static <T> T onNewThread(Supplier<T> work) {
-    Thread.Builder thread = Thread.ofPlatform().name("network-namespace").daemon().stackSize(STACK_BYTES);
+    Thread.Builder thread = Thread.ofPlatform().name(NAME).daemon().stackSize(STACK_BYTES);
     CompletableFuture<T> outcome = CompletableFuture.supplyAsync(work, thread.inheritInheritableThreadLocals(false)::start);
     try {
       return outcome.join();

@@ -3,9 +3,11 @@ package io.swarmd.network.kernel.linux;
 import io.swarmd.model.address.IpAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The sockets of programs in one namespace. */
@@ -16,14 +18,22 @@ final class ProgramSockets {
   /** The TCP states in which the peer may still send data: SYN_SENT, ESTABLISHED, FIN_WAIT1 and FIN_WAIT2. */
   private static final int RECEIVING = 1 << 1 | 1 << 2 | 1 << 4 | 1 << 5;
   private static final int ESTABLISHED = 1 << 1;
+  private static final int CLOSE_WAIT = 1 << 8;
   private static final int LISTENING = 1 << 10;
   /** The state of unconnected UDP sockets, which accept datagrams from any address. */
   private static final int UNCONNECTED = 1 << 7;
   private static final int KEY_AT = 4;
   private static final int KEY_BYTES = 48;
   private static final int ADDRESS_BYTES = 16;
+  private static final int HEADER_BYTES = 72;
+  private static final int INET_DIAG_INFO = 2;
 
-  private record Open(int family, byte[] key) {
+  /** Offsets in {@code struct tcp_info}. */
+  private static final int LAST_DATA_SENT_AT = 44;
+  private static final int LAST_DATA_RECEIVED_AT = 52;
+
+  /** @param idle the time since a TCP connection last carried data */
+  private record Open(int family, byte[] key, Duration idle) {
 
     ConnectionTuple ends() {
       ByteBuffer fields = ByteBuffer.wrap(key).order(ByteOrder.BIG_ENDIAN);
@@ -47,8 +57,17 @@ final class ProgramSockets {
   }
 
   static boolean isConnected(NetlinkSocket socket, Set<IpAddress> peers) {
-    return Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, Connections.TCP, ESTABLISHED).stream())
-        .anyMatch(open -> peers.contains(open.ends().other()));
+    return tcp(socket, ESTABLISHED).anyMatch(open -> peers.contains(open.ends().other()));
+  }
+
+  static boolean hasActiveClients(NetlinkSocket socket, Duration within) {
+    Set<Integer> ports = tcp(socket, LISTENING).map(open -> open.ends().ownPort()).collect(Collectors.toSet());
+    return tcp(socket, ESTABLISHED | CLOSE_WAIT)
+        .anyMatch(open -> ports.contains(open.ends().ownPort()) && open.idle().compareTo(within) < 0);
+  }
+
+  private static Stream<Open> tcp(NetlinkSocket socket, int states) {
+    return Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, Connections.TCP, states).stream());
   }
 
   /**
@@ -56,8 +75,7 @@ final class ProgramSockets {
    * own timeout. Kernels without support for this ignore the request.
    */
   static void close(NetlinkSocket socket, Predicate<ConnectionTuple> matches) {
-    socket.send(Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, Connections.TCP, RECEIVING).stream())
-        .filter(open -> matches.test(open.ends()))
+    socket.send(tcp(socket, RECEIVING).filter(open -> matches.test(open.ends()))
         .map(open -> request(DESTROY, Message.ACKNOWLEDGE, open.family(), Connections.TCP, RECEIVING, open.key())).toList());
   }
 
@@ -65,11 +83,21 @@ final class ProgramSockets {
     return socket.dump(request(LIST, Message.DUMP, family, protocol, states, new byte[KEY_BYTES]), (data, found) -> {
       byte[] key = new byte[KEY_BYTES];
       data.body().get(KEY_AT, key);
-      found.accept(new Open(family, key));
+      found.accept(new Open(family, key, idleTime(new Attributes(data.body(), HEADER_BYTES))));
     });
   }
 
+  private static Duration idleTime(Attributes socket) {
+    if (!socket.has(INET_DIAG_INFO)) {
+      return Duration.ZERO;
+    }
+    ByteBuffer info = ByteBuffer.wrap(socket.raw(INET_DIAG_INFO)).order(ByteOrder.nativeOrder());
+    return Duration.ofMillis(Math.min(
+        Integer.toUnsignedLong(info.getInt(LAST_DATA_SENT_AT)), Integer.toUnsignedLong(info.getInt(LAST_DATA_RECEIVED_AT))));
+  }
+
   private static Message request(int type, int flags, int family, int protocol, int states, byte[] key) {
-    return new Message(type, flags).bytes(family, protocol, 0, 0).integers(states).raw(key);
+    int extensions = protocol == Connections.TCP ? 1 << (INET_DIAG_INFO - 1) : 0;
+    return new Message(type, flags).bytes(family, protocol, extensions, 0).integers(states).raw(key);
   }
 }

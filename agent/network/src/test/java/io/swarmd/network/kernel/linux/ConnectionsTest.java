@@ -14,9 +14,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,5 +98,21 @@ class ConnectionsTest {
       from.send(ByteBuffer.wrap(new byte[] {1}), target);
       return at.receive(received.clear()) != null;
     });
+  }
+
+  @Test
+  void onlyAcceptedConnectionsWithRecentDataAreActiveClients() throws IOException {
+    Duration recently = Duration.ofMillis(300);
+    try (NetworkNamespace client = place("client", 24, "10.0.1.1"); NetworkNamespace server = place("server", 24, "10.0.1.2");
+        ServerSocketChannel listening = server.listen(new InetSocketAddress("10.0.1.2", PORT));
+        SocketChannel stream = client.stream(new InetSocketAddress("10.0.1.1", 0))) {
+      assertThat(server.hasActiveClients(Duration.ofHours(1))).isFalse();
+      stream.connect(listening.getLocalAddress());
+      Waits.await().until(() -> server.hasActiveClients(Duration.ofHours(1)));
+      assertThat(client.hasActiveClients(Duration.ofHours(1))).isFalse();
+
+      Waits.await().until(() -> !server.hasActiveClients(recently));
+      Waits.await().until(() -> stream.write(ByteBuffer.allocate(1)) == 1 && server.hasActiveClients(recently));
+    }
   }
 }
