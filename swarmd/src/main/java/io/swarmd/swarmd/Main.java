@@ -22,6 +22,7 @@ import io.swarmd.swarmd.flags.LogLevel;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
+import io.swarmd.swarmd.machine.IdleMemory;
 import io.swarmd.swarmd.machine.LazyMBeans;
 import io.swarmd.swarmd.machine.OldGenerationGc;
 import io.swarmd.swarmd.machine.OptimizingCompiler;
@@ -129,6 +130,7 @@ public final class Main {
       return 0;
     }
     OldGenerationGc.limit();
+    IdleMemory.watch();
     return options.engineApi.isEnabled() ? serveDocker(options, arguments) : serve(options);
   }
 

@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A loop on its own thread, which starts with the first task. It uses a lock-free queue and wakes the thread only when it sleeps.
+ * A loop on its own thread, which starts with the first task and ends after a while without tasks and timers.
+ * It uses a lock-free queue and wakes the thread only when it sleeps.
  * Timers belong to the thread: when one is due, its task is added to the end of the queue, so that neither timers nor other tasks
  * can starve.
  */
@@ -20,6 +21,7 @@ final class ThreadLoop implements EventLoop {
   private static final Logger log = LoggerFactory.getLogger(ThreadLoop.class);
   /** 146 years: times further away could not be compared. */
   private static final long LONGEST_DELAY_NANOS = Long.MAX_VALUE / 2;
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
 
   /** The state of the thread; whoever changes it to {@code AWAKE} must start or wake the thread. */
   private enum State {
@@ -29,7 +31,8 @@ final class ThreadLoop implements EventLoop {
   }
 
   private final String name;
-  private final Thread thread;
+  private final long keepAliveNanos;
+  private volatile Thread thread;
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   /** Ordered by due time; used by the thread only. */
@@ -38,8 +41,17 @@ final class ThreadLoop implements EventLoop {
   private volatile boolean closed;
 
   ThreadLoop(String name) {
+    this(name, KEEP_ALIVE);
+  }
+
+  ThreadLoop(String name, Duration keepAlive) {
     this.name = name;
-    this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::work);
+    this.keepAliveNanos = keepAlive.toNanos();
+    this.thread = newThread();
+  }
+
+  private Thread newThread() {
+    return Thread.ofPlatform().daemon().name(name).unstarted(this::work);
   }
 
   @Override
@@ -94,8 +106,9 @@ final class ThreadLoop implements EventLoop {
       Runnable task = tasks.poll();
       if (task != null) {
         run(task);
-      } else {
-        sleep();
+      } else if (sleep()) {
+        retire();
+        return;
       }
     }
     tasks.clear();
@@ -119,17 +132,30 @@ final class ThreadLoop implements EventLoop {
   /**
    * Checks the queue once more after setting the state: a caller that adds a task either sees the state, or its task is found
    * here.
+   *
+   * @return whether the loop has been idle for so long that its thread should end
    */
-  private void sleep() {
+  private boolean sleep() {
+    long began = System.nanoTime();
     state.set(State.ASLEEP);
     if (tasks.isEmpty() && !closed) {
       if (timers.isEmpty()) {
-        LockSupport.park(this);
+        LockSupport.parkNanos(this, keepAliveNanos);
       } else {
         LockSupport.parkNanos(this, timers.first().remainingNanos());
       }
     }
     state.set(State.AWAKE);
+    return timers.isEmpty() && tasks.isEmpty() && System.nanoTime() - began >= keepAliveNanos;
+  }
+
+  /** The next thread is created here, so that it inherits nothing from whoever wakes the loop. */
+  private void retire() {
+    thread = newThread();
+    state.set(State.NEW);
+    if (!tasks.isEmpty()) {
+      wake();
+    }
   }
 
   @Override

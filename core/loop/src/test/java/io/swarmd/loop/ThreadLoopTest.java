@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -163,5 +164,27 @@ class ThreadLoopTest {
     loop.close();
     sleeping.join();
     assertThat(sleeping.isAlive()).isFalse();
+  }
+
+  @Test
+  void idleThreadEndsAndTheNextTaskStartsAnother() throws Exception {
+    try (ThreadLoop idle = new ThreadLoop("idle", Duration.ofMillis(1))) {
+      Thread first = CompletableFuture.supplyAsync(Thread::currentThread, idle).get(30, TimeUnit.SECONDS);
+      assertThat(first.join(Duration.ofSeconds(30))).isTrue();
+
+      CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
+      idle.schedule(Duration.ofMillis(20), () -> inLoop.complete(idle.inLoop()));
+
+      assertThat(inLoop.get(30, TimeUnit.SECONDS)).isTrue();
+    }
+  }
+
+  @Test
+  void losesNoTaskWhileItsThreadEnds() throws Exception {
+    try (ThreadLoop idle = new ThreadLoop("idle", Duration.ZERO)) {
+      for (int round = 0; round < 500; round++) {
+        assertThat(CompletableFuture.supplyAsync(idle::inLoop, idle).get(30, TimeUnit.SECONDS)).isTrue();
+      }
+    }
   }
 }
