@@ -81,8 +81,14 @@ public final class StackProgress {
           throw cause.progress.late(STUCK_TIMEOUT);
         }
       }
-      in.sleep(POLL_INTERVAL);
+      in.sleep(nextInterval());
     }
+  }
+
+  /** Polls take CPU time from containers that start, so they are frequent only when the end may be near. */
+  private Duration nextInterval() {
+    return services.stream().filter(service -> !service.done && !service.isVerifying).count() > 1 ? Progress.LOOK_AGAIN
+        : POLL_INTERVAL;
   }
 
   private List<WatchedService> unfinished() {
@@ -191,9 +197,9 @@ public final class StackProgress {
 
     @Override
     public void printLine(String line) {
-      if (isDrawn && line.startsWith(Progress.VERIFYING)) {
-        isVerifying = true;
-      } else if (printed.add(line)) {
+      boolean startsVerifying = line.startsWith(Progress.VERIFYING);
+      isVerifying |= startsVerifying;
+      if (!(isDrawn && startsVerifying) && printed.add(line)) {
         lines.add(line.contains(name) ? line : name + ": " + line);
       }
     }
