@@ -18,7 +18,7 @@ import io.swarmd.swarmctl.command.Program;
 import io.swarmd.swarmctl.command.Section;
 import io.swarmd.swarmctl.completion.CompletionCommands;
 import io.swarmd.swarmctl.connection.Destination;
-import io.swarmd.swarmctl.connection.SocketConnection;
+import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.dependency.DependencyCommands;
 import io.swarmd.swarmctl.extension.ExtensionCommands;
 import io.swarmd.swarmctl.health.HealthCommand;
@@ -73,7 +73,7 @@ public final class SwarmctlMain {
 
   public static void main(String... arguments) {
     int code = run(arguments);
-    SocketConnection.endAll();
+    Destination.closeAll();
     // All output is written, and shutdown hooks are only for interrupted commands. A normal exit would first load classes for
     // logging.
     Runtime.getRuntime().halt(code);

@@ -1,6 +1,6 @@
 package io.swarmd.swarmctl;
 
-import io.swarmd.swarmctl.connection.SocketConnection;
+import io.swarmd.swarmctl.connection.Destination;
 
 /**
  * Runs several command lines in one process, so that the JVM can record the classes that the program needs. The build runs it
@@ -15,7 +15,7 @@ final class TrainingRun {
     for (String line : lines) {
       SwarmctlMain.run(line.split(" "));
     }
-    SocketConnection.endAll();
+    Destination.closeAll();
     Runtime.getRuntime().exit(0);
   }
 }

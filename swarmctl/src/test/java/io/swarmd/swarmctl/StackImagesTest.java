@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Node;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.swarmctl.connection.DockerContext;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +34,7 @@ class StackImagesTest {
       echo "$@" >> calls
       echo "$DOCKER_CONTEXT $DOCKER_HOST $DOCKER_TLS_VERIFY" >> engines
       case "$1 $2" in
-        'version --format') [ ! -e engine-is-off ] && echo 28.2 ;;
+        'version --format') [ ! -e engine-is-off ] && echo amd64 ;;
         'build --tag')
           cat > typed
           echo 'building it'
@@ -45,7 +47,7 @@ class StackImagesTest {
   private final CommandLineFixture line = new CommandLineFixture();
   private HttpServer engine;
   private String digest = "sha256:1";
-  private final List<String> questions = new ArrayList<>();
+  private final List<String> questions = new CopyOnWriteArrayList<>();
   @TempDir private Path directory;
 
   @BeforeEach
@@ -173,6 +175,20 @@ class StackImagesTest {
     Files.delete(directory.resolve("engines"));
     deploy(file("build: ."), "-H", "manager.test");
     assertThat(Files.readAllLines(directory.resolve("engines"))).containsOnly(" tcp://manager.test:2376 1");
+  }
+
+  @Test
+  void buildsForTheArchitectureOfTheNodes() throws IOException {
+    installDocker();
+    Node.Builder node = Node.newBuilder().setId("n");
+    node.getDescriptionBuilder().getPlatformBuilder().setOs("linux").setArchitecture("aarch64");
+    line.control.nodes.add(node.build());
+
+    line.run("stack", "deploy", "-c", file("build: ."), "shop");
+
+    assertThat(directory.resolve("calls")).content().contains(" --platform linux/arm64 ");
+    assertThat(line.err).as("this docker ignores the flag").contains("gives an image for amd64, which no node has");
+    assertThat(line.control.changes).isEmpty();
   }
 
   @Test

@@ -28,6 +28,7 @@ import io.swarmd.swarmd.machine.OldGenerationGc;
 import io.swarmd.swarmd.machine.OptimizingCompiler;
 import io.swarmd.swarmd.machine.StartUpMemory;
 import io.swarmd.swarmd.node.Node;
+import io.swarmd.swarmd.remote.DialStdioCommand;
 import io.swarmd.swarmd.swarmmode.SwarmMode;
 import io.swarmd.swarmd.takeover.TakeOver;
 import java.io.BufferedOutputStream;
@@ -88,6 +89,10 @@ public final class Main {
       case "check" -> {
         CheckCommand check = new CheckCommand();
         return subcommand(first, check, arguments, () -> check.run(System.out));
+      }
+      case "dial-stdio" -> {
+        DialStdioCommand dial = new DialStdioCommand();
+        return subcommand(first, dial, arguments, () -> dial.run(System.in, new FileOutputStream(FileDescriptor.out)));
       }
       default -> {
         return serve(arguments);

@@ -371,7 +371,7 @@ class AuthorizationWalkTest {
     // The web UI reads by ReadObjects, which gives users only what they may see (WebPageOfManagerTest).
     assertThat(RequiredRole.listed()).filteredOn(method -> method.matches(".*\\.(Backup|KeyRing|Replica|RaftTransport)/.*"))
         .containsExactly("swarmd.v1.Replica/ReadObjects");
-    assertThat(methods(lone.manager.remoteServices())).extracting(MethodDescriptor::getFullMethodName)
+    assertThat(methods(lone.manager.socketServices())).extracting(MethodDescriptor::getFullMethodName)
         .containsAll(RequiredRole.listed());
   }
 

@@ -18,6 +18,7 @@ import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ApplyPolicyRequest;
 import io.swarmd.api.v1.BackupGrpc;
+import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.TakeBackupRequest;
 import io.swarmd.api.v1.Team;
@@ -38,6 +39,7 @@ import io.swarmd.swarmctl.SwarmctlMain;
 import io.swarmd.swarmctl.command.CommandContext;
 import io.swarmd.swarmctl.connection.ApiEndpoint;
 import io.swarmd.swarmctl.connection.Destination;
+import io.swarmd.swarmctl.connection.DockerHost;
 import io.swarmd.swarmd.DockerDrivenNode.CommandResult;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Ports;
@@ -56,9 +58,14 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -264,6 +271,20 @@ class LoginTest {
     docker("service ls").orFail();
   }
 
+  /** More than the server allows at once, so that a stream that is never freed would show. */
+  @Test
+  void oneConnectionCarriesManyCallsOfItsUser() throws Exception {
+    login().orFail();
+    AccessGrpc.AccessBlockingStub access = AccessGrpc.newBlockingStub(connector().apply("docker-context:work"));
+    Callable<String> user = () -> access.getRights(GetRightsRequest.getDefaultInstance()).getUser().getName();
+
+    try (ExecutorService threads = Executors.newFixedThreadPool(100)) {
+      for (Future<String> name : threads.invokeAll(Collections.nCopies(1100, user))) {
+        assertThat(name.get()).isEqualTo(ALICE);
+      }
+    }
+  }
+
   @Test
   void openStreamsEndWithTheLogin() throws Exception {
     login().orFail();
@@ -345,7 +366,8 @@ class LoginTest {
   @Test
   void aRegistryLoginNeverGoesInClearToAPortWithTls() throws Exception {
     login().orFail();
-    String answer = ApiEndpoint.ofDocker("tcp://" + address, environment())
+    Function<String, String> withHost = Map.of("DOCKER_CONFIG", config.toString(), "DOCKER_HOST", "tcp://" + address)::get;
+    String answer = new ApiEndpoint(DockerHost.current(withHost), withHost)
         .get(HttpHead.simpleGet("/distribution/app:1/json"), Waits.WAIT_TIMEOUT);
     assertThat(answer).as("the answer to a member, who is known by TLS only").contains("cannot query a registry for app:1");
     assertThat(docker("login -u ci -p hush registry.example").errorMessage()).doesNotContain("may not call");

@@ -1,16 +1,13 @@
 package io.swarmd.http;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A credential helper of the docker CLI, for nodes and {@code swarmctl}: {@code docker-credential-NAME get} reads a registry from
@@ -32,9 +29,7 @@ public record CredentialHelper(String name, int seconds) {
    * @param variables set for the program, beside those of this process
    */
   public Optional<String> query(String registry, String path, Map<String, String> variables) throws IOException {
-    Path program = Stream.of(path.split(File.pathSeparator))
-        .map(directory -> Path.of(directory, "docker-credential-" + name)).filter(Files::isExecutable).findFirst()
-        .orElseThrow(() -> failure("is not on the PATH"));
+    Path program = Executables.find("docker-credential-" + name, path).orElseThrow(() -> failure("is not on the PATH"));
     ProcessBuilder command = new ProcessBuilder(program.toString(), "get").redirectError(ProcessBuilder.Redirect.DISCARD);
     command.environment().putAll(variables);
     Process asked = command.start();

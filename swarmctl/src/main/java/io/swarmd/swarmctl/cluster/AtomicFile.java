@@ -46,10 +46,16 @@ final class AtomicFile implements AutoCloseable {
     }
     Path unfinished = target.resolveSibling("." + target.getFileName() + ".unfinished");
     Files.deleteIfExists(unfinished);
-    FileChannel channel = FileChannel.open(unfinished,
-        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    FileChannel channel = !isPosix(target) ? FileChannel.open(unfinished, options)
+        : FileChannel.open(unfinished, options,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     return new AtomicFile(target, unfinished, channel, Sha256.newDigest());
+  }
+
+  /** On Windows a file inherits the permissions of its directory, which cannot be opened to flush it. */
+  private static boolean isPosix(Path file) {
+    return file.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   /** Explains in a few words why a file cannot be used. */
@@ -80,7 +86,11 @@ final class AtomicFile implements AutoCloseable {
   /** Flushes the file to disk and renames it. */
   void keep() throws IOException {
     channel.force(true);
+    channel.close();
     Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+    if (!isPosix(target)) {
+      return;
+    }
     try (FileChannel directory = FileChannel.open(target.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
       directory.force(true);
     }

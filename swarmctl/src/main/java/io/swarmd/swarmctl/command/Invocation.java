@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.command;
 
+import com.google.common.base.Suppliers;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -20,6 +21,7 @@ import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.HistoryGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.ManagerNodeGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.StackMountsGrpc;
@@ -30,9 +32,14 @@ import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
+import io.swarmd.http.Executables;
 import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
+import io.swarmd.swarmctl.connection.Destination;
+import io.swarmd.swarmctl.connection.DockerHost;
+import io.swarmd.swarmctl.connection.GatewayChannel;
+import io.swarmd.swarmctl.connection.ThisMachine;
 import io.swarmd.swarmctl.text.Moments;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +53,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import sun.misc.Signal;
 
 /**
@@ -59,6 +69,8 @@ public final class Invocation {
   private final boolean resolveNames;
   private final Map<String, List<String>> given;
   private final List<String> arguments;
+  private final Supplier<Boolean> isOnManager =
+      Suppliers.memoize(() -> ThisMachine.runs(connect(), dockerHost().map(DockerHost::isUnix).orElse(true)))::get;
   private ControlGrpc.ControlBlockingStub control;
   private LogsGrpc.LogsStub logs;
   private TaskConnectionsGrpc.TaskConnectionsBlockingV2Stub connections;
@@ -84,6 +96,33 @@ public final class Invocation {
 
   private Channel connect() {
     return session.connect().apply(socket);
+  }
+
+  /** The Docker API that the command goes to; empty for a control socket. */
+  public Optional<DockerHost> dockerHost() {
+    return Destination.api(socket, environment());
+  }
+
+  /** The connection to that API. */
+  public Optional<GatewayChannel> gateway() {
+    return connect() instanceof GatewayChannel gateway ? Optional.of(gateway) : Optional.empty();
+  }
+
+  /** Starts the ssh or TLS handshake in the background, for a command that has other work to do before its first call. */
+  public void connectEarly() {
+    if (dockerHost().isPresent()) {
+      connect();
+    }
+  }
+
+  /** Whether the manager runs on this machine. The first use makes a call. Thread-safe. */
+  public boolean isOnManager() {
+    return isOnManager.get();
+  }
+
+  /** Managers of earlier releases do not have this service. */
+  public ManagerNodeGrpc.ManagerNodeBlockingV2Stub managerNode() {
+    return ManagerNodeGrpc.newBlockingV2Stub(connect());
   }
 
   /** Returns the client of the Control service; connects on first use. */
@@ -219,6 +258,11 @@ public final class Invocation {
   /** Returns standard input. */
   public InputStream input() {
     return session.in();
+  }
+
+  /** Gives null for a variable that is not set. */
+  public Function<String, String> environment() {
+    return session.environment();
   }
 
   /** Returns an environment variable. */
@@ -399,6 +443,7 @@ public final class Invocation {
     static final int INPUT = 0;
     static final int OUTPUT = 1;
     static final int ERRORS = 2;
+    private static final Map<Integer, Boolean> KNOWN = new ConcurrentHashMap<>();
 
     private Terminal() {}
 
@@ -412,17 +457,34 @@ public final class Invocation {
       return kind != null && !kind.equals("dumb") && isAt(stream);
     }
 
-    /** Runs an action on each SIGWINCH signal. */
+    /** Runs an action on each change of the size. */
     static void onResize(Runnable action) {
-      Signal.handle(new Signal("WINCH"), signal -> action.run());
+      if (Executables.IS_WINDOWS) {
+        WindowsConsole.onResize(WindowsConsole.size(), action);
+      } else {
+        Signal.handle(new Signal("WINCH"), signal -> action.run());
+      }
     }
 
     /** Whether a stream is a terminal. */
     static boolean isAt(int stream) {
+      return KNOWN.computeIfAbsent(stream, Executables.IS_WINDOWS ? WindowsConsole::isAt : Terminal::isAtUnix);
+    }
+
+    private static boolean isAtUnix(int stream) {
       try {
         String device = Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream)).toString();
         return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
-      } catch (IOException | UnsupportedOperationException unknown) {
+      } catch (IOException | UnsupportedOperationException noProc) {
+        return askShell(stream);
+      }
+    }
+
+    /** Slower, but also works on macOS. */
+    private static boolean askShell(int stream) {
+      try {
+        return new ProcessBuilder("/bin/sh", "-c", "test -t " + stream).inheritIO().start().onExit().join().exitValue() == 0;
+      } catch (IOException unknown) {
         return false;
       }
     }

@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.command;
 
 import io.swarmd.api.v1.TerminalSize;
+import io.swarmd.http.Executables;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -13,22 +14,26 @@ import java.util.OptionalInt;
 
 /**
  * Switches the local terminal to raw mode, so that all keys go to the task. The old mode is restored at the end, also when the
- * program is killed. Uses the program {@code stty}, as Java cannot do this.
+ * program is killed. On Unix it uses the program {@code stty}, as Java cannot do this.
  */
 public final class LocalTerminal implements AutoCloseable {
 
-  private final String before;
-  private final Thread atExit = new Thread(this::restore);
+  private final Runnable restore;
+  private final Thread atExit;
 
-  private LocalTerminal(String before) {
-    this.before = before;
+  private LocalTerminal(Runnable restore) {
+    this.restore = restore;
+    this.atExit = new Thread(restore);
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
   public static LocalTerminal enterRawMode() {
-    LocalTerminal terminal = new LocalTerminal(
-        stty(Redirect.INHERIT, "-g")
-            .orElseThrow(() -> new CommandException("cannot configure the terminal: stty is required")));
+    if (Executables.IS_WINDOWS) {
+      return new LocalTerminal(WindowsConsole.enterRawMode());
+    }
+    String before = stty(Redirect.INHERIT, "-g")
+        .orElseThrow(() -> new CommandException("cannot configure the terminal: stty is required"));
+    LocalTerminal terminal = new LocalTerminal(() -> stty(Redirect.INHERIT, before));
     stty(Redirect.INHERIT, "raw", "-echo");
     return terminal;
   }
@@ -45,6 +50,9 @@ public final class LocalTerminal implements AutoCloseable {
   }
 
   private static Optional<TerminalSize> size(Redirect terminal) {
+    if (Executables.IS_WINDOWS) {
+      return WindowsConsole.size();
+    }
     return stty(terminal, "size").map(text -> text.split(" ")).filter(numbers -> numbers.length == 2).map(numbers ->
         TerminalSize.newBuilder().setRows(Integer.parseInt(numbers[0])).setColumns(Integer.parseInt(numbers[1])).build())
         .filter(size -> size.getRows() > 0 && size.getColumns() > 0);
@@ -66,13 +74,9 @@ public final class LocalTerminal implements AutoCloseable {
     }
   }
 
-  private void restore() {
-    stty(Redirect.INHERIT, before);
-  }
-
   @Override
   public void close() {
-    restore();
+    restore.run();
     Runtime.getRuntime().removeShutdownHook(atExit);
   }
 }

@@ -20,8 +20,8 @@ public final class Program {
   public static final String SOCKET = "--socket";
   public static final Flag CONTEXT = Flag.text("--context", "docker context to use instead of the socket");
   /** {@code service create} has a flag of that name too, so the value of this one is kept under its shorthand. */
-  static final Flag HOST = Flag.text("--host", "Docker API address to use instead of the socket: tcp://HOST:PORT or unix:///PATH")
-      .shorthand("-H");
+  static final Flag HOST = Flag.text("--host",
+      "Docker API to use instead of the socket: ssh://USER@HOST, tcp://HOST:PORT or unix:///PATH").shorthand("-H");
   /** The exit code for errors that scripts for SwarmKit's program expect. */
   public static final int FAILED = 255;
   private static final String SOCKET_VARIABLE = "SWARM_SOCKET";
@@ -102,8 +102,11 @@ public final class Program {
     }
     String value = PastedText.trimmed(
         given.isEmpty() ? defaultSocket(session.environment()) : flags.get(given.getFirst()).getLast());
-    return (given.contains(HOST.shorthand()) ? Destination.HOST : given.contains(CONTEXT.name()) ? Destination.CONTEXT : "")
-        + value;
+    if (given.contains(HOST.shorthand()) || given.contains(CONTEXT.name())) {
+      return (given.contains(CONTEXT.name()) ? Destination.CONTEXT : Destination.HOST) + value;
+    }
+    boolean isNamed = !given.isEmpty() || value.equals(session.environment().apply(SOCKET_VARIABLE));
+    return isNamed ? Destination.namedSocket(value) : value;
   }
 
   private static String meant(CommandPath place, String typed) {

@@ -7,6 +7,7 @@ import io.swarmd.model.certificate.CertificateText;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,7 +15,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -26,32 +26,47 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** The Docker API of a manager, on a unix socket or by TLS. Its exceptions have messages for users. Thread-safe. */
+/** Opens connections to a Docker API. Its exceptions have messages for users. Thread-safe. */
 public final class ApiEndpoint {
 
-  public static final String TCP = "tcp://";
   public static final String CA_FILE = "ca.pem";
   public static final String CERTIFICATE = "cert.pem";
   public static final String KEY = "key.pem";
 
-  private static final String UNIX = "unix://";
-  private static final int DEFAULT_PORT = 2376;
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
   private static final int CONNECT_MILLIS = 10_000;
 
-  /** @param socket closing it interrupts all reads and writes */
-  record Connection(InputStream in, OutputStream out, Closeable socket) {
+  /**
+   * @param socket closing it interrupts all reads and writes
+   * @param remarks what ssh has printed
+   */
+  record Connection(InputStream in, OutputStream out, Closeable socket, Supplier<String> remarks) {
+
+    Connection(InputStream in, OutputStream out, Closeable socket) {
+      this(in, out, socket, () -> "");
+    }
+
+    /** Ignores failures: the next read gets the server's reason, or the same failure. */
+    void send(byte[] bytes) {
+      try {
+        out.write(bytes);
+        out.flush();
+      } catch (IOException closed) {
+        // See above.
+      }
+    }
 
     void close() {
       try {
@@ -62,35 +77,32 @@ public final class ApiEndpoint {
     }
   }
 
-  private final String host;
+  private final DockerHost host;
   private final Path certificates;
-  private final boolean isPlain;
+  private final Function<String, String> environment;
+  private final Map<String, String> headers;
   private SSLContext tls;
 
-  /**
-   * @param host as {@link #normalize} returns it
-   * @param certificates a directory with the files that docker has for TLS
-   */
-  ApiEndpoint(String host, Path certificates) {
-    this(host, certificates, false);
-  }
-
-  private ApiEndpoint(String host, Path certificates, boolean isPlain) {
+  public ApiEndpoint(DockerHost host, Function<String, String> environment) throws IOException {
     this.host = host;
-    this.certificates = certificates;
-    this.isPlain = isPlain;
+    this.certificates = host.certificates();
+    this.environment = environment;
+    // They may hold a token, which only a verified server gets.
+    this.headers = usesTls() ? DockerContext.headers(environment) : Map.of();
   }
 
-  /** The Engine that {@code docker} reaches at this address. Any sign of TLS counts, as requests may carry a password. */
-  public static ApiEndpoint ofDocker(String typed, Function<String, String> environment) throws IOException {
-    String host = normalize(typed);
-    Optional<Path> certificates = DockerContext.variable(environment, "DOCKER_CERT_PATH").map(Path::of);
-    if (certificates.isEmpty() && host.startsWith(TCP)) {
-      certificates = DockerContext.at(host, environment).map(DockerContext::certificates).filter(Files::isDirectory);
-    }
-    boolean hasTls = certificates.isPresent() || typed.startsWith("https://") || host.endsWith(":" + DEFAULT_PORT)
-        || Stream.of("DOCKER_TLS", "DOCKER_TLS_VERIFY").anyMatch(name -> DockerContext.variable(environment, name).isPresent());
-    return new ApiEndpoint(host, certificates.orElse(DockerContext.home(environment)), !hasTls);
+  private boolean usesTls() {
+    return host.isTcp() && host.hasTls();
+  }
+
+  /** Adds the headers that every request has. */
+  HttpHead complete(HttpHead request) {
+    headers.forEach(request::with);
+    return request.with("Host", host.isTcp() ? hostAndPort() : "localhost");
+  }
+
+  private String hostAndPort() {
+    return host.address().substring(DockerHost.TCP.length());
   }
 
   /**
@@ -99,38 +111,21 @@ public final class ApiEndpoint {
    * @throws SocketTimeoutException if the answer takes longer than the limit
    */
   public String get(HttpHead request, Duration limit) throws IOException {
-    Connection connection = open();
+    return get(open(), request, limit);
+  }
+
+  /** The same on a given connection, which it closes. */
+  String get(Connection connection, HttpHead request, Duration limit) throws IOException {
     CompletableFuture<Void> done = new CompletableFuture<Void>().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
     var _ = done.whenComplete((_, _) -> connection.close());
     try {
-      String server = host.startsWith(TCP) ? host.substring(TCP.length()) : "docker";
-      connection.out().write(request.with("Host", server).encode());
+      connection.send(complete(request).encode());
       String answer = new String(connection.in().readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
       return answer.contains("\r\n\r\n") ? answer.substring(answer.indexOf("\r\n\r\n")) : "";
     } catch (IOException failed) {
       throw done.isDone() ? new SocketTimeoutException() : failed;
     } finally {
       done.complete(null);
-    }
-  }
-
-  /** Returns {@code unix:///PATH} or {@code tcp://HOST:PORT}. The scheme tcp and its port may be left out. */
-  public static String normalize(String typed) throws IOException {
-    if (typed.startsWith(UNIX)) {
-      return typed;
-    }
-    if (typed.startsWith("ssh://")) {
-      throw new IOException("swarmctl cannot connect to " + typed + ": log in with ssh and run it on the manager");
-    }
-    String invalidMessage = "\"" + typed + "\" is neither HOST:PORT nor unix:///PATH";
-    try {
-      URI address = new URI(TCP + typed.replaceFirst("^(tcp|https)://", "").replaceFirst("/$", ""));
-      if (address.getHost() == null || address.getPort() > 65_535 || !address.getPath().isEmpty()) {
-        throw new IOException(invalidMessage);
-      }
-      return TCP + address.getHost() + ":" + (address.getPort() < 0 ? DEFAULT_PORT : address.getPort());
-    } catch (URISyntaxException malformed) {
-      throw new IOException(invalidMessage, malformed);
     }
   }
 
@@ -147,38 +142,51 @@ public final class ApiEndpoint {
     throw new IOException(file + " holds no certificate in PEM form");
   }
 
-  public String host() {
+  DockerHost host() {
     return host;
   }
 
-  Path certificates() {
-    return certificates;
+  /** Explains why a connection has ended before its response. */
+  IOException explain(IOException broken) {
+    if (broken instanceof SshProcess.LoginException) {
+      return unreachable(broken.getMessage(), broken);
+    }
+    boolean refused = broken instanceof SSLException && String.valueOf(broken.getMessage()).contains("cert");
+    return new IOException(host.describe() + " closed the connection: " + (refused ? loginAdvice()
+        : broken instanceof EOFException ? "it may be stopping or unreachable, or your rights have changed"
+        : OutboundClient.reason(broken)), broken);
   }
 
-  /** Advice for when the server rejects the handshake. */
-  String loginAdvice() {
-    return Files.exists(certificates.resolve(CERTIFICATE)) ? "it rejects the certificate in " + certificates
-        : "you are not logged in: run 'swarmctl login " + host.substring(TCP.length()) + "'";
+  private String loginAdvice() {
+    if (Files.exists(certificates.resolve(CERTIFICATE))) {
+      return "it rejects the certificate in " + certificates;
+    }
+    return headers.containsKey("Authorization") ? "it needs a client certificate, as its access policy has no tokens"
+        : "you are not logged in: run 'swarmctl login " + hostAndPort() + "'";
+  }
+
+  private IOException unreachable(String reason, IOException cause) {
+    return new IOException("cannot connect to " + host.describe() + (reason.contains("\n") ? ":\n" : ": ") + reason, cause);
   }
 
   Connection open() throws IOException {
-    SSLContext context = host.startsWith(UNIX) || isPlain ? null : tls();
+    SSLContext context = usesTls() ? tls() : null;
     try {
-      return host.startsWith(UNIX) ? openUnix() : openTcp(context);
+      return host.isSsh() ? SshProcess.open(host.address(), environment) : host.isUnix() ? openUnix() : openTcp(context);
     } catch (IOException failed) {
-      throw new IOException("cannot connect to " + host + ": " + OutboundClient.reason(failed)
-          + (OutboundClient.isUntrusted(failed) ? ": see --tlscacert of 'swarmctl login'" : ""), failed);
+      throw unreachable(OutboundClient.reason(failed) + (OutboundClient.isUntrusted(failed)
+          ? ": see " + certificates.resolve(CA_FILE) + ", or --tlscacert of 'swarmctl login'" : ""), failed);
     }
   }
 
   private Connection openUnix() throws IOException {
-    SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(host.substring(UNIX.length())));
+    SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(host.address().substring(DockerHost.UNIX.length())));
     return new Connection(new BufferedInputStream(Channels.newInputStream(socket)), Channels.newOutputStream(socket), socket);
   }
 
   /** @param context null without TLS */
   private Connection openTcp(SSLContext context) throws IOException {
-    URI address = URI.create(host);
+    URI address = URI.create(host.address());
     Socket plain = new Socket();
     try {
       plain.connect(new InetSocketAddress(address.getHost(), address.getPort()), CONNECT_MILLIS);

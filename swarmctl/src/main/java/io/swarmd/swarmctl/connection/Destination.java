@@ -24,104 +24,84 @@ public final class Destination {
   /** Prefix for the value of {@code --context}. */
   public static final String CONTEXT = "docker-context:";
 
-  private static final String UNIX = "unix://";
   /** Where the packages put the Docker API. */
-  private static final List<String> DEFAULT_API_SOCKETS = List.of("/run/swarmd-docker.sock", "/run/docker.sock");
+  static final String PACKAGED_API_SOCKET = "/run/swarmd-docker.sock";
+  private static final List<String> DEFAULT_API_SOCKETS = List.of(PACKAGED_API_SOCKET, "/run/docker.sock");
 
   private final Function<String, String> environment;
-  private final Map<String, Channel> gateways = new HashMap<>();
+  private final Map<String, Channel> channels = new HashMap<>();
 
   public Destination(Function<String, String> environment) {
     this.environment = environment;
   }
 
   /**
-   * Returns a channel to a manager.
+   * Returns the channel to a manager, which takes calls from many threads. One to a Docker API connects in the background.
    *
    * @param address the path of a control socket, or a value prefixed with {@link #HOST} or {@link #CONTEXT}
    * @throws StatusRuntimeException with the reason if it is unreachable
    */
   public synchronized Channel connect(String address) {
-    if (gateways.containsKey(address)) {
-      return gateways.get(address);
+    return channels.computeIfAbsent(address, this::open);
+  }
+
+  private Channel open(String address) {
+    Optional<DockerHost> api = api(address, environment);
+    try {
+      return api.isEmpty() ? SocketConnection.connect(address) : new GatewayChannel(new ApiEndpoint(api.get(), environment));
+    } catch (IOException unusable) {
+      throw unavailable(unusable);
     }
+  }
+
+  /** Closes all connections of this process, and stops its ssh processes. */
+  public static void closeAll() {
+    SocketConnection.endAll();
+    ManagerConnections.closeAll();
+  }
+
+  /** The Docker API that an address leads to; empty for a control socket. */
+  public static Optional<DockerHost> api(String address, Function<String, String> environment) {
     try {
       if (address.startsWith(HOST)) {
-        return gateway(address, ofHost(address.substring(HOST.length())));
+        return Optional.of(DockerHost.at(address.substring(HOST.length()), "from --host", environment).withTls());
       }
       if (address.startsWith(CONTEXT)) {
-        return gateway(address, DockerContext.named(address.substring(CONTEXT.length()), environment).endpoint());
+        String name = address.substring(CONTEXT.length());
+        return Optional.of(DockerHost.ofContext(name, "context " + name, environment).withTls());
       }
-      try {
-        return SocketConnection.connect(address);
-      } catch (StatusRuntimeException closed) {
-        return gateway(address, fallbackFor(address).orElseThrow(() -> closed));
-      }
+      return fallbackFor(address, environment).map(DockerHost::withTls);
     } catch (IOException unusable) {
-      throw Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
+      throw unavailable(unusable);
     }
   }
 
-  /** Whether the manager at an address runs on the machine of this program. */
-  public static boolean isThisMachine(String address, Function<String, String> environment) {
-    return api(address, environment).filter(api -> !api.host().startsWith(UNIX)).isEmpty();
+  private static StatusRuntimeException unavailable(IOException unusable) {
+    return Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
   }
 
-  /** The Docker API that the user has chosen by a flag or a login; empty for a control socket. */
-  public static Optional<ApiEndpoint> api(String address, Function<String, String> environment) {
-    Destination destination = new Destination(environment);
-    try {
-      if (address.startsWith(HOST)) {
-        return Optional.of(destination.ofHost(address.substring(HOST.length())));
-      }
-      if (address.startsWith(CONTEXT)) {
-        return Optional.of(DockerContext.named(address.substring(CONTEXT.length()), environment).endpoint());
-      }
-      return Files.notExists(Path.of(address.replaceFirst("^" + UNIX, ""))) ? destination.fallbackFor(address) : Optional.empty();
-    } catch (IOException unusable) {
-      throw Status.UNAVAILABLE.withDescription(unusable.getMessage()).asRuntimeException();
-    }
-  }
-
-  /** The variables that lead {@code docker} to the manager that {@code --context} or {@code --host} names; else none. */
-  public static Map<String, String> dockerVariables(String address, Function<String, String> environment) {
-    if (address.startsWith(CONTEXT)) {
-      return Map.of("DOCKER_CONTEXT", address.substring(CONTEXT.length()));
-    }
-    if (!address.startsWith(HOST)) {
-      return Map.of();
-    }
-    ApiEndpoint api = api(address, environment).orElseThrow();
-    return api.host().startsWith(UNIX) ? Map.of("DOCKER_HOST", api.host())
-        : Map.of("DOCKER_HOST", api.host(), "DOCKER_TLS_VERIFY", "1", "DOCKER_CERT_PATH", api.certificates().toString());
-  }
-
-  private Channel gateway(String address, ApiEndpoint endpoint) {
-    return gateways.computeIfAbsent(address, first -> new GatewayChannel(endpoint));
-  }
-
-  /** Takes the certificates where docker would, or else those of a context with that address. */
-  private ApiEndpoint ofHost(String typed) throws IOException {
-    String host = ApiEndpoint.normalize(typed);
-    Optional<Path> given = DockerContext.variable(environment, "DOCKER_CERT_PATH").map(Path::of);
-    return new ApiEndpoint(host, given.isPresent() ? given.get()
-        : DockerContext.at(host, environment).map(DockerContext::certificates).orElse(DockerContext.home(environment)));
+  /** The address of a control socket that the user has named. It never leads to another swarm, even if it is the default. */
+  public static String namedSocket(String path) {
+    return path.equals(DEFAULT_SOCKET) ? DockerHost.UNIX + path : path;
   }
 
   /** Never falls back to another swarm if this machine has a control socket. */
-  private Optional<ApiEndpoint> fallbackFor(String address) throws IOException {
-    Path socket = Path.of(address.replaceFirst("^" + UNIX, ""));
-    boolean isUsual = address.equals(DEFAULT_SOCKET);
-    if (Files.notExists(socket)) {
-      Optional<DockerContext> login = isUsual ? DockerContext.currentLogin(environment) : Optional.empty();
-      return login.isPresent() ? Optional.of(login.get().endpoint()) : Optional.empty();
+  private static Optional<DockerHost> fallbackFor(String address, Function<String, String> environment) throws IOException {
+    String path = address.startsWith(DockerHost.UNIX) ? address.substring(DockerHost.UNIX.length()) : address;
+    if (Files.notExists(Path.of(path))) {
+      return address.equals(DEFAULT_SOCKET) ? DockerHost.configured(environment) : Optional.empty();
     }
-    if (Files.isWritable(socket)) {
+    if (Files.isWritable(Path.of(path))) {
       return Optional.empty();
     }
-    return DockerContext.variable(environment, "DOCKER_HOST").filter(host -> host.startsWith(UNIX))
-        .or(() -> DEFAULT_API_SOCKETS.stream().filter(path -> isUsual && Files.exists(Path.of(path))).findFirst()
-            .map(UNIX::concat))
-        .map(host -> new ApiEndpoint(host, DockerContext.home(environment)));
+    if (DockerContext.variable(environment, DockerHost.VARIABLE).filter(host -> host.startsWith(DockerHost.UNIX)).isPresent()) {
+      return DockerHost.configured(environment);
+    }
+    for (String socket : DEFAULT_API_SOCKETS) {
+      if (path.equals(DEFAULT_SOCKET) && Files.exists(Path.of(socket))) {
+        return Optional.of(DockerHost.at(DockerHost.UNIX + socket, "as you may not open " + path, environment));
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -6,7 +6,9 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Structs;
 import com.google.protobuf.util.Values;
+import io.swarmd.http.Executables;
 import io.swarmd.model.digest.Sha256;
+import io.swarmd.model.text.CommaSeparated;
 import io.swarmd.model.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -35,9 +38,11 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
     return Optional.ofNullable(environment.apply(name)).filter(value -> !value.isEmpty());
   }
 
-  static Path home(Function<String, String> environment) {
-    return variable(environment, "DOCKER_CONFIG").map(Path::of)
-        .orElseGet(() -> Path.of(variable(environment, "HOME").orElseGet(() -> System.getProperty("user.home")), ".docker"));
+  /** docker's directory. */
+  public static Path home(Function<String, String> environment) {
+    String userHome = variable(environment, Executables.IS_WINDOWS ? "USERPROFILE" : "HOME")
+        .orElseGet(() -> System.getProperty("user.home"));
+    return variable(environment, "DOCKER_CONFIG").map(Path::of).orElseGet(() -> Path.of(userHome, ".docker"));
   }
 
   public static DockerContext named(String name, Function<String, String> environment) throws IOException {
@@ -50,10 +55,44 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
     if (variable(environment, "DOCKER_HOST").isPresent()) {
       return Optional.empty();
     }
-    Path settings = home(environment).resolve(SETTINGS);
+    return Optional.of(named(currentName(environment), environment)).filter(DockerContext::isLogin);
+  }
+
+  /** Empty if none is chosen. */
+  static String currentName(Function<String, String> environment) throws IOException {
     Optional<String> chosen = variable(environment, "DOCKER_CONTEXT");
-    String name = chosen.isPresent() ? chosen.get() : Files.isReadable(settings) ? text(json(settings), "currentContext") : "";
-    return Optional.of(named(name, environment)).filter(DockerContext::isLogin);
+    return chosen.isPresent() ? chosen.get() : text(settings(environment), "currentContext");
+  }
+
+  private static Struct settings(Function<String, String> environment) throws IOException {
+    Path file = home(environment).resolve(SETTINGS);
+    return Files.isReadable(file) ? json(file) : Struct.getDefaultInstance();
+  }
+
+  /** The headers that docker adds to each request, such as a token. Error messages contain no part of them. */
+  static Map<String, String> headers(Function<String, String> environment) throws IOException {
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    String source = "DOCKER_CUSTOM_HEADERS";
+    Optional<String> custom = variable(environment, source);
+    if (custom.isPresent()) {
+      CommaSeparated.parse(custom.get()).forEach(pair ->
+          headers.put(pair.substring(0, Math.max(0, pair.indexOf('='))).strip(), pair.substring(pair.indexOf('=') + 1)));
+    } else {
+      source = "HttpHeaders of " + home(environment).resolve(SETTINGS);
+      // Go reads the members of JSON objects in any case.
+      settings(environment).getFieldsMap().entrySet().stream().filter(member -> member.getKey().equalsIgnoreCase("HttpHeaders"))
+          .flatMap(member -> member.getValue().getStructValue().getFieldsMap().entrySet().stream())
+          .forEach(header -> headers.put(header.getKey(), header.getValue().getStringValue()));
+    }
+    headers.replaceAll((_, value) -> value.strip());
+    if (!headers.entrySet().stream().allMatch(header -> isHeader(header.getKey(), header.getValue()))) {
+      throw new IOException(source + " has a header with an invalid name or value");
+    }
+    return headers;
+  }
+
+  private static boolean isHeader(String name, String value) {
+    return name.matches("[\\w.-]+") && value.chars().noneMatch(Character::isISOControl);
   }
 
   /** A context with this address; one of a login if there are several. */
@@ -113,13 +152,6 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
   /** The directory with {@code ca.pem}, {@code cert.pem} and {@code key.pem}. */
   public Path certificates() {
     return home.resolve("contexts/tls").resolve(id()).resolve("docker");
-  }
-
-  ApiEndpoint endpoint() throws IOException {
-    if (host.isEmpty()) {
-      throw new IOException("there is no docker context " + name + ": see 'docker context ls', or run 'swarmctl login'");
-    }
-    return new ApiEndpoint(ApiEndpoint.normalize(host), certificates());
   }
 
   /**

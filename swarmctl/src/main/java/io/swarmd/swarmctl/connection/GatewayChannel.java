@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.connection;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -9,49 +8,44 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.http.HttpHead;
-import io.swarmd.http.OutboundClient;
 import io.swarmd.proto.CallFrame;
 import io.swarmd.proto.CallFrame.Kind;
 import io.swarmd.swarmctl.connection.ApiEndpoint.Connection;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Locale;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.net.ssl.SSLException;
 
 /**
  * Makes gRPC calls through a manager's Docker API, with the user's rights (docs/reference/teams/logins.md, 5.4). Unary calls are
- * plain requests, and share a connection. Every other call upgrades its own connection.
+ * plain requests. Every other call upgrades its connection.
  */
-final class GatewayChannel extends Channel {
-
-  /** A busy server closes a connection that was idle for 2 s, and an interrupted call must not be retried. */
-  private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final int MAX_HEAD_BYTES = 32 << 10;
-  private static final Pattern STATUS = Pattern.compile("http/1\\.[01] (\\d{3})");
-  private static final Pattern LENGTH = Pattern.compile("\ncontent-length: *(\\d{1,9})\r");
-
-  private record Idle(Connection connection, long sinceNanos) {}
+public final class GatewayChannel extends Channel {
 
   private final ApiEndpoint endpoint;
-  private final AtomicReference<Idle> idle = new AtomicReference<>();
+  private final ManagerConnections connections;
 
   GatewayChannel(ApiEndpoint endpoint) {
     this.endpoint = endpoint;
+    this.connections = new ManagerConnections(endpoint);
+  }
+
+  public DockerHost host() {
+    return endpoint.host();
+  }
+
+  /** As {@link ApiEndpoint#get}, over the connection of the calls. */
+  public String get(HttpHead request, Duration limit) throws IOException {
+    return connections.request(connection -> endpoint.get(connection, request, limit));
   }
 
   @Override
@@ -62,59 +56,6 @@ final class GatewayChannel extends Channel {
   @Override
   public String authority() {
     return "localhost";
-  }
-
-  private Connection connection() throws IOException {
-    Idle last = idle.getAndSet(null);
-    if (last != null && System.nanoTime() - last.sinceNanos() < MAX_IDLE_NANOS) {
-      return last.connection();
-    }
-    if (last != null) {
-      last.connection().close();
-    }
-    return endpoint.open();
-  }
-
-  private void release(Connection connection) {
-    if (!idle.compareAndSet(null, new Idle(connection, System.nanoTime()))) {
-      connection.close();
-    }
-  }
-
-  /**
-   * Reads the head of a response, and returns it in lower case.
-   *
-   * @throws StatusRuntimeException with the server's message unless it has the expected status
-   */
-  private String head(InputStream in, String expected) throws IOException {
-    StringBuilder read = new StringBuilder();
-    while (read.length() < MAX_HEAD_BYTES && read.indexOf("\r\n\r\n", read.length() - 4) < 0) {
-      int next = in.read();
-      if (next < 0) {
-        throw new EOFException();
-      }
-      read.append((char) next);
-    }
-    String head = read.toString().toLowerCase(Locale.ROOT);
-    Matcher first = STATUS.matcher(head);
-    String status = first.lookingAt() ? first.group(1) : "";
-    if (status.equals(expected) && (head.contains(CallFrame.MEDIA_TYPE) || head.contains(CallFrame.PROTOCOL))) {
-      return head;
-    }
-    Matcher length = LENGTH.matcher(head);
-    String message = length.find() ? message(in.readNBytes(Math.min(MAX_HEAD_BYTES, Integer.parseInt(length.group(1))))) : "";
-    throw (message.isEmpty() || status.equals("404")
-        ? Status.UNAVAILABLE.withDescription(endpoint.host() + " does not serve swarmctl: it is a Docker Engine, a swarmd of an "
-            + "earlier release, or another program")
-        : (status.equals("403") ? Status.PERMISSION_DENIED : Status.UNAVAILABLE).withDescription(message)).asRuntimeException();
-  }
-
-  private static String message(byte[] body) {
-    try {
-      return DockerContext.text(DockerContext.parse(new String(body, StandardCharsets.UTF_8)), "message");
-    } catch (InvalidProtocolBufferException other) {
-      return "";
-    }
   }
 
   /** A dedicated thread connects, reads, and invokes the listener. */
@@ -174,7 +115,7 @@ final class GatewayChannel extends Channel {
 
     private void run() {
       try {
-        end.complete(exchange());
+        end.complete(isUnary() ? connections.request(this::exchange) : exchange(connections.open()));
       } catch (IOException | RuntimeException failed) {
         end.complete(failed instanceof IOException ? Status.UNAVAILABLE.withDescription(failed.getMessage())
             : Status.fromThrowable(failed));
@@ -183,38 +124,28 @@ final class GatewayChannel extends Channel {
       callbacks.execute(() -> listener.onClose(end.join(), new Metadata()));
     }
 
-    private Status exchange() throws IOException {
-      Connection connection = connection();
+    private Status exchange(Connection connection) throws IOException {
       used.set(connection);
       try {
         return end.isDone() ? Status.CANCELLED : isUnary() ? unary(connection) : streams(connection);
       } catch (IOException broken) {
-        boolean refused = broken instanceof SSLException && String.valueOf(broken.getMessage()).contains("cert");
-        throw new IOException(endpoint.host() + " closed the connection: " + (refused ? endpoint.loginAdvice()
-            : broken instanceof EOFException ? "it may be stopping, or your rights have changed" : OutboundClient.reason(broken)),
-            broken);
+        throw endpoint.explain(broken);
       }
     }
 
     private HttpHead post() {
-      return HttpHead.request("POST", CallFrame.PATH + method.getFullMethodName()).with("Host",
-          endpoint.host().startsWith(ApiEndpoint.TCP) ? endpoint.host().substring(ApiEndpoint.TCP.length()) : authority());
-    }
-
-    private void sendRequest(Connection connection, HttpHead request, byte[] body) {
-      try {
-        connection.out().write(request.encode(body));
-      } catch (IOException refused) {
-        // The server may have sent a reason, which is read next.
-      }
+      return endpoint.complete(HttpHead.request("POST", CallFrame.PATH + method.getFullMethodName()));
     }
 
     private Status unary(Connection connection) throws IOException {
-      sendRequest(connection, post().with("Content-Type", CallFrame.MEDIA_TYPE), unsent.toByteArray());
-      boolean stays = !head(connection.in(), "200").contains("\nconnection: close");
+      connection.send(post().with("Content-Type", CallFrame.MEDIA_TYPE).encode(unsent.toByteArray()));
+      GatewayResponse response = GatewayResponse.read(connection.in());
+      if (!response.hasFrame()) {
+        throw response.rejection(connection, host());
+      }
       CallFrame answer = CallFrame.read(connection.in(), Integer.MAX_VALUE);
-      if (stays && used.compareAndSet(connection, null)) {
-        release(connection);
+      if (response.keepsConnection() && used.compareAndSet(connection, null)) {
+        connections.release(connection);
       }
       if (answer.kind() != Kind.MESSAGE) {
         return answer.status();
@@ -224,8 +155,11 @@ final class GatewayChannel extends Channel {
     }
 
     private Status streams(Connection connection) throws IOException {
-      sendRequest(connection, post().with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL), new byte[0]);
-      head(connection.in(), "101");
+      connection.send(post().with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL).encode(new byte[0]));
+      GatewayResponse response = GatewayResponse.read(connection.in());
+      if (!response.upgradesTo(CallFrame.PROTOCOL)) {
+        throw response.rejection(connection, host());
+      }
       synchronized (writing) {
         upgraded = true;
         write(unsent.toByteArray());
@@ -250,14 +184,10 @@ final class GatewayChannel extends Channel {
     private void write(byte[] frames) {
       synchronized (writing) {
         Connection connection = used.get();
-        try {
-          if (!upgraded) {
-            unsent.writeBytes(frames);
-          } else if (connection != null) {
-            connection.out().write(frames);
-          }
-        } catch (IOException ended) {
-          // The reader gets the status, or the same failure.
+        if (!upgraded) {
+          unsent.writeBytes(frames);
+        } else if (connection != null) {
+          connection.send(frames);
         }
       }
     }

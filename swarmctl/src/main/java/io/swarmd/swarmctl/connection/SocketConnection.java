@@ -80,7 +80,7 @@ public final class SocketConnection {
   }
 
   /** Closes all connections. Otherwise the JVM would wait 0.3 s at exit for their threads, which block in system calls. */
-  public static void endAll() {
+  static void endAll() {
     THREADS.forEach(thread -> thread.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS));
     THREADS.forEach(thread -> thread.terminationFuture().awaitUninterruptibly(END_MILLIS));
   }

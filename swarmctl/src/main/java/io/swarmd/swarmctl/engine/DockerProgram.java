@@ -1,17 +1,15 @@
 package io.swarmd.swarmctl.engine;
 
+import io.swarmd.http.Executables;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.connection.Destination;
-import java.io.File;
+import io.swarmd.swarmctl.connection.DockerHost;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,17 +27,46 @@ public final class DockerProgram {
 
   private final Invocation in;
   private final Path program;
+  /** Replace the user's choice of an Engine, unless they are empty. */
+  private final Map<String, String> engine;
 
-  private DockerProgram(Invocation in, Path program) {
+  private DockerProgram(Invocation in, Path program, Map<String, String> engine) {
     this.in = in;
     this.program = program;
+    this.engine = engine;
   }
 
   /** Empty where it is not installed. */
   public static Optional<DockerProgram> find(Invocation in) {
-    return Arrays.stream(in.variable("PATH").orElse("").split(File.pathSeparator)).filter(directory -> !directory.isEmpty())
-        .map(directory -> Path.of(directory, "docker")).filter(Files::isExecutable).findFirst()
-        .map(program -> new DockerProgram(in, program));
+    return Executables.find("docker", in.variable("PATH").orElse("")).map(program -> new DockerProgram(in, program, Map.of()));
+  }
+
+  /** Uses the Engine of a manager. */
+  public DockerProgram at(DockerHost manager) {
+    return new DockerProgram(in, program, manager.variables());
+  }
+
+  /** Uses the user's own Engine: docker's current one, or its default if the current one is the manager. */
+  public DockerProgram apartFrom(DockerHost manager) {
+    try {
+      return DockerHost.current(in.environment()).address().equals(manager.address())
+          ? new DockerProgram(in, program, Map.of("DOCKER_CONTEXT", "default")) : this;
+    } catch (IOException onlyForDocker) {
+      return this; // such as a named pipe of Windows
+    }
+  }
+
+  /** Writes the archive of an image. docker prints its errors itself. */
+  public void save(String image, OutputStream to) throws IOException, InterruptedException {
+    Process process = start(List.of("save", image), Map.of()).redirectError(Redirect.INHERIT).start();
+    try (InputStream archive = process.getInputStream()) {
+      archive.transferTo(to);
+      if (process.waitFor() != 0) {
+        throw new CommandException("docker cannot save the image " + image + ": see its output above");
+      }
+    } finally {
+      process.destroy();
+    }
   }
 
   /** Returns what a command prints; empty when it fails. */
@@ -94,11 +121,9 @@ public final class DockerProgram {
         new ProcessBuilder(Stream.concat(Stream.of(program.toString()), arguments.stream()).toList());
     SETTINGS.forEach(name -> in.variable(name).ifPresentOrElse(
         value -> command.environment().put(name, value), () -> command.environment().remove(name)));
-    Map<String, String> chosen = Destination.dockerVariables(in.address(), name -> in.variable(name).orElse(null));
-    if (!chosen.isEmpty()) {
-      // An image must be built where the stack is deployed.
+    if (!engine.isEmpty()) {
       command.environment().keySet().removeAll(ENGINE_SETTINGS);
-      command.environment().putAll(chosen);
+      command.environment().putAll(engine);
     }
     command.environment().putAll(variables);
     return command;

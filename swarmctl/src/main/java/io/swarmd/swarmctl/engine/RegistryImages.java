@@ -7,8 +7,9 @@ import io.swarmd.api.Platform;
 import io.swarmd.http.HttpHead;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.ApiEndpoint;
-import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.connection.DockerContext;
+import io.swarmd.swarmctl.connection.DockerHost;
+import io.swarmd.swarmctl.connection.GatewayChannel;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -16,12 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.concurrent.Semaphore;
 
 /** Resolves image names to their current digests in registries, through the chosen Docker API, or else docker's Engine. */
 public final class RegistryImages {
 
-  private static final String DEFAULT_ENGINE = "unix:///var/run/docker.sock";
+  /** sshd drops connections while ten others are logging in. */
+  private static final int MAX_CONNECTIONS = 8;
   /** Engines time out on an unresponsive registry after half a minute. */
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(40);
 
@@ -38,22 +40,17 @@ public final class RegistryImages {
     }
   }
 
-  private final Optional<ApiEndpoint> chosen;
-  private final String engine;
-  private final Function<String, String> environment;
+  private final Invocation in;
+  private final Semaphore separateConnections = new Semaphore(MAX_CONNECTIONS);
+  private volatile String address = "";
 
   public RegistryImages(Invocation in) {
-    environment = name -> in.variable(name).orElse(null);
-    chosen = Destination.api(in.address(), environment);
-    engine = chosen.map(ApiEndpoint::host).or(() -> in.variable("DOCKER_HOST").filter(host -> !host.isEmpty()))
-        .or(() -> DockerProgram.find(in).flatMap(docker ->
-            docker.query("context", "inspect", "--format", "{{.Endpoints.docker.Host}}")).filter(host -> !host.isEmpty()))
-        .orElse(DEFAULT_ENGINE);
+    this.in = in;
   }
 
-  /** The address of the Docker API that is queried. */
+  /** The address of the Docker API that was queried. */
   public String address() {
-    return engine;
+    return address;
   }
 
   /**
@@ -65,22 +62,34 @@ public final class RegistryImages {
     if (!image.matches("[\\w./:@-]+")) {
       throw new UnknownImageException("invalid image name");
     }
-    if (!engine.matches("(unix|tcp|https)://.*")) {
-      throw new UnknownImageException("swarmctl cannot connect to the Engine at " + engine + ": use unix:// or tcp://");
-    }
     try {
-      ApiEndpoint api = chosen.isPresent() ? chosen.get() : ApiEndpoint.ofDocker(engine, environment);
       // No API version, as Engines reject versions that are too old.
       HttpHead request = HttpHead.simpleGet("/distribution/" + image + "/json");
       login.ifPresent(text -> request.with("X-Registry-Auth", text));
-      return Optional.of(read(api.get(request, LOOKUP_TIMEOUT)));
+      return Optional.of(read(get(request)));
     } catch (SocketTimeoutException silent) {
       throw new UnknownImageException("the Engine is not responding");
     } catch (IOException failed) {
-      if (engine.startsWith("unix://") || failed.getCause() instanceof ConnectException) {
+      if (address.startsWith(DockerHost.UNIX) || failed.getCause() instanceof ConnectException) {
         return Optional.empty();
       }
       throw new UnknownImageException(failed.getMessage());
+    }
+  }
+
+  private String get(HttpHead request) throws IOException {
+    Optional<GatewayChannel> manager = in.gateway();
+    if (manager.isPresent()) {
+      address = manager.get().host().address();
+      return manager.get().get(request, LOOKUP_TIMEOUT);
+    }
+    DockerHost engine = DockerHost.current(in.environment());
+    address = engine.address();
+    separateConnections.acquireUninterruptibly();
+    try {
+      return new ApiEndpoint(engine, in.environment()).get(request, LOOKUP_TIMEOUT);
+    } finally {
+      separateConnections.release();
     }
   }
 

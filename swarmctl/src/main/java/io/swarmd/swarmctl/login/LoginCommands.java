@@ -19,6 +19,7 @@ import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.connection.ApiEndpoint;
 import io.swarmd.swarmctl.connection.ClientKeys;
 import io.swarmd.swarmctl.connection.DockerContext;
+import io.swarmd.swarmctl.connection.DockerHost;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -52,8 +53,8 @@ public final class LoginCommands {
   private static void run(Invocation in, boolean isLogin) {
     try {
       String typed = in.arguments().isEmpty() ? PastedText.trimmed(in.text("-H")) : in.argument();
-      Optional<String> host = typed.isEmpty() ? Optional.empty() : Optional.of(ApiEndpoint.normalize(typed));
-      if (host.isPresent() && !host.get().startsWith(ApiEndpoint.TCP)) {
+      Optional<String> host = typed.isEmpty() ? Optional.empty() : Optional.of(DockerHost.normalize(typed));
+      if (host.isPresent() && !host.get().startsWith(DockerHost.TCP)) {
         throw new UsageException("a unix socket needs no login: specify the TLS port of a manager, as HOST:PORT");
       }
       DockerContext context = context(in, host);
@@ -119,7 +120,7 @@ public final class LoginCommands {
   /** @param body empty for a GET */
   private static <B extends Message.Builder> B callLoginApi(String host, String caCertificates, String body, B responseBuilder)
       throws IOException {
-    String server = host.substring(ApiEndpoint.TCP.length());
+    String server = host.substring(DockerHost.TCP.length());
     String url = "https://" + server + PATH;
     try (OutboundClient client = OutboundClient.forManager(caCertificates)) {
       OutboundClient.Response got = body.isEmpty() ? client.get(url) : client.post(url, "application/json", body);

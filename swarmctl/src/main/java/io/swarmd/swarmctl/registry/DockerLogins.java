@@ -42,8 +42,7 @@ public final class DockerLogins {
 
   /** Locates the configuration file like the docker CLI; a missing file contains no logins. */
   public static DockerLogins of(Function<String, Optional<String>> environment) {
-    Path directory = environment.apply("DOCKER_CONFIG").filter(path -> !path.isEmpty()).map(Path::of)
-        .orElseGet(() -> Path.of(environment.apply("HOME").orElse("."), ".docker"));
+    Path directory = DockerContext.home(name -> environment.apply(name).orElse(null));
     return new DockerLogins(read(VARIABLE, environment.apply(VARIABLE).orElse("")), read(directory.resolve("config.json")),
         environment);
   }

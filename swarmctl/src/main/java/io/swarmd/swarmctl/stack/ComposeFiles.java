@@ -27,6 +27,7 @@ final class ComposeFiles {
   }
 
   static void deploy(Invocation in) {
+    in.connectEarly();
     StackDeployment.run(in, read(in, Optional.of(in.argument())));
   }
 

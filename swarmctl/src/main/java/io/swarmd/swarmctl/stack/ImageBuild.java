@@ -9,6 +9,7 @@ import io.swarmd.compose.yaml.Value;
 import io.swarmd.compose.yaml.Value.Fields;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.engine.DockerProgram;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,16 +23,25 @@ import java.util.function.UnaryOperator;
  * Builds a service's image with the installed {@code docker}, so that its builder finds secrets, keys and caches.
  *
  * @param imageOf the image of another service that this one is built from
+ * @param defaultPlatform for a service that sets none
  */
-record ImageBuild(Project project, Service service, Build build, UnaryOperator<String> imageOf) {
+record ImageBuild(Project project, Service service, Build build, UnaryOperator<String> imageOf, Optional<String> defaultPlatform) {
 
   private static final String SERVICE = "service:";
 
   /** Whether the build context exists. People who only run a program often have just its Compose file. */
   static boolean isSourceHere(Build build) {
+    if (!isLocal(build)) {
+      return true;
+    }
     Path directory = Path.of(build.context());
-    return !directory.isAbsolute() || Files.isDirectory(directory)
+    return Files.isDirectory(directory)
         && (build.dockerfileInline().isPresent() || Files.exists(directory.resolve(build.dockerfile().orElse("Dockerfile"))));
+  }
+
+  /** A context may also be a URL, which is no valid {@link Path} on Windows. */
+  private static boolean isLocal(Build build) {
+    return new File(build.context()).isAbsolute();
   }
 
   /** @param name the image's tag, in addition to those in the file */
@@ -56,7 +66,7 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
 
   private List<String> arguments() {
     Arguments arguments = new Arguments();
-    boolean isLocal = Path.of(build.context()).isAbsolute();
+    boolean isLocal = isLocal(build);
     arguments.add("--file", build.dockerfileInline().map(_ -> Optional.of("-")).orElse(build.dockerfile()
         .map(file -> isLocal ? Path.of(build.context()).resolve(file).toString() : file)));
     arguments.addPairs("--build-arg", build.args());
@@ -84,7 +94,7 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
     arguments.add("--isolation", build.isolation().filter(word -> !word.equals("default")));
     // An Engine keeps images of one platform unless it was set up for more, so that several are for pushing only.
     arguments.add("--platform", service.platform().or(() ->
-        build.platforms().size() == 1 ? Optional.of(build.platforms().getFirst()) : Optional.empty()));
+        build.platforms().size() == 1 ? Optional.of(build.platforms().getFirst()) : defaultPlatform));
     arguments.list.add(build.context());
     return arguments.list;
   }

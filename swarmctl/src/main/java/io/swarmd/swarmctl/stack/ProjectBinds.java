@@ -17,6 +17,7 @@ import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.text.CommaSeparated;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ final class ProjectBinds {
     }
     wanted.services.forEach((name, spec) -> spec.getTask().getContainer().getMountsList().stream()
         .filter(mount -> mount.getType() == Mount.Type.BIND && !mount.getSource().contains("{{")
-            && Path.of(mount.getSource()).startsWith(project.directory()))
+            && isBelow(project.directory(), mount))
         .forEach(mount -> binds.add(new Bind(name, mount, origin(name, mount)))));
     binds.forEach(this::translate);
   }
@@ -178,7 +179,7 @@ final class ProjectBinds {
 
   private void keep(Bind bind, Path source) {
     change(bind, spec -> spec.getTaskBuilder().getContainerBuilder().getMountsBuilder(index(bind, spec))
-        .setSource(source.toString()));
+        .setSource(withSlashes(source)));
   }
 
   /** If so, the directory is mounted from the node, as in the releases that the cluster runs. */
@@ -266,7 +267,7 @@ final class ProjectBinds {
         .setTarget(bind.mount().getTarget()).setReadonly(bind.mount().getReadonly());
     // A bind hides what the image has there.
     mount.getVolumeOptionsBuilder().setNocopy(true).putLabels(Stack.LABEL, project.name())
-        .setSubpath(directory.relativize(bind.source()).toString());
+        .setSubpath(withSlashes(directory.relativize(bind.source())));
     change(bind, spec -> {
       spec.getTaskBuilder().getContainerBuilder().setMounts(index(bind, spec), mount);
       dropBindLabels(spec, mount.getTarget());
@@ -337,7 +338,17 @@ final class ProjectBinds {
   }
 
   private String relative(Path source) {
-    return project.directory().relativize(source).toString();
+    return withSlashes(project.directory().relativize(source));
+  }
+
+  /** Nodes need slashes, and the names of volumes must not depend on the client's operating system. */
+  private static String withSlashes(Path path) {
+    return path.toString().replace(path.getFileSystem().getSeparator(), "/");
+  }
+
+  /** A path of a node may have characters that Windows does not allow. */
+  static boolean isBelow(Path directory, Mount mount) {
+    return new File(mount.getSource()).isAbsolute() && Path.of(mount.getSource()).startsWith(directory);
   }
 
   private String displayPath(Path source) {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,7 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
             "has more than " + PackedFiles.MAX_FILES + " files, or " + PackedFiles.MAX_DEPTH + " levels of directories", true);
       }
       PackedFile.Builder file = PackedFile.newBuilder();
-      PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
       if (found.isSymbolicLink()) {
         Path link = Files.readSymbolicLink(path);
         if (link.isAbsolute() || root.relativize(path).resolveSibling(link).normalize().startsWith("..")) {
@@ -137,6 +137,11 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
     }
 
     private PackedFile.Builder withOwner(PackedFile.Builder file, Path path) throws IOException {
+      if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+        // Windows does not tell scripts from other files, nor who in a container may write, nor what is confidential.
+        isPrivate = true;
+        return file.setMode(keepsOwners ? 0777 : 0755);
+      }
       Map<String, Object> unix = Files.readAttributes(path, "unix:mode,uid,gid", LinkOption.NOFOLLOW_LINKS);
       int mode = (Integer) unix.get("mode") & PackedFiles.MODE_BITS;
       int forAll = file.hasFolder() ? OTHERS_LIST : OTHERS_READ;

@@ -1,5 +1,8 @@
 package io.swarmd.swarmctl.stack;
 
+import com.google.common.base.Suppliers;
+import com.google.common.base.Throwables;
+import io.swarmd.api.Node;
 import io.swarmd.api.Platform;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.compose.project.Project;
@@ -7,12 +10,14 @@ import io.swarmd.compose.project.Service;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.engine.BuildEngine;
 import io.swarmd.swarmctl.engine.DockerProgram;
+import io.swarmd.swarmctl.engine.ImageUpload;
 import io.swarmd.swarmctl.engine.RegistryImages;
 import io.swarmd.swarmctl.engine.RegistryImages.RegistryImage;
-import io.swarmd.swarmctl.engine.RegistryImages.UnknownImageException;
 import io.swarmd.swarmctl.registry.DockerLogins;
 import io.swarmd.swarmctl.registry.Registry;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +25,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Chooses each service's image: the registry's current one, or a local one, which is built first if the service has
@@ -42,14 +52,19 @@ final class ServiceImages {
   private final Set<String> building = new HashSet<>();
   /** Images for which no Engine could be queried. */
   private final Set<String> unresolved = new HashSet<>();
-  private RegistryImages registries;
-  private DockerProgram docker;
+  private final Map<String, Future<Optional<RegistryImage>>> queries = new HashMap<>();
+  private final Map<String, Optional<String>> logins = new HashMap<>();
+  private final RegistryImages registries;
+  private final Supplier<List<Node>> nodes;
+  private BuildEngine engine;
 
   /** @param builds false to change nothing: services then keep the local images that they have */
   ServiceImages(Invocation in, Project project, boolean builds) {
     this.in = in;
     this.project = project;
     this.builds = builds;
+    this.registries = new RegistryImages(in);
+    this.nodes = Suppliers.memoize(in::listNodes)::get;
   }
 
   /** The names of the services whose images were not built, although a deploy would. */
@@ -82,7 +97,7 @@ final class ServiceImages {
   /** As {@code docker stack deploy} does it with its flag {@code --resolve-image}. */
   private ServiceSpec resolved(ServiceSpec wanted, Optional<ServiceSpec> stored) {
     Optional<ServiceSpec> same = stored.filter(spec -> label(spec).equals(label(wanted)));
-    String when = in.given(StackCommands.RESOLVE.name()) ? in.text(StackCommands.RESOLVE.name()) : "always";
+    String when = whenToResolve();
     if (when.equals("always") || when.equals("changed") && same.isEmpty()) {
       Optional<RegistryImage> found = registryImage(wanted);
       String image = wanted.getTask().getContainer().getImage();
@@ -119,21 +134,49 @@ final class ServiceImages {
   }
 
   private Optional<RegistryImage> lookUp(String image) {
-    if (registries == null) {
-      registries = new RegistryImages(in);
-    }
     try {
-      Optional<RegistryImage> found = registries.find(image, in.on(StackCommands.LOGIN.name())
-          ? DockerLogins.of(in::variable).find(Registry.of(image)) : Optional.empty());
+      Optional<RegistryImage> found = queries.computeIfAbsent(image, this::startQuery).get();
       if (found.isEmpty()) {
         unresolved.add(image);
       }
       return found;
-    } catch (UnknownImageException unknown) {
+    } catch (ExecutionException failed) {
+      Throwables.throwIfUnchecked(failed.getCause());
       in.err().println("Warning: nodes may run different versions of " + image + ", as its digest is not known: "
-          + unknown.getMessage());
+          + failed.getCause().getMessage());
       return Optional.empty();
+    } catch (InterruptedException interrupted) {
+      throw CommandException.interrupted();
     }
+  }
+
+  /** Starts to look up the images that {@link #choose} is sure to need, all at once. Does not wait, and prints nothing. */
+  void prefetch(Collection<ServiceSpec> specs) {
+    if (!whenToResolve().equals("always")) {
+      return;
+    }
+    Set<String> pulled = project.services().values().stream()
+        .filter(service -> service.build().isEmpty() && !isNeverPulled(service))
+        .map(service -> ServiceTranslation.name(project, service.name())).collect(Collectors.toSet());
+    specs.stream().filter(spec -> pulled.contains(spec.getAnnotations().getName()))
+        .map(spec -> spec.getTask().getContainer().getImage()).filter(image -> !image.equals(HOST_IMAGE))
+        .forEach(image -> queries.computeIfAbsent(image, this::startQuery));
+  }
+
+  private Future<Optional<RegistryImage>> startQuery(String image) {
+    FutureTask<Optional<RegistryImage>> query = new FutureTask<>(() -> registries.find(image, login(Registry.of(image))));
+    Thread.ofPlatform().daemon().name("registry").start(query);
+    return query;
+  }
+
+  /** Once for each registry, and one at a time, as a credential helper may prompt. */
+  private synchronized Optional<String> login(Registry registry) {
+    return !in.on(StackCommands.LOGIN.name()) ? Optional.empty()
+        : logins.computeIfAbsent(registry.key(), _ -> DockerLogins.of(in::variable).find(registry));
+  }
+
+  private String whenToResolve() {
+    return in.given(StackCommands.RESOLVE.name()) ? in.text(StackCommands.RESOLVE.name()) : "always";
   }
 
   private ServiceSpec withLocal(Service service, ServiceSpec wanted, Optional<ServiceSpec> stored) {
@@ -146,8 +189,23 @@ final class ServiceImages {
     String image = local(service);
     List<String> platform = List.of(program.query("image", "inspect", "--format", "{{.Os}} {{.Architecture}}",
         builds ? image : service.image().orElse(repository(service))).orElse("").split(" ", -1));
+    if (platform.size() > 1 && service.platform().isEmpty()) {
+      requireNodeFor(service, platform.get(1));
+    }
+    if (builds) {
+      new ImageUpload(in, program).sendIfMissing(image);
+    }
     return withLocal(wanted, image, platform.size() < 2 ? List.of()
         : List.of(Platform.newBuilder().setOs(platform.get(0)).setArchitecture(platform.get(1)).build()));
+  }
+
+  /** Otherwise the old tasks would stop, and the new ones stay pending. */
+  private void requireNodeFor(Service service, String architecture) {
+    List<String> present = BuildEngine.architectures(nodes.get());
+    if (!present.isEmpty() && !present.contains(architecture)) {
+      throw buildError(service, "gives an image for " + architecture + ", which no node has: build it for linux/"
+          + present.getFirst());
+    }
   }
 
   private static boolean isNeverPulled(Service service) {
@@ -179,8 +237,8 @@ final class ServiceImages {
     boolean isNeverPulled = isNeverPulled(service);
     String found = isNeverPulled ? service.image().orElse(repository) : repository;
     if (!isNeverPulled) {
-      new ImageBuild(project, service, service.build().orElseThrow(), other -> local(project.services().get(other)))
-          .run(docker(service), repository, in.on(StackCommands.QUIET.name()));
+      new ImageBuild(project, service, service.build().orElseThrow(), other -> local(project.services().get(other)),
+          engine(service).crossPlatform(nodes.get())).run(docker(service), repository, in.on(StackCommands.QUIET.name()));
     }
     // With some Engines, docker's build output is not the image id.
     String id = docker(service).query("image", "inspect", "--format", "{{.Id}}", found).orElseThrow(() -> new CommandException(
@@ -195,20 +253,21 @@ final class ServiceImages {
   }
 
   private CommandException buildError(Service service, String text) {
-    return new CommandException(project.problem(text, "services", service.name(), "build").toString());
+    String attribute = service.build().isPresent() ? "build" : "pull_policy";
+    return new CommandException(project.problem(text, "services", service.name(), attribute).toString());
   }
 
   private DockerProgram docker(Service service) {
-    if (docker == null) {
-      String attribute = service.build().isPresent() ? "build" : "pull_policy";
-      docker = DockerProgram.find(in).orElseThrow(() -> new CommandException(project.problem(
-          "needs the docker CLI, which is not installed: install it, or use an image from a registry", "services",
-          service.name(), attribute).toString()));
-      if (docker.query("version", "--format", "{{.Server.Version}}").isEmpty()) {
-        throw new CommandException(project.problem("needs a Docker Engine, but none is reachable: start one, set DOCKER_HOST, "
-            + "or use an image from a registry", "services", service.name(), attribute).toString());
-      }
+    return engine(service).docker();
+  }
+
+  private BuildEngine engine(Service service) {
+    if (engine == null) {
+      DockerProgram docker = DockerProgram.find(in).orElseThrow(() ->
+          buildError(service, "needs the docker CLI, which is not installed: install it, or use an image from a registry"));
+      engine = BuildEngine.choose(in, docker).orElseThrow(() -> buildError(service,
+          "needs a Docker Engine, but none is reachable: start one, set DOCKER_HOST, or use an image from a registry"));
     }
-    return docker;
+    return engine;
   }
 }

@@ -25,7 +25,6 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
-import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ final class StackDeployment {
     // Connects first, so that a failure or a password prompt comes once.
     in.control();
     allowedPaths = Pending.start(this::queryAllowedPaths);
-    onNode = Pending.start(() -> Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null)));
+    onNode = Pending.start(in::isOnManager);
     stored = new StoredStack(in, project, wanted);
     check = new DeployCheck(project, wanted, stored, problems);
     wanted.services.replaceAll(this::withStoredMode);
@@ -80,6 +79,9 @@ final class StackDeployment {
   }
 
   private void deploy() {
+    boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
+    ServiceImages images = new ServiceImages(in, project, !isDryRun);
+    images.prefetch(wanted.services.values());
     boolean isOnNode = onNode.get();
     Optional<Set<Path>> allowed = allowedPaths.get();
     ProjectBinds binds = translateBinds(path -> allowed.map(paths -> paths.contains(path)).orElse(isOnNode));
@@ -106,8 +108,6 @@ final class StackDeployment {
     StackVolumes volumes = new StackVolumes(in, project, wanted.services, stored);
     volumes.check(staying);
 
-    boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
-    ServiceImages images = new ServiceImages(in, project, !isDryRun);
     wanted.services.replaceAll((name, spec) ->
         images.choose(wanted.source(name), spec, Optional.ofNullable(stored.services.get(name)).map(Service::getSpec)));
     if (mounts.addAll()) {

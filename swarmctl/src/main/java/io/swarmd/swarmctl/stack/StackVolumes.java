@@ -14,9 +14,7 @@ import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.storage.HomePlan;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.volume.LocalVolumes;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +85,7 @@ final class StackVolumes {
     PlanHomesRequest request = PlanHomesRequest.newBuilder().setStack(project.name()).addAllNames(names).addAllOrphans(orphans)
         .addAllServices(wanted.values())
         .setKeepData(in.on(StackCommands.KEEP_DATA.name()))
-        .setOnManager(Destination.isThisMachine(in.address(), name -> in.variable(name).orElse(null))).build();
+        .setOnManager(in.isOnManager()).build();
     return LocalVolumes.plan(() -> in.localVolumes().planHomes(request),
         () -> HomePlan.of(request, stored, nodes, query -> LocalVolumes.list(in, query)
             .orElse(ListLocalVolumesResponse.newBuilder().setNoHomes("the manager's swarmd is too old").build())));
@@ -109,7 +107,7 @@ final class StackVolumes {
   private boolean isInProject(Mount mount) {
     // A project in the root directory contains all paths, which then refer to the nodes.
     return mount.getType() == Mount.Type.BIND && project.directory().getNameCount() > 0
-        && Path.of(mount.getSource()).startsWith(project.directory());
+        && ProjectBinds.isBelow(project.directory(), mount);
   }
 
   /** Paths next to the Compose file exist on this machine only. Where they get no home, the tasks may run on others. */

@@ -31,6 +31,7 @@ import io.swarmd.dispatcher.image.ImagesService;
 import io.swarmd.dispatcher.image.NodeImageLookup;
 import io.swarmd.dispatcher.move.NodeVolumeCalls;
 import io.swarmd.dispatcher.move.VolumeMovesService;
+import io.swarmd.dockerapi.local.ImageLoader;
 import io.swarmd.history.SwarmHistory;
 import io.swarmd.history.segment.DiskFiles;
 import io.swarmd.identity.IdentityException;
@@ -68,6 +69,7 @@ import io.swarmd.swarmd.gossip.GossipMembers;
 import io.swarmd.swarmd.keys.LockWatch;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import io.swarmd.swarmd.metrics.SwarmTally;
+import io.swarmd.swarmd.remote.ManagerNodeService;
 import io.swarmd.swarmd.replica.ReplicaService;
 import io.swarmd.swarmd.stuck.ProgressWatch;
 import java.io.IOException;
@@ -169,7 +171,7 @@ public final class Manager implements AutoCloseable {
       undo.keep(remote::shutdownNow);
       remoteHealth.set(HealthService.RAFT, true);
       control = undo.keep(ControlSocket.open(settings.controlSocket(), identity,
-          Authorization.controlSocket(() -> identity.current().asLocalCaller()), localServices()));
+          Authorization.controlSocket(() -> identity.current().asLocalCaller()), localServices(settings)));
       localHealth.set(HealthService.CONTROL_API, true);
       progress = undo.keep(new ProgressWatch(environment, store, new StuckStoreHandler()));
       parts.startQuorumAlert(ManagerData.in(settings.directory()).raft().resolve("quorum-alert"));
@@ -215,10 +217,12 @@ public final class Manager implements AutoCloseable {
     }
   }
 
-  private List<BindableService> localServices() {
+  private List<BindableService> localServices(ManagerSettings settings) {
+    BindableService node = new ManagerNodeService(store, settings.identity().current().nodeId(),
+        settings.directory().certificates().certificatePath(), new ImageLoader(settings.engine()));
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
     return Stream.of(parts.services(connections.lookup), connections.services(), auditServices, volumeServices,
-            ServerReflection.services(), List.of(localHealth, new ReplicaService(store::replicated, store::leading)))
+            ServerReflection.services(), List.of(localHealth, node, new ReplicaService(store::replicated, store::leading)))
         .flatMap(List::stream)
         .<BindableService>map(service -> intercepted(proxy, service)).toList();
   }

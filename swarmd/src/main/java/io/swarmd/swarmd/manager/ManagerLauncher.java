@@ -29,6 +29,7 @@ import io.swarmd.swarmd.secret.SecretDrivers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import io.swarmd.dockerapi.local.LocalEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +66,7 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
         remote, advertised, Path.of(options.listenControlApi), start.logStart(), cluster,
         options.availability(), options.allocation.settings(), Duration.ofDays(options.recovery.lateRenewal), onLocked, failed,
         options.audit.syslog(options.hostname.isEmpty() ? MachineDescription.hostname() : options.hostname),
-        new SecretDrivers(options.secretDriverDirectory, options::engineAddress)));
+        new SecretDrivers(options.secretDriverDirectory, options::engineAddress), LocalEngine.at(options::engineAddress)));
     forceNew.set(false);
     AdvertisedAddress address = AdvertisedAddress.keep(environment, identity, manager.group(), advertised.toString());
     return new Launched(manager, start.joinGroup(manager.group(), advertised.toString(), environment), address);

@@ -10,6 +10,7 @@ import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.raftstore.RaftSettings;
 import io.swarmd.raftstore.sealing.LiveKeyRing;
 import io.swarmd.swarmd.audit.SyslogAddress;
+import io.swarmd.dockerapi.local.LocalEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,11 +28,12 @@ import java.util.function.Consumer;
  * @param onLocked called when the node's key, unencrypted until then, was locked
  * @param failed called when the replicated log can no longer be used
  * @param syslog where the audit log is sent too
+ * @param engine takes uploaded images
  */
 public record ManagerSettings(StateDirectory directory, NodeIdentity identity, LiveKeyRing keys, HostAndPort remote,
     HostAndPort advertised, Path controlSocket, RaftSettings.Start start, ClusterSettings cluster,
     NodeSpec.Availability availability, AllocatorSettings allocation, Duration lateRenewal, Runnable onLocked,
-    Consumer<Throwable> failed, Optional<SyslogAddress> syslog, SecretProvider secretDrivers) {
+    Consumer<Throwable> failed, Optional<SyslogAddress> syslog, SecretProvider secretDrivers, LocalEngine engine) {
 
   /** Without secret drivers. */
   public ManagerSettings(StateDirectory directory, NodeIdentity identity, LiveKeyRing keys, HostAndPort remote,
@@ -39,7 +41,7 @@ public record ManagerSettings(StateDirectory directory, NodeIdentity identity, L
       NodeSpec.Availability availability, AllocatorSettings allocation, Duration lateRenewal, Runnable onLocked,
       Consumer<Throwable> failed, Optional<SyslogAddress> syslog) {
     this(directory, identity, keys, remote, advertised, controlSocket, start, cluster, availability, allocation, lateRenewal,
-        onLocked, failed, syslog, SecretProvider.NONE);
+        onLocked, failed, syslog, SecretProvider.NONE, LocalEngine.none());
   }
 
   /** Without syslog and secret drivers. */

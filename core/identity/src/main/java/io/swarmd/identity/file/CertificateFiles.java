@@ -128,6 +128,10 @@ public final class CertificateFiles {
     return Files.exists(founding);
   }
 
+  public Path certificatePath() {
+    return certificate;
+  }
+
   /** Deletes the node's key and certificate; keeps the authority. */
   public synchronized void deleteNode() {
     delete(key);

@@ -5,7 +5,6 @@ import io.swarmd.api.Driver;
 import io.swarmd.api.GenericResource;
 import io.swarmd.api.ResourceRequirements;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.v1.Team;
 import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.resource.GenericResources;
@@ -65,18 +64,7 @@ final class MemberContainers {
     if (!image.host().equals(HOST_IMAGE.host()) || !image.path().startsWith(LIBRARY)) {
       return false;
     }
-    String name = image.path().substring(LIBRARY.length());
-    for (int end = name.length() - 1; end > 0; end--) {
-      if (name.charAt(end) == '-' || name.charAt(end) == '_') {
-        String stack = name.substring(0, end);
-        Optional<Team> owner = member.policy().message().getTeamsList().stream()
-            .filter(team -> Member.containsName(team.getStacksList(), stack)).findFirst();
-        if (owner.isPresent()) {
-          return !member.is(owner.get());
-        }
-      }
-    }
-    return false;
+    return member.policy().ownerOfImage(image.path().substring(LIBRARY.length())).filter(team -> !member.is(team)).isPresent();
   }
 
   static Optional<String> capabilities(Member member, ContainerSpec spec) {

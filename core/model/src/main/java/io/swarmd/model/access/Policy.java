@@ -75,6 +75,17 @@ public final class Policy {
         : Optional.ofNullable(owners.get(lower(stack))).filter(team -> byName.isEmpty() || byName.get() == team);
   }
 
+  /** The team whose stack and {@code -} or {@code _} begin the name of a built image; the longest stack counts. */
+  public Optional<Team> ownerOfImage(String repository) {
+    for (int end = repository.length() - 1; end > 0; end--) {
+      Team team = "-_".indexOf(repository.charAt(end)) < 0 ? null : owners.get(lower(repository.substring(0, end)));
+      if (team != null) {
+        return Optional.of(team);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** The team whose stack and {@code _} begin the name; the longest stack counts. */
   public Optional<Team> ownerOfName(String name) {
     String lower = lower(name);

@@ -13,6 +13,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -111,6 +113,11 @@ public final class PackedFiles {
 
   /** Writes a relative path as in a URI. Only that form keeps all bytes of a name, whatever the locale of the process is. */
   public static String escaped(Path relative) {
+    if (!relative.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      // Names are text there, and the URI of a path would begin with a drive.
+      return URLEncoder.encode(relative.toString().replace('\\', '/'), StandardCharsets.UTF_8).replace("+", "%20")
+          .replace("%2F", "/");
+    }
     return Path.of("/").resolve(relative).toUri().getRawPath().replaceAll("^/|/$", "");
   }
 

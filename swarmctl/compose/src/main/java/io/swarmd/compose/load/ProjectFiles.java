@@ -6,6 +6,7 @@ import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Place;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.variables.Variables;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,7 +42,7 @@ record ProjectFiles(List<Path> files, Path directory, Variables variables) {
     }
     String separator = variables.get("COMPOSE_PATH_SEPARATOR");
     List<Path> files = absolute(caller, !request.files().isEmpty() ? request.files()
-        : split(variables.get("COMPOSE_FILE"), separator == null || separator.isEmpty() ? ":" : separator));
+        : split(variables.get("COMPOSE_FILE"), separator == null || separator.isEmpty() ? File.pathSeparator : separator));
     if (files.isEmpty()) {
       files = search(sources, start).orElseThrow(() -> new ComposeException(new Problem(new Place(caller.toString(), 0), "",
           "there is no " + String.join(", ", NAMES) + " here or in a parent directory: create one, or specify a file with -c")));

@@ -40,7 +40,8 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
     String name = name(found, request.name(), sources);
     Variables variables = found.variables().with(NAME_VARIABLE, name);
     Attribute root = Attribute.root(sources.report());
-    Value merged = new Loader(sources, shell.get("HOME")).load(found.files(), found.directory(), variables);
+    String home = shell.get(shell.get("HOME") == null ? "USERPROFILE" : "HOME");
+    Value merged = new Loader(sources, home).load(found.files(), found.directory(), variables);
     if (!(ComposeSchema.FILE.completed(merged, root) instanceof Fields whole)) {
       throw new ComposeException(new Problem(new Place(sources.name(found.files().getFirst()), 0), "",
           "this file is empty: write services:, and a service below it"));

@@ -59,6 +59,8 @@ public enum RequiredRole {
       ANY_ROLE swarmd.v1.Statuses ListStatuses
       MEMBER swarmd.v1.Audit ReadAudit
       ANYBODY swarmd.v1.Access GetRights
+      ANY_ROLE swarmd.v1.ManagerNode Identify
+      MEMBER swarmd.v1.ManagerNode UploadImage
       MEMBER swarmd.v1.StackMounts PlanMounts
       MEMBER swarmd.v1.Access TestDeployment
       """);

@@ -12,8 +12,10 @@ import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Answer;
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.Limits;
 import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Target;
+import io.swarmd.http.Multiplexer;
 import io.swarmd.proto.CallFrame;
 import io.swarmd.proto.CallFrame.Kind;
 import java.io.ByteArrayInputStream;
@@ -23,21 +25,17 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.io.AbstractConnection;
-import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.HttpStream;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Blocker;
-import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /**
@@ -68,6 +66,7 @@ public final class CallGateway {
   };
 
   private final Managers managers;
+  private final Semaphore freeStreams = new Semaphore(Limits.USUAL.connections());
 
   /** @param managers managers whose calls carry no user */
   public CallGateway(Managers managers) {
@@ -90,11 +89,13 @@ public final class CallGateway {
       return true;
     }
     var method = MethodDescriptor.newBuilder(BYTES, BYTES).setFullMethodName(name.group(1));
-    if (request.getHeaders().contains(HttpHeader.UPGRADE, CallFrame.PROTOCOL)) {
-      response.setStatus(HttpStatus.SWITCHING_PROTOCOLS_101);
-      response.getHeaders().put(HttpHeader.CONNECTION, "Upgrade").put(HttpHeader.UPGRADE, CallFrame.PROTOCOL);
-      request.setAttribute(HttpStream.UPGRADE_CONNECTION_ATTRIBUTE, new Streams(
-          request.getConnectionMetaData().getConnection().getEndPoint(), request.getComponents().getExecutor(), manager,
+    EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
+    if (request.getHeaders().contains(HttpHeader.UPGRADE, Multiplexer.PROTOCOL) && !MultiplexedConnection.isStream(client)) {
+      upgrade(request, response, Multiplexer.PROTOCOL,
+          new MultiplexedConnection(client, request.getConnectionMetaData().getConnector(), freeStreams));
+      callback.succeeded();
+    } else if (request.getHeaders().contains(HttpHeader.UPGRADE, CallFrame.PROTOCOL)) {
+      upgrade(request, response, CallFrame.PROTOCOL, new Streams(client, request.getComponents().getExecutor(), manager,
           method.setType(MethodDescriptor.MethodType.BIDI_STREAMING).build()));
       callback.succeeded();
     } else {
@@ -103,6 +104,12 @@ public final class CallGateway {
       response.write(true, answer, callback);
     }
     return true;
+  }
+
+  private static void upgrade(Request request, Response response, String protocol, UpgradedConnection connection) {
+    response.setStatus(HttpStatus.SWITCHING_PROTOCOLS_101);
+    response.getHeaders().put(HttpHeader.CONNECTION, "Upgrade").put(HttpHeader.UPGRADE, protocol);
+    request.setAttribute(HttpStream.UPGRADE_CONNECTION_ATTRIBUTE, connection);
   }
 
   private Channel channelOf(User user) {
@@ -130,25 +137,16 @@ public final class CallGateway {
   }
 
   /** The upgraded connection of one call. Each direction has a thread, which waits while its receiver is slow. */
-  private static final class Streams extends AbstractConnection implements Connection.UpgradeTo {
-
-    private static final int CHUNK_BYTES = 32 << 10;
+  private static final class Streams extends UpgradedConnection {
 
     private final Channel manager;
     private final MethodDescriptor<byte[], byte[]> method;
-    private ByteBuffer received = BufferUtil.allocate(CHUNK_BYTES);
     private volatile BlockingClientCall<byte[], byte[]> call;
 
     Streams(EndPoint client, Executor executor, Channel manager, MethodDescriptor<byte[], byte[]> method) {
       super(client, executor);
       this.manager = manager;
       this.method = method;
-    }
-
-    @Override
-    public void onUpgradeTo(ByteBuffer early) {
-      received = BufferUtil.allocate(Math.max(CHUNK_BYTES, early.remaining()));
-      BufferUtil.append(received, early);
     }
 
     @Override
@@ -161,7 +159,7 @@ public final class CallGateway {
 
     /** Keeps reading after the last message to detect a client disconnect. */
     private void toManager() {
-      try (InputStream client = new FromClient()) {
+      try (InputStream client = input()) {
         CallFrame frame = CallFrame.read(client, MAX_MESSAGE_BYTES);
         for (; frame.kind() == Kind.MESSAGE; frame = CallFrame.read(client, MAX_MESSAGE_BYTES)) {
           call.write(frame.content());
@@ -200,21 +198,7 @@ public final class CallGateway {
     }
 
     private void send(CallFrame frame) throws IOException {
-      try (Blocker.Callback written = Blocker.callback()) {
-        getEndPoint().write(written, ByteBuffer.wrap(frame.encode()));
-        written.block();
-      }
-    }
-
-    /** A watch may be idle for days. */
-    @Override
-    public boolean onIdleExpired(TimeoutException timeout) {
-      return false;
-    }
-
-    @Override
-    public void onFillable() {
-      throw new IllegalStateException("the connection is read by its own thread");
+      write(ByteBuffer.wrap(frame.encode()));
     }
 
     @Override
@@ -223,41 +207,6 @@ public final class CallGateway {
         call.cancel("the client has disconnected", null);
       }
       super.onClose(cause);
-    }
-
-    private final class FromClient extends InputStream {
-
-      @Override
-      public int read() throws IOException {
-        return hasMore() ? Byte.toUnsignedInt(received.get()) : -1;
-      }
-
-      @Override
-      public int read(byte[] into, int offset, int maxLength) throws IOException {
-        if (maxLength > 0 && !hasMore()) {
-          return -1;
-        }
-        int length = Math.min(maxLength, received.remaining());
-        received.get(into, offset, length);
-        return length;
-      }
-
-      private boolean hasMore() throws IOException {
-        while (!received.hasRemaining()) {
-          BufferUtil.clear(received);
-          int length = getEndPoint().fill(received);
-          if (length < 0) {
-            return false;
-          }
-          if (length == 0) {
-            try (Blocker.Callback readable = Blocker.callback()) {
-              getEndPoint().fillInterested(readable);
-              readable.block();
-            }
-          }
-        }
-        return true;
-      }
     }
   }
 }

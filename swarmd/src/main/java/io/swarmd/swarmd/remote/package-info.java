@@ -1,0 +1,2 @@
+/** What {@code swarmctl} on another machine needs from a manager's own machine. */
+package io.swarmd.swarmd.remote;

@@ -1,0 +1,2 @@
+/** {@code swarmctl} on another machine than the managers. */
+package io.swarmd.interop.remote;
