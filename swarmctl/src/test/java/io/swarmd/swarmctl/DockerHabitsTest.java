@@ -50,6 +50,8 @@ class DockerHabitsTest {
   void mistypedCommandFails() {
     assertThat(line.fails("unknown command \"bakup\" for \"swarmctl volume\"", "volume", "bakup", "db"))
         .startsWith("Did you mean 'swarmctl volume backup'?");
+    assertThat(line.fails("unknown command \"logs\" for \"swarmctl\"", "logs", "web"))
+        .startsWith("Did you mean 'swarmctl service logs'?");
   }
 
   @Test

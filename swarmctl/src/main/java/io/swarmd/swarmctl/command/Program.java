@@ -110,6 +110,11 @@ public final class Program {
   }
 
   private static String meant(CommandPath place, String typed) {
+    // Compose users type "logs", which is no misspelled "login".
+    Optional<CommandPath> ofService = place.next("service").flatMap(service -> service.next(typed));
+    if (ofService.isPresent()) {
+      return "Did you mean '" + ofService.get().fullName() + "'?";
+    }
     return ClosestWord.to(typed, place.entries().stream().map(Entry::name).toList())
         .map(name -> "Did you mean '" + place.fullName() + " " + name + "'?").orElse("");
   }
