@@ -50,20 +50,21 @@ class StartUpCache {
   @TempDir private Path directory;
 
   @Test
-  void createCache() throws IOException, InterruptedException {
+  void createCache() throws Exception {
     String built = System.getProperty("program.jar");
     assumeTrue(built != null, "the package step of the build makes the start-up cache");
     Path jar = Path.of(built);
     Path socket = directory.resolve("m.sock");
-    try (FakeManager manager = new FakeManager(socket)) {
+    try (FakeManager manager = new FakeManager(socket); FakeGateway gateway = new FakeGateway(directory)) {
       fill(manager.control);
       // The first request to a manager may be so slow that the program would take it for one that requires TLS.
       ControlGrpc.newBlockingStub(SocketConnection.connect(socket.toString())).listNodes(ListNodesRequest.getDefaultInstance());
-      List<String> lines = Stream.concat(deploys(), LINES.stream()).map(line -> "--socket " + socket + " " + line).toList();
-      int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(), lines).waitFor();
+      Stream<String> local = Stream.concat(deploys(), LINES.stream()).map(line -> "--socket " + socket + " " + line);
+      List<String> lines = Stream.concat(local, FakeGateway.LINES.stream()).toList();
+      int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor();
       assertThat(code).as("see rehearsal.log in target/start").isZero();
       if (System.getProperty("program.java") != null) { // only packaging needs the list, for the client archive
-        assertThat(PROGRAM.startListingRun(jar, TrainingRun.class.getName(), lines).waitFor()).isZero();
+        assertThat(PROGRAM.startListingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor()).isZero();
       }
     }
     PROGRAM.installCache(jar);

@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * A built program of this project, in {@code bin}; it uses the jar of the module with the same name.
@@ -57,6 +58,12 @@ public record BuiltProgram(Path root, String name, String options) {
    * ends. The output is written to {@code rehearsal.log} next to the cache.
    */
   public Process startTrainingRun(Path jar, String main, List<String> arguments) throws IOException {
+    return startTrainingRun(jar, main, arguments, Map.of());
+  }
+
+  /** The same with additional environment variables. */
+  public Process startTrainingRun(Path jar, String main, List<String> arguments, Map<String, String> variables)
+      throws IOException {
     CacheableJars.prepare(jar.resolveSibling("lib"));
     NativeCode.unpack(jar.resolveSibling("lib"));
     Path start = Files.createDirectories(jar.resolveSibling("start"));
@@ -65,16 +72,20 @@ public record BuiltProgram(Path root, String name, String options) {
     command.addAll(List.of("-Djava.library.path=" + jar.resolveSibling("lib"),
         "-XX:AOTCacheOutput=" + start.resolve("new.aot"), "-cp", jar.toString(), main));
     command.addAll(arguments);
-    return new ProcessBuilder(command).redirectErrorStream(true)
-        .redirectOutput(start.resolve("rehearsal.log").toFile()).start();
+    ProcessBuilder training = new ProcessBuilder(command);
+    training.environment().putAll(variables);
+    return training.redirectErrorStream(true).redirectOutput(start.resolve("rehearsal.log").toFile()).start();
   }
 
   /** Starts a run that lists its classes in {@code start/classes.txt}. From that list, any JVM can create its own cache. */
-  public Process startListingRun(Path jar, String main, List<String> arguments) throws IOException {
+  public Process startListingRun(Path jar, String main, List<String> arguments, Map<String, String> variables)
+      throws IOException {
     List<String> command = new ArrayList<>(List.of(java(), "@" + root.resolve("bin").resolve(name + ".options"), "-Xshare:off",
         "-XX:DumpLoadedClassList=" + jar.resolveSibling("start/classes.txt"), "-cp", jar.toString(), main));
     command.addAll(arguments);
-    return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+    ProcessBuilder listing = new ProcessBuilder(command);
+    listing.environment().putAll(variables);
+    return listing.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
   }
 
   /**
