@@ -58,6 +58,7 @@ public final class Destination {
   public static void closeAll() {
     SocketConnection.endAll();
     ManagerConnections.closeAll();
+    SharedSocket.deleteAll();
   }
 
   /** The Docker API that an address leads to; empty for a control socket. */

@@ -8,6 +8,7 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.swarmd.http.Executables;
 import io.swarmd.http.HttpHead;
 import io.swarmd.proto.CallFrame;
 import io.swarmd.proto.CallFrame.Kind;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -41,6 +43,16 @@ public final class GatewayChannel extends Channel {
 
   public DockerHost host() {
     return endpoint.host();
+  }
+
+  /** The variables that lead {@code docker} to this manager, if possible without another ssh login. */
+  public Map<String, String> dockerVariables() {
+    try {
+      return !host().isSsh() || Executables.IS_WINDOWS ? host().variables()
+          : Map.of(DockerHost.VARIABLE, DockerHost.UNIX + SharedSocket.open(connections));
+    } catch (IOException noTemporaryDirectory) {
+      return host().variables();
+    }
   }
 
   /** As {@link ApiEndpoint#get}, over the connection of the calls. */

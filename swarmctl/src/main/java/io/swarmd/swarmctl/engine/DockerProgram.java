@@ -4,6 +4,7 @@ import io.swarmd.http.Executables;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.DockerHost;
+import io.swarmd.swarmctl.connection.GatewayChannel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -43,7 +44,7 @@ public final class DockerProgram {
 
   /** Uses the Engine of a manager. */
   public DockerProgram at(DockerHost manager) {
-    return new DockerProgram(in, program, manager.variables());
+    return new DockerProgram(in, program, in.gateway().map(GatewayChannel::dockerVariables).orElseGet(manager::variables));
   }
 
   /** Uses the user's own Engine: docker's current one, or its default if the current one is the manager. */

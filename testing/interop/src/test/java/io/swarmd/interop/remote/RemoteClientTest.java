@@ -146,13 +146,14 @@ class RemoteClientTest {
   }
 
   @Test
-  void manyServicesNeedOneLogin() {
+  void manyServicesAndABuildNeedOneLogin() {
     String logins = "grep -c Accepted /run/sshd.log";
     int before = Integer.parseInt(onManager(logins));
 
     onLaptop("""
         { echo services:; for n in {1..30}; do echo "  s$n: {image: 'none.invalid/a:$n', scale: 0}"; done; } > many.yaml
-        swarmctl -H ssh://$m1 stack deploy -c many.yaml many""");
+        mkdir empty; echo 'services: {own: {build: {context: empty, dockerfile_inline: FROM tools}, scale: 0}}' > own.yaml
+        swarmctl -H ssh://$m1 stack deploy -c many.yaml -c own.yaml many""");
 
     assertThat(Integer.parseInt(onManager(logins))).isEqualTo(before + 1);
     onLaptop("swarmctl -H ssh://$old stack deploy -c many.yaml many");
