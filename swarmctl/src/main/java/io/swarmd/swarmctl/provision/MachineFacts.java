@@ -102,6 +102,11 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
     return membership.isPresent() && List.of("create", "create " + nodeId()).contains(found.text("unfinished"));
   }
 
+  /** Whether {@code cluster create} was cut off before it learned the id of its first node. */
+  boolean hasUnfinishedInit() {
+    return membership.isPresent() && found.text("unfinished").equals("create");
+  }
+
   boolean hasUnfinishedJoin(String swarmId) {
     return found.text("unfinished").equals("join " + swarmId) && (membership.isEmpty() || isIn(swarmId));
   }

@@ -24,7 +24,7 @@ final class Machines implements AutoCloseable {
     List<MachineFacts> found = new ArrayList<>();
     for (SshTarget target : targets) {
       report(target, "inspecting");
-      RemoteShell shell = RemoteShell.open(target, text -> report(target, text));
+      RemoteShell shell = RemoteShell.open(target, in.variable("PATH").orElse(""), text -> report(target, text));
       shells.put(target, shell);
       problems.attempt(MachineFacts.name(target), () -> found.add(MachineFacts.of(target, shell.logInAndInspect())));
     }

@@ -31,6 +31,8 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
       require(managers.orElse(0) <= currentManagers(), "--managers: the swarm exists already; use 'swarmctl node promote'");
       return plan(0, false);
     }
+    machines.stream().filter(MachineFacts::hasUnfinishedInit).forEach(machine -> require(swarm.nodes().size() <= 1,
+        machine.name() + ": is in another swarm: extend that one with 'swarmctl node add'"));
     // Two managers tolerate no more failures than one.
     return plan(managers.orElse(machines.size() < DEFAULT_MANAGERS ? 1 : DEFAULT_MANAGERS), true);
   }

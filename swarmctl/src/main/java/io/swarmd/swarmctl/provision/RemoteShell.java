@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.provision;
 
+import io.swarmd.http.Executables;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.connection.SshTarget;
 import java.io.BufferedReader;
@@ -38,15 +39,18 @@ final class RemoteShell implements AutoCloseable {
   RemoteShell(List<String> command, Consumer<String> progress) {
     try {
       process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    } catch (IOException missing) {
-      throw new CommandException("cannot run ssh: install an OpenSSH client");
+    } catch (IOException failure) {
+      throw new CommandException("cannot run ssh: " + failure.getMessage());
     }
     this.output = process.inputReader(StandardCharsets.UTF_8);
     this.progress = progress;
   }
 
-  static RemoteShell open(SshTarget target, Consumer<String> progress) {
-    return new RemoteShell(target.command(SSH_OPTIONS, "bash -s"), progress);
+  static RemoteShell open(SshTarget target, String searchPath, Consumer<String> progress) {
+    List<String> command = new ArrayList<>(target.command(SSH_OPTIONS, "bash -s"));
+    command.set(0, Executables.find("ssh", searchPath)
+        .orElseThrow(() -> new CommandException("ssh is not on the PATH: install an OpenSSH client")).toString());
+    return new RemoteShell(command, progress);
   }
 
   /** The first step. */

@@ -87,6 +87,8 @@ final class Setup {
       shell.call("grant_access", machine.facts().user());
     } else if (machine.facts().hasUnfinishedJoin(plan.swarm().id())) {
       shell.call("finish");
+    } else if (machine.facts().hasUnfinishedInit() && plan.swarm().nodes().size() == 1) {
+      shell.call("mark_founder");
     }
   }
 

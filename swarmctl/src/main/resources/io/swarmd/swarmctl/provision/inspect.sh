@@ -20,27 +20,37 @@ inspect() {
     if ! has $program || is_half_installed $program; then reply missing $program; fi
   done
   inspect_engine
-  inspect_swarmd
+  # A request to swarmd could start a stopped Engine.
+  if is_in_docker_swarm; then reply docker-swarm yes; else inspect_swarmd; fi
 }
 
 inspect_engine() {
-  local socket=/run/docker.sock root state=
-  [ ! -S /run/docker-engine.sock ] || socket=/run/docker-engine.sock
   if is_half_installed docker.io || ! { has dockerd || has podman || [ -d /snap/docker ]; }; then
     reply missing docker.io
   elif [ "$(package_status docker.io)" = installed ] && { ! has docker || is_half_installed docker-cli; }; then
     reply missing docker-cli
   fi
+}
+
+is_in_docker_swarm() {
+  local socket=/run/docker.sock root state=
+  [ ! -S /run/docker-engine.sock ] || socket=/run/docker-engine.sock
   if grep -qsx dockerd /proc/[0-9]*/comm; then
     state=$(timeout 30 docker -H unix://$socket info --format '{{.Swarm.LocalNodeState}}' 2> /dev/null) || state=
   fi
-  [ "${state:-inactive}" = inactive ] || reply docker-swarm yes
-  [ -z "$state" ] || return 0
-  { cat /etc/docker/daemon.json /etc/default/docker || true; systemctl cat docker.service || true; } 2> /dev/null |
-    sed -nE 's/.*data-root[":= ]+([^" ]+).*/\1/p' | cat - <(printf '%s\n' /var/lib/docker /var/snap/docker/common/var-lib-docker) |
-    while read -r root; do
-      [ ! -e "$root/swarm/docker-state.json" ] || reply docker-swarm yes
-    done
+  if [ -n "$state" ]; then
+    [ "$state" != inactive ]
+    return
+  fi
+  for root in /var/lib/docker /var/snap/docker/common/var-lib-docker $(configured_data_roots); do
+    [ ! -e "$root/swarm/docker-state.json" ] || return 0
+  done
+  return 1
+}
+
+configured_data_roots() {
+  { cat /etc/docker/daemon.json /etc/default/docker; systemctl cat docker.service; } 2> /dev/null |
+    sed -nE 's/.*data-root[":= ]+([^" ]+).*/\1/p'
 }
 
 inspect_swarmd() {
@@ -50,7 +60,8 @@ inspect_swarmd() {
   elif rpm -q swarmd &> /dev/null; then
     reply version "$(rpm -q --qf '%{VERSION}' swarmd)"
   fi
-  flags=$({ sed -E 's/(^|\s)#.*//' /etc/swarmd/swarmd.conf; systemctl show -p Environment swarmd; } 2> /dev/null | tr '\r\n"=' ' ') || true
+  flags=$({ sed -E 's/(^|\s)#.*//' /etc/swarmd/swarmd.conf; systemctl show -p Environment swarmd; } 2> /dev/null |
+    tr '\r\n"=' ' ') || true
   if [ -e /etc/swarmd/swarmd.conf ] && [[ $flags != *fd://* || $flags =~ --(join-addr|restore|take-over) ]]; then
     reply custom-start yes
   fi

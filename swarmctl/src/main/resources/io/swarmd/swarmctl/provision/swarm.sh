@@ -30,8 +30,13 @@ enter() {
 
 init() {
   enter create /swarm/init "$1"
+  mark_founder
+}
+
+mark_founder() {
   local node
   node=$(info_field NodeID)
+  [ -n "$node" ] || fail "the node has not started: see 'journalctl -u swarmd'"
   echo "create $node" > $unfinished.new
   sync $unfinished.new
   mv $unfinished.new $unfinished

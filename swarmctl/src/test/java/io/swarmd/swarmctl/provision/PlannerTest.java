@@ -114,12 +114,15 @@ class PlannerTest {
     assertThat(Planner.existingManager(List.of(member(2, ""), member(1, "")))).contains(member(1, ""));
     assertThat(Planner.existingManager(List.of(machine(2, ""), member(1, "")))).isEmpty();
     assertThat(Planner.existingManager(List.of(machine(2, ""), member(1, "unfinished=create earlier")))).isEmpty();
+    swarmOf(1, 2);
+    assertThatThrownBy(() -> planner(machine(3, ""), member(1, "unfinished=create")).create(DEFAULT))
+        .hasMessageStartingWith("m1: is in another swarm");
   }
 
   @Test
   void anotherOrderKeepsTheNumberOfManagers() {
     swarmOf(2, 3);
-    assertThat(roles(planner(machine(4, ""), member(3, ""), member(2, ""), member(1, "unfinished=create")).create(DEFAULT)))
+    assertThat(roles(planner(machine(4, ""), member(3, ""), member(2, ""), member(1, "unfinished=create n1")).create(DEFAULT)))
         .isEqualTo("TO_PROMOTE WORKER MANAGER MANAGER");
   }
 
