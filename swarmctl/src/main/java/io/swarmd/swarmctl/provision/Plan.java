@@ -23,6 +23,17 @@ record Plan(SwarmFacts swarm, List<MachinePlan> machines) {
   }
 
   List<String> warnings() {
+    return Stream.concat(exposedPorts().stream(), otherFirewalls().stream()).toList();
+  }
+
+  /** Nodes that are not named cannot be inspected, but are probably set up alike. */
+  private List<String> otherFirewalls() {
+    boolean namesAll = machines.stream().filter(machine -> !machine.isNew()).count() >= swarm.nodes().size();
+    return namesAll || machines.stream().allMatch(machine -> machine.peers().isEmpty()) ? List.of()
+        : List.of("if other nodes also run ufw or firewalld, name them too, so that they let the new ones in");
+  }
+
+  private List<String> exposedPorts() {
     List<String> exposed = machines.stream()
         .filter(machine -> machine.isNew() && machine.facts().firewall().isEmpty() && !AddressChoice.isPrivate(machine.address()))
         .map(machine -> machine.address().toString()).toList();

@@ -93,7 +93,7 @@ final class Setup {
   }
 
   private void init(MachinePlan machine) {
-    requirePassed(machine, "");
+    requirePassed(machine, List.of(""));
     report(machine, "creating the swarm");
     nodeIds.put(machine.facts().target(), shell(machine).call("init", "{" + addressFields(machine) + "}").text("node"));
   }
@@ -104,7 +104,7 @@ final class Setup {
       node(machine).ifPresent(left ->
           manager.control().removeNode(RemoveNodeRequest.newBuilder().setNodeId(left.getId()).setForce(true).build()));
     }
-    requirePassed(machine, swarm.joinAddress());
+    requirePassed(machine, swarm.reachableManagers());
     report(machine, "joining");
     String request = "{%s, \"RemoteAddrs\": [\"%s\"], \"JoinToken\": \"%s\"}"
         .formatted(addressFields(machine), swarm.joinAddress(), swarm.workerToken());
@@ -120,11 +120,14 @@ final class Setup {
         shell(machine).call("check", "--data-path-port", plan.swarm().dataPathPort(), "--join-addr", joinAddress).all("line"));
   }
 
-  private void requirePassed(MachinePlan machine, String joinAddress) {
+  /** @param managers all of them, as each has its own firewall; an empty address for none */
+  private void requirePassed(MachinePlan machine, List<String> managers) {
     report(machine, "running swarmd check");
-    CheckResult result = check(machine, joinAddress);
-    if (result.hasFailed() || result.lacksEngine()) {
-      throw failure(result);
+    for (String address : managers) {
+      CheckResult result = check(machine, address);
+      if (result.hasFailed() || result.lacksEngine()) {
+        throw failure(result);
+      }
     }
   }
 
@@ -134,9 +137,9 @@ final class Setup {
         + (isNetwork ? "\n" + NETWORK_ADVICE : ""));
   }
 
-  /** A node is ready even if a firewall drops its tasks' traffic. Other nodes take a moment to learn of it. */
+  /** A node is ready even if a firewall drops its tasks' traffic. That shows once the swarm publishes a port. */
   private void verify(MachinePlan machine) {
-    report(machine, "checking the network");
+    report(machine, "checking the node");
     SwarmFacts swarm = SwarmFacts.read(manager);
     List<IpAddress> peers = swarm.nodes().stream()
         .filter(node -> SwarmFacts.isReady(node) && Release.of(node.getDescription()).isPresent())

@@ -50,6 +50,12 @@ record SwarmFacts(Cluster cluster, List<Node> nodes) {
         .findFirst().orElseThrow(() -> new CommandException("the swarm has no leader: see 'swarmctl health'"));
   }
 
+  List<String> reachableManagers() {
+    return nodes.stream().map(Node::getManagerStatus)
+        .filter(status -> status.getLeader() || status.getReachability() == RaftMemberStatus.Reachability.REACHABLE)
+        .map(status -> status.getAddr()).toList();
+  }
+
   List<IpAddress> addresses() {
     return nodes.stream().flatMap(node -> address(node).stream()).toList();
   }

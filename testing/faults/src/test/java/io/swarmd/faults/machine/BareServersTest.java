@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BareServersTest {
 
   private static final Machine FIRST = new Machine(1, Map.of());
+  private static final Machine SECOND = new Machine(2, Map.of());
   private static final Machine SPARE = new Machine(4, Map.of());
   private static final Machine LAPTOP = new Machine(8, Map.of());
   private static final String SHELL = "export PATH=~/swarmctl/bin:$PATH CURL_CA_BUNDLE=/srv/root.crt\n";
@@ -199,6 +200,13 @@ class BareServersTest {
         """);
     assertThat(fails("swarmctl node add -y admin@m4")).contains("dpkg", "repeat the command");
     assertThat(SPARE.run("rm /etc/dpkg/dpkg.cfg.d/crash; dpkg --audit || true")).contains("swarmd");
+
+    // A node that could not reach all managers, or the tasks of others, would still be listed as ready.
+    SECOND.run("ufw default allow; ufw deny from 198.51.100.5 to any port 2377; ufw --force enable");
+    assertThat(fails("swarmctl node add -y admin@m4")).contains("198.51.100.3:2377 cannot be reached", "if other nodes also");
+    SECOND.run("ufw --force delete 1; ufw deny from 198.51.100.5 to any port 4789");
+    assertThat(fails("swarmctl node add -y admin@m4")).contains("overlay traffic does not get to 198.51.100.3");
+    SECOND.run("ufw --force delete 1");
 
     type("swarmctl node add -y admin@m4");
     assertThat(type(NODES)).endsWith("m4 Ready");
