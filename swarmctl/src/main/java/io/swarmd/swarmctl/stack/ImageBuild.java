@@ -25,7 +25,8 @@ import java.util.function.UnaryOperator;
  * @param imageOf the image of another service that this one is built from
  * @param defaultPlatform for a service that sets none
  */
-record ImageBuild(Project project, Service service, Build build, UnaryOperator<String> imageOf, Optional<String> defaultPlatform) {
+record ImageBuild(Project project, Service service, Build build, UnaryOperator<String> imageOf,
+    Optional<String> defaultPlatform) {
 
   private static final String SERVICE = "service:";
 
