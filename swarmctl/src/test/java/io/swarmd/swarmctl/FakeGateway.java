@@ -28,18 +28,21 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 
-/** A Docker API with TLS that answers each call with an empty message, and an {@code ssh} that fails. */
+/** A Docker API with TLS that knows every image and answers each call with an empty message, and an {@code ssh} that fails. */
 final class FakeGateway implements AutoCloseable {
 
   /** Commands that use them. */
   static final List<String> LINES = List.of("--context tls node ls", "--host ssh://manager.test node ls");
   private static final String PASSWORD = "training";
+  private static final String IMAGE = """
+      {"Descriptor": {"digest": "sha256:1", "size": 7}, "Platforms": [{"architecture": "amd64", "os": "linux"}]}""";
 
   private final Map<String, String> environment;
   private final SSLServerSocket listener;
 
   FakeGateway(Path directory) throws IOException, GeneralSecurityException {
-    environment = Map.of("DOCKER_CONFIG", directory.toString(), "PATH", directory + ":" + System.getenv("PATH"));
+    environment = Map.of("DOCKER_CONFIG", directory.toString(), "DOCKER_HOST", "", "DOCKER_CONTEXT", "tls",
+        "PATH", directory + ":" + System.getenv("PATH"));
     Files.writeString(directory.resolve("ssh"), "#!/bin/sh\necho refused >&2\n").toFile().setExecutable(true);
     Files.writeString(directory.resolve("config.json"), "{\"HttpHeaders\": {\"Authorization\": \"Bearer none\"}}");
 
@@ -85,9 +88,13 @@ final class FakeGateway implements AutoCloseable {
   private static void serve(Socket client) throws IOException {
     try (client) {
       // The client sends nothing after the head until it has the response.
-      var _ = new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.US_ASCII)).lines()
-          .anyMatch(String::isEmpty);
+      List<String> head = new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.US_ASCII)).lines()
+          .takeWhile(line -> !line.isEmpty()).toList();
       OutputStream out = client.getOutputStream();
+      if (head.getFirst().startsWith("GET /distribution/")) {
+        out.write(HttpHead.response("200 OK").encode(IMAGE.getBytes(StandardCharsets.US_ASCII)));
+        return;
+      }
       out.write(HttpHead.response("101 Switching Protocols").with("Upgrade", Multiplexer.PROTOCOL).encode());
       Multiplexer streams = new Multiplexer(client);
       Thread.startVirtualThread(() -> streams.send(out));

@@ -16,12 +16,16 @@ import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.NamedGenericResource;
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.NodeTLSInfo;
 import io.swarmd.api.Platform;
 import io.swarmd.api.PluginDescription;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.model.release.Release;
 import io.swarmd.swarmctl.connection.SocketConnection;
 import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
@@ -75,13 +79,13 @@ class StartUpCache {
     Path file = Files.writeString(directory.resolve("compose.yaml"), """
         services:
           app:
-            image: host
+            image: app
             command: sleep 1
             environment: {A: "${A:-1}"}
             ports: ["8080:80"]
             volumes: ["data:/data"]
             healthcheck: {test: "true", interval: 1s}
-            deploy: {replicas: 0, update_config: {monitor: 1ms}}
+            deploy: {replicas: 1, update_config: {monitor: 1ms}}
         volumes: {data: {}}
         """);
     return Stream.of("", " --timeout 2s").map(flags -> "stack deploy -c " + file + " shop" + flags);
@@ -98,8 +102,9 @@ class StartUpCache {
             .setNamedResourceSpec(NamedGenericResource.newBuilder().setKind("gpu").setValue("1"))))
         .getEngineBuilder().setEngineVersion("1").putLabels("disk", "ssd")
         .addPlugins(PluginDescription.newBuilder().setType("Network").setName("overlay"));
+    node.setRole(NodeRole.MANAGER).getDescriptionBuilder().setCanManage(true).setRelease(Release.CURRENT.number());
     node.getManagerStatusBuilder().setLeader(true);
-    node.getStatusBuilder().setAddr("127.0.0.1");
+    node.getStatusBuilder().setAddr("127.0.0.1").setState(NodeStatus.State.READY);
     node.getCertificateBuilder().setCn("n").getStatusBuilder().setState(IssuanceStatus.State.ISSUED);
     Driver driver = Driver.newBuilder().setName("overlay").putOptions("id", "4096").build();
     node.addAttachmentsBuilder().addAddresses("10.0.0.2/24").getNetworkBuilder().setId("w").setDriverState(driver)
@@ -117,6 +122,11 @@ class StartUpCache {
     control.services.add(service.build());
     control.tasks.add(Task.newBuilder().setId("t").setNodeId("n").setServiceId("s").setSpec(service.getSpec().getTask())
         .build());
+    Task.Builder deployed = Task.newBuilder().setId("u").setNodeId("n").setServiceId("created-id").setSlot(1);
+    deployed.setDesiredState(TaskState.RUNNING).getStatusBuilder().setState(TaskState.RUNNING)
+        .setTimestamp(Timestamp.newBuilder().setSeconds(1)).getContainerBuilder().setContainerId("c");
+    control.tasks.add(deployed.build());
+    control.onListTasks = () -> control.tasks.set(1, deployed.setSpec(control.services.getLast().getSpec().getTask()).build());
     Network.Builder network = Network.newBuilder().setId("w");
     network.getSpecBuilder().getAnnotationsBuilder().setName("net");
     control.networks.add(network.build());
