@@ -68,6 +68,7 @@ class StartUpCache {
       int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor();
       assertThat(code).as("see rehearsal.log in target/start").isZero();
       if (System.getProperty("program.java") != null) { // only packaging needs the list, for the client archive
+        manager.control.services.removeIf(service -> !service.getId().equals("s")); // created ones share an id
         assertThat(PROGRAM.startListingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor()).isZero();
       }
     }

@@ -84,7 +84,8 @@ record AddressChoice(Map<String, String> given) {
       throw new CommandException(FLAG.name() + ": other nodes cannot reach " + value);
     }
     return literal.or(() -> locals(machine).filter(local -> local.interfaceName().equals(value)
-            || Subnet.parse(value).filter(subnet -> subnet.contains(local.address())).isPresent()).map(Local::address).findFirst())
+            || Subnet.parse(value).filter(subnet -> subnet.contains(local.address())).isPresent())
+            .map(Local::address).findFirst())
         .orElseThrow(() -> new CommandException(FLAG.name() + ": no interface or address matches \"" + value + "\"; it has "
             + String.join(", ", machine.found().all("address"))));
   }
