@@ -29,16 +29,17 @@ final class SshProcess {
       "-o", "ClearAllForwardings=yes", "-o", "RemoteCommand=none");
   /**
    * docker starts much faster than a JVM, and also serves releases without {@code swarmd dial-stdio}. It is one line without
-   * quotes, so that it passes any login shell, and the command line of Windows.
+   * quotes, so that it passes any login shell, and the command line of Windows. {@code s} is the socket, and {@code fallback}
+   * whether the account's own Docker context may replace it.
    */
   private static final String SCRIPT = """
-      s=%s; has() { command -v $1 >/dev/null; }; fail() { echo $@ >&2; exit 1; }; \
+      has() { command -v $1 >/dev/null; }; fail() { echo $@ >&2; exit 1; }; \
       if [ -S $s ]; then \
-      [ -w $s ] || fail user $(id -un) may not open $s: add it to the group $(stat -Lc %%G $s); \
+      [ -w $s ] || fail user $(id -un) may not open $s: add it to the group $(stat -Lc %G $s); \
       has docker && exec docker -H unix://$s system dial-stdio; \
       swarmd dial-stdio $s || fail cannot reach $s: without the docker CLI, this needs a running swarmd 0.5 or newer; exit; fi; \
       has swarmd && m=running || m=installed; m=$(echo swarmd is not $m there: $s does not exist); \
-      %s && has docker && echo $m >&2 && exec docker system dial-stdio; fail $m""";
+      $fallback && has docker && echo $m >&2 && exec docker system dial-stdio; fail $m""";
   private static final byte[] RESPONSE_START = "HTTP/1.".getBytes(StandardCharsets.US_ASCII);
   private static final int MAX_TEXT_BYTES = 64 << 10;
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(1);
@@ -61,7 +62,7 @@ final class SshProcess {
         .orElseThrow(() -> new IOException("ssh is not on the PATH: install an OpenSSH client"));
     Optional<String> socket = DockerHost.sshSocket(address);
     List<String> command = new ArrayList<>(DockerHost.sshTarget(address).command(OPTIONS,
-        "sh -c '" + SCRIPT.formatted(socket.orElse(Destination.PACKAGED_API_SOCKET), socket.isEmpty()) + "'"));
+        "sh -c 's=%s; fallback=%s; %s'".formatted(socket.orElse(Destination.PACKAGED_API_SOCKET), socket.isEmpty(), SCRIPT)));
     command.set(0, program.toString());
     if (!Executables.IS_WINDOWS) {
       // Ctrl-C reaches all processes of the terminal, but an interrupted command needs the connection to clean up.
