@@ -19,6 +19,7 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.PathFault;
+import io.swarmd.model.port.PortNumber;
 import io.swarmd.network.image.DirectImages;
 import io.swarmd.network.image.NodeSockets;
 import io.swarmd.network.kernel.Kernel;
@@ -271,6 +272,9 @@ public final class NodeNetworks implements TaskNetworks {
 
   @Override
   public void freePorts(Task task) {
+    if (PortNumber.onHost(task.getEndpoint()).isEmpty()) {
+      return;
+    }
     onLoop(() -> {
       helpers.ports().freePortsFor(task);
       return null;

@@ -75,12 +75,16 @@ final class TaskRunner {
     return LocalRestarts.isIn(phase, task.getStatus());
   }
 
-  /** Shows how far the preparation is, or why the start takes long. */
+  /** Shows how far the preparation is, why the start takes long, or that a stop is nearly done. */
   private void progress(ReasonCode reason, String text) {
     if (closed || call.isEmpty()) {
       return;
     }
-    if (task.getStatus().getState() == TaskState.STARTING && reason == ReasonCode.NOT_HEALTHY_YET) {
+    if (reason == ReasonCode.CLEANING_UP) {
+      if (isIn(Phase.SERVING) && TaskStates.desired(task) == TaskState.SHUTDOWN_VALUE) {
+        settle(task.getStatus().toBuilder().setMessage(reason.toString()).build(), Optional.empty());
+      }
+    } else if (task.getStatus().getState() == TaskState.STARTING && reason == ReasonCode.NOT_HEALTHY_YET) {
       settle(task.getStatus().toBuilder().setErr(reason + text).build(), Optional.empty());
     } else if (task.getStatus().getState() == TaskState.STARTING) {
       // The controller may have found its container only now.

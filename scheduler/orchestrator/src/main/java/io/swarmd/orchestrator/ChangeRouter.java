@@ -77,7 +77,7 @@ final class ChangeRouter {
       taskDeleted(task, view, now);
       return;
     }
-    if (TaskStates.terminal(task)) {
+    if (TaskStates.stopped(task)) {
       state.starts().taskStopped(task.getId());
     }
     if (change instanceof Change.Updated<?>) {

@@ -16,6 +16,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
@@ -119,6 +120,17 @@ class HandoverTest {
 
     assertDesired(TaskState.SHUTDOWN, TaskState.READY);
     assertThat(state()).isEqualTo(UpdateState.COMPLETED);
+  }
+
+  @Test
+  void newTaskStartsWhileOldOneIsCleanedUp() {
+    update();
+    nextIs(TaskState.READY);
+
+    rig.update(Table.TASK, "old", task -> task.toBuilder()
+        .setStatus(task.getStatus().toBuilder().setMessage(ReasonCode.CLEANING_UP.toString())).build()).settle();
+
+    assertDesired(TaskState.SHUTDOWN, TaskState.RUNNING);
   }
 
   @Test

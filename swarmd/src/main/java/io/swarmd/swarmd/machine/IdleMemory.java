@@ -27,19 +27,22 @@ public final class IdleMemory {
   private static final Duration MAX_IDLE_CPU_TIME = INTERVAL.dividedBy(20);
   private static final long MIN_GROWTH_BYTES = 8L << 20;
 
+  /** For a minute after a burst, threads end and the compilers free memory. */
+  private static final int RELEASES = 4;
+
   /** A full collection pauses the process for a millisecond or two for each MiB that is in use. */
   private static final long MAX_COLLECTED_BYTES = 128L << 20;
 
   /** What the process has used so far, and holds now. */
-  record Usage(Duration cpuTime, long residentBytes, long heapBytes, long usedHeapBytes) {}
+  record Usage(Duration cpuTime, long privateBytes, long heapBytes, long usedHeapBytes) {}
 
   enum Action { NONE, RELEASE, COLLECT_AND_RELEASE }
 
   private Usage last;
 
-  /** The usage an interval after the last release, when the pages that an idle node needs are back. */
+  /** The usage after the last release. */
   private Usage settled;
-  private boolean justReleased;
+  private int releases;
 
   IdleMemory(Usage first) {
     last = first;
@@ -90,22 +93,27 @@ public final class IdleMemory {
   Action next(Usage now) {
     boolean isIdle = now.cpuTime().minus(last.cpuTime()).compareTo(MAX_IDLE_CPU_TIME) <= 0;
     last = now;
-    if (justReleased && isIdle) {
-      settled = now;
-    }
-    justReleased = isIdle && now.residentBytes() >= settled.residentBytes() + MIN_GROWTH_BYTES;
-    if (!justReleased) {
+    if (!isIdle) {
+      releases = 0;
       return Action.NONE;
     }
-    boolean hasGrown = now.heapBytes() >= settled.heapBytes() + MIN_GROWTH_BYTES;
-    return hasGrown && now.usedHeapBytes() <= MAX_COLLECTED_BYTES ? Action.COLLECT_AND_RELEASE : Action.RELEASE;
+    if (releases == RELEASES) {
+      releases = 0;
+      settled = now;
+    }
+    if (releases == 0 && now.privateBytes() < settled.privateBytes() + MIN_GROWTH_BYTES) {
+      return Action.NONE;
+    }
+    releases++;
+    boolean shrinks = now.heapBytes() >= settled.heapBytes() + MIN_GROWTH_BYTES && now.usedHeapBytes() <= MAX_COLLECTED_BYTES;
+    return releases == 1 && shrinks ? Action.COLLECT_AND_RELEASE : Action.RELEASE;
   }
 
   static Usage measure() throws IOException {
-    long residentKib = Files.readAllLines(STATUS).stream().filter(line -> line.startsWith("VmRSS:"))
+    long privateKib = Files.readAllLines(STATUS).stream().filter(line -> line.startsWith("RssAnon:"))
         .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", ""))).sum();
     Runtime heap = Runtime.getRuntime();
-    return new Usage(ProcessHandle.current().info().totalCpuDuration().orElseThrow(), residentKib << 10, heap.totalMemory(),
+    return new Usage(ProcessHandle.current().info().totalCpuDuration().orElseThrow(), privateKib << 10, heap.totalMemory(),
         heap.totalMemory() - heap.freeMemory());
   }
 }

@@ -6,6 +6,7 @@ import io.swarmd.swarmd.machine.IdleMemory.Action;
 import io.swarmd.swarmd.machine.IdleMemory.Usage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,11 +22,12 @@ class IdleMemoryTest {
   }
 
   @Test
-  void releasesOnceAfterEachBurst() {
+  void releasesForAMinuteAfterEachBurst() {
     for (int burst = 0; burst < 2; burst++) {
       assertThat(interval(3000, 300, 90)).isEqualTo(Action.NONE);
       assertThat(interval(50, 300, 90)).isEqualTo(Action.COLLECT_AND_RELEASE);
-      assertThat(interval(150, 210, 50)).isEqualTo(Action.NONE);
+      assertThat(List.of(interval(150, 220, 60), interval(50, 210, 60), interval(50, 210, 60))).containsOnly(Action.RELEASE);
+      assertThat(interval(50, 210, 50)).isEqualTo(Action.NONE);
       assertThat(interval(50, 215, 50)).isEqualTo(Action.NONE);
     }
   }
@@ -46,6 +48,6 @@ class IdleMemoryTest {
 
   @Test
   void measuresThisProcess() throws IOException {
-    assertThat(IdleMemory.measure().residentBytes()).isBetween(20L << 20, 20L << 30);
+    assertThat(IdleMemory.measure().privateBytes()).isBetween(20L << 20, 20L << 30);
   }
 }

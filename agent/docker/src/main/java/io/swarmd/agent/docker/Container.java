@@ -73,6 +73,13 @@ record Container(InspectContainerResponse inspected) {
     return !networks().contains("host") && (mode == null || !(mode.equals("host") || mode.startsWith("container:")));
   }
 
+  /** Whether all its processes end with the first one, and it has no data that the next container could share. */
+  boolean isGoneWithFirstProcess() {
+    String pidMode = inspected.getHostConfig() == null ? null : inspected.getHostConfig().getPidMode();
+    return "".equals(pidMode) && inspected.getMounts() != null && inspected.getMounts().stream()
+        .allMatch(mount -> mount.getName() == null && Boolean.FALSE.equals(mount.getRW()));
+  }
+
   Optional<Instant> startedAt() {
     try {
       return Optional.ofNullable(inspected.getState().getStartedAt()).map(Instant::parse);

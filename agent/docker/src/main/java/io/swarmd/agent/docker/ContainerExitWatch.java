@@ -33,10 +33,16 @@ final class ContainerExitWatch {
       serving.accept(true);
     }
     watchedPid = pid;
-    exit = belongsTo(running, pid) ? ProcessExits.watch(pid) : Optional.empty();
+    exit = exitOf(running);
     exit.ifPresent(watched -> {
       var _ = watched.thenRun(() -> exited(pid));
     });
+  }
+
+  /** Empty if the exit of the first process cannot be observed. Cancelling the future stops the watch. */
+  static Optional<CompletableFuture<Void>> exitOf(Container running) {
+    int pid = running.status().getPid();
+    return belongsTo(running, pid) ? ProcessExits.watch(pid) : Optional.empty();
   }
 
   /** Withdraws a container that is about to be stopped. */

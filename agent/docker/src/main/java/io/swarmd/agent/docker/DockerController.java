@@ -451,10 +451,26 @@ final class DockerController implements TaskController {
       if (container.hasEnded()) {
         recordStatus(container);
       } else {
-        stop();
+        stopAndReportExit(container);
         find().ifPresent(this::recordStatus);
       }
     })));
+  }
+
+  /**
+   * The Engine takes about as long to clean up as to start the next container, which need not wait for that. In a local network,
+   * it may need this container's address.
+   */
+  private void stopAndReportExit(Container running) {
+    boolean mayOverlap = running.isGoneWithFirstProcess() && wanted.task().getVolumeClaimsCount() == 0
+        && wanted.networks().stream().allMatch(network -> network.isCarried() || network.predefined());
+    Optional<CompletableFuture<Void>> exit = mayOverlap ? ContainerExitWatch.exitOf(running) : Optional.empty();
+    exit.ifPresent(watched -> watched.thenRun(() -> progress.accept(ReasonCode.CLEANING_UP, "")));
+    try {
+      stop();
+    } finally {
+      exit.ifPresent(watched -> watched.cancel(false));
+    }
   }
 
   private void stop() {

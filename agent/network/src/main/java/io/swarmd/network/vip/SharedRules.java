@@ -27,6 +27,7 @@ final class SharedRules {
   private final Backends backends;
   private final Executor background;
   private final Map<String, TaskRules> tasks = new HashMap<>();
+  private final Set<IpAddress> retired = new HashSet<>();
 
   /** @param families the address families to write rules for: true for IPv4, false for IPv6 */
   SharedRules(List<Boolean> families, Set<String> networkIds, Executor background) {
@@ -84,9 +85,21 @@ final class SharedRules {
     if (!suspects.isEmpty()) {
       each(task -> task.retryUnanswered(suspects));
     }
-    Set<IpAddress> spent = new HashSet<>(change.leaving());
-    spent.addAll(firstServed(change));
+    Set<IpAddress> spent = toRedirect(change);
     each(task -> task.resetConnections(spent, change.gone(), backends::gone));
+  }
+
+  /** Returns the destinations whose datagram flows must pick a backend again. That can wait until there is one. */
+  private Set<IpAddress> toRedirect(Backends.Change change) {
+    retired.addAll(change.leaving());
+    if (change.virtual().stream().allMatch(virtual -> backends.serving().getOrDefault(virtual, List.of()).isEmpty())) {
+      retired.removeAll(change.gone());
+      return Set.of();
+    }
+    Set<IpAddress> spent = new HashSet<>(retired);
+    retired.clear();
+    spent.addAll(firstServed(change));
+    return spent;
   }
 
   /**

@@ -22,7 +22,8 @@ final class TaskRules {
   private static final int DEFAULT_BACKENDS = 10;
 
   private final NetworkNamespace namespace;
-  private final DatagramResets datagrams;
+  private final FlowResets datagrams;
+  private final FlowResets connections;
   /** Whether the rules in the namespace are known. */
   private boolean certain;
   /** Whether connections from before this daemon's start have been checked. */
@@ -32,7 +33,8 @@ final class TaskRules {
   private int maxBackends = DEFAULT_BACKENDS;
 
   TaskRules(NetworkNamespace namespace, Executor background) {
-    this.datagrams = new DatagramResets(namespace, background);
+    this.datagrams = new FlowResets(namespace::forgetDatagrams, background);
+    this.connections = new FlowResets(namespace::endConnections, background);
     this.namespace = namespace;
   }
 
@@ -124,10 +126,9 @@ final class TaskRules {
    */
   void resetConnections(Set<IpAddress> retired, Set<IpAddress> gone, Function<Set<IpAddress>, Set<IpAddress>> lost) {
     datagrams.add(retired);
-    Set<IpAddress> ended = connectionsChecked ? gone : lost.apply(namespace.trackedDestinations());
-    if (!ended.isEmpty()) {
-      namespace.endConnections(ended);
-    }
+    // An address may belong to a new task by now.
+    connections.retain(lost);
+    connections.add(connectionsChecked ? gone : lost.apply(namespace.trackedDestinations()));
     connectionsChecked = true;
   }
 

@@ -26,7 +26,7 @@ public final class VirtualIps {
     this(ipv6, Runnable::run);
   }
 
-  /** @param background resets datagram flows after their rules have changed */
+  /** @param background resets flows after their rules have changed */
   public VirtualIps(boolean ipv6, Executor background) {
     this.background = background;
     this.families = ipv6 ? List.of(true, false) : List.of(true);

@@ -29,6 +29,7 @@ public enum ReasonCode {
   NOT_HEALTHY_YET("not healthy yet: ", String::startsWith),
   STOPPING_WITH_NODE("stopping with its node", String::equals),
   NOT_SERVING("not serving: ", String::startsWith),
+  CLEANING_UP("stopped, cleaning up", String::equals),
   REJECTED_BY_MANAGER("task rejected by ", String::startsWith),
   TASK_EXITED("task: ", String::startsWith),
   // Statuses of updates.

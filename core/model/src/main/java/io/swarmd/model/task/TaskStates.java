@@ -3,6 +3,7 @@ package io.swarmd.model.task;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.TaskLoss;
+import io.swarmd.model.reason.ReasonCode;
 
 /**
  * Predicates on the observed and the desired state of a task. States are compared by number, so that states of later versions are
@@ -15,6 +16,11 @@ public final class TaskStates {
   /** The task has ended: observed above RUNNING. */
   public static boolean terminal(Task task) {
     return observed(task) > TaskState.RUNNING_VALUE;
+  }
+
+  /** The task has ended, or its node has stopped its processes and is only removing its network. */
+  public static boolean stopped(Task task) {
+    return terminal(task) || !wanted(task) && ReasonCode.CLEANING_UP.isIn(task.getStatus().getMessage());
   }
 
   /** The task is on an agent and has not ended: observed from ASSIGNED to RUNNING. */

@@ -28,6 +28,7 @@ class ReasonCodeTest {
         NOT_HEALTHY_YET [not healthy yet: ]
         STOPPING_WITH_NODE [stopping with its node]
         NOT_SERVING [not serving: ]
+        CLEANING_UP [stopped, cleaning up]
         REJECTED_BY_MANAGER [task rejected by ]
         TASK_EXITED [task: ]
         UPDATE_FAILED [ due to ]

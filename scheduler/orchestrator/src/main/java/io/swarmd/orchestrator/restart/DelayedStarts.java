@@ -51,7 +51,7 @@ public final class DelayedStarts {
 
   private static boolean stopped(DelayedStart.Awaited awaited, StoreView view) {
     Optional<Task> task = view.get(Table.TASK, awaited.taskId());
-    if (task.isEmpty() || TaskStates.terminal(task.get())) {
+    if (task.isEmpty() || TaskStates.stopped(task.get())) {
       return true;
     }
     Optional<Node> node = view.get(Table.NODE, awaited.nodeId());
