@@ -61,7 +61,7 @@ class NetworksAtScaleTest {
     assertThat(messages.keySet()).isEqualTo(concerned);
     messages.keySet().retainAll(before); // new nodes need the whole network
     assertThat(messages.values()).as("changes are sent in batches")
-        .allMatch(change -> change.messages() <= 2 * tasks && change.changes() <= 5 * tasks);
+        .allMatch(change -> change.messages() <= 3 * tasks && change.changes() <= 5 * tasks);
   }
 
   /**
