@@ -111,6 +111,9 @@ class VirtualIpsTest {
     virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).state());
 
     virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, false).state());
+    assertThat(namespace.forgottenDatagrams()).as("no other backend yet").doesNotContain(address("10.0.7.5"));
+
+    virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, false).task(7, "web", "a", 6, true).state());
     assertThat(namespace.forgottenDatagrams()).contains(address("10.0.7.5"));
     assertThat(namespace.endedConnections()).isEmpty();
 
