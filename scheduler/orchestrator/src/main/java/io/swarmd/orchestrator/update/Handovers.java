@@ -130,7 +130,8 @@ public final class Handovers {
 
   private static boolean isStopping(Task task, StoreView view) {
     return TaskStates.desired(task) >= TaskState.SHUTDOWN_VALUE && task.getStatus().getState() == TaskState.RUNNING
-        && !TaskStates.stopped(task) && view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent();
+        && !TaskStates.stopped(task)
+        && view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent();
   }
 
   private void launch(Service service, Task next, List<Unit.Write> changes) {
