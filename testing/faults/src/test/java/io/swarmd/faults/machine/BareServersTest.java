@@ -199,7 +199,7 @@ class BareServersTest {
         echo 'status-logger=grep -q "swarmd: half-installed" && kill -KILL $PPID' > /etc/dpkg/dpkg.cfg.d/crash
         """);
     assertThat(fails("swarmctl node add -y admin@m4")).contains("dpkg", "repeat the command");
-    assertThat(SPARE.run("rm /etc/dpkg/dpkg.cfg.d/crash; dpkg --audit || true")).contains("swarmd");
+    assertThat(SPARE.run("rm /etc/dpkg/dpkg.cfg.d/crash; dpkg --audit || true")).contains("not yet configured");
 
     // A node that could not reach all managers, or the tasks of others, would still be listed as ready.
     SECOND.run("ufw default allow; ufw deny from 198.51.100.5 to any port 2377; ufw --force enable");
