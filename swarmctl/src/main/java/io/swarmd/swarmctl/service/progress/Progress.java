@@ -79,7 +79,7 @@ public final class Progress {
 
   /** @param listsTasks whether the display gets a line for each task */
   Progress(Invocation in, Service asked, Instant leaderTime, Display display, boolean listsTasks) {
-    this.monitor = new MonitorPeriod(asked, leaderTime);
+    this.monitor = new MonitorPeriod(asked, leaderTime, in.nanos());
     this.listsTasks = listsTasks;
     this.in = in;
     this.asked = asked;
@@ -132,6 +132,11 @@ public final class Progress {
   /** Whether a task could not start at the last look, or kept failing. */
   boolean isTroubled() {
     return troubled;
+  }
+
+  /** How long it takes at least until the service has converged; empty for a job, which may complete at any time. */
+  Optional<Duration> remaining() {
+    return Optional.of(monitor.remaining(steady(asked), in.nanos())).filter(_ -> !asked.hasJobStatus());
   }
 
   boolean waitsForOthers() {
@@ -223,7 +228,7 @@ public final class Progress {
   /** A job is final when it is complete; a service when its tasks have run for a while and no update is in progress. */
   private boolean isFinal(ServiceProgress standing, List<Task> current, Duration steady) {
     if (!standing.reached()) {
-      monitor.reset();
+      monitor.reset(in.nanos());
       return false;
     }
     if (standing.job()) {
@@ -231,7 +236,7 @@ public final class Progress {
       return true;
     }
     boolean starts = monitor.observe(current, in.nanos());
-    boolean isStable = monitor.hasLasted(steady, in.nanos());
+    boolean isStable = !monitor.remaining(steady, in.nanos()).isPositive();
     if (starts && !isStable) {
       display.printLine(VERIFYING + Durations.format(steady) + " to verify that tasks are stable");
     }

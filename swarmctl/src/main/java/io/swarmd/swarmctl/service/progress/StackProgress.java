@@ -8,6 +8,7 @@ import io.swarmd.swarmctl.command.Invocation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,8 @@ public final class StackProgress {
 
   /** Long enough for services that fail until another one is up, and for a node that restarts. */
   private static final Duration STUCK_TIMEOUT = Duration.ofMinutes(2);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(125);
+  private static final Duration SHORT_INTERVAL = Duration.ofMillis(100);
+  private static final Duration MAX_INTERVAL = Duration.ofMillis(500);
 
   private final Invocation in;
   private final String stack;
@@ -87,8 +89,9 @@ public final class StackProgress {
 
   /** Polls take CPU time from containers that start, so they are frequent only when the end may be near. */
   private Duration nextInterval() {
-    return services.stream().filter(service -> !service.done && !service.isVerifying).count() > 1 ? Progress.LOOK_AGAIN
-        : POLL_INTERVAL;
+    Duration longest = unfinished().stream().map(service -> service.progress.remaining().orElse(Progress.LOOK_AGAIN))
+        .max(Duration::compareTo).filter(Duration::isPositive).orElse(SHORT_INTERVAL);
+    return Collections.min(List.of(longest, MAX_INTERVAL));
   }
 
   private List<WatchedService> unfinished() {
@@ -97,7 +100,7 @@ public final class StackProgress {
 
   /** Managers restart the dependents of a service a moment after its update has ended. */
   private boolean isStillDone() {
-    in.sleep(POLL_INTERVAL);
+    in.sleep(SHORT_INTERVAL);
     return isDone();
   }
 

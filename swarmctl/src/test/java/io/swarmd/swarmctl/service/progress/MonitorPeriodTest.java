@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +20,7 @@ class MonitorPeriodTest {
   private static final Instant LEADER_TIME = Instant.parse("2026-11-21T03:12:00Z");
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  private final MonitorPeriod monitor = new MonitorPeriod(Service.getDefaultInstance(), LEADER_TIME);
+  private final MonitorPeriod monitor = new MonitorPeriod(Service.getDefaultInstance(), LEADER_TIME, 0);
 
   private static Task running(String id, int ageSeconds) {
     return Task.newBuilder().setId(id).setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING)
@@ -29,7 +28,7 @@ class MonitorPeriodTest {
   }
 
   private static int secondsLeft(MonitorPeriod period) {
-    return IntStream.range(0, 60).filter(second -> period.hasLasted(PERIOD, TimeUnit.SECONDS.toNanos(second))).min().orElse(-1);
+    return (int) Math.max(0, period.remaining(PERIOD, 0).toSeconds());
   }
 
   @ParameterizedTest
@@ -47,10 +46,18 @@ class MonitorPeriodTest {
   }
 
   @Test
+  void aLatePollDoesNotExtendThePeriod() {
+    long poll = TimeUnit.SECONDS.toNanos(3);
+    monitor.reset(0);
+    monitor.observe(List.of(running("new", -1)), poll);
+    assertThat(monitor.remaining(PERIOD, poll)).hasSeconds(3);
+  }
+
+  @Test
   void aChangedGlobalServiceGetsTheWholePeriod() {
     Service.Builder global = Service.newBuilder();
     global.getSpecBuilder().getGlobalBuilder();
-    MonitorPeriod changed = new MonitorPeriod(global.build(), LEADER_TIME);
+    MonitorPeriod changed = new MonitorPeriod(global.build(), LEADER_TIME, 0);
     changed.observe(List.of(running("old", 3600)), 0);
     assertThat(secondsLeft(changed)).isEqualTo(5);
   }
