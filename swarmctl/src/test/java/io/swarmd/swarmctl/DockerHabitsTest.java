@@ -52,6 +52,8 @@ class DockerHabitsTest {
         .startsWith("Did you mean 'swarmctl volume backup'?");
     assertThat(line.fails("unknown command \"logs\" for \"swarmctl\"", "logs", "web"))
         .startsWith("Did you mean 'swarmctl service logs'?");
+    assertThat(line.fails("unknown command \"exec\" for \"swarmctl service\"", "service", "exec", "web"))
+        .startsWith("Did you mean 'swarmctl task exec'?");
   }
 
   @Test

@@ -111,9 +111,11 @@ public final class Program {
 
   private static String meant(CommandPath place, String typed) {
     // Compose users type "logs", which is no misspelled "login".
-    Optional<CommandPath> ofService = place.next("service").flatMap(service -> service.next(typed));
-    if (ofService.isPresent()) {
-      return "Did you mean '" + ofService.get().fullName() + "'?";
+    CommandPath top = new CommandPath(place.catalogue(), List.of());
+    Optional<CommandPath> elsewhere = Stream.of("service", "task")
+        .flatMap(group -> top.next(group).flatMap(path -> path.next(typed)).stream()).findFirst();
+    if (elsewhere.isPresent() && place.path().stream().map(Entry::name).allMatch(List.of("service", "stack")::contains)) {
+      return "Did you mean '" + elsewhere.get().fullName() + "'?";
     }
     return ClosestWord.to(typed, place.entries().stream().map(Entry::name).toList())
         .map(name -> "Did you mean '" + place.fullName() + " " + name + "'?").orElse("");

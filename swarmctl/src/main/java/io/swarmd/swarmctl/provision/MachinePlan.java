@@ -24,7 +24,7 @@ record MachinePlan(MachineFacts facts, IpAddress address, Entry entry, Role role
   }
 
   List<String> installs() {
-    return Stream.concat(packages.stream(), swarmd.map(_ -> "swarmd").stream()).toList();
+    return Stream.concat(packages.stream(), swarmd().map(_ -> "swarmd").stream()).toList();
   }
 
   /** For the user. */
