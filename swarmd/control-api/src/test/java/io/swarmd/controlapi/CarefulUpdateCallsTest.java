@@ -87,6 +87,20 @@ class CarefulUpdateCallsTest {
   }
 
   @Test
+  void retriesOfAFailedUpdateKeepTheRollbackTargetAlsoWithoutCanaries() {
+    ServiceSpec.Builder plain = web();
+    plain.getAnnotationsBuilder().clearLabels();
+    Service.Builder paused = deployed(control.create(plain), "web:2").toBuilder();
+    paused.getUpdateStatusBuilder().setState(UpdateState.PAUSED);
+    control.store.update(tx -> tx.update(Table.SERVICE, paused.build()));
+
+    Service retried = deployed(deployed(control.store.get(Table.SERVICE, paused.getId()), "web:2"), "web:2");
+    assertThat(retried.hasUpdateStatus()).isFalse();
+    assertThat(updated(retried, request -> request.setRollback(UpdateServiceRequest.Rollback.PREVIOUS)).getSpec())
+        .isEqualTo(plain.build());
+  }
+
+  @Test
   void aSecretOfThePromotedVersionStays() {
     Secret.Builder secret = Secret.newBuilder().setId("key");
     secret.getSpecBuilder().getAnnotationsBuilder().setName("key");

@@ -159,6 +159,10 @@ public final class ServiceUpdate {
     Service.Builder changed = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS
         ? RolloutTransitions.rolledBack(stored, rolledBack(stored))
         : SpecChange.requested(stored, spec, request.getServiceVersion());
+    if (isRepeated(stored, changed) && Versions.hasFailed(tx, stored)) {
+      // A retried deploy must not make the failed version its own rollback target.
+      changed.setPreviousSpec(stored.getPreviousSpec()).setPreviousSpecVersion(stored.getPreviousSpecVersion());
+    }
     if (UpgradeGate.isOpen(tx, Release.THIRD)) {
       EffectiveService.withRuns(changed);
     }
@@ -172,6 +176,11 @@ public final class ServiceUpdate {
     }
     changed.getMetaBuilder().setVersion(request.getServiceVersion());
     return changed.build();
+  }
+
+  private static boolean isRepeated(Service stored, Service.Builder changed) {
+    return stored.hasPreviousSpec() && changed.getSpec().equals(stored.getSpec())
+        && changed.getPreviousSpec().equals(stored.getSpec());
   }
 
   /** Swaps the current and the previous spec, so that a second rollback reverts the first. */

@@ -6,10 +6,12 @@ import io.swarmd.api.SecretReference;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.store.Index;
 import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
@@ -27,6 +29,12 @@ final class Versions {
   static void keep(Transaction tx, Service before, Service after, Instant now) {
     ServiceHistory.changed(before, after, tx.get(Table.RESOURCE, before.getId()), now)
         .ifPresent(next -> Records.put(tx, Table.RESOURCE, next));
+  }
+
+  /** Whether the last update to the current version was paused. The history knows that after the status is cleared. */
+  static boolean hasFailed(StoreView view, Service service) {
+    return UnreadableRecordException.skipping(() -> ServiceHistory.of(service, view.get(Table.RESOURCE, service.getId())))
+        .filter(versions -> versions.getLast().getUpdate().getState() == UpdateStatus.UpdateState.PAUSED).isPresent();
   }
 
   static void deleteHistory(Transaction tx, String serviceId) {
