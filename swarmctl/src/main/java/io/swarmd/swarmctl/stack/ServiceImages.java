@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.stack;
 
+import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import io.swarmd.api.Node;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -64,7 +64,7 @@ final class ServiceImages {
     this.project = project;
     this.builds = builds;
     this.registries = new RegistryImages(in);
-    this.nodes = Suppliers.memoize(in::listNodes)::get;
+    this.nodes = Suppliers.memoize(in::listNodes);
   }
 
   /** The names of the services whose images were not built, although a deploy would. */

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 
 /** Decides which segments to delete. It counts recorded hours and reads no clock, so a wrong clock expires nothing. Pure. */
 final class Retention {
@@ -20,7 +20,7 @@ final class Retention {
   private Retention() {}
 
   /** @param sizes newest first */
-  static List<Segment> expired(SortedMap<Segment, Long> sizes) {
+  static List<Segment> expired(NavigableMap<Segment, Long> sizes) {
     Set<Long> hours = new HashSet<>();
     Map<Category, Long> used = new EnumMap<>(Category.class);
     List<Segment> expired = new ArrayList<>();

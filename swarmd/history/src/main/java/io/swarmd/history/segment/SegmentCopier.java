@@ -7,7 +7,7 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.store.group.ManagerGroup;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,7 +62,7 @@ public final class SegmentCopier {
         }, loop);
   }
 
-  private CompletableFuture<Void> fetch(SegmentSource source, SortedMap<Segment, Long> wanted) {
+  private CompletableFuture<Void> fetch(SegmentSource source, NavigableMap<Segment, Long> wanted) {
     while (!wanted.isEmpty() && segments.size(wanted.firstKey()) >= wanted.firstEntry().getValue()) {
       wanted.pollFirstEntry();
     }

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -28,7 +28,7 @@ public final class Segments implements AutoCloseable {
 
   private final Environment environment;
   private final SegmentFiles files;
-  private final SortedMap<Segment, Long> sizes = new TreeMap<>(Segment.NEWEST_FIRST);
+  private final NavigableMap<Segment, Long> sizes = new TreeMap<>(Segment.NEWEST_FIRST);
   private final Map<Category, Segment> open = new EnumMap<>(Category.class);
   private boolean failing;
   private boolean closed;
@@ -91,7 +91,7 @@ public final class Segments implements AutoCloseable {
   private void rescan() {
     open.clear();
     try {
-      SortedMap<Segment, Long> found = parse(files.sizes());
+      NavigableMap<Segment, Long> found = parse(files.sizes());
       sizes.clear();
       sizes.putAll(found);
     } catch (IOException failure) {
@@ -99,8 +99,8 @@ public final class Segments implements AutoCloseable {
     }
   }
 
-  private static SortedMap<Segment, Long> parse(Map<String, Long> byName) {
-    SortedMap<Segment, Long> parsed = new TreeMap<>(Segment.NEWEST_FIRST);
+  private static NavigableMap<Segment, Long> parse(Map<String, Long> byName) {
+    NavigableMap<Segment, Long> parsed = new TreeMap<>(Segment.NEWEST_FIRST);
     byName.forEach((name, size) -> Segment.parse(name).ifPresent(segment -> parsed.put(segment, size)));
     return parsed;
   }
@@ -161,8 +161,8 @@ public final class Segments implements AutoCloseable {
   }
 
   /** The segments of which another manager has more, with their sizes, unless they would be deleted here at once. */
-  synchronized SortedMap<Segment, Long> missing(Map<String, Long> offered) {
-    SortedMap<Segment, Long> wanted = parse(offered);
+  synchronized NavigableMap<Segment, Long> missing(Map<String, Long> offered) {
+    NavigableMap<Segment, Long> wanted = parse(offered);
     wanted.replaceAll((_, size) -> Math.min(size, MAX_FILE_BYTES));
     sizes.forEach((segment, size) -> wanted.merge(segment, size, Math::max));
     Retention.expired(wanted).forEach(wanted::remove);

@@ -83,7 +83,7 @@ final class UpdateRules {
       changedByManagers.accept(change);
       return;
     }
-    if (asked(before, now)) {
+    if (asked(before, now) || retried(before, now)) {
       return;
     }
     if (Stream.of(before, now).anyMatch(service -> RolloutPolicy.of(service.getSpec()).isPresent())) {
@@ -139,6 +139,12 @@ final class UpdateRules {
         || state(now) == UpdateState.ROLLBACK_STARTED && now.getPreviousSpec().equals(before.getSpec())
             && (now.getUpdateStatus().getMessage().equals(ASKED) && now.getSpec().equals(SpecChange.rollbackSpec(before))
             || now.getUpdateStatus().getMessage().startsWith(ASKED + " to version "));
+  }
+
+  /** Whether a user sent the spec of a paused update again, which keeps the rollback target. */
+  private static boolean retried(Service before, Service now) {
+    return state(before) == UpdateState.PAUSED && !now.hasUpdateStatus() && now.getSpec().equals(before.getSpec())
+        && now.getSpecVersion().equals(before.getMeta().getVersion()) && now.getPreviousSpec().equals(before.getPreviousSpec());
   }
 
   /** Whether it is restarted as one that it depends on was updated. */
