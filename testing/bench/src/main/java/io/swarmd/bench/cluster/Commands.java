@@ -30,4 +30,14 @@ public final class Commands {
       throw new BenchFailure("interrupted");
     }
   }
+
+  /** Stops a script that runs until its standard input is closed, and waits for its exit. */
+  static void stop(Process script) {
+    try {
+      script.getOutputStream().close();
+    } catch (IOException failed) {
+      script.destroyForcibly();
+    }
+    script.onExit().join();
+  }
 }

@@ -103,11 +103,6 @@ public final class EngineMachine implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      process.getOutputStream().close();
-    } catch (IOException failed) {
-      process.destroyForcibly();
-    }
-    process.onExit().join();
+    Commands.stop(process);
   }
 }

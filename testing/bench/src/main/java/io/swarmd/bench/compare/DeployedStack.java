@@ -3,6 +3,7 @@ package io.swarmd.bench.compare;
 import io.swarmd.bench.cluster.BenchFailure;
 import io.swarmd.bench.cluster.Commands;
 import io.swarmd.bench.cluster.EngineMachine;
+import io.swarmd.bench.cluster.Laptop;
 import io.swarmd.bench.cluster.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Ten small web servers on one machine, deployed from the same file by {@code swarmctl} or by Docker Compose. */
+/** Small web servers on one machine, deployed from the same file by {@code swarmctl} or by Docker Compose. */
 final class DeployedStack implements Measured {
 
   private static final int SERVICES = 10;
@@ -31,16 +32,19 @@ final class DeployedStack implements Measured {
   private static final int PORT = 8080;
   private static final int MONITOR_SECONDS = 5;
   private static final int PROBE_TIMEOUT_MILLIS = 50;
+  private static final int REMOTE_TIMES = 9;
+  private static final Duration ROUND_TRIP = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final EngineMachine machine;
   private final Optional<Path> checkout;
-  private final int[] versions = new int[SERVICES];
+  private final int[] versions;
 
   /** @param checkout whose programs deploy; if empty, Compose does */
-  private DeployedStack(Path root, Optional<Path> checkout) {
+  private DeployedStack(Path root, Optional<Path> checkout, int services) {
     this.machine = new EngineMachine(root, checkout);
     this.checkout = checkout;
+    this.versions = new int[services];
   }
 
   static boolean hasCompose() {
@@ -64,11 +68,26 @@ final class DeployedStack implements Measured {
     }
   }
 
+  /** Compares swarmd with itself: Compose has no managers. */
+  static void measureRemote(Trial trial, Row row, int services) {
+    Plan plan = trial.plan();
+    try (Turns<DeployedStack> turns = new Turns<>(trial)) {
+      turns.enter(Side.SWARMD, () -> new DeployedStack(plan.root(), Optional.of(plan.measured()), trial.size(services)));
+      turns.warmUp(DeployedStack::prepare);
+      turns.warmUp(stack -> stack.deploy(stack.versions.length));
+      turns.repeat(row, trial.size(REMOTE_TIMES), stack -> {
+        try (Laptop laptop = new Laptop(plan.root(), ROUND_TRIP)) {
+          return stack.deployFrom(laptop) - stack.deploy(0);
+        }
+      });
+    }
+  }
+
   private static Turns<DeployedStack> deployFirst(Trial trial) {
     Plan plan = trial.plan();
     Turns<DeployedStack> turns = new Turns<>(trial);
-    turns.enter(Side.SWARMD, () -> new DeployedStack(plan.root(), Optional.of(plan.measured())));
-    turns.enter(plan.other(Row.DEPLOY_FIRST), () -> new DeployedStack(plan.root(), plan.release()));
+    turns.enter(Side.SWARMD, () -> new DeployedStack(plan.root(), Optional.of(plan.measured()), SERVICES));
+    turns.enter(plan.other(Row.DEPLOY_FIRST), () -> new DeployedStack(plan.root(), plan.release(), SERVICES));
     turns.warmUp(DeployedStack::prepare);
     Subject.Programs.settle();
     turns.measure(Row.DEPLOY_FIRST, stack -> stack.deploy(SERVICES));
@@ -96,6 +115,15 @@ final class DeployedStack implements Measured {
     return (System.nanoTime() - start) / 1e9 - (checkout.isPresent() && changed > 0 ? MONITOR_SECONDS : 0);
   }
 
+  /** The seconds of an unchanged deploy, with its ssh login. */
+  private double deployFrom(Laptop laptop) {
+    String file = writeFile().toString();
+    long start = System.nanoTime();
+    Commands.run(List.of("env", "PATH=" + laptop.searchPath(), checkout.orElseThrow() + "/bin/swarmctl", "--host",
+        laptop.address(machine.directory().resolve("api.sock")), "stack", "deploy", "--wait", "-c", file, "bench"));
+    return (System.nanoTime() - start) / 1e9;
+  }
+
   private void swarmctl(String... arguments) {
     Commands.run(Stream.concat(Stream.of("env", dockerHost("api.sock"), checkout.orElseThrow() + "/bin/swarmctl", "--socket",
         machine.directory() + "/control.sock"), Stream.of(arguments)).toList());
@@ -106,7 +134,7 @@ final class DeployedStack implements Measured {
   }
 
   private Path writeFile() {
-    String services = IntStream.range(0, SERVICES).mapToObj(service -> """
+    String services = IntStream.range(0, versions.length).mapToObj(service -> """
         web%d:
           image: %s
           command: [/busybox, sh, -c, "trap exit TERM; /busybox httpd -f & wait"]

@@ -19,6 +19,8 @@ enum Row {
   DEPLOY_FIRST("the first deploy, likewise", Unit.SECONDS, new TimesAsFast(1.0)),
   DEPLOY_DOWNTIME("downtime of a single replica during its update", Unit.SECONDS, new TimesAsFast(1.0)),
   DEPLOY_MEMORY("the daemon's memory a minute later; for Compose, the Engine's", Unit.MIB, new AtMost(220)),
+  DEPLOY_REMOTE_10("extra time of an unchanged deploy over ssh with a round trip of 50 ms", Unit.SECONDS, new AtMost(1)),
+  DEPLOY_REMOTE_100("the same with 100 services", Unit.SECONDS, new AtMost(1)),
   THIRD_THOUSAND("new services, one caller: third thousand of a new manager", Unit.PER_SECOND, new TimesAsFast(0.8)),
   AFTER_12000("the same after 12,000 calls", Unit.PER_SECOND, new TimesAsFast(1.2)),
   THREE_MANAGERS("the same, three warm managers", Unit.PER_SECOND, new TimesAsFast(1.0)),
@@ -56,12 +58,12 @@ enum Row {
 
   /** Whether both sides need Engines for the row. */
   boolean needsContainers() {
-    return compareTo(DEPLOY_MEMORY) <= 0;
+    return compareTo(DEPLOY_REMOTE_100) <= 0;
   }
 
-  /** Whether the row compares with Docker Compose. */
+  /** Whether the row belongs to the comparison with Docker Compose. */
   boolean isDeployRow() {
-    return compareTo(DEPLOY_UNCHANGED) >= 0 && compareTo(DEPLOY_MEMORY) <= 0;
+    return compareTo(DEPLOY_UNCHANGED) >= 0 && compareTo(DEPLOY_REMOTE_100) <= 0;
   }
 
   /** Whether the row compares a policy of 20 teams with none, and is measured only on request. */

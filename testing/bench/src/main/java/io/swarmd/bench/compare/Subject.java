@@ -23,6 +23,8 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
   static final List<Subject> ALL = List.of(
       new Subject(EnumSet.range(Row.FIRST_SERVICE, Row.MEMORY_BESIDE_ENGINE), Containers::measure),
       new Subject(EnumSet.range(Row.DEPLOY_UNCHANGED, Row.DEPLOY_MEMORY), DeployedStack::measure),
+      new Subject(EnumSet.of(Row.DEPLOY_REMOTE_10), trial -> DeployedStack.measureRemote(trial, Row.DEPLOY_REMOTE_10, 10)),
+      new Subject(EnumSet.of(Row.DEPLOY_REMOTE_100), trial -> DeployedStack.measureRemote(trial, Row.DEPLOY_REMOTE_100, 100)),
       new Subject(EnumSet.of(Row.THIRD_THOUSAND, Row.AFTER_12000), Calls::oneCaller),
       new Subject(EnumSet.of(Row.THREE_MANAGERS), Calls::threeManagers),
       new Subject(EnumSet.of(Row.CALLERS_16, Row.CALLERS_64), Calls::manyCallers),
