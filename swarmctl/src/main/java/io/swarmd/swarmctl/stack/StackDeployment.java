@@ -28,9 +28,11 @@ import io.swarmd.swarmctl.command.Pending;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,7 +49,8 @@ final class StackDeployment {
   private final Pending<Optional<Set<Path>>> allowedPaths;
   private final Pending<Boolean> onNode;
 
-  private StackDeployment(Invocation in, Project project) {
+  /** @param onConnect takes the specs, to start calls that run while the stack is read */
+  private StackDeployment(Invocation in, Project project, Consumer<Collection<ServiceSpec>> onConnect) {
     this.in = in;
     this.project = project;
     wanted = new StackSpecs(project, problems);
@@ -55,6 +58,7 @@ final class StackDeployment {
     failOnProblems();
     // Connects first, so that a failure or a password prompt comes once.
     in.control();
+    onConnect.accept(wanted.services.values());
     allowedPaths = Pending.start(this::queryAllowedPaths);
     onNode = Pending.start(in::isOnManager);
     stored = new StoredStack(in, project, wanted);
@@ -67,21 +71,20 @@ final class StackDeployment {
     if (in.given(resolve.name()) && !resolve.values().contains(in.text(resolve.name()))) {
       throw resolve.refusal(in.text(resolve.name()), "must be always, changed or never");
     }
-    new StackDeployment(in, project).deploy();
+    ServiceImages images = new ServiceImages(in, project, !in.on(StackCommands.DRY_RUN.name()));
+    new StackDeployment(in, project, images::prefetch).deploy(images);
   }
 
   /** The objects that a team member would deploy. Queries no registry and builds no image. */
   static TestDeploymentRequest specs(Invocation in, Project project) {
-    StackDeployment deployment = new StackDeployment(in, project);
+    StackDeployment deployment = new StackDeployment(in, project, _ -> { });
     deployment.translateBinds(deployment.allowedPaths.get().orElse(Set.of())::contains);
     deployment.failOnProblems();
     return deployment.check.request();
   }
 
-  private void deploy() {
+  private void deploy(ServiceImages images) {
     boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
-    ServiceImages images = new ServiceImages(in, project, !isDryRun);
-    images.prefetch(wanted.services.values());
     boolean isOnNode = onNode.get();
     Optional<Set<Path>> allowed = allowedPaths.get();
     ProjectBinds binds = translateBinds(path -> allowed.map(paths -> paths.contains(path)).orElse(isOnNode));
