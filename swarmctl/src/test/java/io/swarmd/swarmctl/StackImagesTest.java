@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which images the services of a stack get: those of registries, or those that are built for them. */
 class StackImagesTest {
 
-  /** The id of the built image is derived from the file {@code source}. */
+  /** The id of the built image is derived from the file {@code source}, or for one tag from {@code moved-TAG}. */
   private static final String DOCKER = """
       #!/bin/sh
       cd "$(dirname "$0")"
@@ -39,7 +39,9 @@ class StackImagesTest {
           cat > typed
           echo 'building it'
           [ ! -e broken ] ;;
-        'image inspect') [ "$4" = '{{.Id}}' ] && printf 'sha256:%s' "$(sha256sum < source)" || echo linux amd64 ;;
+        'image inspect')
+          [ -e "moved-$5" ] && source="moved-$5" || source=source
+          [ "$4" = '{{.Id}}' ] && printf 'sha256:%s' "$(sha256sum < "$source")" || echo linux amd64 ;;
         tag*) ;;
       esac
       """;
@@ -165,6 +167,18 @@ class StackImagesTest {
   }
 
   @Test
+  void deploysItsOwnBuildIfAnotherMovesTheTag() throws IOException {
+    installDocker();
+    String own = image(deploy(file("build: .")));
+    Files.writeString(directory.resolve("moved-shop-web"), "another deploy's source");
+    Files.delete(directory.resolve("calls"));
+
+    assertThat(image(deploy(file("build: .")))).isEqualTo(own);
+    assertThat(directory.resolve("calls")).content().as("the temporary tag is removed")
+        .containsPattern("(?s)--tag (shop-web:building-\\w+) .*\nimage rm \\1\n");
+  }
+
+  @Test
   void buildsImageOnDeployTarget() throws IOException {
     installDocker();
     line.environment.put("DOCKER_CONFIG", directory.toString());
@@ -225,7 +239,7 @@ class StackImagesTest {
 
     deploy(file);
     assertThat(Files.readString(directory.resolve("typed"))).isEqualTo("FROM scratch");
-    assertThat(Files.readAllLines(directory.resolve("calls")).get(1))
+    assertThat(Files.readAllLines(directory.resolve("calls")).get(1).replaceFirst("--tag shop-web:building-\\w+ ", ""))
         .isEqualTo("build --tag shop-web --file - --build-arg A=1 --target "
         + "prod --label l=x --tag shop/web --cache-from shop/web:cache --add-host a:10.0.0.1 --secret id=token,src="
         + directory.resolve("token")

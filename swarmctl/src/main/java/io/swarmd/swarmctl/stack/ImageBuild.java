@@ -45,9 +45,10 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
     return new File(build.context()).isAbsolute();
   }
 
-  /** @param name the image's tag, in addition to those in the file */
-  void run(DockerProgram docker, String name, boolean quiet) {
-    List<String> command = new ArrayList<>(List.of("build", "--tag", name));
+  /** @param names the image's tags, in addition to those in the file */
+  void run(DockerProgram docker, List<String> names, boolean quiet) {
+    List<String> command = new ArrayList<>(List.of("build"));
+    names.forEach(name -> command.addAll(List.of("--tag", name)));
     if (quiet) {
       command.add("--quiet");
     }

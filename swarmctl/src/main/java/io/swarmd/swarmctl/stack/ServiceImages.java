@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /**
@@ -233,22 +234,31 @@ final class ServiceImages {
     if (!building.add(service.name())) {
       throw buildError(service, "is built from itself: remove one of the additional_contexts in the cycle");
     }
-    String repository = repository(service);
-    boolean isNeverPulled = isNeverPulled(service);
-    String found = isNeverPulled ? service.image().orElse(repository) : repository;
-    if (!isNeverPulled) {
-      new ImageBuild(project, service, service.build().orElseThrow(), other -> local(project.services().get(other)),
-          engine(service).crossPlatform(nodes.get())).run(docker(service), repository, in.on(StackCommands.QUIET.name()));
-    }
+    String name = isNeverPulled(service) ? tagWithId(service, service.image().orElse(repository(service))) : build(service);
+    local.put(service.name(), name);
+    return name;
+  }
+
+  /** Finds the result by a temporary tag, as another deploy that builds on the same Engine may move the others. */
+  private String build(Service service) {
+    String temporary = repository(service) + ":building-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+    new ImageBuild(project, service, service.build().orElseThrow(), other -> local(project.services().get(other)),
+        engine(service).crossPlatform(nodes.get()))
+        .run(docker(service), List.of(repository(service), temporary), in.on(StackCommands.QUIET.name()));
+    String name = tagWithId(service, temporary);
+    docker(service).query("image", "rm", temporary);
+    return name;
+  }
+
+  private String tagWithId(Service service, String found) {
     // With some Engines, docker's build output is not the image id.
     String id = docker(service).query("image", "inspect", "--format", "{{.Id}}", found).orElseThrow(() -> new CommandException(
         project.problem("is never, and the Engine here has no image " + found + ": pull or build it first", "services",
             service.name(), "pull_policy").toString()));
-    String name = repository + ":" + id.substring(id.startsWith(HASH) ? HASH.length() : 0).substring(0, SHORT_ID);
+    String name = repository(service) + ":" + id.substring(id.startsWith(HASH) ? HASH.length() : 0).substring(0, SHORT_ID);
     if (builds && docker(service).query("tag", id, name).isEmpty()) {
       throw buildError(service, "cannot be named " + name + ": docker rejects it");
     }
-    local.put(service.name(), name);
     return name;
   }
 
