@@ -7,6 +7,12 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.ServiceVersion;
+import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.record.InternalResources;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +109,70 @@ class WaitingForUpdatesTest {
     assertThat(failure("service", "update", "web", "--image", "b", "--wait")).isEqualTo(
         "Error: service web was rolled back after its update failed: rollback completed; see 'service ps web'");
     assertThat(line.err).startsWith("overall progress: rolling back update: 1 out of 1 tasks\n");
+  }
+
+  /** Stores a history whose versions have these images and results. The last is the current one. */
+  private void history(List<String> images, UpdateState... results) {
+    ServiceVersions.Builder versions = ServiceVersions.newBuilder();
+    for (int at = 0; at < results.length; at++) {
+      ServiceVersion.Builder version = at == results.length - 1 ? versions.getPresentBuilder() : versions.addFormerBuilder();
+      version.setNumber(at + 1L).getUpdateBuilder().setState(results[at]);
+      version.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage(images.get(at));
+    }
+    line.control.resources.add(
+        InternalResources.with(ServiceHistory.EXTENSION.getId(), "sid", "history", versions.build(), Optional.empty()));
+  }
+
+  @Test
+  void errorNamesTheLastVersionThatDidNotFail() {
+    service("b", UpdateState.PAUSED, "");
+    history(List.of("old", "a", "b", "b", "c"),
+        UpdateState.UNKNOWN, UpdateState.COMPLETED, UpdateState.PAUSED, UpdateState.UNKNOWN, UpdateState.UNKNOWN);
+    line.control.onUpdateService = () -> service("c", UpdateState.PAUSED, "update paused");
+
+    assertThat(failure("service", "update", "web", "--image", "c", "--wait"))
+        .isEqualTo("To roll back:              swarmctl service rollback --to 2 web");
+  }
+
+  /** Each poll finds one more failed task, up to the limit. Then the service's task runs. */
+  private void crashes(int times) {
+    Task running = line.control.tasks.removeLast();
+    line.control.onListTasks = () -> {
+      int count = line.control.tasks.size();
+      if (count <= times) {
+        line.control.tasks.addFirst(count == times ? running : running.toBuilder().setId("failed" + count)
+            .setStatus(TaskStatus.newBuilder().setState(TaskState.FAILED).setErr("exit " + count)).build());
+      }
+    };
+  }
+
+  @Test
+  void retryOfAFailedUpdateEndsAtItsFirstNewFailure() {
+    service("b", UpdateState.UNKNOWN, "");
+    history(List.of("a", "b"), UpdateState.UNKNOWN, UpdateState.PAUSED);
+    crashes(5);
+
+    assertThat(failure("service", "update", "web", "--image", "b", "--wait")).endsWith("rollback --to 1 web");
+    assertThat(line.err).contains("its update has failed before, and a task failed again (exit 1)");
+  }
+
+  @Test
+  void otherServicesMayFailUntilTheyStart() {
+    service("b", UpdateState.UNKNOWN, "");
+    history(List.of("a", "b"), UpdateState.UNKNOWN, UpdateState.COMPLETED);
+    crashes(5);
+
+    line.shows("service", "update", "web", "--image", "b", "--wait");
+    assertThat(line.err).endsWith("verify: service web converged\n").doesNotContain("Warning");
+  }
+
+  @Test
+  void warnsOnceOfAnotherCommandsVersion() {
+    service("b", UpdateState.UPDATING, "");
+    turnsOut(() -> service("c", UpdateState.COMPLETED, ""));
+
+    line.shows("service", "update", "web", "--image", "b", "--wait");
+    assertThat(line.err).containsOnlyOnce("Warning: service web was changed again by another command");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.release.Release;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
+import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.SshTarget;
 import java.time.Duration;
@@ -47,6 +48,12 @@ final class Setup {
   }
 
   void apply() {
+    try (InterruptNotice _ = new InterruptNotice(manager, "Interrupted. Repeat the command: it continues where it stopped.")) {
+      runSteps();
+    }
+  }
+
+  private void runSteps() {
     inParallel(_ -> true, this::prepare);
     inParallel(machine -> machine.entry() == MachinePlan.Entry.INIT, this::init);
     SwarmFacts swarm = SwarmFacts.read(manager);
@@ -72,6 +79,7 @@ final class Setup {
     machine.swarmd().ifPresent(file -> {
       report(machine, "copying the package (" + (file.bytes() >> 20) + " MiB)");
       shell.upload(file);
+      shell.call("verify_package", file.path().toString());
     });
     if (!machine.installs().isEmpty()) {
       report(machine, "installing " + String.join(", ", machine.installs()));

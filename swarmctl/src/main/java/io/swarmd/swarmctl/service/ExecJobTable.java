@@ -11,6 +11,7 @@ import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.schedule.PlannedTimes;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.lookup.Resources;
 import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Times;
 import java.time.Instant;
@@ -36,7 +37,7 @@ final class ExecJobTable {
       String name = service.getSpec().getAnnotations().getName();
       List<ExecJob> jobs = ExecJob.of(service.getSpec());
       Optional<Resource> stored =
-          jobs.isEmpty() ? Optional.empty() : VersionCommands.stored(in, ExecRuns.resourceId(service.getId()));
+          jobs.isEmpty() ? Optional.empty() : Resources.find(in, ExecRuns.resourceId(service.getId()));
       if (stored.filter(InternalRecord::isUnreadable).isPresent()) {
         in.warn(List.of(UnreadableRecordException.message(stored.get().getId())));
         continue;

@@ -37,6 +37,7 @@ import io.swarmd.swarmctl.listing.Filters;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.logs.LogCommands;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.lookup.Resources;
 import io.swarmd.swarmctl.service.option.Options;
 import io.swarmd.swarmctl.service.option.RandomName;
 import io.swarmd.swarmctl.service.option.TaskCount;
@@ -302,7 +303,7 @@ public final class ServiceCommands {
         Progress.follow(in, change(in, request.setRollback(Rollback.PREVIOUS)));
         return;
       }
-      List<ServiceVersion> versions = VersionCommands.versions(in, stored);
+      List<ServiceVersion> versions = Resources.versions(in, stored);
       Service changed = change(in, request.setRollbackTo(in.number(TO.name())));
       versions.stream().filter(version -> version.getNumber() == in.number(TO.name()))
           .forEach(version -> VersionCommands.warnOfNewerData(in, version.getSpec(), changed.getSpec()));

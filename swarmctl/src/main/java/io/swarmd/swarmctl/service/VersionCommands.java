@@ -3,18 +3,13 @@ package io.swarmd.swarmctl.service;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.GetConfigRequest;
-import io.swarmd.api.GetResourceRequest;
-import io.swarmd.api.Resource;
-import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.files.PackedFiles;
-import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.history.ShownVersion;
 import io.swarmd.model.history.SpecDifference;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -26,6 +21,7 @@ import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.lookup.Resources;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -130,23 +126,6 @@ public final class VersionCommands {
   }
 
   private static List<ServiceVersion> versions(Invocation in) {
-    return versions(in, Objects.service(in.control(), in.arguments().getFirst()));
-  }
-
-  /** All versions that managers keep, oldest first. */
-  public static List<ServiceVersion> versions(Invocation in, Service service) {
-    return ServiceHistory.of(service, stored(in, service.getId()));
-  }
-
-  static Optional<Resource> stored(Invocation in, String resourceId) {
-    try {
-      return Optional.of(in.control().getResource(GetResourceRequest.newBuilder().setResourceId(resourceId).build())
-          .getResource());
-    } catch (StatusRuntimeException refused) {
-      if (refused.getStatus().getCode() == Status.Code.NOT_FOUND) {
-        return Optional.empty(); // Managers have stored no history yet.
-      }
-      throw refused;
-    }
+    return Resources.versions(in, Objects.service(in.control(), in.arguments().getFirst()));
   }
 }

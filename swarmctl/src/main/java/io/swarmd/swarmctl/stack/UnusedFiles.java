@@ -6,7 +6,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
-import io.swarmd.swarmctl.service.VersionCommands;
+import io.swarmd.swarmctl.lookup.Resources;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ record UnusedFiles(Map<String, Secret> secrets, Map<String, Config> configs) {
     stored.services.values().forEach(service -> List.of(service.getSpec(), service.getPreviousSpec())
         .forEach(unused::excludeUsedBy));
     if (!unused.names().isEmpty()) {
-      Pending.map(stored.services.values(), service -> VersionCommands.versions(in, service))
+      Pending.map(stored.services.values(), service -> Resources.versions(in, service))
           .forEach(versions -> versions.forEach(version -> unused.excludeUsedBy(version.getSpec())));
     }
     return unused;

@@ -13,6 +13,9 @@ receive() {
   [ "$(sha256sum < $upload)" = "$2  -" ] || fail 'the copy of the package has a wrong checksum'
 }
 
+# verify_package NAME: apt would name only the copy.
+verify_package() { dpkg-deb --fsys-tarfile $upload &> /dev/null || fail "$1 is incomplete or damaged: copy it again"; }
+
 # A new server often runs its first updates. apt's own lock timeout covers neither its lists nor dpkg.
 when_unlocked() {
   local output end=$((SECONDS + 600)) locked='Could not get lock|locked by another process'

@@ -62,6 +62,14 @@ class PackageUploadTest {
   }
 
   @Test
+  void aDamagedPackageIsNamed() throws IOException {
+    try (RemoteShell shell = shell("uploads")) {
+      shell.upload(ServerPackage.at(deb("0.5.1_amd64")).getFirst());
+      assertThatThrownBy(() -> shell.call("verify_package", "my.deb")).hasMessageStartingWith("my.deb is incomplete or damaged");
+    }
+  }
+
+  @Test
   void aPackageThatCannotBeStoredIsNotReadAsCommands() throws IOException {
     ServerPackage file = ServerPackage.at(deb("0.5.1_amd64")).getFirst();
     try (RemoteShell shell = shell("missing/uploads")) {

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.WaitingTask;
@@ -19,6 +20,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.task.StateWord;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,6 +63,8 @@ public final class Progress {
   /** Codes after which trying again is pointless. */
   private static final Set<Status.Code> FINAL = Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT,
       Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED, Status.Code.UNIMPLEMENTED);
+  private static final Set<UpdateState> ROLLBACKS =
+      Set.of(UpdateState.ROLLBACK_STARTED, UpdateState.ROLLBACK_PAUSED, UpdateState.ROLLBACK_COMPLETED);
 
   private final Invocation in;
   private final Service asked;
@@ -70,10 +75,16 @@ public final class Progress {
   private final Deadline deadline;
   private final boolean listsTasks;
   private final MonitorPeriod monitor;
+  /** The ids of the failed tasks that polls have seen; empty before the first poll. */
+  private Optional<Set<String>> failedIds = Optional.empty();
+  /** The error of a task that has failed since the poll before the last. */
+  private Optional<String> newFailure = Optional.empty();
+  private boolean isSuperseded;
   private long answered;
   private long count;
   private boolean troubled;
   private boolean waitsForOthers;
+  private boolean isUpdating;
   private Optional<Long> pausedSince = Optional.empty();
   private String lastLine = "no response from a manager yet";
 
@@ -94,10 +105,15 @@ public final class Progress {
   /** Does nothing without the flag for waiting. */
   public static void follow(Invocation in, Service service) {
     if (isWanted(in)) {
-      try (InterruptNotice _ = InterruptNotice.onInterrupt(in, "service", service.getSpec().getAnnotations().getName())) {
+      try (InterruptNotice _ = interruptNotice(in, "service", service.getSpec().getAnnotations().getName())) {
         new Progress(in, service, WireTime.instant(service.getMeta().getUpdatedAt()), display(in), in.drawsErrors()).run();
       }
     }
+  }
+
+  static InterruptNotice interruptNotice(Invocation in, String kind, String name) {
+    return new InterruptNotice(in,
+        "No longer waiting: " + kind + " " + name + " is still being updated; see '" + kind + " ps " + name + "'");
   }
 
   static boolean isWanted(Invocation in) {
@@ -115,8 +131,28 @@ public final class Progress {
       if (deadline.isExpired()) {
         throw late(in.span(TIMEOUT.name()));
       }
+      if (!in.given(TIMEOUT.name())) {
+        failIfRetryFailed();
+      }
       in.sleep(LOOK_AGAIN);
     }
+  }
+
+  /** The retry of a paused update may have no task left to replace. Managers then monitor none, and never pause it again. */
+  void failIfRetryFailed() {
+    if (newFailure.isPresent() && !asked.hasJobStatus() && !isUpdating) {
+      FailedVersions history = FailedVersions.read(in, asked);
+      if (history.includesCurrent()) {
+        throw failure("service " + name + " is not converging: its update has failed before, and a task failed again ("
+            + newFailure.get() + ")", history);
+      }
+    }
+  }
+
+  private CommandException failure(String why, FailedVersions history) {
+    return new CommandException(why + seeTasks() + history.rollbackTarget().map(version ->
+        "\nTo see the tasks' output:  swarmctl service logs " + name
+            + "\nTo roll back:              swarmctl service rollback --to " + version + " " + name).orElse(""));
   }
 
   CommandException late(Duration limit) {
@@ -139,6 +175,11 @@ public final class Progress {
     return Optional.of(monitor.remaining(steady(asked), in.nanos())).filter(_ -> !asked.hasJobStatus());
   }
 
+  /** Whether a task with the current spec has failed, also before this command. */
+  boolean hasFailures() {
+    return !failedIds.orElse(Set.of()).isEmpty();
+  }
+
   boolean waitsForOthers() {
     return waitsForOthers;
   }
@@ -149,6 +190,7 @@ public final class Progress {
 
   /** @param read takes the service's id */
   boolean done(Function<String, Snapshot> read) {
+    newFailure = Optional.empty();
     try {
       boolean done = check(read.apply(asked.getId()));
       answered = in.nanos();
@@ -169,6 +211,7 @@ public final class Progress {
     ServiceStatus status = snapshot.status();
     troubled = false;
     waitsForOthers = stored.getWaitsForOthers();
+    warnIfSuperseded(stored);
     if (EffectiveService.isStopped(stored.getSpec())) {
       return status.getRunningTasks() == 0;
     }
@@ -195,12 +238,35 @@ public final class Progress {
     lastLine = standing.summary();
     count = standing.done();
     troubled = ServiceProgress.isStuck(service, current);
+    isUpdating = standing.replacing();
+    recordFailures(current);
     List<String> tasks = listsTasks ? TaskLines.of(service, current, reasons::of, nodes::node) : List.of();
     display.show(tasks.isEmpty() ? lastLine : standing.count(), tasks);
     standing.permanentFailure().ifPresent(why -> {
-      throw new CommandException(why + seeTasks());
+      throw failure(why, FailedVersions.read(in, stored));
     });
     return isFinal(standing, current, steady(service));
+  }
+
+  private void recordFailures(List<Task> current) {
+    Set<String> known = failedIds.orElseGet(HashSet::new);
+    for (Task task : current) {
+      TaskState state = task.getStatus().getState();
+      if ((state == TaskState.FAILED || state == TaskState.REJECTED) && known.add(task.getId()) && failedIds.isPresent()) {
+        newFailure = Optional.of(VisibleText.value(task.getStatus().getErr()));
+      }
+    }
+    failedIds = Optional.of(known);
+  }
+
+  /** Otherwise the command would report the success of somebody else's version as its own. */
+  private void warnIfSuperseded(Service stored) {
+    boolean isRolledBack = ROLLBACKS.contains(stored.getUpdateStatus().getState());
+    if (!isSuperseded && !isRolledBack
+        && !stored.getSpec().getTask().getContainer().equals(asked.getSpec().getTask().getContainer())) {
+      isSuperseded = true;
+      display.printLine("Warning: service " + name + " was changed again by another command; waiting for that version");
+    }
   }
 
   /** That pause is no failure: the service has come as far as its labels let it. */
@@ -382,39 +448,6 @@ public final class Progress {
     /** Returns the last known reason, unless the task was placed since. */
     Optional<WaitingTask> of(Task task) {
       return TaskStates.unassigned(task) ? last.of(task) : Optional.empty();
-    }
-  }
-
-  /** If the user interrupts the command, prints that only the waiting ends, and how to see the state again. */
-  static final class InterruptNotice implements AutoCloseable {
-
-    private final Thread hook;
-
-    private InterruptNotice(Thread hook) {
-      this.hook = hook;
-    }
-
-    static InterruptNotice onInterrupt(Invocation in, String kind, String name) {
-      Thread hook = new Thread(() -> {
-        in.err().println();
-        in.err().println(text(kind, name));
-        in.err().flush();
-      }, "farewell");
-      Runtime.getRuntime().addShutdownHook(hook);
-      return new InterruptNotice(hook);
-    }
-
-    static String text(String kind, String name) {
-      return "No longer waiting: " + kind + " " + name + " is still being updated; see '" + kind + " ps " + name + "'";
-    }
-
-    @Override
-    public void close() {
-      try {
-        Runtime.getRuntime().removeShutdownHook(hook);
-      } catch (IllegalStateException interrupted) {
-        // The program is already ending, and the hook runs.
-      }
     }
   }
 

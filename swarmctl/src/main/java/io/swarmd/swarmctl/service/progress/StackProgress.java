@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.Deadline;
+import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +57,7 @@ public final class StackProgress {
   /** Does nothing without the wait flag. */
   public static void follow(Invocation in, String stack, Deployed deployed) {
     if (Progress.isWanted(in) && !deployed.services().isEmpty()) {
-      try (Progress.InterruptNotice _ = Progress.InterruptNotice.onInterrupt(in, "stack", stack)) {
+      try (InterruptNotice _ = Progress.interruptNotice(in, "stack", stack)) {
         new StackProgress(in, stack).run(deployed);
       }
     }
@@ -79,11 +80,20 @@ public final class StackProgress {
       }
       if (!in.given(Progress.TIMEOUT.name())) {
         open.forEach(WatchedService::failIfStuck);
+        failIfRetryFailed(open);
         if (in.nanos() - lastWork > STUCK_TIMEOUT.toNanos()) {
           throw cause.progress.late(STUCK_TIMEOUT);
         }
       }
       in.sleep(nextInterval());
+    }
+  }
+
+  /** A service may fail until another one is ready, which this deploy may have fixed. */
+  private static void failIfRetryFailed(List<WatchedService> open) {
+    List<Progress> active = open.stream().map(service -> service.progress).filter(one -> !one.waitsForOthers()).toList();
+    if (active.stream().allMatch(Progress::hasFailures)) {
+      active.forEach(Progress::failIfRetryFailed);
     }
   }
 
