@@ -182,7 +182,7 @@ class ProgressTest {
 
     line.shows("service", "create", "--name", "none", "--image", "a", "--replicas", "0", "--wait");
 
-    assertThat(line.err).startsWith("the managers are not responding: The swarm does not have a leader\n")
+    assertThat(line.err).startsWith("progress is unknown: The swarm does not have a leader\n")
         .endsWith("verify: service none converged\n");
   }
 

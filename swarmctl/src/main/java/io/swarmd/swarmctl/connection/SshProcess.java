@@ -35,7 +35,8 @@ final class SshProcess {
   private static final String SCRIPT = """
       has() { command -v $1 >/dev/null; }; fail() { echo $@ >&2; exit 1; }; \
       if [ -S $s ]; then \
-      [ -w $s ] || fail user $(id -un) may not open $s: add it to the group $(stat -Lc %G $s); \
+      [ -w $s ] || fail user $(id -un) may not open $s: add it to the group $(stat -Lc %G $s), \
+      and close any shared connection with ssh -O exit; \
       has docker && exec docker -H unix://$s system dial-stdio; \
       swarmd dial-stdio $s || fail cannot reach $s: without the docker CLI, this needs a running swarmd 0.5 or newer; exit; fi; \
       has swarmd && m=running || m=installed; m=$(echo swarmd is not $m there: $s does not exist); \
@@ -163,7 +164,10 @@ final class SshProcess {
         Thread.currentThread().interrupt();
       }
       String all = (printed() + "\n" + text).strip();
-      return all.isEmpty() ? "ssh exited without a response: see whether swarmd runs there" : all;
+      if (all.isEmpty()) {
+        return "ssh exited without a response: see whether swarmd runs there";
+      }
+      return all.contains("ssh: connect to host") ? all + "; if that manager is down, name another with --host" : all;
     }
   }
 

@@ -36,6 +36,10 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
     return found.text("user");
   }
 
+  boolean mayUseDocker() {
+    return user().equals("root") || List.of(found.text("docker-group").split(",", -1)).contains(user());
+  }
+
   String architecture() {
     return found.text("architecture");
   }

@@ -34,7 +34,7 @@ record MachinePlan(MachineFacts facts, IpAddress address, Entry entry, Role role
       boolean upgrades = swarmd.isPresent() && !facts.version().isEmpty();
       changes.add("install " + String.join(", ", installs()) + (upgrades ? " (replaces " + facts.version() + ")" : ""));
     }
-    if (isNew() && !facts.user().equals("root")) {
+    if (isNew() && !facts.mayUseDocker()) {
       changes.add("add " + facts.user() + " to the group docker");
     }
     if (!peers.isEmpty()) {

@@ -101,6 +101,7 @@ class PlannerTest {
       missing=;version=0.10.1                               | join
       missing=restic;version=0.5.1;distribution=rhel 9      | join
       missing=;version=0.5.10;user=pat;firewall=ufw         | add pat to the group docker; allow the nodes in ufw; join
+      missing=;version=0.5.10;user=pat;docker-group=ann,pat | join
       missing=;version=0.6;state=error;unfinished=join ours | repeat the unfinished join""")
   void plansOnlyWhatIsMissing(String facts, String changes) {
     swarmOf(1, 1);

@@ -196,10 +196,14 @@ public final class Progress {
       answered = in.nanos();
       return done;
     } catch (StatusRuntimeException unanswered) {
-      if (FINAL.contains(unanswered.getStatus().getCode()) || in.nanos() - answered > RECONNECT_TIMEOUT.toNanos()) {
+      if (FINAL.contains(unanswered.getStatus().getCode())) {
         throw unanswered;
       }
-      lastLine = "the managers are not responding: " + FailureReason.of(unanswered.getStatus());
+      if (in.nanos() - answered > RECONNECT_TIMEOUT.toNanos()) {
+        display.printLine("the change of service " + name + " is stored, but its result is unknown" + seeTasks());
+        throw unanswered;
+      }
+      lastLine = "progress is unknown: " + FailureReason.of(unanswered.getStatus());
       display.show(lastLine, List.of());
       return false;
     }

@@ -175,7 +175,8 @@ class RemoteClientTest {
     assertThat(failure("echo \"* $(cat $SITE/user.pub)\" > other; " + list.formatted("UserKnownHostsFile ~/other")))
         .contains("REMOTE HOST IDENTIFICATION HAS CHANGED");
     assertThat(failure(list.formatted("IdentityFile $SITE/host"))).contains("Permission denied (publickey)");
-    assertThat(failure(list.formatted("User eve"))).contains("user eve may not open", "add it to the group docker");
+    assertThat(failure(list.formatted("User eve"))).contains("user eve may not open", "add it to the group docker, and");
+    assertThat(failure(list.formatted("Port 2222"))).contains("Connection refused; if that manager is down");
   }
 
   @Test
