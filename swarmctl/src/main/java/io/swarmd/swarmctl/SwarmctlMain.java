@@ -1,8 +1,6 @@
 package io.swarmd.swarmctl;
 
 import com.google.common.base.Suppliers;
-import com.google.protobuf.ExtensionRegistryLite;
-import io.swarmd.api.ControlProto;
 import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.swarmctl.access.AccessCommands;
 import io.swarmd.swarmctl.audit.AuditCommand;
@@ -83,7 +81,6 @@ public final class SwarmctlMain {
 
   /** Runs a command line with this process's streams, and returns the exit code. */
   static int run(String... arguments) {
-    Thread.ofPlatform().daemon().name("preload").start(SwarmctlMain::initializeProtobuf);
     LogManager.getLogManager().reset(); // users see errors as one line, not the logs of libraries
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
     PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
@@ -96,15 +93,6 @@ public final class SwarmctlMain {
       return Program.FAILED;
     }
     return code;
-  }
-
-  /**
-   * Protobuf opens all jars to look for Android, and then parses its descriptors. Nearly all commands need both, and another core
-   * can do that while the command line and the files are read.
-   */
-  private static void initializeProtobuf() {
-    var _ = ExtensionRegistryLite.getEmptyRegistry();
-    var _ = ControlProto.getDescriptor();
   }
 
   /** A program such as {@code head} may stop reading when it has enough. */
