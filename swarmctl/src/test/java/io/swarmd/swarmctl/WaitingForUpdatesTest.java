@@ -169,7 +169,12 @@ class WaitingForUpdatesTest {
   @Test
   void warnsOnceOfAnotherCommandsVersion() {
     service("b", UpdateState.UPDATING, "");
-    turnsOut(() -> service("c", UpdateState.COMPLETED, ""));
+    turnsOut(() -> {
+      service("c", UpdateState.COMPLETED, "");
+      Service.Builder newer = line.control.services.getFirst().toBuilder();
+      newer.getMetaBuilder().getVersionBuilder().setIndex(9);
+      line.control.services.set(0, newer.build());
+    });
 
     line.shows("service", "update", "web", "--image", "b", "--wait");
     assertThat(line.err).containsOnlyOnce("Warning: service web was changed again by another command");

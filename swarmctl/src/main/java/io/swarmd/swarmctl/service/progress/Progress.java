@@ -266,7 +266,9 @@ public final class Progress {
   /** Otherwise the command would report the success of somebody else's version as its own. */
   private void warnIfSuperseded(Service stored) {
     boolean isRolledBack = ROLLBACKS.contains(stored.getUpdateStatus().getState());
-    if (!isSuperseded && !isRolledBack
+    // A manager that lags may still have an earlier version.
+    boolean isNewer = stored.getMeta().getVersion().getIndex() > asked.getMeta().getVersion().getIndex();
+    if (!isSuperseded && !isRolledBack && isNewer
         && !stored.getSpec().getTask().getContainer().equals(asked.getSpec().getTask().getContainer())) {
       isSuperseded = true;
       display.printLine("Warning: service " + name + " was changed again by another command; waiting for that version");
