@@ -37,7 +37,7 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
   }
 
   boolean mayUseDocker() {
-    return user().equals("root") || List.of(found.text("docker-group").split(",", -1)).contains(user());
+    return user().equals("root") || found.all("docker-group").contains(user());
   }
 
   String architecture() {

@@ -19,7 +19,7 @@ inspect() {
   for program in curl haproxy restic; do
     if ! has $program || is_half_installed $program; then reply missing $program; fi
   done
-  reply docker-group "$(getent group docker | cut -d: -f4)"
+  for member in $(getent group docker | cut -d: -f4 | tr , ' '); do reply docker-group "$member"; done
   inspect_engine
   # A request to swarmd could start a stopped Engine.
   if is_in_docker_swarm; then reply docker-swarm yes; else inspect_swarmd; fi
