@@ -66,7 +66,7 @@ final class Receiver implements AutoCloseable {
     close(List.of()); // waits for a read in progress
   }
 
-  /** Closes sockets. Their addresses are free when this method returns. */
+  /** Closes sockets. Their addresses are then free, unless a child process that is just starting still has copies of them. */
   void close(Collection<? extends Channel> channels) {
     Closing closing = new Closing(channels, new CompletableFuture<>());
     closings.add(closing);

@@ -14,6 +14,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
@@ -219,7 +220,9 @@ class NameServerTest {
     try (NetworkNamespace unused = namespaces.create("unused")) {
       server.prepare(unused);
       server.abandon(unused);
-      unused.listen(new InetSocketAddress("127.0.0.11", 61_053)).close();
+      // The standby's process may be starting, and until then has copies of all sockets.
+      await("the port is free").ignoreException(KernelException.class)
+          .untilAsserted(() -> unused.listen(new InetSocketAddress("127.0.0.11", 61_053)).close());
     }
   }
 
