@@ -55,6 +55,7 @@ class UpgradeTest {
   private static final List<String> WORKERS = List.of("w1", "w2");
   /** A node is down after three periods. On a busy machine, a restart may take more than a minute. */
   private static final String HEARTBEAT = System.getProperty("upgrade.heartbeat", "120s");
+  private static final int LOG_LINES = 8;
   /** Ends the connections of swarmd, and leaves those of tasks alone. After drops, TCP would need long to recover. */
   private static final String CUT = """
       add table inet cut
@@ -228,8 +229,21 @@ class UpgradeTest {
   /** Waits until every manager serves writes and reads, and the leader reaches all of them. */
   private void awaitAllFollow() {
     MANAGERS.forEach(name -> await(name + " follows").atMost(Swarm.PATIENCE).ignoreException(StatusRuntimeException.class)
-        .until(() -> write(nodes.get(name))
-            && !swarm(name).swarmctl().shows("node", "ls").matches("(?s).*(UNREACHABLE|UNKNOWN).*")));
+        .untilAsserted(() -> {
+          assertThat(write(nodes.get(name))).as(this::logTails).withFailMessage("a write has failed").isTrue();
+          assertThat(swarm(name).swarmctl().shows("node", "ls")).as(this::logTails).doesNotContain("UNREACHABLE", "UNKNOWN");
+        }));
+  }
+
+  /** The logs are deleted after the test, so a failure quotes their last lines. */
+  private String logTails() {
+    StringBuilder text = new StringBuilder();
+    nodes.forEach((name, node) -> {
+      text.append('\n').append(name).append(node.isAlive() ? " runs" : " has exited").append(":\n");
+      List<String> lines = logOf(name).lines().toList();
+      text.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())));
+    });
+    return text.toString();
   }
 
   private String leader(String asked) {
