@@ -82,8 +82,6 @@ public final class ManagerConnections implements DispatcherConnections {
   private static final class SingleManagers {
 
     private static final int IDLE_MINUTES = 1;
-    /** Detects a manager whose machine has failed. Without pings, an open terminal would wait for it forever. */
-    private static final int PING_SECONDS = 30;
 
     private final Supplier<Optional<Channel>> local;
     private final NodeIdentity identity;
@@ -99,9 +97,10 @@ public final class ManagerConnections implements DispatcherConnections {
           .orElseGet(() -> channels.computeIfAbsent(new KnownManager(managerId, address), this::open));
     }
 
+    /** Without pings, an open terminal would wait forever for a manager whose machine has failed. */
     private ManagedChannel open(KnownManager manager) {
-      return NodeChannels.toNode(identity, manager.nodeId(), manager.address())
-          .idleTimeout(IDLE_MINUTES, TimeUnit.MINUTES).keepAliveTime(PING_SECONDS, TimeUnit.SECONDS).build();
+      return NodeChannels.withPings(NodeChannels.toNode(identity, manager.nodeId(), manager.address()))
+          .idleTimeout(IDLE_MINUTES, TimeUnit.MINUTES).build();
     }
   }
 }

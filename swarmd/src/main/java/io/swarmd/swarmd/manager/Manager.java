@@ -134,7 +134,7 @@ public final class Manager implements AutoCloseable {
       links = undo.keep(new ManagerChannels(identity, environment.newLoop("manager-links")));
       audit = undo.keep(new AuditLog(environment, metrics, settings.directory().path().resolve("audit"), settings.syslog()));
       raft = undo.keep(RaftLog.open(raftSettings(settings, self), ManagerData.in(settings.directory()).raft(),
-          (nodeId, address) -> NodeChannels.toNode(identity, nodeId, address).build(),
+          (nodeId, address) -> NodeChannels.withPings(NodeChannels.toNode(identity, nodeId, address)).build(),
           settings.keys(), environment));
       raft.beforeStoring(audit::sync);
       store = undo.keep(
@@ -451,7 +451,7 @@ public final class Manager implements AutoCloseable {
 
     Channel to(String address) {
       return channels.computeIfAbsent(address, _ -> Reconnection.keep(
-          NodeChannels.toManager(identity, address).build(), loop, Reconnection.BETWEEN_MANAGERS));
+          NodeChannels.withPings(NodeChannels.toManager(identity, address)).build(), loop, Reconnection.BETWEEN_MANAGERS));
     }
 
     /** Closes channels to addresses that no manager has any more; calls on them may fail. */

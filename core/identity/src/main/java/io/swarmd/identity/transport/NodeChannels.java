@@ -6,10 +6,11 @@ import io.netty.handler.ssl.SslContext;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.tls.TlsContexts;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Channels to managers. They use no HTTP proxy, do not retry calls and send no keepalive pings, for which SwarmKit's servers
- * would close the connection.
+ * Channels to managers. They use no HTTP proxy, do not retry calls and by default send no keepalive pings, for which SwarmKit's
+ * servers would close the connection.
  */
 public final class NodeChannels {
 
@@ -18,7 +19,17 @@ public final class NodeChannels {
   /** The server name of managers in their role as certificate authority. */
   public static final String AUTHORITY_NAME = "swarm-ca";
 
+  private static final int PING_SECONDS = 30;
+
   private NodeChannels() {}
+
+  /**
+   * For a long-lived channel to a manager that runs swarmd. Pings detect that its machine has failed. They are also sent without
+   * calls: gRPC has no other timeout for a server that is silent after the TLS handshake, and would never connect again.
+   */
+  public static NettyChannelBuilder withPings(NettyChannelBuilder channel) {
+    return channel.keepAliveTime(PING_SECONDS, TimeUnit.SECONDS).keepAliveWithoutCalls(true);
+  }
 
   /** With this node's certificate; responses may have any size. */
   public static NettyChannelBuilder toManager(NodeIdentity identity, String address) {
