@@ -167,6 +167,16 @@ class StackImagesTest {
   }
 
   @Test
+  void quietBuildShowsOnlyErrors() throws IOException {
+    installDocker();
+    Files.writeString(directory.resolve("docker"), DOCKER.replace("echo 'building it'", "echo sha256:1; echo a warning >&2"));
+
+    deploy(file("build: ."), "--quiet");
+
+    assertThat(line.err).isEqualTo("a warning\n");
+  }
+
+  @Test
   void deploysItsOwnBuildIfAnotherMovesTheTag() throws IOException {
     installDocker();
     String own = image(deploy(file("build: .")));

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** A connection to a machine's Docker API through the system's {@code ssh}, which prompts on the terminal by itself. */
 final class SshProcess {
@@ -41,6 +42,8 @@ final class SshProcess {
       swarmd dial-stdio $s || fail cannot reach $s: without the docker CLI, this needs a running swarmd 0.5 or newer; exit; fi; \
       has swarmd && m=running || m=installed; m=$(echo swarmd is not $m there: $s does not exist); \
       $fallback && has docker && echo $m >&2 && exec docker system dial-stdio; fail $m""";
+  /** How ssh and the script report a machine that is off, reinstalled, or without a running swarmd. */
+  private static final Pattern NO_MANAGER = Pattern.compile("ssh: connect to host|swarmd is not \\w+ there");
   private static final byte[] RESPONSE_START = "HTTP/1.".getBytes(StandardCharsets.US_ASCII);
   private static final int MAX_TEXT_BYTES = 64 << 10;
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(1);
@@ -167,7 +170,7 @@ final class SshProcess {
       if (all.isEmpty()) {
         return "ssh exited without a response: see whether swarmd runs there";
       }
-      return all.contains("ssh: connect to host") ? all + "; if that manager is down, name another with --host" : all;
+      return NO_MANAGER.matcher(all).find() ? all + "; if that manager is down, name another with --host" : all;
     }
   }
 

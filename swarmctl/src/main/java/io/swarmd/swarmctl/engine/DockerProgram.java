@@ -85,13 +85,14 @@ public final class DockerProgram {
   }
 
   /**
-   * Runs a command and shows all its output on standard error.
+   * Runs a command and shows its output on standard error.
    *
    * @param stdin its standard input
    * @param variables added to the user's environment
+   * @param quiet whether to discard its standard output
    * @return whether it succeeded
    */
-  public boolean runVisibly(List<String> arguments, String stdin, Map<String, String> variables) {
+  public boolean runVisibly(List<String> arguments, String stdin, Map<String, String> variables, boolean quiet) {
     try {
       ProcessBuilder command = start(arguments, variables);
       // With a terminal, docker draws the progress there.
@@ -99,13 +100,16 @@ public final class DockerProgram {
       if (draws) {
         command.redirectError(Redirect.INHERIT);
       }
-      Process process = command.redirectErrorStream(!draws).start();
+      if (quiet) {
+        command.redirectOutput(Redirect.DISCARD);
+      }
+      Process process = command.redirectErrorStream(!draws && !quiet).start();
       try (OutputStream input = process.getOutputStream()) {
         input.write(stdin.getBytes(StandardCharsets.UTF_8));
       } catch (IOException unread) {
         // It exited early, and prints the reason.
       }
-      try (InputStream printed = process.getInputStream()) {
+      try (InputStream printed = quiet ? process.getErrorStream() : process.getInputStream()) {
         printed.transferTo(in.err());
       }
       in.err().flush();

@@ -4,6 +4,7 @@ import io.swarmd.swarmctl.connection.SshTarget;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** What inspect.sh has found on a machine. Pure. */
@@ -69,6 +70,11 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
     return found.all("missing").stream().sorted().toList();
   }
 
+  /** The smaller of the free spaces in /usr and /var; empty if it is unknown. */
+  OptionalLong freeMib() {
+    return found.all("free-mib").stream().filter(number -> number.matches("\\d+")).mapToLong(Long::parseLong).min();
+  }
+
   /** Empty unless swarmd is completely installed. */
   String version() {
     return found.text("version");
@@ -95,6 +101,14 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
 
   boolean isIn(String swarmId) {
     return membership.filter(member -> member.swarmId().equals(swarmId)).isPresent();
+  }
+
+  boolean sharesSwarmWith(MachineFacts other) {
+    return membership.filter(member -> other.isIn(member.swarmId())).isPresent();
+  }
+
+  boolean isActiveManager() {
+    return state().equals("active") && membership.filter(Membership::isManager).isPresent();
   }
 
   String nodeId() {

@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.provision;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.swarmctl.command.CommandException;
 import java.util.Collection;
@@ -15,6 +16,9 @@ import java.util.stream.Stream;
 record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage> packages, AddressChoice addresses) {
 
   private static final int DEFAULT_MANAGERS = 3;
+  /** The disk space for downloading and installing swarmd, and as much again for Docker. */
+  private static final long INSTALL_MIB = 500;
+  private static final String RENAME = "run 'hostnamectl set-hostname NAME' there";
 
   /**
    * A manager of the swarm that {@code cluster create} continues with: one that it left unfinished, or one that all the machines
@@ -22,8 +26,7 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
    */
   static Optional<MachineFacts> existingManager(List<MachineFacts> machines) {
     return machines.stream().filter(MachineFacts::isUnfinishedFounder).findFirst().or(() -> machines.stream()
-        .filter(machine -> machine.state().equals("active") && machine.membership().filter(Membership::isManager)
-            .filter(manager -> machines.stream().allMatch(other -> other.isIn(manager.swarmId()))).isPresent()).findFirst());
+        .filter(machine -> machine.isActiveManager() && machines.stream().allMatch(machine::sharesSwarmWith)).findFirst());
   }
 
   Plan create(OptionalInt managers) {
@@ -89,11 +92,21 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
       return MachinePlan.Entry.REJOIN;
     }
     require(machine.isIn(swarm.id()), "is in another swarm"
-        + machine.membership().map(member -> " (" + member.swarmId() + ")").orElse("")
-        + ": extend that one with 'swarmctl node add', or first run 'swarmd leave' there");
+        + machine.membership().map(member -> " (" + member.swarmId() + ")").orElse("") + ": " + otherSwarmAdvice(machine));
     require(node(machine).isPresent(), "was removed from this swarm: first run 'swarmd leave --force' there");
     requireRunning(machine);
     return MachinePlan.Entry.MEMBER;
+  }
+
+  /** Who repeats {@code cluster create} after reinstalling one machine must not be told to dissolve the swarm of the others. */
+  private String otherSwarmAdvice(MachineFacts member) {
+    List<String> outside = machines.stream().filter(machine -> !machine.isInSwarm()).map(MachineFacts::name).toList();
+    Optional<MachineFacts> manager =
+        machines.stream().filter(machine -> machine.isActiveManager() && machine.sharesSwarmWith(member)).findFirst();
+    if (swarm.exists() || outside.isEmpty() || manager.isEmpty()) {
+      return "extend that one with 'swarmctl node add', or first run 'swarmd leave' there";
+    }
+    return "extend that one with 'swarmctl -H " + manager.get().target().url() + " node add " + String.join(" ", outside) + "'";
   }
 
   static void requireRunning(MachineFacts member) {
@@ -112,10 +125,19 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
 
   private void requireUniqueHostname(MachineFacts machine) {
     String taken = "has the host name " + machine.hostname() + ", as does ";
-    String fix = ": run 'hostnamectl set-hostname NAME' there";
-    before(machine).forEach(other -> require(!other.hostname().equalsIgnoreCase(machine.hostname()), taken + other.name() + fix));
+    before(machine).forEach(other ->
+        require(!other.hostname().equalsIgnoreCase(machine.hostname()), taken + other.name() + ": " + RENAME));
     swarm.nodes().forEach(node -> require(!node.getDescription().getHostname().equalsIgnoreCase(machine.hostname()),
-        taken + "node " + node.getId() + fix + ", or remove that node"));
+        taken + "node " + node.getId() + takenHostnameAdvice(node)));
+  }
+
+  private static String takenHostnameAdvice(Node node) {
+    if (node.getStatus().getState() != NodeStatus.State.DOWN) {
+      return ": " + RENAME + ", or remove that node";
+    }
+    String demote = SwarmFacts.isManager(node) ? "'swarmctl node demote " + node.getId() + "' and " : "";
+    return ", which is down. If this machine replaces it, first run " + demote + "'swarmctl node rm " + node.getId()
+        + "'. Otherwise, " + RENAME;
   }
 
   private void requireInstallable(MachineFacts machine) {
@@ -128,6 +150,16 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
         + "Debian 12, Ubuntu 22.04 or later: first install Docker, curl and swarmd there (docs/start/install.md)");
     require(hasSwarmd || newerPackage(machine).isPresent(),
         "needs swarmd_VERSION_" + machine.architecture() + ".deb: name it or its directory with --package");
+    if (machine.canInstallPackages()) {
+      requireDiskSpace(machine);
+    }
+  }
+
+  private void requireDiskSpace(MachineFacts machine) {
+    long needed = (newerPackage(machine).isPresent() ? INSTALL_MIB : 0)
+        + (machine.missingPackages().contains("docker.io") ? INSTALL_MIB : 0);
+    machine.freeMib().ifPresent(free ->
+        require(free >= needed, "has " + free + " MiB free in /usr or /var, but the installation needs " + needed));
   }
 
   private Optional<ServerPackage> newerPackage(MachineFacts machine) {

@@ -59,7 +59,7 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
       FileObject object = project.secrets().get(secret.source());
       object.environment().ifPresent(variable -> object.content().ifPresent(value -> variables.put(variable, value)));
     });
-    if (!docker.runVisibly(command, build.dockerfileInline().orElse(""), variables)) {
+    if (!docker.runVisibly(command, build.dockerfileInline().orElse(""), variables, quiet)) {
       throw new CommandException(project.problem(service, "cannot be built: see docker's output above"
           + service.image().map(image -> "; write pull_policy: missing to take " + image + " from its registry").orElse(""),
           "build").toString());

@@ -19,6 +19,7 @@ inspect() {
   for program in curl haproxy restic; do
     if ! has $program || is_half_installed $program; then reply missing $program; fi
   done
+  for free in $(df -Pm /usr /var 2> /dev/null | awk 'NR > 1 { print $4 }'); do reply free-mib "$free"; done
   for member in $(getent group docker | cut -d: -f4 | tr , ' '); do reply docker-group "$member"; done
   inspect_engine
   # A request to swarmd could start a stopped Engine.

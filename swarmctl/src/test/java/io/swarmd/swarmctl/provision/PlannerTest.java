@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.swarmctl.connection.SshTarget;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -86,6 +87,8 @@ class PlannerTest {
       architecture=arm64                 | needs swarmd_VERSION_arm64.deb
       distribution=debian 9              | runs debian 9, but
       distribution=fedora 42             | runs fedora 42, but
+      free-mib=9000,999                  | has 999 MiB free in /usr or /var, but the installation needs 1000
+      free-mib=499;missing=              | has 499 MiB free in /usr or /var, but the installation needs 500
       systemd=                           | does not run systemd
       address=docker0 172.17.0.1/16      | has no address
       address=eth0 198.51.100.2/24       | another machine also has the address""")
@@ -99,6 +102,8 @@ class PlannerTest {
       distribution=ubuntu 24.04                             | install docker.io, swarmd; join
       missing=;version=0.5.9                                | install swarmd (replaces 0.5.9); join
       missing=;version=0.10.1                               | join
+      missing=;version=0.10.1;free-mib=1                    | join
+      free-mib=1000,-                                       | install docker.io, swarmd; join
       missing=restic;version=0.5.1;distribution=rhel 9      | join
       missing=;version=0.5.10;user=pat;firewall=ufw         | add pat to the group docker; allow the nodes in ufw; join
       missing=;version=0.5.10;user=pat;docker-group=ann,pat | join
@@ -118,6 +123,26 @@ class PlannerTest {
     swarmOf(1, 2);
     assertThatThrownBy(() -> planner(machine(3, ""), member(1, "unfinished=create")).create(DEFAULT))
         .hasMessageStartingWith("m1: is in another swarm");
+  }
+
+  @Test
+  void createAfterReinstallationSuggestsNodeAdd() {
+    assertThatThrownBy(() -> planner(machine(3, ""), member(2, ""), member(1, "")).create(DEFAULT))
+        .hasMessageStartingWith("m2: is in another swarm (ours): extend that one with 'swarmctl -H ssh://m1 node add m3'")
+        .hasMessageNotContaining("leave");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+      1 | first run 'swarmctl node rm n2'. Otherwise, run 'hostnamectl
+      2 | first run 'swarmctl node demote n2' and 'swarmctl node rm n2'. Otherwise""")
+  void explainsHowToReplaceNodeThatIsDown(int managers, String advice) {
+    swarmOf(managers, 2);
+    Node.Builder down = swarm.nodes().getLast().toBuilder();
+    down.getStatusBuilder().setState(NodeStatus.State.DOWN);
+    swarm = new SwarmFacts(swarm.cluster(), List.of(swarm.nodes().getFirst(), down.build()));
+
+    assertThatThrownBy(() -> planner(machine(2, "")).add(DEFAULT)).hasMessageContainingAll("node n2, which is down", advice);
   }
 
   @Test

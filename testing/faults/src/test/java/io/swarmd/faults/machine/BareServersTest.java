@@ -1,5 +1,6 @@
 package io.swarmd.faults.machine;
 
+import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
@@ -214,5 +215,20 @@ class BareServersTest {
     assertThat(SPARE.run("journalctl; ls /etc/swarmd /var/cache"))
         .doesNotContain("SWMTKN", "unfinished-setup", "swarmctl-setup");
     assertThat(SPARE.attempt("grep -rlE 'SWMTKN-1-\\w{50}' /etc /root /home /tmp /var/log /var/lib/swarmd").text()).isEmpty();
+  }
+
+  @Test
+  @Order(8)
+  void theManualReplacesReinstalledManager() throws IOException {
+    FIRST.run("systemctl kill -s KILL swarmd; dpkg --purge swarmd; rm -rf /var/lib/swarmd /etc/swarmd");
+    assertThat(fails("swarmctl cluster create -y root@m1 root@m2")).contains("'swarmctl -H ssh://root@m2 node add root@m1'");
+    await("m1 is down").atMost(Machine.TIMEOUT)
+        .until(() -> as("me", SHELL + "swarmctl -H ssh://root@m2 node ls").text().matches("(?s).* m1 +ACCEPTED +DOWN .*"));
+    assertThat(fails("swarmctl -H ssh://root@m2 node add -y root@m1")).contains("which is down", "swarmctl node demote");
+
+    page = Files.readString(Checkout.file("docs/operate/setup.md"));
+    type(block("Reinstalled machine", "sh").replace("node add", "node add --yes"));
+
+    assertThat(type(NODES).lines()).containsExactly("m1 Ready manager", "m2 Ready manager", "m3 Ready manager", "m4 Ready");
   }
 }

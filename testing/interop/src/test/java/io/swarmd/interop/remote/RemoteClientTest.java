@@ -195,7 +195,7 @@ class RemoteClientTest {
     Machine worker = site.machine("w1");
     site.startSshd(worker);
     String list = "swarmctl -H ssh://$w1 node ls";
-    assertThat(failure(list)).contains("(from --host)", "swarmd is not installed there");
+    assertThat(failure(list)).contains("(from --host)", "swarmd is not installed there", "name another with --host");
 
     site.startSwarmd(worker, new BuiltProgram("swarmd"), "");
     String token = onLaptop("docker -c old swarm join-token -q worker");
