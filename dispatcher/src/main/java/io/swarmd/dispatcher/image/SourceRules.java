@@ -100,8 +100,8 @@ final class SourceRules {
       return defaultStep;
     }
     return nowNanos - image.queriedNanos().orElseThrow() >= NODE_QUERY_INTERVAL.toNanos() ? new Step.QueryAllNodes()
-        : new Step.Wait(List.of(), "no node has the image that the tag was resolved to: update the service with --force",
-            MAX_WAIT_SECONDS);
+        : new Step.Wait(List.of(), "no node has the image that the tag was resolved to: start a node that has it, or build "
+            + "it again and then deploy or update with --force", MAX_WAIT_SECONDS);
   }
 
   /** No node can serve the image. */
