@@ -22,8 +22,7 @@ class InterruptedWaitTest {
     Path socket = directory.resolve("m.sock");
     Path output = directory.resolve("output");
     Path file = Files.writeString(directory.resolve("compose.yaml"), "services: {web: {image: nginx}}\n");
-    ProcessBuilder deploy = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), SwarmctlMain.class.getName(),
+    ProcessBuilder deploy = SwarmctlProcess.of(
         "--socket", socket.toString(), "stack", "deploy", "--wait", "--resolve-image", "never", "-c", file.toString(), "shop");
     deploy.environment().put("DOCKER_HOST", "unix://" + directory.resolve("none"));
 

@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** Writes to the real process's standard output fail. */
 class LostOutputTest {
 
-  private final ProcessBuilder version = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-      "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), SwarmctlMain.class.getName(),
-      "version");
+  private final ProcessBuilder version = SwarmctlProcess.of("version");
 
   @Test
   void fullDiskFailsTheCommand() throws IOException, InterruptedException {
