@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage> packages, AddressChoice addresses) {
 
   private static final int DEFAULT_MANAGERS = 3;
-  /** The disk space for downloading and installing swarmd, and as much again for Docker. */
+  /** The disk space needed to download and install swarmd. Docker needs the same amount. */
   private static final long INSTALL_MIB = 500;
   private static final String RENAME = "run 'hostnamectl set-hostname NAME' there";
 
@@ -98,7 +98,7 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
     return MachinePlan.Entry.MEMBER;
   }
 
-  /** Who repeats {@code cluster create} after reinstalling one machine must not be told to dissolve the swarm of the others. */
+  /** If {@code cluster create} is repeated after one machine was reinstalled, the others must not be told to leave. */
   private String otherSwarmAdvice(MachineFacts member) {
     List<String> outside = machines.stream().filter(machine -> !machine.isInSwarm()).map(MachineFacts::name).toList();
     Optional<MachineFacts> manager =
