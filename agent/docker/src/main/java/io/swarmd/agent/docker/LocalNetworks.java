@@ -135,10 +135,19 @@ final class LocalNetworks {
     try {
       engine.ask(client -> client.removeNetworkCmd(found.getId()).exec());
     } catch (EngineRefusal refused) {
-      throw refused.isConflict() ? new TemporaryFailure("the cluster's former network " + network.name()
-          + " is still in use on this node", refused) : refused;
+      throw refused.isConflict() ? new TemporaryFailure(stillInUse(found), refused) : refused;
     }
     make(network);
+  }
+
+  /** An Engine can miscount the endpoints of a network, and counts them again only when it starts. */
+  private static String stillInUse(Network former) {
+    String problem = "the cluster's former network " + former.getName() + " is still in use on this node";
+    List<String> names = former.getContainers().values().stream().map(Network.ContainerNetworkConfig::getName).sorted().toList();
+    if (names.isEmpty()) {
+      return problem + ", but the Engine lists no container in it: if this persists, restart Docker there";
+    }
+    return problem + ", by " + String.join(", ", names);
   }
 
   private static Network.Ipam ipam(NetworkRequest network) {

@@ -104,6 +104,21 @@ class ClusterNetworksTest extends NetworkedEngine {
   }
 
   @Test
+  void taskOfRecreatedNetworkWaitsForContainersOfFormerOne() {
+    Task.Builder former = shell("sleep 600", QUICK_END).addNetworks(overlay("again", "10.9.0.7/24"));
+    node.assign(former);
+    node.await(former, TaskState.RUNNING);
+    Task.Builder next = shell("sleep 600", QUICK_END).addNetworks(overlay("again", "10.9.0.8/24"));
+    next.getNetworksBuilder(0).getNetworkBuilder().setId("id-recreated");
+    node.assign(next);
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(node.status(next).getErr())
+        .isEqualTo("the cluster's former network again is still in use on this node, by web.1." + former.getId()));
+
+    node.remove(former);
+    node.await(next, TaskState.RUNNING);
+  }
+
+  @Test
   @Tag("containers-4")
   void manualContainersAcquireAndReleaseAddresses() {
     String forNobody = managers.attach("", "id-front", List.of(), List.of()).join();

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.NetworkRequest;
+import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.Network;
 import io.swarmd.api.Task;
 import java.io.IOException;
@@ -29,6 +30,8 @@ class LocalNetworksTest {
 
   private static final String SETTINGS = "{\"Name\":\"settings\",\"Internal\":false,\"EnableIPv6\":false,"
       + "\"IPAM\":{\"Config\":[{\"Subnet\":\"192.0.2.0/24\"}]},\"Options\":{\"parent\":\"eth0\"}}";
+  private static final String FORMER = """
+      {"Name": "back", "Id": "1", "Driver": "swarmd", "Labels": {"com.docker.swarm.network.id": "former"}, "Containers": {}}""";
 
   private HttpServer played;
   /** The last network create request. */
@@ -98,6 +101,22 @@ class LocalNetworksTest {
     LocalNetworks networks = new LocalNetworks(engine);
     onCreate = () -> networks.use("task", bridge("there"));
     assertThatCode(() -> networks.make(bridge("there"))).doesNotThrowAnyException();
+  }
+
+  @Test
+  void advisesRestartIfEngineRefusesToRemoveEmptyNetwork() {
+    played.removeContext("/");
+    played.createContext("/", exchange -> {
+      switch (exchange.getRequestMethod()) {
+        case "POST" -> respond(exchange, 409, "{\"message\":\"network with name back already exists\"}");
+        case "DELETE" -> respond(exchange, 403, "{\"message\":\"network back id 1 has active endpoints\"}");
+        default -> respond(exchange, 200, exchange.getRequestURI().getPath().endsWith("/back") ? FORMER : "[" + FORMER + "]");
+      }
+    });
+    Task task = Task.newBuilder().addNetworks(NetworkedEngine.overlay("back")).build();
+
+    assertThatThrownBy(() -> new LocalNetworks(engine).make(NetworkRequest.of(task, true))).isInstanceOf(TemporaryFailure.class)
+        .hasMessageContainingAll("former network back", "lists no container", "restart Docker");
   }
 
   /** As created on each node with {@code docker network create --config-only}. */
