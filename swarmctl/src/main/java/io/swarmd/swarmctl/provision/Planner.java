@@ -131,13 +131,15 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
         taken + "node " + node.getId() + takenHostnameAdvice(node)));
   }
 
-  private static String takenHostnameAdvice(Node node) {
+  private String takenHostnameAdvice(Node node) {
     if (node.getStatus().getState() != NodeStatus.State.DOWN) {
       return ": " + RENAME + ", or remove that node";
     }
-    String demote = SwarmFacts.isManager(node) ? "'swarmctl node demote " + node.getId() + "' and " : "";
-    return ", which is down. If this machine replaces it, first run " + demote + "'swarmctl node rm " + node.getId()
-        + "'. Otherwise, " + RENAME;
+    String steps = "'swarmctl node rm " + node.getId() + "'";
+    if (SwarmFacts.isManager(node)) {
+      steps = "'swarmctl node demote " + node.getId() + "' and " + steps + ", then add it with --managers " + currentManagers();
+    }
+    return ", which is down. If this machine replaces it, first run " + steps + ". Otherwise, " + RENAME;
   }
 
   private void requireInstallable(MachineFacts machine) {

@@ -135,7 +135,7 @@ class PlannerTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
       1 | first run 'swarmctl node rm n2'. Otherwise, run 'hostnamectl
-      2 | first run 'swarmctl node demote n2' and 'swarmctl node rm n2'. Otherwise""")
+      2 | first run 'swarmctl node demote n2' and 'swarmctl node rm n2', then add it with --managers 2. Otherwise""")
   void explainsHowToReplaceNodeThatIsDown(int managers, String advice) {
     swarmOf(managers, 2);
     Node.Builder down = swarm.nodes().getLast().toBuilder();

@@ -224,7 +224,8 @@ class BareServersTest {
     assertThat(fails("swarmctl cluster create -y root@m1 root@m2")).contains("'swarmctl -H ssh://root@m2 node add root@m1'");
     await("m1 is down").atMost(Machine.TIMEOUT)
         .until(() -> as("me", SHELL + "swarmctl -H ssh://root@m2 node ls").text().matches("(?s).* m1 +ACCEPTED +DOWN .*"));
-    assertThat(fails("swarmctl -H ssh://root@m2 node add -y root@m1")).contains("which is down", "swarmctl node demote");
+    assertThat(fails("swarmctl -H ssh://root@m2 node add -y root@m1"))
+        .contains("which is down", "swarmctl node demote", "--managers 3");
 
     page = Files.readString(Checkout.file("docs/operate/setup.md"));
     type(block("Reinstalled machine", "sh").replace("node add", "node add --yes"));
