@@ -145,12 +145,16 @@ class BesideComposeTest {
       return directory.path().resolve(name);
     }
 
-    void run(String version, List<String> program, String... words) {
+    Output attempt(String version, List<String> program, String... words) {
       List<String> line = new ArrayList<>(List.of("env", "-C", directory().toString(), "VERSION=" + version, "PORT=" + port,
           "DOCKER_HOST=" + engine.address(), "DOCKER_CONFIG=" + directory.path(), "COMPOSE_PROFILES=extra"));
       line.addAll(program);
       line.addAll(List.of(words));
-      Output printed = Output.of(engine.machine().command(line), new byte[0], Duration.ofMinutes(5));
+      return Output.of(engine.machine().command(line), new byte[0], Duration.ofMinutes(5));
+    }
+
+    void run(String version, List<String> program, String... words) {
+      Output printed = attempt(version, program, words);
       assertThat(printed.succeeded()).as(() -> printed.text() + manager.swarm().swarmctl().run("task", "ls", "-a", "--format",
           "wide").text()).isTrue();
     }
@@ -210,7 +214,14 @@ class BesideComposeTest {
 
     @Override
     void down() {
-      run("0", List.of("docker-compose", "-p", name), "down");
+      Output printed = attempt("0", List.of("docker-compose", "-p", name), "down");
+      if (!printed.succeeded()) {
+        // An Engine can miscount endpoints, and then refuses to remove an empty network: moby/moby#42119.
+        assertThat(printed.text()).containsPattern("failed to remove network .* has active endpoints");
+        List<String> networks = engine.docker("network", "ls", "-q", "--filter", "name=" + name).orFail().lines().toList();
+        assertThat(networks).as("the networks that are left have no endpoints")
+            .map(id -> engine.docker("network", "inspect", "-f", "{{json .Containers}}", id).orFail()).containsOnly("{}");
+      }
     }
 
     @Override
