@@ -132,14 +132,14 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
   }
 
   private String takenHostnameAdvice(Node node) {
-    if (node.getStatus().getState() != NodeStatus.State.DOWN) {
-      return ": " + RENAME + ", or remove that node";
-    }
     String steps = "'swarmctl node rm " + node.getId() + "'";
     if (SwarmFacts.isManager(node)) {
       steps = "'swarmctl node demote " + node.getId() + "' and " + steps + ", then add it with --managers " + currentManagers();
     }
-    return ", which is down. If this machine replaces it, first run " + steps + ". Otherwise, " + RENAME;
+    String advice = node.getStatus().getState() == NodeStatus.State.DOWN
+        ? ", which is down. If this machine replaces it, first run "
+        : ". If this machine replaces it, wait until 'swarmctl node ls' shows it as down, and run ";
+    return advice + steps + ". Otherwise, " + RENAME;
   }
 
   private void requireInstallable(MachineFacts machine) {

@@ -146,6 +146,13 @@ class PlannerTest {
   }
 
   @Test
+  void explainsHowToReplaceNodeThatIsNotDownYet() {
+    swarmOf(3, 3);
+    assertThatThrownBy(() -> planner(machine(3, "")).add(DEFAULT))
+        .hasMessageContainingAll("wait until 'swarmctl node ls' shows it as down", "node demote n3", "--managers 3");
+  }
+
+  @Test
   void anotherOrderKeepsTheNumberOfManagers() {
     swarmOf(2, 3);
     assertThat(roles(planner(machine(4, ""), member(3, ""), member(2, ""), member(1, "unfinished=create n1")).create(DEFAULT)))
