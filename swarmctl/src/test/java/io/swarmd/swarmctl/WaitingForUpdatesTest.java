@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Waiting for updates that fail or are rolled back. */
 class WaitingForUpdatesTest {
@@ -166,8 +168,9 @@ class WaitingForUpdatesTest {
     assertThat(line.err).endsWith("verify: service web converged\n").doesNotContain("Warning");
   }
 
-  @Test
-  void warnsOnceOfAnotherCommandsVersion() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void warnsOnceOfAnotherCommandsVersion(boolean quiet) {
     service("b", UpdateState.UPDATING, "");
     turnsOut(() -> {
       service("c", UpdateState.COMPLETED, "");
@@ -176,7 +179,7 @@ class WaitingForUpdatesTest {
       line.control.services.set(0, newer.build());
     });
 
-    line.shows("service", "update", "web", "--image", "b", "--wait");
+    line.shows("service", "update", "web", "--image", "b", "--wait", "--quiet=" + quiet);
     assertThat(line.err).containsOnlyOnce("Warning: service web was changed again by another command");
   }
 

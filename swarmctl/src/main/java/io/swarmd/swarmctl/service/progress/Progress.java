@@ -200,7 +200,7 @@ public final class Progress {
         throw unanswered;
       }
       if (in.nanos() - answered > RECONNECT_TIMEOUT.toNanos()) {
-        display.printLine("the change of service " + name + " is stored, but its result is unknown" + seeTasks());
+        printWarning("the change of service " + name + " is stored, but its result is unknown" + seeTasks());
         throw unanswered;
       }
       lastLine = "progress is unknown: " + FailureReason.of(unanswered.getStatus());
@@ -271,7 +271,16 @@ public final class Progress {
     if (!isSuperseded && !isRolledBack && isNewer
         && !stored.getSpec().getTask().getContainer().equals(asked.getSpec().getTask().getContainer())) {
       isSuperseded = true;
-      display.printLine("Warning: service " + name + " was changed again by another command; waiting for that version");
+      printWarning("Warning: service " + name + " was changed again by another command; waiting for that version");
+    }
+  }
+
+  /** The quiet flag suppresses only progress. */
+  private void printWarning(String line) {
+    if (in.on(QUIET.name())) {
+      in.err().println(line);
+    } else {
+      display.printLine(line);
     }
   }
 
