@@ -10,6 +10,7 @@ import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.update.UpdateRule;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,6 +64,8 @@ final class RollingUpdate {
   private final ArrayDeque<Slot> waiting;
   private final Map<Slot, Stage> active = new HashMap<>();
   private final Set<Slot> failed = new HashSet<>();
+  /** The active slots that had failed before the update resumed. No other slot is updated until they are done. */
+  private final Set<Slot> rechecked = new HashSet<>();
   private boolean stopped;
   private boolean checking;
   private Optional<Instant> watchedUntil = Optional.empty();
@@ -71,7 +74,7 @@ final class RollingUpdate {
     this(service, dirty, 0, startedAt);
   }
 
-  /** @param earlier how many slots an earlier leader has updated */
+  /** @param earlier how many slots an earlier leader or attempt has updated */
   RollingUpdate(Service service, Collection<Slot> dirty, int earlier, Instant startedAt) {
     this.spec = service.getSpec();
     this.rule = UpdateRule.of(service);
@@ -132,10 +135,19 @@ final class RollingUpdate {
     return failed.contains(slot);
   }
 
+  void recheck(Slot slot) {
+    rechecked.add(slot);
+  }
+
+  /** How long the next slot waits after the task of this one has started. */
+  Duration delayAfter(Slot slot) {
+    return rechecked.contains(slot) ? rule.watch() : rule.delay();
+  }
+
   /** Returns the slots to update now, up to the update parallelism. */
   List<Slot> takeTurns() {
     List<Slot> turns = new ArrayList<>();
-    while (!waiting.isEmpty() && active.size() < rule.parallelism()) {
+    while (rechecked.isEmpty() && !waiting.isEmpty() && active.size() < rule.parallelism()) {
       Slot slot = waiting.removeFirst();
       active.put(slot, new Stage.Due());
       turns.add(slot);
@@ -162,6 +174,7 @@ final class RollingUpdate {
   /** The slot needs no more work, and no delay follows. */
   void done(Slot slot) {
     active.remove(slot);
+    rechecked.remove(slot);
   }
 
   /** Starts no more slots; those in progress are finished. */

@@ -91,7 +91,8 @@ public final class SlotUpdate {
     last = Optional.of(comparison);
     switch (comparison.step(updatable, view)) {
       case UpdateStep.Nothing nothing -> supervisor.finish(update, slot);
-      case UpdateStep.Keep keep when isPreparing(update, slot, keep, view) -> adopt(update, service, slot, keep, view, now);
+      case UpdateStep.Keep keep when isPreparing(update, slot, keep, view) || isStartingFirst(update, slot, keep, view) ->
+          adopt(update, service, slot, keep, view, now);
       case UpdateStep.Keep keep -> keep(update, slot, keep, view, now);
       case UpdateStep.Hold hold -> hold(update, service, slot, hold, view, now);
       case UpdateStep.Replace replace ->
@@ -109,24 +110,29 @@ public final class SlotUpdate {
         && preparesFirst(update, slot, keep.kept(), keep.others(), view);
   }
 
+  /** A new leader or a retry finds a start-first update half done. The old task must go on until the new one runs. */
+  private static boolean isStartingFirst(RollingUpdate update, Slot slot, UpdateStep.Keep keep, StoreView view) {
+    Task next = keep.kept();
+    boolean isStarting = UpdateStep.released(next) && TaskStates.observed(next) < TaskState.RUNNING_VALUE;
+    // An update that tolerates the failure would never end if it waited for each restart.
+    boolean isRestarting = TaskStates.observed(next) != TaskState.RUNNING_VALUE && !update.hasFailedIn(slot)
+        && !TaskEnd.completedWithoutRestart(next);
+    return update.startsFirst() && (isStarting || isRestarting) && keep.others().size() == 1
+        && TaskStates.observed(keep.others().getFirst()) == TaskState.RUNNING_VALUE
+        && keep.younger(Slots.tasks(slot, view)).isEmpty();
+  }
+
   /** Continues what an earlier update or leader began. A failure from that time does not count against this update. */
   private void adopt(RollingUpdate update, Service service, Slot slot, UpdateStep.Keep keep, StoreView view, Instant now) {
     Task next = keep.kept();
     if (TaskStates.terminal(next)) {
       replace(update, service, SlotVersions.of(service, next), slot, List.of(keep.others().getFirst(), next), view, now);
     } else {
-      launched(update, slot, next, keep.others(), List.of(), false, view, now, now);
+      launched(update, slot, next, keep.others(), List.of(), UpdateStep.released(next), view, now, now);
     }
   }
 
   private void keep(RollingUpdate update, Slot slot, UpdateStep.Keep keep, StoreView before, Instant decided) {
-    // A new leader finds a start-first update half done. The old task must go on until the new one runs.
-    if (update.startsFirst() && UpdateStep.released(keep.kept()) && TaskStates.observed(keep.kept()) < TaskState.RUNNING_VALUE
-        && keep.others().size() == 1 && TaskStates.observed(keep.others().getFirst()) == TaskState.RUNNING_VALUE
-        && keep.younger(Slots.tasks(slot, before)).isEmpty()) {
-      launched(update, slot, keep.kept(), keep.others(), List.of(), true, before, decided, decided);
-      return;
-    }
     List<Unit.Write> writes = new ArrayList<>(Writes.desire(keep.older(), TaskState.SHUTDOWN));
     writes.addAll(Writes.giveWay(keep.younger(Slots.tasks(slot, before))));
     launch(slot, writes, (view, now) -> {

@@ -37,6 +37,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Controls the updates, at most one for each service (orchestration sheet, section 10). It decides which slots are next; {@link
@@ -81,17 +82,18 @@ public final class UpdateSupervisor {
    * @param slots the tasks that decide the state of each slot, in the order in which to update them
    */
   public void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, StoreView view, Instant now) {
-    show(service, slots, drift, task -> hasReplacedAWorkingTask(task, drift, view), now);
+    show(service, slots, drift, task -> hasReplacedAWorkingTask(task, drift, view),
+        () -> new FailingSlots(service, drift, view, now).tasks(slots.values()), now);
   }
 
   /** @deprecated a new leader does not wait for tasks that no node takes: pass the view */
   @Deprecated
   public void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, Instant now) {
-    show(service, slots, drift, _ -> false, now);
+    show(service, slots, drift, _ -> false, List::of, now);
   }
 
   private void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, Predicate<Task> needed,
-      Instant now) {
+      Supplier<List<Task>> findFailing, Instant now) {
     String id = service.getId();
     boolean isInherited = inherited.remove(id);
     if (!service.getRollout().getTrial().getFailure().isEmpty()) {
@@ -115,8 +117,17 @@ public final class UpdateSupervisor {
       return;
     }
     List<Task> earlier = isInherited ? madeEarlier(service, slots.values(), drift) : List.of();
-    if (!earlier.isEmpty()) {
-      goOn(service, earlier, needed, dirty, now);
+    List<Task> failing = dirty.isEmpty() ? List.of() : findFailing.get();
+    if (!earlier.isEmpty() || !failing.isEmpty()) {
+      int updated = failing.isEmpty() ? earlier.size() : slots.size() - dirty.size();
+      RollingUpdate update = begin(service, new RollingUpdate(service, dirty, updated, now));
+      goOn(update, earlier, needed, now);
+      recheck(update, failing, now);
+      takeTurns(update);
+      if (update.exhausted()) {
+        update.check();
+        resume(service, update, dirty, now);
+      }
       return;
     }
     if (dirty.isEmpty()) {
@@ -125,7 +136,7 @@ public final class UpdateSupervisor {
       }
       return;
     }
-    begin(service, new RollingUpdate(service, dirty, now));
+    takeTurns(begin(service, new RollingUpdate(service, dirty, now)));
   }
 
   /** The tasks that the update made under an earlier leader, if their failures count. */
@@ -154,9 +165,7 @@ public final class UpdateSupervisor {
    *
    * @param needed whether the update waits for a task although no node takes it
    */
-  private void goOn(Service service, List<Task> earlier, Predicate<Task> needed, List<Slot> dirty, Instant now) {
-    RollingUpdate update = new RollingUpdate(service, dirty, earlier.size(), now);
-    updates.put(service.getId(), update);
+  private void goOn(RollingUpdate update, List<Task> earlier, Predicate<Task> needed, Instant now) {
     for (Task task : earlier) {
       boolean spare = TaskStates.observed(task) == TaskState.RUNNING_VALUE || !needed.test(task);
       made(update, Slot.of(task), new Stage.Awaiting(task.getId(), spare));
@@ -168,19 +177,23 @@ public final class UpdateSupervisor {
       }
       watchStall(update, Slot.of(task), task, now);
     }
-    takeTurns(update);
-    if (update.exhausted()) {
-      update.check();
-      resume(service, update, dirty, now);
-    }
   }
 
-  private void begin(Service service, RollingUpdate update) {
+  /** Monitors the tasks of {@link FailingSlots} as if the update had created them. */
+  private void recheck(RollingUpdate update, List<Task> failing, Instant now) {
+    for (Task task : failing) {
+      update.recheck(Slot.of(task));
+      made(update, Slot.of(task), new Stage.Awaiting(task.getId(), true));
+    }
+    failing.forEach(task -> changed(task, TaskEnd.isFaultOfVersion(task), _ -> Optional.empty(), now));
+  }
+
+  private RollingUpdate begin(Service service, RollingUpdate update) {
     updates.put(service.getId(), update);
     if (!service.hasUpdateStatus()) {
       statuses.want(service, new StatusChange.Begin(update.startedAt()));
     }
-    takeTurns(update);
+    return update;
   }
 
   private void resume(Service service, RollingUpdate update, List<Slot> dirty, Instant now) {
@@ -258,11 +271,11 @@ public final class UpdateSupervisor {
     if (updates.get(slot.serviceId()) != update) {
       return;
     }
-    if (!update.rule().delay().isPositive()) {
+    if (!update.delayAfter(slot).isPositive()) {
       finish(update, slot);
       return;
     }
-    Instant until = now.plus(update.rule().delay());
+    Instant until = now.plus(update.delayAfter(slot));
     update.enter(slot, new Stage.Delayed(until));
     ends.add(slot, until);
   }
