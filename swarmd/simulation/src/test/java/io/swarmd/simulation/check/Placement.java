@@ -64,7 +64,7 @@ final class Placement {
     return meets(service.getSpec().getTask(), node);
   }
 
-  private static boolean meets(TaskSpec spec, Node node) {
+  static boolean meets(TaskSpec spec, Node node) {
     return Constraint.allMatch(Constraint.parseOrNone(spec.getPlacement().getConstraintsList()), node);
   }
 

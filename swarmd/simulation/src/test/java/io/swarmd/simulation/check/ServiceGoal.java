@@ -113,10 +113,17 @@ final class ServiceGoal {
     Set<String> has = new TreeSet<>(standing.keySet().stream().map(Slot::nodeId).toList());
     Set<String> asks = new TreeSet<>(view.all(Table.NODE).stream().filter(this::suits).map(Node::getId).toList());
     Set<String> runsOn = new TreeSet<>(standing.entrySet().stream()
-        .filter(slot -> slot.getValue().stream().anyMatch(TaskStates::wanted)).map(slot -> slot.getKey().nodeId())
-        .toList());
+        .filter(slot -> slot.getValue().stream().anyMatch(task -> TaskStates.wanted(task) && !staysWhilePaused(task)))
+        .map(slot -> slot.getKey().nodeId()).toList());
     return has.containsAll(asks) && asks.containsAll(runsOn) ? Optional.empty()
         : Optional.of("stands on " + has + ", is to run on " + runsOn + ", and not on each of " + asks);
+  }
+
+  /** A paused update keeps a task whose node meets the constraints that it was created with (orchestration sheet, 13.4). */
+  private boolean staysWhilePaused(Task task) {
+    return PAUSED.contains(state()) && view.get(Table.NODE, task.getNodeId())
+        .filter(node -> node.getSpec().getAvailability() == Availability.ACTIVE && Placement.meets(task.getSpec(), node))
+        .isPresent();
   }
 
   private boolean suits(Node node) {
@@ -139,6 +146,7 @@ final class ServiceGoal {
       return Optional.empty();
     }
     List<Task> outdated = standing.values().stream().flatMap(List::stream)
+        .filter(task -> !(service.getSpec().hasGlobal() && staysWhilePaused(task) && sameButPlacement(service, task)))
         .filter(task -> TaskStates.wanted(task) && dirty(SlotVersions.of(service, task), task)).toList();
     return outdated.isEmpty() ? Optional.empty() : Optional.of("is outdated: " + describe(outdated));
   }
