@@ -116,7 +116,7 @@ class DockerBesideEngineTest {
     Output typed = Output.of(new ProcessBuilder("env", "SHELL_LINE=" + shell, "bash", "-c",
         "echo a word | script --quiet --return --command 'stty rows 33 cols 99; " + exec + "' /dev/null"));
     assertThat(typed.text()).contains("got a word");
-    assertThat(typed.exitCode()).isEqualTo(3);
+    assertThat(typed.exitCode()).as(typed.text()).isEqualTo(3);
     node.output("rm", "-f", "typed");
   }
 

@@ -11,6 +11,7 @@ import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Target;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -163,15 +164,18 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
 
   /**
    * Copies bytes between client and Engine after both have upgraded the protocol. A client that closed its output still receives
-   * the Engine's; when the Engine ends, everything ends.
+   * the Engine's. When the Engine ends, the client's input is discarded until it disconnects: closing a socket with unread input
+   * resets the connection, and {@code docker exec} then exits with 1 instead of the command's code.
    */
   private static final class Tunnel extends AbstractConnection implements Connection.UpgradeTo {
 
     private static final int CHUNK_BYTES = 32 << 10;
+    private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final EngineExchange engine;
     /** Bytes that the client sent before the tunnel was ready. */
     private ByteBuffer early = ByteBuffer.allocate(0);
+    private volatile boolean discardsInput;
 
     Tunnel(EndPoint client, Executor executor, EngineExchange engine) {
       super(client, executor);
@@ -186,8 +190,15 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
     @Override
     public void onOpen() {
       super.onOpen();
-      Thread.ofVirtual().name("to-engine").start(this::toEngine);
-      Thread.ofVirtual().name("from-engine").start(this::fromEngine);
+      Thread input = Thread.ofVirtual().name("to-engine").start(this::toEngine);
+      Thread.ofVirtual().name("from-engine").start(() -> {
+        try {
+          fromEngine();
+          awaitDisconnect(input);
+        } finally {
+          close();
+        }
+      });
     }
 
     /** No idle timeout, even when connections are scarce: a shell may wait for its user over night. */
@@ -198,18 +209,41 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
 
     private void toEngine() {
       try {
-        engine.write(early);
+        forwardInput(early);
         ByteBuffer part = BufferUtil.allocate(CHUNK_BYTES);
         for (int length = getEndPoint().fill(part); length >= 0; length = getEndPoint().fill(part)) {
           if (length == 0) {
             awaitClient();
           }
-          engine.write(part);
+          forwardInput(part);
           BufferUtil.clear(part);
         }
-        engine.endOutput();
+        if (!discardsInput) {
+          engine.endOutput();
+        }
       } catch (IOException broken) {
         close();
+      }
+    }
+
+    /** An Engine that takes no more input may still have output. */
+    private void forwardInput(ByteBuffer bytes) {
+      try {
+        if (!discardsInput) {
+          engine.write(bytes);
+        }
+      } catch (IOException rejected) {
+        discardsInput = true;
+      }
+    }
+
+    private void awaitDisconnect(Thread input) {
+      discardsInput = true;
+      getEndPoint().shutdownOutput();
+      try {
+        input.join(DISCONNECT_TIMEOUT);
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
       }
     }
 
@@ -230,8 +264,6 @@ record Relay(EngineExchange exchange, Consumer<HttpFields> onHeaders, String eng
         }
       } catch (IOException broken) {
         // One side has disconnected, so the other is closed, too.
-      } finally {
-        close();
       }
     }
 

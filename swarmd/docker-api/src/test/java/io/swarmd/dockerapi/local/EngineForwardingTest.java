@@ -113,6 +113,24 @@ class EngineForwardingTest {
   }
 
   @Test
+  void inputThatTheEngineRejectsNeitherLosesOutputNorResetsTheConnection() throws IOException {
+    try (SocketChannel client = asks("POST /session HTTP/1.1\r\nHost: \r\nConnection: Upgrade\r\nUpgrade: tcp");
+        SocketChannel asked = engine.accept()) {
+      hears(asked, "\r\n\r\n");
+      asked.write(StandardCharsets.UTF_8.encode("HTTP/1.1 101 Switching\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n"));
+      hears(client, "\r\n\r\n");
+      asked.shutdownInput();
+      // More than the sockets can buffer, so the relay has failed to forward some of it.
+      client.write(ByteBuffer.allocate(4 << 20));
+      asked.write(StandardCharsets.UTF_8.encode("last"));
+      asked.close();
+
+      assertThat(hears(client, "never")).isEqualTo("last");
+      assertThat(client.write(StandardCharsets.UTF_8.encode("late"))).isEqualTo(4);
+    }
+  }
+
+  @Test
   void stuckEngineKeepsItsAnnouncedFeatures() throws Exception {
     assertThat(local.abilities()).containsEntry("Builder-Version", "2");
     engine.close();

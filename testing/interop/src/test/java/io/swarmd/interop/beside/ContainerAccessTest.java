@@ -105,6 +105,7 @@ class ContainerAccessTest {
         "echo $COLOUR $SIZE $PWD; exit 7");
     assertThat(output).isEqualTo(new Output(7, "blue large /tmp\n"));
     assertThat(entry.docker("exec", container, "no-such-program").exitCode()).isIn(126, 127);
+    assertThat(shell("docker exec -i " + container + " sh -c 'exit 3' < /dev/zero").exitCode()).as("unread input").isEqualTo(3);
   }
 
   @Test
