@@ -119,7 +119,10 @@ final class ServiceGoal {
         : Optional.of("stands on " + has + ", is to run on " + runsOn + ", and not on each of " + asks);
   }
 
-  /** A paused update keeps a task whose node meets the constraints that it was created with (orchestration sheet, 13.4). */
+  /**
+   * A paused update keeps a task whose node meets the constraints that it was created with
+   * (docs/reference/orchestration/nodes-order-and-schedules.md, 13.4).
+   */
   private boolean staysWhilePaused(Task task) {
     return PAUSED.contains(state()) && view.get(Table.NODE, task.getNodeId())
         .filter(node -> node.getSpec().getAvailability() == Availability.ACTIVE && Placement.meets(task.getSpec(), node))
