@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Ports;
+import io.swarmd.testtools.Waits;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,40 @@ class DockerTriesTest {
       }
       join(welcoming, welcoming.output("swarm", "join-token", "-q", "worker")).orFail();
     }
+  }
+
+  @Test
+  void failedCommandsKeepTheDataOfAManagerWithoutCertificates() throws IOException {
+    node.createSwarm().dockerWithInput("value", "config", "create", "kept", "-").orFail();
+    String token = node.output("swarm", "join-token", "-q", "worker");
+    node.stop();
+    Path state = base.resolve("alpha");
+    Path backup = Files.writeString(Files.createDirectories(state.resolve("backups")).resolve("manual"), "backup");
+    Files.move(state.resolve("certificates"), base.resolve("aside"));
+    node.start();
+
+    for (String force : List.of("--force-new-cluster=true", "--force-new-cluster=false")) {
+      assertThat(node.docker("swarm", "init", force, "--advertise-addr", node.address(), "--listen-addr", node.address())
+          .errorMessage()).contains("a manager's data is in");
+    }
+    assertThat(join(node, token).errorMessage()).contains("a manager's data is in");
+    assertThat(node.docker("swarm", "leave", "--force").errorMessage()).contains("not part of a swarm");
+    assertThat(backup).hasContent("backup");
+
+    node.stop();
+    Files.move(base.resolve("aside"), state.resolve("certificates"));
+    node.start();
+    Waits.await().untilAsserted(() -> assertThat(node.docker("config", "ls").out()).contains("kept"));
+  }
+
+  @Test
+  void aRejectedJoinDeletesOnlyWhatItCreated() throws IOException {
+    Path backups = Files.createDirectories(base.resolve("alpha/backups"));
+    try (DockerDrivenNode refusing = new DockerDrivenNode(base, "beta").createSwarm()) {
+      String wrong = refusing.output("swarm", "join-token", "-q", "worker").replaceAll(".{25}$", "0".repeat(25));
+      assertThat(join(refusing, wrong).errorMessage()).contains("A valid join token is necessary");
+    }
+    assertThat(backups.getParent().toFile().list()).containsExactly("backups");
   }
 
   private DockerDrivenNode.CommandResult join(DockerDrivenNode manager, String token) {

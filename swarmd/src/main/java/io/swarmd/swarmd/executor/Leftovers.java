@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The processes, rules, interfaces and namespaces that a stopped daemon leaves for the next one. */
 public final class Leftovers {
@@ -50,6 +51,20 @@ public final class Leftovers {
     new PluginMarker(directory.path()).cleanEngine(false);
     remove(directory);
     directory.erase();
+  }
+
+  /**
+   * Removes what the failed first start of a node has created.
+   *
+   * @param before the directory's entries before that start, such as the data of a node that has lost its certificates
+   */
+  public static void undoFirstStart(StateDirectory directory, Set<Path> before) {
+    boolean hadTasks = before.stream().anyMatch(ExecutorChoice.records(directory.path())::startsWith);
+    if (!hadTasks) {
+      new PluginMarker(directory.path()).cleanEngine(false);
+      remove(directory);
+    }
+    directory.eraseExcept(before);
   }
 
   private static void removeProcesses(Path records, String description, List<String> removed) {

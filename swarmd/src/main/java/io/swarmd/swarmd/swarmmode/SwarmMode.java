@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -226,6 +227,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   /** Starts a node, and waits until the managers have admitted it. */
   private Running enter(List<String> flags, ClientTimeout timeout) {
     boolean isFirst = !Files.exists(directory.resolve("certificates"));
+    Set<Path> before = isFirst ? entries() : Set.of();
     NodeStart<Running> start = begin(flags);
     CompletableFuture<Running> entered = whenStarted(start, Running::awaitReady);
     try {
@@ -237,18 +239,29 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     } catch (Failure refused) {
       // A locked node does this after it is unlocked.
       if (!(state instanceof Locked) && (entered.isDone() || !start.keepTrying())) {
-        restorePrevious(isFirst, refused.getMessage());
+        restorePrevious(isFirst, before, refused.getMessage());
       }
       throw refused;
     }
   }
 
+  private Set<Path> entries() {
+    try (StateDirectory files = StateDirectory.open(directory)) {
+      return files.entries();
+    } catch (IdentityException unusable) {
+      throw new Failure(500, FailureMessage.of(unusable));
+    }
+  }
+
   /** Restores the state before a client's request that failed. */
-  private void restorePrevious(boolean isFirst, String lastError) {
+  private void restorePrevious(boolean isFirst, Set<Path> before, String lastError) {
     cancelStart();
     if (isFirst) {
       // Data of a swarm that did not admit the node would block the next one.
-      deleteMemberData();
+      try (StateDirectory files = StateDirectory.open(directory)) {
+        Leftovers.undoFirstStart(files, before);
+      }
+      state = new Inactive();
     } else if (StoredNode.in(directory).exists()) {
       keepStarting(addresses.restore(), lastError, Duration.ZERO);
     } else {

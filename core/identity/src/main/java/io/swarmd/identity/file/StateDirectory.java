@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /**
  * A node's state directory, locked by this process while it is open. The operating system releases the lock when the process ends
@@ -87,10 +88,24 @@ public final class StateDirectory implements AutoCloseable {
    * @throws IdentityException when something cannot be deleted; the identity may be gone by then
    */
   public void erase() {
+    eraseExcept(Set.of());
+  }
+
+  /** The files and directories directly in this directory. */
+  public Set<Path> entries() {
+    try {
+      return Set.copyOf(Directories.children(path));
+    } catch (IOException failed) {
+      throw new IdentityException("cannot read state directory " + path + ": " + FileFailure.of(failed), failed);
+    }
+  }
+
+  /** Like {@link #erase}, but keeps these {@link #entries}. The identity is always deleted. */
+  public void eraseExcept(Set<Path> kept) {
     try {
       Directories.deleteTree(path.resolve(CERTIFICATES));
       for (Path child : Directories.children(path)) {
-        if (!child.endsWith(LOCK)) {
+        if (!child.endsWith(LOCK) && !kept.contains(child)) {
           Directories.deleteTree(child);
         }
       }
