@@ -35,6 +35,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   private static final String MARK_REPLIES = "ct direction reply ct mark & " + MARK_MASK + " == " + MARK
       + " meta mark set ct mark";
 
+  private static final String UNPUBLISHED = "unpublished";
   private static final String KEY = "meta l4proto . th dport vmap @";
   private static final String FROM_PEERS = "iifname \"" + Mesh.INGRESS_LINK + "\" ";
 
@@ -55,7 +56,21 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
         "c_arriving", Chain.at("type nat hook prerouting priority -110", arriving()),
         "c_own", Chain.at("type nat hook output priority -110",
             loopback + "fib daddr type local " + KEY + PortRules.PUBLISHED),
+        "c_forwarding", Chain.at("type filter hook forward priority -10", forwarding()),
+        UNPUBLISHED, Chain.of("tcp flags & (syn | ack) == syn reject with tcp reset", "drop"),
         "c_leaving", Chain.at("type nat hook postrouting priority 90", leaving()));
+  }
+
+  /**
+   * Other nodes trust whatever arrives through the ingress network, and processes listen on their bridge's addresses. So only
+   * connections to published ports are routed there, and replies to processes.
+   */
+  private static String[] forwarding() {
+    return new String[] {
+        "ct status dnat accept",
+        "oifname \"" + Mesh.INGRESS_LINK + "\" goto " + UNPUBLISHED,
+        "ct state established,related accept",
+        "iifname != \"" + GatewayBridge.LINK + "\" oifname \"" + GatewayBridge.LINK + "\" goto " + UNPUBLISHED};
   }
 
   /** Packets from outside to a loopback address must not be forwarded. */

@@ -6,16 +6,21 @@ import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
 import io.swarmd.network.LocalTask;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.kernel.Route;
 import io.swarmd.network.state.ClusterNetworks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Ports that a label publishes only on some addresses of the nodes. The client is another machine. */
 @Tag("longer")
@@ -79,5 +84,26 @@ class PortOnAddressTest extends MeshMachines {
     assertThat(call(machine.kernel().own(), "::1", 8082)).startsWith("t1 ");
     assertThat(call(client, "192.0.2.1", 8082)).isEqualTo(REFUSED);
     assertThat(call(client, "2001:db8::1", 8082)).isEqualTo(REFUSED);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Family.class)
+  void noNodeRoutesOtherMachinesToThePort(Family family) throws IOException {
+    List<Machine> nodes = List.of(node(1), node(2));
+    LocalTask task = start(nodes.getFirst(), "t1", PublishMode.INGRESS, 8080);
+    nodes.forEach(machine -> machine.apply(networks(2, "127.0.0.1")));
+
+    routeClientThrough(2, family);
+    IpAddress inIngress = new IngressPeer("n1", Samples.address("10.0.0.1")).address(family);
+    assertThat(call(client, inIngress.toString(), 8080)).isEqualTo(REFUSED);
+
+    routeClientThrough(1, family);
+    IpAddress ofTask = task.outside().addresses().stream().filter(family::has).findFirst().orElseThrow();
+    assertThat(call(client, ofTask.toString(), 80)).isEqualTo(REFUSED);
+  }
+
+  private void routeClientThrough(int node, Family family) {
+    IpAddress router = Samples.address((family == Family.IPV4 ? "192.0.2." : "2001:db8::") + node);
+    client.change(List.of(), List.of(new Route(Route.MAIN, new Subnet(family.any(), 0), Optional.of(router), Lan.UPLINK)));
   }
 }
