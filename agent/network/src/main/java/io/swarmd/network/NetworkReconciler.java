@@ -330,6 +330,7 @@ final class NetworkReconciler {
   private void repairNode(Runnable beforePorts) {
     List<String> restored = new ArrayList<>();
     attempt("check the outbound links of tasks", () -> restored.addAll(helpers.outside().repair(connected())));
+    attempt("check the VXLAN filter", () -> restored.addAll(overlays.filter().repair()));
     beforePorts.run();
     boolean begun = BestEffort.of("compare published ports", () -> helpers.ports().repair()
         .thenAccept(ports -> report(Stream.concat(restored.stream(), ports.stream()).toList())));

@@ -17,6 +17,7 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.PathFault;
 import io.swarmd.model.port.PortNumber;
@@ -149,6 +150,11 @@ public final class NodeNetworks implements TaskNetworks {
   /** Sets the callback for urgent changes to the result of {@link #describe}. */
   public void onDescriptionChange(Runnable action) {
     changed = action;
+  }
+
+  /** Accepts VXLAN from these addresses too, besides those of nodes. Call it before the first message of a manager. */
+  public void allowSenders(List<Subnet> senders) {
+    loop.execute(() -> overlays.filter().allow(senders));
   }
 
   /** Enables direct image transfers with other nodes, bypassing the managers. */
@@ -360,6 +366,7 @@ public final class NodeNetworks implements TaskNetworks {
       BestEffort.of("unpublish all ports", helpers.ports()::erase);
       BestEffort.of("remove the tunnel", tunnel::erase);
       BestEffort.of("remove all networks", () -> names.deleteAll(kernel));
+      BestEffort.of("remove the VXLAN filter", overlays.filter()::erase);
       BestEffort.of("remove outbound links", helpers.outside()::erase);
       return null;
     });

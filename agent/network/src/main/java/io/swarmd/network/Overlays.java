@@ -2,6 +2,7 @@ package io.swarmd.network;
 
 import io.swarmd.api.Network;
 import io.swarmd.api.v1.CarriedNetwork;
+import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.LinkAddress;
@@ -12,6 +13,7 @@ import io.swarmd.network.overlay.OverlaySettings;
 import io.swarmd.network.overlay.Peers;
 import io.swarmd.network.overlay.Uplinks;
 import io.swarmd.network.overlay.Uplinks.Uplink;
+import io.swarmd.network.overlay.VxlanFilter;
 import io.swarmd.network.state.ClusterNetworks;
 import java.util.Collections;
 import java.util.HashMap;
@@ -33,6 +35,7 @@ final class Overlays {
   private final Families families;
   private final NameService resolver;
   private final TrafficPaths paths;
+  private final VxlanFilter filter;
   private final Map<String, LocalOverlay> byId = new HashMap<>();
   private final String nodeId;
   private ClusterNetworks state = ClusterNetworks.NOTHING;
@@ -46,6 +49,11 @@ final class Overlays {
     this.families = families;
     this.resolver = resolver;
     this.paths = paths;
+    this.filter = new VxlanFilter(paths.own());
+  }
+
+  VxlanFilter filter() {
+    return filter;
   }
 
   /**
@@ -94,6 +102,7 @@ final class Overlays {
     try {
       LocalOverlay created = new LocalOverlay(namespace, families, settings, uplinks);
       byId.put(network.getId(), created);
+      updateFilter();
       resolver.attachNetwork(namespace, network.getId(),
           settings.gateways().stream().filter(families::supports).map(LinkAddress::address).toList());
       updateMembers(network.getId(), created);
@@ -122,13 +131,21 @@ final class Overlays {
     ClusterNetworks before = state;
     state = latest;
     boolean adopted = adopt();
+    boolean filtered = updateFilter();
     boolean sameNodes = latest.nodes().equals(before.nodes()) && paths.tunnel().uplink().equals(tunnel);
     tunnel = paths.tunnel().uplink();
     return byId.entrySet().stream()
         .filter(each -> !sameNodes || latest.members(each.getKey()) != before.members(each.getKey()))
         .map(each -> BestEffort.of("bring network " + each.getValue().settings().name() + " up to date",
             () -> updateMembers(each.getKey(), each.getValue())))
-        .reduce(adopted, Boolean::logicalAnd);
+        .reduce(adopted && filtered, Boolean::logicalAnd);
+  }
+
+  /** Returns whether the kernel accepted the rules. */
+  private boolean updateFilter() {
+    return state == ClusterNetworks.NOTHING || BestEffort.of("accept VXLAN only from nodes", () -> filter.update(
+        byId.values().stream().map(LocalOverlay::settings).toList(), paths.underlay().current().address(),
+        state.nodes().values().stream().flatMap(node -> IpAddress.parse(node.getDataAddress()).stream()).toList()));
   }
 
   /** Takes over networks that an earlier daemon left, once the managers have described them. */

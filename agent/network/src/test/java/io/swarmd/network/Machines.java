@@ -140,6 +140,11 @@ final class Machines implements AutoCloseable {
     machine.own().change(List.of(), List.of(new Link("eth0", LARGE_MTU, Optional.empty(), Optional.empty())));
   }
 
+  /** Returns another handle of a machine's namespace. */
+  NetworkNamespace reopen(int number) {
+    return kernel.create("overlay-test-" + mark + "-" + number);
+  }
+
   /** Returns the kernel as a daemon on a machine sees it. */
   Kernel kernel(NetworkNamespace machine) {
     return new MachineKernel(machine, kernel);

@@ -75,6 +75,7 @@ public final class Networks {
           new NetworkServices(new NameServer(environment, nodeId), new Mesh(kernel), new GatewayBridge(kernel),
               Optional.of(gossip),
               tunnelSettings(nodeId)));
+      begun.allowSenders(path.allowed());
       begun.onDescriptionChange(() -> changed.run());
       begun.subscribe(latest -> state = latest);
       identity.ifPresent(begun::enableDirectImages);

@@ -4,6 +4,7 @@ import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
 import io.swarmd.network.overlay.MachineAddresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -19,13 +20,18 @@ import java.util.stream.Stream;
  *
  * @param requested an address, a host or an interface; empty for none
  * @param own the addresses this node listens on or advertises, including wildcards
+ * @param allowed the addresses that may send such traffic, besides those of nodes
  */
-public record DataPath(String requested, List<HostAndPort> own) {
+public record DataPath(String requested, List<HostAndPort> own, List<Subnet> allowed) {
 
   /** The value for a node without overlay networks. */
   public static final String OFF = "none";
 
   private static final String LOOPBACK_INTERFACE = "lo";
+
+  public DataPath(String requested, List<HostAndPort> own) {
+    this(requested, own, List.of());
+  }
 
   public boolean isOff() {
     return requested.equals(OFF);

@@ -266,7 +266,7 @@ public final class Options {
   /** The address to which other nodes send traffic for this node's tasks. */
   public DataPath dataPath() {
     return new DataPath(dataPath.address, Stream.of(advertiseRemoteApi, listenRemoteApi)
-        .filter(given -> !given.isEmpty()).map(HostAndPort::parse).toList());
+        .filter(given -> !given.isEmpty()).map(HostAndPort::parse).toList(), dataPath.allowedSenders());
   }
 
   /** Whether a flag sets the listen address or the advertised address. */

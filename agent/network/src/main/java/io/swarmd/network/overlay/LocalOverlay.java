@@ -36,7 +36,7 @@ public final class LocalOverlay implements AutoCloseable {
       "bridge/bridge-nf-call-iptables", "0", "bridge/bridge-nf-call-ip6tables", "0", "bridge/bridge-nf-call-arptables", "0",
       "ipv4/ip_forward", "0", "ipv6/conf/all/forwarding", "0");
 
-  private static final int DEFAULT_PORT = 4789;
+  static final int DEFAULT_PORT = 4789;
 
   private final NetworkNamespace inside;
   private final Families families;

@@ -1,0 +1,106 @@
+package io.swarmd.network.overlay;
+
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
+import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.rules.Chain;
+import io.swarmd.network.rules.Listing;
+import io.swarmd.network.rules.RuleTable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Drops the VXLAN packets of this node's networks unless another node sent them (docs/reference/data-plane.md, 2.2). The rules of
+ * an earlier daemon stay until the first update. Methods block. Not thread-safe.
+ */
+public final class VxlanFilter {
+
+  private static final String TABLE = "swarmd_vxlan";
+  private static final String IPV4 = "ip";
+  private static final List<String> FAMILIES = List.of(IPV4, "ip6");
+  /** The VXLAN id, as offset and length in bits from the start of the UDP header. */
+  private static final String VXLAN_ID = "@th,96,24";
+
+  private final NetworkNamespace own;
+  /** By family. */
+  private final Map<String, RuleTable> written = new HashMap<>();
+  private List<Subnet> allowed = List.of();
+
+  public VxlanFilter(NetworkNamespace own) {
+    this.own = own;
+  }
+
+  /** Sets further senders, for the next update. */
+  public void allow(List<Subnet> senders) {
+    allowed = List.copyOf(senders);
+  }
+
+  /**
+   * @param address this node's data path address
+   * @param nodes the data path addresses of the nodes that it knows
+   */
+  public void update(Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes) {
+    for (String family : FAMILIES) {
+      RuleTable wanted = table(family, networks, address, nodes);
+      // After a failure, the next update replaces the table.
+      RuleTable before = written.remove(family);
+      if (!wanted.equals(before)) {
+        own.filter(before == null ? wanted.replacing() : wanted.changeFrom(before));
+      }
+      written.put(family, wanted);
+    }
+  }
+
+  private RuleTable table(String family, Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes) {
+    boolean isIpv4 = family.equals(IPV4);
+    // Other programs may use the same port for networks of their own.
+    String ours = "udp dport " + set(networks.stream().map(network -> network.port().orElse(LocalOverlay.DEFAULT_PORT)))
+        + " " + VXLAN_ID + " " + set(networks.stream().flatMap(network -> network.vxlanIds().stream()));
+    List<String> arriving = new ArrayList<>();
+    List<String> masqueraded = new ArrayList<>();
+    allowed.stream().filter(subnet -> subnet.isIpv4() == isIpv4).forEach(subnet -> {
+      arriving.add(family + " saddr " + subnet + " accept");
+      masqueraded.add("ct original " + family + " saddr " + subnet + " accept");
+    });
+    if (address.isIpv4() == isIpv4) {
+      String senders = set(Stream.concat(Stream.of(address), nodes.stream().filter(node -> node.isIpv4() == isIpv4)));
+      arriving.add(family + " daddr " + address + " " + family + " saddr " + senders + " goto from_node");
+      masqueraded.add("ct original " + family + " saddr " + senders + " accept");
+      masqueraded.add(family + " daddr " + senders + " drop");
+    }
+    arriving.add("drop");
+    return new RuleTable(family, TABLE, Map.of(), Map.of(
+        "c_arriving", new Chain(Optional.of("type filter hook prerouting priority -300"),
+            networks.isEmpty() ? List.of() : List.of(ours + " fib daddr type != unicast goto arriving")),
+        "arriving", new Chain(Optional.empty(), arriving),
+        // A source address can be forged. The interface must have this node's address, or lead back to the sender.
+        "from_node", Chain.of("fib daddr . iif type local accept", "fib saddr . iif oif missing drop"),
+        // After NAT, other nodes would take the packets of any container here for this node's.
+        "c_leaving", new Chain(Optional.of("type filter hook postrouting priority 300"),
+            networks.isEmpty() ? List.of() : List.of(ours + " ct status snat goto masqueraded")),
+        "masqueraded", new Chain(Optional.empty(), masqueraded)));
+  }
+
+  private static String set(Stream<?> elements) {
+    return elements.map(String::valueOf).distinct().sorted().collect(Collectors.joining(", ", "{ ", " }"));
+  }
+
+  /** Restores the rules if another program has changed them. Returns descriptions of what it restored, for the log. */
+  public List<String> repair() {
+    List<RuleTable> changed = written.values().stream()
+        .filter(table -> !Listing.matchesChains(table, own.listTable(table.family(), TABLE))).toList();
+    changed.forEach(table -> own.filter(table.replacing()));
+    return changed.isEmpty() ? List.of() : List.of("the VXLAN filter");
+  }
+
+  public void erase() {
+    written.clear();
+    FAMILIES.forEach(family -> own.filter(RuleTable.deleting(family, TABLE)));
+  }
+}

@@ -1,0 +1,159 @@
+package io.swarmd.network;
+
+import static io.swarmd.testtools.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
+import io.swarmd.network.kernel.Forwarding;
+import io.swarmd.network.kernel.Link;
+import io.swarmd.network.kernel.LinkAddress;
+import io.swarmd.network.kernel.MacAddress;
+import io.swarmd.network.kernel.Neighbour;
+import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.kernel.Route;
+import io.swarmd.network.kernel.Vxlan;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Who can reach a task on node 1 with VXLAN packets of their own. */
+@Tag("longer")
+class VxlanSendersTest extends OverlayMachines {
+
+  private static final int PORT = 9999;
+  private static final IpAddress TASK = address("10.0.7.5");
+  private static final IpAddress NODE = Machines.address(1);
+  private static final IpAddress PUBLIC = address("203.0.113.1");
+
+  private DatagramChannel receiver;
+  private NetworkNamespace peerTask;
+
+  private static IpAddress address(String text) {
+    return IpAddress.parse(text).orElseThrow();
+  }
+
+  @BeforeEach
+  void startTasks() {
+    receiver = run(1, 5).datagram(new InetSocketAddress("0.0.0.0", PORT));
+    open.add(receiver);
+    peerTask = run(2, 6);
+    update(5, 6);
+    awaitResponse(peerTask, TASK.toString(), "5");
+  }
+
+  /** Gives a machine an interface in the task's network, as anybody can who guesses its id and addresses. */
+  private static NetworkNamespace joinUninvited(NetworkNamespace machine, IpAddress source, IpAddress destination) {
+    machine.addVxlan(new Vxlan("vx0", 4007, 4789, source, 1450), machine);
+    machine.change(List.of(), List.of(new Link("vx0", 0, Optional.empty(), Optional.empty()),
+        new LinkAddress("vx0", address("10.0.7.99"), 24), new Neighbour("vx0", TASK, MacAddress.of(TASK)),
+        new Forwarding("vx0", MacAddress.of(TASK), destination)));
+    return machine;
+  }
+
+  private static void routeThrough(NetworkNamespace machine, IpAddress router) {
+    machine.change(List.of(), List.of(new Neighbour("eth0", router, MacAddress.of(router)),
+        new Route(Route.MAIN, new Subnet(NODE, 32), Optional.of(router), "eth0")));
+  }
+
+  private NetworkNamespace neighbor() {
+    return joinUninvited(machines.plugIn(3).own(), Machines.address(3), NODE);
+  }
+
+  private static void send(NetworkNamespace from, int mark) throws IOException {
+    try (DatagramChannel channel = from.datagram(new InetSocketAddress("0.0.0.0", 0))) {
+      channel.send(ByteBuffer.wrap(new byte[] {(byte) mark}), new InetSocketAddress(TASK.toString(), PORT));
+    }
+  }
+
+  /** A later datagram of the other task shows that the sender's one was dropped. */
+  private boolean reachesTask(NetworkNamespace sender) throws IOException {
+    send(sender, 1);
+    send(peerTask, 0);
+    ByteBuffer mark = ByteBuffer.allocate(1);
+    int received = 0;
+    do {
+      receiver.receive(mark.clear());
+      received += mark.get(0);
+    } while (mark.get(0) != 0);
+    return received > 0;
+  }
+
+  /** Also shows that the sender's packets are valid. */
+  private void assertDroppedUnlessAllowed(NetworkNamespace sender, IpAddress source) throws IOException {
+    assertThat(reachesTask(sender)).isFalse();
+    nodes.values().forEach(node -> node.allowSenders(List.of(new Subnet(source, 32))));
+    update(5, 6);
+    await().until(() -> reachesTask(sender));
+  }
+
+  @Test
+  void aNeighborReachesTasksOnlyWhileItIsANode() throws IOException {
+    NetworkNamespace neighbor = neighbor();
+    assertThat(reachesTask(neighbor)).isFalse();
+
+    kernels.put(3, machines.kernel(neighbor));
+    update(5, 6);
+    await().until(() -> reachesTask(neighbor));
+
+    kernels.remove(3);
+    update(5, 6);
+    await().until(() -> !reachesTask(neighbor));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"203.0.113.3, 203.0.113.1", "203.0.113.3, 192.0.2.1", "192.0.2.2, 203.0.113.1", "192.0.2.2, 192.0.2.1",
+      "203.0.113.3, 203.0.113.255"})
+  void thePublicInterfaceIsClosedAlsoToForgedAddresses(String source, String destination) throws IOException {
+    machines.addCable("public");
+    NetworkNamespace node = kernels.get(1).own();
+    machines.plugIn(node, "public1", "public", "eth1", PUBLIC);
+    node.setIfSupported(Map.of("ipv4/conf/all/rp_filter", "0", "ipv4/conf/eth1/rp_filter", "0"));
+    NetworkNamespace outsider = machines.plugIn(3, "public", address("203.0.113.3"));
+    outsider.change(List.of(), List.of(new LinkAddress("eth0", Machines.address(2), 32)));
+    routeThrough(outsider, PUBLIC);
+
+    assertDroppedUnlessAllowed(joinUninvited(outsider, address(source), address(destination)), address(source));
+  }
+
+  @Test
+  void aContainerCannotSendWithTheAddressOfItsNode() throws IOException {
+    machines.addCable("docker");
+    NetworkNamespace node = kernels.get(2).own();
+    IpAddress gateway = address("198.51.100.1");
+    machines.plugIn(node, "docker2", "docker", "docker0", gateway);
+    node.set("ipv4/ip_forward", "1");
+    node.filter("table ip nat { chain leaving { type nat hook postrouting priority 100; masquerade; }; }\n");
+    IpAddress source = address("198.51.100.3");
+    NetworkNamespace container = machines.plugIn(3, "docker", source);
+    routeThrough(container, gateway);
+
+    assertDroppedUnlessAllowed(joinUninvited(container, source, NODE), source);
+  }
+
+  @Test
+  void theFilterIsRestoredAndOutlivesTheDaemonButNotTheNode() throws IOException {
+    NetworkNamespace neighbor = neighbor();
+    NetworkNamespace node = kernels.get(1).own();
+    try (NetworkNamespace otherProgram = machines.reopen(1)) {
+      otherProgram.filter("flush ruleset\n");
+    }
+    await().until(() -> !reachesTask(neighbor));
+
+    nodes.get(1).close();
+    nodes.put(1, machines.start(1, kernels.get(1), recorder));
+    assertThat(reachesTask(neighbor)).isFalse();
+
+    nodes.get(1).erase();
+    assertThat(node.listTable("ip", "swarmd_vxlan")).isEmpty();
+  }
+}
