@@ -66,7 +66,14 @@ public final class NodeImageLookup implements ImageLookup {
 
   @Override
   public CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew) {
-    return search(spec, managerId, isNew).map(Search::resolve).orElseGet(NodeImageLookup::nothing);
+    return search(spec, managerId, isNew).map(search -> search.resolve(Optional.empty()).thenApply(Resolution::image))
+        .orElseGet(NodeImageLookup::nothing);
+  }
+
+  @Override
+  public CompletableFuture<Resolution> resolveAgain(ServiceSpec spec, String managerId, String running) {
+    return search(spec, managerId, false).map(search -> search.resolve(Optional.of(running)))
+        .orElseGet(() -> CompletableFuture.completedFuture(Resolution.of(Optional.empty())));
   }
 
   @Override
@@ -159,20 +166,50 @@ public final class NodeImageLookup implements ImageLookup {
       this.view = view;
     }
 
-    CompletableFuture<Optional<ResolvedImage>> resolve() {
+    /** @param running the name and digest that the service has for this tag */
+    CompletableFuture<Resolution> resolve(Optional<String> running) {
       CompletableFuture<ImageDescription> onManager = firstNodeId.equals(managerId) && !isRegistryOnly()
           ? describing(container.getImage(), TIMEOUT).query(managerId, nodes)
           : CompletableFuture.completedFuture(ImageDescription.getDefaultInstance());
-      return onManager.thenCompose(this::resolveWith).exceptionally(_ -> Optional.empty());
+      return onManager.thenCompose(own -> resolveWith(own, running)).exceptionally(_ ->
+          running.map(image -> keep(image, "the manager's node did not respond")).orElse(Resolution.of(Optional.empty())));
     }
 
-    private CompletableFuture<Optional<ResolvedImage>> resolveWith(ImageDescription own) {
+    private CompletableFuture<Resolution> resolveWith(ImageDescription own, Optional<String> running) {
       if (TagChoice.isOwnBuild(own) && ImageName.of(container.getImage()).isPlain()) {
-        return result(byId(own));
+        return result(byId(own)).thenApply(Resolution::of);
       }
-      return queryRegistry(container.getImage()).thenCompose(answer -> answer.getDigest().isEmpty()
-          ? resolveWithoutRegistry(own, !answer.getError().isEmpty())
-          : result(ResolvedImage.newBuilder().setReference(container.getImage()).setDigest(answer.getDigest()).build()));
+      return queryRegistry(container.getImage()).thenCompose(response -> {
+        RegistryAnswer answer = response.orElse(RegistryAnswer.getDefaultInstance());
+        if (!answer.getDigest().isEmpty()) {
+          return result(byDigest(answer.getDigest())).thenApply(Resolution::of);
+        }
+        // Empty for a node that queries no registries, such as one with Podman.
+        String failure = response.isEmpty() ? "the registry did not respond in time" : answer.getError();
+        CompletableFuture<Boolean> keeps = running.isEmpty() || failure.isEmpty() ? CompletableFuture.completedFuture(false)
+            : isFromRegistry(running.get(), failure);
+        return keeps.thenCompose(isKept -> isKept ? CompletableFuture.completedFuture(keep(running.get(), failure))
+            : resolveWithoutRegistry(own, !answer.getError().isEmpty()).thenApply(Resolution::of));
+      });
+    }
+
+    /** A digest that a client wrote into the spec may be that of a build, which the next build must replace. */
+    private CompletableFuture<Boolean> isFromRegistry(String running, String failure) {
+      if (ResolvedImages.of(container).isPresent()) {
+        return CompletableFuture.completedFuture(true);
+      }
+      boolean isDenied = PullFailureKind.of(failure) == PullFailureKind.DENIED;
+      return queryAllNodes(running).thenApply(outcomes -> TagChoice.found(outcomes).values().stream()
+          .anyMatch(image -> image.getFromRegistry() && !(isDenied && image.getOriginUnknown())));
+    }
+
+    /** An outage of the registry must not bring an unpushed build or an outdated copy into the service. */
+    private Resolution keep(String running, String failure) {
+      return new Resolution(Optional.of(byDigest(ImageName.of(running).digest())), Optional.of(failure));
+    }
+
+    private ResolvedImage byDigest(String digest) {
+      return ResolvedImage.newBuilder().setReference(container.getImage()).setDigest(digest).build();
     }
 
     /** @param isRejected false if the registry did not respond, so a task may still pull the image */
@@ -183,10 +220,6 @@ public final class NodeImageLookup implements ImageLookup {
       boolean wasOfNode = ResolvedImages.id(container).isPresent();
       if (isRegistryOnly() || !isRejected && !wasOfNode) {
         return nothing();
-      }
-      if (ResolvedImages.of(container).isPresent() && !wasOfNode) {
-        // An outage of the registry must not bring an unpushed build or an outdated copy into the service.
-        return result(container.getResolvedImage());
       }
       return queryAllNodes(container.getImage()).thenApply(TagChoice::found).thenApply(this::chooseAmong);
     }
@@ -236,7 +269,8 @@ public final class NodeImageLookup implements ImageLookup {
     /** Nodes have routes and credential helpers of their own, so all of them must fail. Usually the first one does not. */
     private CompletableFuture<Optional<Missing>> findMissingAtRegistry(String reference, List<Node> candidates) {
       List<String> others = candidates.stream().map(Node::getId).filter(id -> !id.equals(firstNodeId)).toList();
-      return queryRegistry(reference).thenCompose(first -> {
+      return queryRegistry(reference).thenCompose(response -> {
+        RegistryAnswer first = response.orElse(RegistryAnswer.getDefaultInstance());
         if (first.getError().isEmpty()) {
           return nothing();
         }
@@ -257,18 +291,18 @@ public final class NodeImageLookup implements ImageLookup {
     }
 
     /** The result is empty if there was no response. */
-    private CompletableFuture<RegistryAnswer> queryRegistry(String reference) {
+    private CompletableFuture<Optional<RegistryAnswer>> queryRegistry(String reference) {
       NodeQuery<RegistryAnswer> query = registryQuery(reference, isNew ? REGISTRY_TIMEOUT_IN_CREATE : TIMEOUT);
       TimedOutRegistry silence = new TimedOutRegistry(ImageName.of(reference).host(), query.timeout());
       timedOutAt.values().removeIf(since -> environment.monotonicNanos() - since > TIMEOUT_COOLDOWN.toNanos());
       if (timedOutAt.containsKey(silence)) {
-        return CompletableFuture.completedFuture(RegistryAnswer.getDefaultInstance());
+        return nothing();
       }
-      return query.query(firstNodeId, nodes).exceptionally(failure -> {
+      return query.query(firstNodeId, nodes).thenApply(Optional::of).exceptionally(failure -> {
         if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
           timedOutAt.put(silence, environment.monotonicNanos());
         }
-        return RegistryAnswer.getDefaultInstance();
+        return Optional.empty();
       });
     }
 

@@ -98,8 +98,37 @@ class NodeImageLookupTest {
     environment.runFor(Duration.ofMinutes(2));
     registryResponds("n1");
     ServiceSpec running = resolved(spec(TAG));
+    nodes.put("n1", TAG, ScriptedNodes.image("leftover", false, 1));
     registryFails("connection refused");
-    assertThat(resolution(running)).isEqualTo(TAG + "@sha256:pushed");
+    assertKeepsDigest(running, "connection refused");
+    nodes.registry.clear();
+    assertKeepsDigest(running, "the registry did not respond in time");
+  }
+
+  private void assertKeepsDigest(ServiceSpec spec, String reason) {
+    ImageLookup.Resolution resolution = lookup.resolveAgain(spec, "n1", TAG + "@sha256:pushed").resultNow();
+    assertThat(resolution.image()).map(ResolvedImage::getDigest).contains("sha256:pushed");
+    assertThat(resolution.registryFailure()).contains(reason);
+  }
+
+  @Test
+  void aDigestInTheSpecStaysInAnOutageUnlessItWasBuilt() {
+    registryFails("connection refused");
+    nodes.put("n1", TAG, ScriptedNodes.image("rebuilt", false, 2));
+    nodes.put("n2", TAG + "@sha256:pushed", ScriptedNodes.image("pushed", true, 1));
+    assertKeepsDigest(spec(TAG), "connection refused");
+
+    nodes.put("n2", TAG + "@sha256:built", ScriptedNodes.image("built", false, 1));
+    assertThat(lookup.resolveAgain(spec(TAG), "n1", TAG + "@sha256:built").resultNow().image()).map(ResolvedImage::getId)
+        .contains("sha256:id-rebuilt");
+  }
+
+  @Test
+  void aNodeThatQueriesNoRegistryIsNoOutage() {
+    registryResponds("n1");
+    ServiceSpec running = resolved(spec(TAG));
+    nodes.registry.put("n1", RegistryAnswer.getDefaultInstance());
+    assertThat(lookup.resolveAgain(running, "n1", TAG + "@sha256:pushed").resultNow().image()).isEmpty();
   }
 
   @Test

@@ -53,6 +53,11 @@ public record ImageName(String host, String path, String tag, String digest) {
     return host.equals(other.host) && path.equals(other.path);
   }
 
+  /** Whether this is the other name with a digest added. */
+  public boolean isPinnedVersionOf(ImageName other) {
+    return hasDigest() && withoutDigest().equals(other);
+  }
+
   /** The same image, whatever its digest. */
   public ImageName withoutDigest() {
     return new ImageName(host, path, tag, "");

@@ -42,6 +42,27 @@ public interface ImageLookup {
    */
   CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew);
 
+  /**
+   * What an update does with its tag.
+   *
+   * @param registryFailure present if the service keeps its digest because the registry failed
+   */
+  record Resolution(Optional<ResolvedImage> image, Optional<String> registryFailure) {
+
+    public static Resolution of(Optional<ResolvedImage> image) {
+      return new Resolution(image, Optional.empty());
+    }
+  }
+
+  /**
+   * Like {@link #resolve}, for a service that runs a digest of this tag. A registry's digest stays while the registry fails.
+   *
+   * @param running the image's name with that digest
+   */
+  default CompletableFuture<Resolution> resolveAgain(ServiceSpec spec, String managerId, String running) {
+    return resolve(spec, managerId, false).thenApply(Resolution::of);
+  }
+
   /** Returns empty if the spec's image is available, or if that is unknown. */
   CompletableFuture<Optional<Missing>> findMissing(ServiceSpec spec, String managerId);
 

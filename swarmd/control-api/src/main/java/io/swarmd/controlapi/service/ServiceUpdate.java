@@ -103,7 +103,7 @@ public final class ServiceUpdate {
       boolean ingressThere) {
     Service stored = Services.find(tx, request.getServiceId());
     boolean back = goesBack(stored, request);
-    ServiceSpec asked = ResolvedImages.with(asked(tx, stored, request), image.resolved());
+    ServiceSpec asked = image.applyTo(asked(tx, stored, request), stored.getSpec());
     RequestedReplicas count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
         ? RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
         : RequestedReplicas.unscaled(asked);
@@ -112,7 +112,7 @@ public final class ServiceUpdate {
     Service changed = DataRules.heldForHandover(tx, count.applyTo(changed(tx, stored, counted).toBuilder()).build());
     NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
     if (request.getSkipUnchanged() && withoutVersions(changed).equals(withoutVersions(stored))) {
-      return response(tx, stored, stored, count).setSkippedAt(WireTime.timestamp(environment.now())).build();
+      return response(tx, stored, stored, count, image).setSkippedAt(WireTime.timestamp(environment.now())).build();
     }
     Versions.keep(tx, stored, changed, environment.now());
     RouteHandover.release(Calls.unfiltered(tx), stored, changed.getSpec(), environment.now());
@@ -121,7 +121,7 @@ public final class ServiceUpdate {
       Versions.keep(tx, written, blocked, environment.now());
       tx.update(Table.SERVICE, blocked);
     });
-    return response(tx, stored, written, count).build();
+    return response(tx, stored, written, count, image).build();
   }
 
   private static Service withoutVersions(Service service) {
@@ -129,9 +129,9 @@ public final class ServiceUpdate {
   }
 
   private static UpdateServiceResponse.Builder response(Transaction tx, Service stored, Service written,
-      RequestedReplicas count) {
+      RequestedReplicas count, TagResolution.Decision image) {
     return UpdateServiceResponse.newBuilder().setService(ResolvedImages.forClients(written)).setCountWarning(count.warning())
-        .setAdvice(DataRules.check(tx, stored.getSpec(), written));
+        .setAdvice(DataRules.check(tx, stored.getSpec(), written).toBuilder().addAllWarnings(image.warnings(stored.getSpec())));
   }
 
   /**

@@ -36,8 +36,37 @@ final class TagResolution {
   /** The manager that the client called. That forwards a call from its own socket under its own name. */
   private final String managerId = Caller.current().forwardedBy().orElse(Caller.current().nodeId());
 
-  /** The resolved image that an update stores, and why the update must not start, if so. */
-  record Decision(Optional<ResolvedImage> resolved, Optional<ImageLookup.Missing> missing) {}
+  /**
+   * The resolved image that an update stores, and why the update must not start, if so.
+   *
+   * @param registryFailure present if the service keeps its digest because the registry failed
+   */
+  record Decision(Optional<ResolvedImage> resolved, Optional<ImageLookup.Missing> missing, Optional<String> registryFailure) {
+
+    Decision(Optional<ResolvedImage> resolved, Optional<ImageLookup.Missing> missing) {
+      this(resolved, missing, Optional.empty());
+    }
+
+    /** After a failed lookup, docker sends the tag without its digest and platforms. That alone must replace no task. */
+    ServiceSpec applyTo(ServiceSpec requested, ServiceSpec stored) {
+      String image = stored.getTask().getContainer().getImage();
+      if (registryFailure.isEmpty() || !ImageName.of(image).hasDigest()) {
+        return ResolvedImages.with(requested, resolved);
+      }
+      ServiceSpec.Builder kept = ResolvedImages.without(requested).toBuilder();
+      kept.getTaskBuilder().getContainerBuilder().setImage(image);
+      if (requested.getTask().getPlacement().getPlatformsCount() == 0 && stored.getTask().hasPlacement()) {
+        kept.getTaskBuilder().getPlacementBuilder().addAllPlatforms(stored.getTask().getPlacement().getPlatformsList());
+      }
+      return kept.build();
+    }
+
+    List<String> warnings(ServiceSpec stored) {
+      return registryFailure.map(reason -> "service " + stored.getAnnotations().getName() + " keeps the image "
+          + ResolvedImages.pullReference(stored.getTask().getContainer()) + ", as its tag cannot be resolved: " + reason)
+          .stream().toList();
+    }
+  }
 
   /** Call this in the context of the client's call. */
   TagResolution(ImageLookup lookup) {
@@ -70,13 +99,25 @@ final class TagResolution {
     if (!replacesTasks && !(request.hasResolveImage() ? request.getResolveImage().getValue() : isRedeploy(stored, kept))) {
       return checked(stored, kept, view);
     }
-    return lookup.resolve(kept, managerId, false).thenCompose(resolved -> {
+    return resolve(stored, kept).thenCompose(resolution -> {
+      Optional<ResolvedImage> resolved = resolution.image();
+      if (resolution.registryFailure().isPresent()) {
+        return checked(stored, ResolvedImages.with(kept, resolved), view)
+            .thenApply(decision -> new Decision(resolved, decision.missing(), resolution.registryFailure()));
+      }
       if (resolved.isPresent() && !resolved.equals(ResolvedImages.of(kept))) {
         return CompletableFuture.completedFuture(new Decision(resolved, Optional.empty()));
       }
       // If the tag is unresolved, new tasks query the registry themselves. That alone is no reason to replace any.
       return checked(stored, replacesTasks ? ResolvedImages.with(kept, resolved) : kept, view);
     });
+  }
+
+  private CompletableFuture<ImageLookup.Resolution> resolve(Service stored, ServiceSpec spec) {
+    String running = ResolvedImages.pullReference(stored.getSpec().getTask().getContainer());
+    return ImageName.of(running).isPinnedVersionOf(ImageName.of(spec.getTask().getContainer().getImage()))
+        ? lookup.resolveAgain(spec, managerId, running)
+        : lookup.resolve(spec, managerId, false).thenApply(ImageLookup.Resolution::of);
   }
 
   private CompletableFuture<Decision> checked(Service stored, ServiceSpec spec, StoreView view) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.dockerapi.cluster.Managers;
@@ -15,6 +16,7 @@ import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.PullFailureKind;
+import io.swarmd.model.image.ResolvedImages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +43,7 @@ public final class ImageDigests {
     this(node, managers, engine, built, REGISTRY_TIMEOUT);
   }
 
-  /** @param registryTimeout how long to wait for the registry before querying nodes */
+  /** @param registryTimeout how long to wait for the registry before a build with a plain name is used */
   ImageDigests(NodeLife node, Managers managers, LocalEngine engine, BuiltImages built, Duration registryTimeout) {
     this.node = node;
     this.managers = managers;
@@ -74,22 +76,37 @@ public final class ImageDigests {
     }
     CompletableFuture<Optional<Reply>> registry = CompletableFuture.supplyAsync(
         () -> queryRegistry(call, name), Thread::startVirtualThread);
-    Optional<Reply> early = registry.copy().completeOnTimeout(Optional.empty(), registryTimeout.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(refused -> Optional.empty()).join();
-    if (early.filter(ImageDigests::isFound).isPresent()) {
-      return early.get();
-    }
-    // An image that nodes pulled may be outdated. It is used only if the registry lacks the name or is unreachable.
-    boolean isGone = early.filter(reply -> status(reply) == 404).isPresent() || !registry.isDone()
-        || registry.isCompletedExceptionally();
+    // Users cannot push to a plain name, so a build with such a name need not wait for a slow registry.
+    CompletableFuture<Optional<Reply>> awaited = !ImageName.of(name).isPlain() ? registry
+        : registry.copy().completeOnTimeout(Optional.empty(), registryTimeout.toMillis(), TimeUnit.MILLISECONDS);
+    Optional<Reply> answer = awaited.exceptionally(refused -> Optional.empty()).join();
+    return answer.filter(ImageDigests::isFound).or(() -> findBuild(name, answer).map(this::reply))
+        .or(() -> awaitRegistry(registry)).orElseThrow(() -> Failure.notFound("this node cannot query a registry for " + name));
+  }
+
+  /**
+   * Finds an image that was built on a node. One that a node has pulled never counts: it may be older than what services run.
+   *
+   * @param answer the registry's error, if it has responded
+   */
+  private Optional<ImageDescription> findBuild(String name, Optional<Reply> answer) {
+    boolean isGone = answer.filter(reply -> status(reply) == 404).isPresent();
     // Docker Hub denies access to unknown names. Its official images need no login, so such an image was built on a node.
-    boolean isInNoRegistry = !name.contains("/")
-        && early.filter(reply -> PullFailureKind.of(message(reply)) == PullFailureKind.DENIED).isPresent();
-    boolean isUnreachable = early.filter(reply -> message(reply).contains("dial tcp")).isPresent();
+    boolean isInNoRegistry = isGone || !name.contains("/")
+        && answer.filter(reply -> PullFailureKind.of(message(reply)) == PullFailureKind.DENIED).isPresent();
     return findOnNodes(name, "")
         .map(image -> isInNoRegistry && image.getOriginUnknown() ? image.toBuilder().setFromRegistry(false).build() : image)
-        .filter(image -> isGone || isUnreachable || !image.getFromRegistry()).map(this::reply).or(() -> awaitRegistry(registry))
-        .orElseThrow(() -> Failure.notFound("this node cannot query a registry for " + name));
+        .filter(image -> !image.getFromRegistry())
+        .filter(image -> isGone || ImageName.of(name).isPlain() || !wouldReplacePulledImage(name, image));
+  }
+
+  /** Whether a service runs the registry's image of that name. A build may be a leftover from before it was pushed. */
+  private boolean wouldReplacePulledImage(String name, ImageDescription build) {
+    return managers.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList().stream()
+        .map(service -> ResolvedImages.pullReference(ResolvedImages.storedSpec(service).getTask().getContainer())).distinct()
+        .filter(image -> ImageName.of(image).isPinnedVersionOf(ImageName.of(name)) && !image.endsWith(build.getDigest()))
+        .flatMap(image -> describe(DescribeImageRequest.newBuilder().setReference(image).setBrief(true)).stream())
+        .anyMatch(image -> image.getFromRegistry() && !image.getOriginUnknown());
   }
 
   /** Tries the swarm's credentials, which may have expired, then the client's. Empty if the registry was not queried. */
@@ -126,26 +143,26 @@ public final class ImageDigests {
 
   /** @param nodeId the only node to query; empty for all */
   private Optional<ImageDescription> findOnNodes(String name, String nodeId) {
+    return describe(DescribeImageRequest.newBuilder().setReference(name).setNodeId(nodeId));
+  }
+
+  private Optional<ImageDescription> describe(DescribeImageRequest.Builder request) {
     try {
-      return node.standing().managers().isEmpty() ? Optional.empty() : managers.images()
-          .describe(DescribeImageRequest.newBuilder().setReference(name).setNodeId(nodeId).build()).getImagesList().stream()
-          .findFirst();
+      return node.standing().managers().isEmpty() ? Optional.empty()
+          : managers.images().describe(request.build()).getImagesList().stream().findFirst();
     } catch (StatusRuntimeException unanswered) {
       return Optional.empty();
     }
   }
 
   private Reply reply(ImageDescription image) {
-    if (!image.getFromRegistry()) {
-      built.add(image.getDigest());
-    }
+    built.add(image.getDigest());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.putObject("Descriptor").put("mediaType", image.getMediaType().isEmpty() ? DEFAULT_MEDIA_TYPE : image.getMediaType())
         .put("digest", image.getDigest()).put("size", image.getManifest().size());
     ArrayNode platforms = json.putArray("Platforms");
-    // The registry may have more platforms than the node that answered.
-    List<String> architectures = image.getFromRegistry() ? List.of()
-        : image.getArchitecturesCount() > 0 ? image.getArchitecturesList() : List.of(image.getArchitecture());
+    List<String> architectures =
+        image.getArchitecturesCount() > 0 ? image.getArchitecturesList() : List.of(image.getArchitecture());
     for (String architecture : architectures) {
       ObjectNode platform = platforms.addObject().put("architecture", architecture).put("os", image.getOs());
       if (architecture.equals(image.getArchitecture()) && !image.getVariant().isEmpty()) {

@@ -263,12 +263,24 @@ class ImageDigestsTest {
 
   @Test
   @Tag("images-between-nodes-12")
-  void skipsUnresponsiveRegistryIfNodeHasImage() throws IOException {
+  void aBuildWithAPlainNameDoesNotWaitForTheRegistry() throws IOException {
     api.close();
     serve(Duration.ofMillis(200));
     isSilent = true;
-    onNode("/nginx:1", "sha256:old", true);
-    assertThat(find("nginx:1")).contains("sha256:old");
+    onNode("/myapp:1", "sha256:built", false);
+    assertThat(find("myapp:1")).contains("sha256:built");
+  }
+
+  @Test
+  void aSlowRegistryWinsOverCopiesOnNodes() throws IOException {
+    api.close();
+    serve(Duration.ZERO);
+    onNode("/nginx:1", "sha256:pulled", true);
+    onNode("/team/app:1", "sha256:unpushed", false);
+    for (String name : List.of("nginx:1", "team/app:1")) {
+      registry.put(name, "sha256:new");
+      assertThat(find(name)).contains("sha256:new");
+    }
   }
 
   private static ServiceSpec service(String image) {
@@ -296,7 +308,7 @@ class ImageDigestsTest {
   }
 
   @Test
-  void usesPulledImageOnlyIfMissingFromRegistry() throws IOException {
+  void aFailedLookupNeverReturnsAPulledImage() throws IOException {
     onNode("/app:latest", "sha256:old", true);
     for (int status : List.of(401, 403, 429, 500)) {
       failures.add(new Failure(status, "not now"));
@@ -305,15 +317,15 @@ class ImageDigestsTest {
     failures.add(new Failure(404, "Path /v1.41/distribution/app:latest/json is not supported"));
     assertThat(find("app:latest")).as("with Podman").contains("cannot query a registry");
     failures.add(new Failure(404, "manifest unknown"));
-    assertThat(find("app:latest")).contains("sha256:old", "\"Platforms\":[]");
+    assertThat(find("app:latest")).startsWith("HTTP/1.1 404");
   }
 
   @Test
-  void treatsUnreachableRegistryAsUnresponsive() throws IOException {
+  void anUnreachableRegistryIsAnError() throws IOException {
     onNode("/app:latest", "sha256:old", true);
     failures.add(new Failure(500, "Get \"https://registry.example/v2/\": dial tcp: lookup registry.example: no such host"));
 
-    assertThat(find("app:latest")).contains("sha256:old");
+    assertThat(find("app:latest")).startsWith("HTTP/1.1 500").contains("no such host");
   }
 
   @Test

@@ -126,6 +126,40 @@ class RegistryImagesTest {
   }
 
   @Test
+  void anOutageOfTheRegistryDowngradesNoService() throws IOException {
+    String image = push("steady:latest", "old");
+    Engine worker = engines.of(machines.nodes().get(1));
+    worker.docker("pull", image).orFail();
+    push("steady:latest", "new");
+    String file = Files.writeString(machines.directory().resolve("steady.yml"), """
+        version: "3.8"
+        services:
+          web: {image: "%s", stop_grace_period: 0s, deploy: {placement: {constraints: [node.hostname==m2]}}}
+        """.formatted(image)).toString();
+    manager.docker("stack", "deploy", "-c", file, "steady").orFail();
+    machines.swarm().awaitRunning("steady_web", 1);
+    String[] inspect = {"service", "inspect", "--format", "{{json .Spec.TaskTemplate}}", "steady_web"};
+    String before = manager.docker(inspect).orFail();
+
+    machines.client().run("nft", "table ip down { chain in { type filter hook input priority 0; "
+        + "tcp dport 5000 reject with tcp reset; }; }").orFail();
+    try {
+      assertThat(manager.docker("stack", "deploy", "-c", file, "steady").orFail()).contains("steady_web keeps the image");
+      assertThat(manager.docker(inspect).orFail()).isEqualTo(before);
+
+      engines.of(manager).docker("tag", PythonImage.NAME, image).orFail();
+      assertThat(manager.docker("stack", "deploy", "-c", file, "steady").orFail()).as("with a leftover build")
+          .contains("steady_web keeps the image");
+      assertThat(machines.swarm().swarmctl().shows("service", "update", "--image", image, "steady_web"))
+          .contains("steady_web keeps the image");
+    } finally {
+      machines.client().run("nft", "delete table ip down").orFail();
+    }
+    assertThat(machines.swarm().tasks("steady_web")).hasSize(1);
+    assertThat(worker.in(worker.container("steady_web").orElseThrow(), "cat /built").text().strip()).isEqualTo("new");
+  }
+
+  @Test
   @Tag("images-between-nodes-22")
   void registryOnlyImageIsPulledByEachNode() {
     create("separate", push("separate:1", "one"), "--mode", "global", "--constraint", "node.hostname!=stock",
