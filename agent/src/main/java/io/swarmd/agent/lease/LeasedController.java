@@ -4,9 +4,11 @@ import io.swarmd.agent.exec.ExitFailure;
 import io.swarmd.agent.exec.ForwardingController;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.api.Task;
+import io.swarmd.identity.file.FileFailure;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.task.TaskName;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,13 +18,15 @@ final class LeasedController extends ForwardingController {
 
   private static final Logger log = LoggerFactory.getLogger(LeasedController.class);
 
-  private static final String REASON = "its node lost contact with the managers (" + NodeLoss.LABEL + "=at-most-one)";
+  private static final String SETTING = " (" + NodeLoss.LABEL + "=at-most-one)";
+  private static final String REASON = "its node lost contact with the managers" + SETTING;
 
   private final Task task;
   private final TaskLease lease;
   private final boolean mayStart;
   private boolean mayBeRunning;
   private boolean expired;
+  private String reason = REASON;
   private CompletableFuture<Void> call = CompletableFuture.completedFuture(null);
 
   /** @param mayStart false for a task from the node's database: nobody knows for how long no agent ran */
@@ -55,6 +59,14 @@ final class LeasedController extends ForwardingController {
     call.cancel(false);
   }
 
+  void watchdogFailed(Throwable cause) {
+    String problem = cause instanceof IOException failure ? FileFailure.of(failure) : cause.getMessage();
+    log.warn("the watchdog of task {} cannot be set: {}", TaskName.of(task), problem);
+    expired = true;
+    reason = "its watchdog cannot be set" + SETTING + ": " + problem;
+    call.cancel(false);
+  }
+
   @Override
   public CompletableFuture<Void> prepare() {
     return controller.prepare();
@@ -67,9 +79,26 @@ final class LeasedController extends ForwardingController {
       return stopAndFail();
     }
     mayBeRunning = true;
-    lease.setWatchdog(this);
-    call = explainKill(controller.start());
-    return call;
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    call = started;
+    lease.setWatchdog(this).thenCompose(_ -> startUnlessCancelled(started)).whenComplete((_, failure) -> {
+      if (failure == null) {
+        started.complete(null);
+      } else {
+        started.completeExceptionally(FailureCause.of(failure));
+      }
+    });
+    return started;
+  }
+
+  private CompletableFuture<Void> startUnlessCancelled(CompletableFuture<Void> started) {
+    lease.expireIfDue();
+    if (started.isCancelled()) {
+      return started;
+    }
+    CompletableFuture<Void> step = explainKill(controller.start());
+    started.whenComplete((_, _) -> step.cancel(false));
+    return step;
   }
 
   @Override
@@ -102,6 +131,6 @@ final class LeasedController extends ForwardingController {
   }
 
   private CompletableFuture<Void> stopAndFail() {
-    return controller.shutdown().thenCompose(_ -> CompletableFuture.failedFuture(new IllegalStateException(REASON)));
+    return controller.shutdown().thenCompose(_ -> CompletableFuture.failedFuture(new IllegalStateException(reason)));
   }
 }

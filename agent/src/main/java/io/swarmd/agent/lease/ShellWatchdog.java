@@ -1,7 +1,9 @@
 package io.swarmd.agent.lease;
 
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -9,9 +11,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a shell beside each task, which outlives this process. It finds the task's processes by their cgroup, so it needs no
@@ -19,16 +21,20 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShellWatchdog implements Watchdog {
 
-  private static final Logger log = LoggerFactory.getLogger(ShellWatchdog.class);
+  private static final String READY = "ready";
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * Leaves the daemon's cgroup, because "systemctl kill" signals all of it. Sleeps briefly, because sleep does not count the time
-   * in which the machine is suspended.
+   * in which the machine is suspended. Tries everything that it needs before it reports that it is ready.
    */
   private static final String SCRIPT = """
       for root in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
         [ -e $root/cgroup.procs ] && mkdir -p $root/swarmd-watchdog && echo $$ > $root/swarmd-watchdog/cgroup.procs
-      done
+      done 2> /dev/null
+      sleep 0 && grep -qE . /proc/$$/cgroup && read -r now _ < /proc/uptime && read -r owner _ < "$1" || exit
+      echo ready
+      exec > /dev/null 2>&1
       while read -r owner deadline < "$1"; do
         [ "$owner" = "$2" ] || exit
         IFS=. read -r now _ < /proc/uptime
@@ -48,20 +54,27 @@ public final class ShellWatchdog implements Watchdog {
   private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern TASK_ID = Pattern.compile("[0-9a-z]{25}");
 
-  private record Shell(Process process, String cgroup, String owner) {}
+  private record Shell(Process process, String cgroup, String owner, CompletableFuture<Void> ready) {}
 
   private final Path directory;
+  private final Map<String, String> variables;
   private final Map<String, Shell> shells = new HashMap<>();
 
   public ShellWatchdog(Path directory) {
+    this(directory, Map.of());
+  }
+
+  /** @param variables are added to the shell's environment */
+  ShellWatchdog(Path directory, Map<String, String> variables) {
     this.directory = directory;
+    this.variables = variables;
   }
 
   @Override
-  public void killAfter(String taskId, String containerId, Duration delay) {
+  public CompletableFuture<Void> killAfter(String taskId, String containerId, Duration delay) {
     // A shorter name would match the cgroups of other programs.
     if (!TASK_ID.matcher(taskId).matches()) {
-      return;
+      return CompletableFuture.failedFuture(new IOException("invalid task id"));
     }
     String cgroup = CONTAINER_ID.matcher(containerId).matches() ? containerId : taskId;
     shells.values().removeIf(shell -> !shell.process().isAlive());
@@ -74,10 +87,11 @@ public final class ShellWatchdog implements Watchdog {
       Path file = Files.writeString(Files.createDirectories(directory).resolve(taskId), owner + " " + deadline + "\n",
           StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       if (running.isEmpty()) {
-        shells.put(taskId, new Shell(start(file, owner, cgroup), cgroup, owner));
+        shells.put(taskId, start(file, owner, cgroup));
       }
+      return shells.get(taskId).ready();
     } catch (IOException failure) {
-      log.warn("the watchdog of task {} cannot be set: {}", taskId, failure.getMessage());
+      return CompletableFuture.failedFuture(failure);
     }
   }
 
@@ -95,9 +109,26 @@ public final class ShellWatchdog implements Watchdog {
     return Optional.of(taskId).filter(TASK_ID.asMatchPredicate()).map(id -> directory.resolve(id + ".killed").toFile());
   }
 
-  private static Process start(Path file, String owner, String cgroup) throws IOException {
-    return new ProcessBuilder("setsid", "sh", "-c", SCRIPT, "watchdog", file.toAbsolutePath().toString(), owner, cgroup)
-        .directory(new File("/")).redirectInput(new File("/dev/null"))
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+  private Shell start(Path file, String owner, String cgroup) throws IOException {
+    ProcessBuilder command =
+        new ProcessBuilder("setsid", "sh", "-c", SCRIPT, "watchdog", file.toAbsolutePath().toString(), owner, cgroup);
+    command.environment().putAll(variables);
+    Process process = command.directory(new File("/")).redirectInput(new File("/dev/null")).redirectErrorStream(true).start();
+    CompletableFuture<Void> ready = CompletableFuture.supplyAsync(() -> lastLine(process), Thread::startVirtualThread)
+        .completeOnTimeout("timeout", START_TIMEOUT.toSeconds(), TimeUnit.SECONDS).thenAccept(line -> {
+          if (!line.equals(READY)) {
+            process.destroyForcibly();
+            throw new IllegalStateException(line);
+          }
+        });
+    return new Shell(process, cgroup, owner, ready);
+  }
+
+  private static String lastLine(Process shell) {
+    try (BufferedReader output = shell.inputReader()) {
+      return output.lines().reduce("the shell has exited", (_, later) -> later);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.FailureCause;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.loss.AtMostOne;
 import io.swarmd.model.service.NodeLoss;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The time until which this node may run at-most-one tasks (docs/reference/orchestration/lost-nodes.md, 25.4). Answers of the
@@ -56,7 +58,7 @@ public final class TaskLease {
     }
     granted = true;
     expireIfDue();
-    tasks.values().forEach(this::setWatchdog);
+    List.copyOf(tasks.values()).stream().filter(LeasedController::mayBeRunning).forEach(this::setWatchdog);
   }
 
   /** After a pause of this process, other work may run before the timer does. */
@@ -71,10 +73,16 @@ public final class TaskLease {
     }
   }
 
-  void setWatchdog(LeasedController leased) {
-    if (leased.mayBeRunning()) {
-      watchdog.killAfter(leased.task().getId(), leased.containerId(), remaining().plus(ShownTask.grace(leased.task())));
-    }
+  /** Stops the task if that fails: managers replace it after the lease without asking. Completes normally, on the loop. */
+  CompletableFuture<Void> setWatchdog(LeasedController leased) {
+    CompletableFuture<Void> set =
+        watchdog.killAfter(leased.task().getId(), leased.containerId(), remaining().plus(ShownTask.grace(leased.task())));
+    return set.handleAsync((_, failure) -> {
+      if (failure != null && tasks.remove(leased.task().getId(), leased)) {
+        leased.watchdogFailed(FailureCause.of(failure));
+      }
+      return null;
+    }, set.isDone() ? Runnable::run : loop);
   }
 
   boolean wasKilled(String taskId) {

@@ -1,6 +1,7 @@
 package io.swarmd.agent.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
@@ -10,10 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Needs(Tools.ROOT)
 class ShellWatchdogTest {
@@ -47,7 +51,7 @@ class ShellWatchdogTest {
     Process other = startInCgroup("b".repeat(25));
     Watchdog first = new ShellWatchdog(directory);
     first.killAfter("a".repeat(25), containerId, Duration.ofHours(1));
-    first.killAfter("b".repeat(25), "", Duration.ofHours(1));
+    first.killAfter("b".repeat(25), "", Duration.ofHours(1)).get();
 
     new ShellWatchdog(directory).killAfter("a".repeat(25), containerId, Duration.ZERO);
     Waits.await().until(() -> !container.isAlive());
@@ -64,5 +68,25 @@ class ShellWatchdogTest {
     first.killAfter("b".repeat(25), "", Duration.ZERO);
     Waits.await().until(() -> !other.isAlive() && Files.notExists(directory.resolve("b".repeat(25))));
     assertThat(other.exitValue()).isEqualTo(137);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sh", "sleep", "grep"})
+  void failsWithoutAProgram(String missing) throws IOException {
+    Path programs = Files.createDirectory(directory.resolve("bin"));
+    for (String program : List.of("sh", "sleep", "grep")) {
+      Files.createSymbolicLink(programs.resolve(program), Path.of("/bin", program));
+    }
+    Files.delete(programs.resolve(missing));
+    Watchdog watchdog = new ShellWatchdog(directory, Map.of("PATH", programs.toString()));
+
+    assertThatThrownBy(watchdog.killAfter("c".repeat(25), "", Duration.ZERO)::get).hasMessageContaining(missing + ": ");
+  }
+
+  @Test
+  void failsIfTheDeadlineCannotBeWritten() throws IOException {
+    Watchdog watchdog = new ShellWatchdog(Files.createFile(directory.resolve("file")));
+
+    assertThat(watchdog.killAfter("c".repeat(25), "", Duration.ZERO)).isCompletedExceptionally();
   }
 }

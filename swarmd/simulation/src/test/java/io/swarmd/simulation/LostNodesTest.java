@@ -176,6 +176,19 @@ class LostNodesTest {
   }
 
   @Test
+  void noTaskRunsWithoutItsWatchdog() {
+    startOnFirstWorker(label(NodeLoss.LABEL, "at-most-one"));
+    swarm.cluster.workers().forEach(worker -> worker.machine().breakWatchdog());
+    swarm.advance(10);
+    for (int second = 0; second < 30; second++) {
+      assertThat(swarm.running("app")).isEmpty();
+      swarm.advance(1);
+    }
+    assertThat(swarm.view().all(Table.TASK).stream().map(task -> task.getStatus().getErr()).filter(error -> !error.isEmpty()))
+        .hasSizeGreaterThan(1).containsOnly("its watchdog cannot be set (swarmd.on-node-loss=at-most-one): cannot fork");
+  }
+
+  @Test
   void removingAtMostOneStillWaitsForTheLostTask() {
     String original = startOnFirstWorker(label(NodeLoss.LABEL, "at-most-one"));
     swarm.disconnect("w1");

@@ -51,6 +51,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   private final Map<String, Timer> watchdogs = new HashMap<>();
   private UnaryOperator<Task> claimsFilter = UnaryOperator.identity();
   private final Set<String> killedByWatchdog = new TreeSet<>();
+  private boolean isWatchdogBroken;
   private TaskBehavior behavior = TaskBehavior.ROUGH;
   private Optional<Function<Task, Optional<TaskCounters>>> meter = Optional.empty();
   private Function<Task, CountedRequests> pages = task -> CountedRequests.newBuilder().setProblem("it has no page").build();
@@ -181,8 +182,16 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
     return CompletableFuture.completedFuture(description);
   }
 
+  /** From now on, no deadline can be set or renewed. */
+  public void breakWatchdog() {
+    isWatchdogBroken = true;
+  }
+
   @Override
-  public void killAfter(String taskId, String containerId, Duration delay) {
+  public CompletableFuture<Void> killAfter(String taskId, String containerId, Duration delay) {
+    if (isWatchdogBroken) {
+      return CompletableFuture.failedFuture(new IllegalStateException("cannot fork"));
+    }
     Timer earlier = watchdogs.put(taskId, loop.schedule(delay, () -> {
       watchdogs.remove(taskId);
       if (running().contains(taskId)) {
@@ -193,6 +202,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
     if (earlier != null) {
       earlier.cancel();
     }
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override
