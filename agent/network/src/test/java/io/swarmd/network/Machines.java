@@ -9,6 +9,7 @@ import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.kernel.MachineKernel;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.kernel.linux.LinuxKernel;
+import io.swarmd.testtools.engine.Output;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -140,9 +141,9 @@ final class Machines implements AutoCloseable {
     machine.own().change(List.of(), List.of(new Link("eth0", LARGE_MTU, Optional.empty(), Optional.empty())));
   }
 
-  /** Returns another handle of a machine's namespace. */
-  NetworkNamespace reopen(int number) {
-    return kernel.create("overlay-test-" + mark + "-" + number);
+  /** Runs nft on a machine as another process, whose changes a node does not take for its own. */
+  void runNft(int number, String command) {
+    Output.of(new ProcessBuilder("ip", "netns", "exec", "overlay-test-" + mark + "-" + number, "nft", command)).orFail();
   }
 
   /** Returns the kernel as a daemon on a machine sees it. */

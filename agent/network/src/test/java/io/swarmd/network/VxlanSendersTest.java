@@ -144,9 +144,7 @@ class VxlanSendersTest extends OverlayMachines {
   void theFilterIsRestoredAndOutlivesTheDaemonButNotTheNode() throws IOException {
     NetworkNamespace neighbor = neighbor();
     NetworkNamespace node = kernels.get(1).own();
-    try (NetworkNamespace otherProgram = machines.reopen(1)) {
-      otherProgram.filter("flush ruleset\n");
-    }
+    machines.runNft(1, "flush ruleset");
     await().until(() -> !reachesTask(neighbor));
 
     nodes.get(1).close();
