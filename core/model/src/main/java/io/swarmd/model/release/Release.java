@@ -26,13 +26,15 @@ public record Release(int number) implements Comparable<Release> {
       "ffbda47",
       "9dca11c",
       "f56c90f0",
-      "bcf103ee");
+      "bcf103ee",
+      "8ae498d2b");
 
   public static final Release FIRST = new Release(1);
   public static final Release SECOND = new Release(2);
   public static final Release THIRD = new Release(3);
   public static final Release FOURTH = new Release(4);
   public static final Release FIFTH = new Release(5);
+  public static final Release SIXTH = new Release(6);
   /** This program. */
   public static final Release CURRENT = new Release(COMMITS.size() + 1);
 

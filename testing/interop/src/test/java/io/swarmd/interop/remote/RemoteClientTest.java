@@ -14,13 +14,12 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each kind of connection of docs/operate/connect.md, with a real sshd, real Engines and the real docker CLI. */
-@Tag("on-change")
 class RemoteClientTest {
 
   private static final String SWARM = "docker -H unix:///run/swarmd-docker.sock swarm ";
@@ -109,6 +108,22 @@ class RemoteClientTest {
         cat < /dev/tcp/127.0.0.1/$port
         kill -9 $COPROC_PID""")).containsPattern("^[0-9a-f]{12}");
     site.awaitSuccess(site.laptop, "! grep -l 'dial-stdi[o]' /proc/[0-9]*/cmdline");
+  }
+
+  static List<Release> releasesWithClientArchive() {
+    return Release.released().stream().filter(release -> !release.isBefore(Release.FIFTH)).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithClientArchive")
+  void aReleasedClientWorks(Release release) throws IOException, InterruptedException {
+    String client = "CI=true PATH=" + site.unpackClient(ReleasedBuild.program(release.commit(), "swarmctl")) + ":$PATH ";
+    assertThat(onLaptop(client + "swarmctl version")).contains(" " + release + ".");
+
+    deploysAndReachesTasks("ssh-" + release, false, client + "DOCKER_HOST=ssh://root@$m1");
+    deploysAndReachesTasks("token-" + release, true,
+        client + "DOCKER_HOST=tcp://$m1:2376 DOCKER_TLS_VERIFY=1 DOCKER_CONFIG=$HOME/ci");
+    assertThat(onLaptop(client + "swarmctl -H ssh://$m1 events --since 1h")).contains("shop_web");
   }
 
   @ParameterizedTest

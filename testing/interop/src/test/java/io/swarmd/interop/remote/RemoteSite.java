@@ -10,6 +10,8 @@ import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
 import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +65,15 @@ final class RemoteSite implements AutoCloseable {
     machine.run("bash", "-ec", PREPARE).orFail();
     install(machine, new BuiltProgram("swarmctl"));
     return machine;
+  }
+
+  /** Unpacks the client archive of a release on the laptop. Returns its directory of programs. */
+  String unpackClient(BuiltProgram released) throws IOException {
+    Path directory = Files.createTempDirectory(folder.path(), "client");
+    Output.of(new ProcessBuilder(released.root().resolve("swarmd/packaging/client/build").toString(), directory.toString()),
+        new byte[0], Duration.ofMinutes(3)).orFail();
+    run(laptop, "cd " + directory + "; tar -xf swarmctl_*.tar.gz").orFail();
+    return directory.resolve("swarmctl/bin").toString();
   }
 
   private void install(Machine machine, BuiltProgram program) {

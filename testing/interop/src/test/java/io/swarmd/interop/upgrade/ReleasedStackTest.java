@@ -13,25 +13,38 @@ import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.api.v1.HistoryScope;
 import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.UsageMinute;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
+import io.swarmd.history.segment.DiskFiles;
+import io.swarmd.history.segment.Segments;
+import io.swarmd.history.usage.UsageQuery;
 import io.swarmd.identity.file.CertificateFiles;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmctl;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.route.Header;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteOptions;
+import io.swarmd.model.sticky.HomeData;
+import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.raftstore.StoppedManager;
 import io.swarmd.raftstore.backup.BackupFile;
 import io.swarmd.raftstore.sealing.KeyRing;
@@ -51,6 +64,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -60,8 +74,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Routes, volume homes, backups and the webhook of each release are still read. {@code bin/record-stack} created them with the
- * release's programs. Protobuf reads a renumbered field as its default, so the values are asserted.
+ * Routes, volume homes, backups, history and the webhook of each release are still read. {@code bin/record-stack} created them
+ * with the release's programs. Protobuf reads a renumbered field as its default, so the values are asserted.
  */
 @Timeout(600)
 class ReleasedStackTest {
@@ -82,6 +96,9 @@ class ReleasedStackTest {
     StoreView state = StoppedManager.in(directory.resolve("state/raft"), keys).objects();
     objects = Table.ALL.stream().<Message>flatMap(table -> state.all(table).stream()).toList();
     assertContents(release);
+    if (!release.isBefore(Release.FIFTH)) {
+      assertUsage();
+    }
   }
 
   @ParameterizedTest
@@ -108,7 +125,11 @@ class ReleasedStackTest {
         awaitUpgraded(manager);
         Swarmctl swarmctl = manager.swarm().swarmctl();
         assertThat(swarmctl.shows("route", "ls", "--format", "{{.Route}} {{.Service}} {{.Target}}").lines())
+            .filteredOn(route -> !route.startsWith("options.test "))
             .containsExactlyInAnyOrder("shop.test/api shop_web port 3000", "own.test shop_web port 80");
+        if (!release.isBefore(Release.FIFTH)) {
+          assertHistory(swarmctl);
+        }
         assertThat(restore(swarmctl, "shop_rows")).endsWith("\none row");
         assertThat(restore(swarmctl, "shop_files")).contains("volume shop_files on m1 was restored from");
 
@@ -127,6 +148,36 @@ class ReleasedStackTest {
         .flatMap(node -> Release.of(node.getDescription())), Optional.of(Release.CURRENT)::equals);
   }
 
+  private void assertHistory(Swarmctl swarmctl) throws IOException {
+    List<String> recorded = text("events").replaceAll(" +", " ").lines().skip(2).toList();
+    assertThat(recorded).extracting(event -> event.split(" ", 3)[1]).contains("deploy", "crash", "backup");
+    assertThat(swarmctl.shows("events", "--since", "2026-01-01T00:00:00Z").replaceAll(" +", " ").lines()).containsAll(recorded);
+  }
+
+  private void assertUsage() {
+    try (Segments segments = new Segments(new SimulatedEnvironment(1), new DiskFiles(directory.resolve("state/raft/history")))) {
+      HistoryScope always = HistoryScope.newBuilder().setSince(WireTime.timestamp(Instant.EPOCH)).build();
+      assertThat(UsageQuery.run(segments, UsageMinute.getDefaultInstance(), always, Rights.EVERYTHING,
+          Instant.parse("2100-01-01T00:00:00Z")).getSamplesList()).anyMatch(sample -> sample.getCpus() > 0);
+    }
+  }
+
+  private void assertVolumeIdentity() throws IOException {
+    VolumeStamp stamp = VolumeStamp.parseFrom(Files.readAllBytes(directory.resolve(VolumeChecks.STAMP_FILE)));
+    assertThat(stamp.getIdentity()).isNotEmpty();
+    assertThat(all(Resource.class).flatMap(stored -> VolumeHome.of(stored).stream()))
+        .extracting(VolumeHome::name, VolumeHome::data)
+        .contains(tuple("shop_files", HomeData.confirmed(stamp.getIdentity(), stamp.getGeneration())));
+  }
+
+  private void assertRouteOptions() {
+    Route route = all(Service.class).flatMap(service -> Route.of(service.getSpec().getAnnotations()).stream())
+        .filter(each -> each.host().equals("options.test")).findFirst().orElseThrow();
+    assertThat(route.users()).isEqualTo("staff");
+    assertThat(route.options()).isEqualTo(new RouteOptions(true, true, true, List.of(new Header("X-In", "1")),
+        List.of(new Header("X-Out", "2")), List.of("192.0.2.0/24"), List.of()));
+  }
+
   private String restore(Swarmctl swarmctl, String volume) throws IOException {
     String snapshot = text(volume + ".snapshot").strip();
     assertThat(swarmctl.shows("volume", "backups", "-q", volume).lines()).contains(snapshot);
@@ -140,20 +191,25 @@ class ReleasedStackTest {
         .extracting(VolumeHome::name, VolumeHome::nodeId, VolumeHome::nodeName)
         .containsExactlyInAnyOrder(tuple("shop_files", node.getId(), "m1"), tuple("shop_rows", node.getId(), "m1"));
     assertThat(objects).noneMatch(InternalRecord::isUnreadable);
-    assertRoutes();
+    assertRoutes(release);
+    if (!release.isBefore(Release.FIFTH)) {
+      assertRouteOptions();
+      assertVolumeIdentity();
+    }
     assertWebhook();
     assertSwarmBackups(node);
     assertVolumeBackup(node, "shop_files", "live");
     assertVolumeBackup(node, "shop_rows", "cat /rows/all");
   }
 
-  private void assertRoutes() throws IOException, GeneralSecurityException {
+  private void assertRoutes(Release release) throws IOException, GeneralSecurityException {
     assertThat(all(Service.class).map(service -> service.getSpec().getAnnotations().getLabelsOrDefault(Route.LABEL, "")))
         .contains("shop.test:3000/api strip, own.test cert=own-certificate");
     assertThat(all(Secret.class).filter(secret -> Table.SECRET.objectName(secret).equals("own-certificate"))
         .map(secret -> secret.getSpec().getData().toStringUtf8())).containsExactly(text("certificate.pem") + text("key.pem"));
     assertThat(ProxySecrets.settings(secret(ProxySecrets.SETTINGS))).isEqualTo(DoorSettings.newBuilder()
-        .setAcmeUrl("https://127.0.0.1:14000/dir").setAcmeEmail("admin@shop.test").addTrustedProxies("192.0.2.0/24").build());
+        .setAcmeUrl("https://127.0.0.1:14000/dir").setAcmeEmail("admin@shop.test").addTrustedProxies("192.0.2.0/24")
+        .setHealthPath(release.isBefore(Release.FIFTH) ? "" : "/up").build());
 
     DoorKeys keys = ProxySecrets.keys(secret(ProxySecrets.KEYS));
     HostCertificate host = ProxySecrets.certificate(secret(ProxySecrets.idOf("shop.test")));
