@@ -84,6 +84,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
     <archunit.version>1.4.1</archunit.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jmh.version>1.37</jmh.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.20</logback.version>
@@ -108,6 +109,7 @@
     <!-- In the quick run a test fails if it asks for root or a program: that run is the same on every machine. -->
     <tests.quick>true</tests.quick>
     <tests.report-suffix/>
+    <coverage.agent/>
     <!-- Modules that have only longer tests use the first as their skipTests, and empty the second: their tests need no tag. -->
     <longer.skip>true</longer.skip>
     <longer.groups>longer</longer.groups>
@@ -165,6 +167,38 @@
       <properties>
         <start-up-cache.skip>true</start-up-cache.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- MODULE/target/site/jacoco shows what the tests have covered so far, also those of other modules. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <configuration>
+              <propertyName>coverage.agent</propertyName>
+              <destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</destFile>
+              <dataFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</dataFile>
+              <includes>
+                <include>io/swarmd/**</include>
+              </includes>
+              <!-- Generated code. -->
+              <excludes>
+                <exclude>io/swarmd/api/**</exclude>
+              </excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>tests-asked-for-by-name</id>
@@ -493,7 +527,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <argLine>${swarmd.jvm.flags} ${tests.jvm.flags} -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:-UsePerfData</argLine>
+          <argLine>${swarmd.jvm.flags} ${tests.jvm.flags} @{coverage.agent} -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -XX:-UsePerfData</argLine>
           <trimStackTrace>false</trimStackTrace>
           <reportNameSuffix>${tests.report-suffix}</reportNameSuffix>
           <systemPropertyVariables>
