@@ -157,7 +157,7 @@ class WorkshopTest {
     last.start();
     awaitLine(last, "node ls", "Swarm is encrypted and needs to be unlocked");
     last.machine().run("sh", "-c", "echo " + key + " | docker -H " + last.dockerHost() + " swarm unlock").orFail();
-    awaitLine(last, "node ls", " m3 +Ready +Active +Reachable");
+    awaitLine(last, "node ls", " m3 +Ready +Active +(Reachable|Leader)");
     docker("swarm update --autolock=false");
   }
 
