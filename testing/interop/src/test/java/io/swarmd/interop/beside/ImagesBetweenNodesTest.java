@@ -11,6 +11,7 @@ import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -213,6 +214,7 @@ class ImagesBetweenNodesTest {
   @Test
   @Tag("soak")
   @Tag("looks-after-itself-39")
+  @Timeout(900)
   void aVolumeArrivesWholeWhenADaemonIsKilledWhileItCopies() {
     Swarmd one = machines.nodes().get(1);
     Swarmd other = machines.nodes().get(2);
@@ -258,7 +260,8 @@ class ImagesBetweenNodesTest {
       assertThat(inLarge(to, "sha256sum part* || true")).as("the copy was under way").isNotEqualTo(sums);
       node.start();
     });
-    await("it runs on the target").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(machines.swarm().running("large"))
+    // The daemons of tests lack the optimizing compiler, and copy only 3 MB/s on a busy machine.
+    await("it runs on the target").atMost(Duration.ofMinutes(5)).untilAsserted(() -> assertThat(machines.swarm().running("large"))
         .as(() -> state("large")).anyMatch(task -> task.getNodeId().equals(target)));
     assertThat(inLarge(to, "sha256sum part*")).isEqualTo(sums).isEqualTo(inLarge(from, "sha256sum part*"));
     for (Swarmd node : List.of(from, to)) {
