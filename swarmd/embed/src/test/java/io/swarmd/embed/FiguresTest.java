@@ -2,7 +2,6 @@ package io.swarmd.embed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.api.ListNodesRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,7 +20,7 @@ class FiguresTest {
     Swarm swarm = Swarm.builder().workers(1).start();
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     System.out.println(what + " is ready after " + took.toMillis() + " ms; the goal is " + GOAL.toMillis() + " ms");
-    assertThat(swarm.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList()).hasSize(2);
+    assertThat(swarm.nodes()).hasSize(2);
     return swarm;
   }
 

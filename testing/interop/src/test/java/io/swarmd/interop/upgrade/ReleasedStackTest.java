@@ -209,7 +209,7 @@ class ReleasedStackTest {
         .map(secret -> secret.getSpec().getData().toStringUtf8())).containsExactly(text("certificate.pem") + text("key.pem"));
     assertThat(ProxySecrets.settings(secret(ProxySecrets.SETTINGS))).isEqualTo(DoorSettings.newBuilder()
         .setAcmeUrl("https://127.0.0.1:14000/dir").setAcmeEmail("admin@shop.test").addTrustedProxies("192.0.2.0/24")
-        .setHealthPath(release.isBefore(Release.FIFTH) ? "" : "/up").build());
+        .setRouteHealthPath(release.isBefore(Release.FIFTH) ? "" : "/up").build());
 
     DoorKeys keys = ProxySecrets.keys(secret(ProxySecrets.KEYS));
     HostCertificate host = ProxySecrets.certificate(secret(ProxySecrets.idOf("shop.test")));
