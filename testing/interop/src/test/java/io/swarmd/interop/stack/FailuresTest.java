@@ -9,6 +9,8 @@ import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -20,7 +22,6 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** Traffic while the only manager, machines or daemons fail. */
-@Tag("soak")
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FailuresTest {
@@ -81,13 +82,13 @@ class FailuresTest {
         .stream().allMatch(known -> known.getStatus().getState() == NodeStatus.State.DOWN));
   }
 
-  /** The network configuration in a machine's kernel: rules with their handles, and permanent entries. */
+  /** The network configuration in a machine's kernel: rules with their handles, and the entries for other nodes. */
   private static List<String> kernel(Swarmd node) {
     return node.machine().run("bash", "-c", """
         for space in "" $(ip netns list | cut -d' ' -f1); do
           inside=${space:+ip netns exec $space}
           $inside nft -a list ruleset | grep '# handle' | sed "s/^/$space /"
-          { $inside ip neigh show nud permanent; $inside bridge fdb show; $inside ip rule; } | sed "s/^/$space /"
+          { $inside ip neigh show nud permanent; $inside bridge fdb show | grep dst; $inside ip rule; } | sed "s/^/$space /"
         done
         """).orFail().lines().toList();
   }
@@ -97,6 +98,10 @@ class FailuresTest {
   void trafficContinuesWithoutManagersAndTheirReturnLeavesKernelUnchanged() {
     node(1).docker("network", "create", "--driver", "overlay", "inner").orFail();
     startLineService(3, "--network", "inner");
+    // A port responds with its first task, and the node learns of the others a moment later.
+    await("the node has all three tasks, and none of an earlier test").atMost(Swarm.PATIENCE).ignoreExceptions().until(() ->
+        in(node(2), "nft list chain ip6 swarmd_mesh any_tcp_" + LineClient.PORT).contains("mod 3")
+            && in(node(2), "ip netns list").lines().filter(name -> name.contains("-t-")).count() == 1);
     List<String> before = kernel(node(2));
     assertThat(before).anyMatch(line -> line.contains("swarmd_mesh")).anyMatch(line -> line.contains("vx0"));
     try (LineClient talk = new LineClient(machines.client(), machines.directory(), List.of(address(2), address(3)))) {
@@ -120,7 +125,7 @@ class FailuresTest {
 
   @Test
   @Tag("data-plane-14")
-  void deadMachineLosesOnlyItsConnectionsAndIsAvoided() {
+  void deadMachineLosesOnlyItsConnectionsAndIsAvoided() throws IOException {
     startLineService(2, "--constraint", "node.hostname==m3");
     try (LineClient talk = new LineClient(machines.client(), machines.directory(), List.of(address(1), address(2)))) {
       awaitMore(talk, address(1));
@@ -137,13 +142,52 @@ class FailuresTest {
     machines.swarm().awaitRunning("talk", 6);
     assertThat(machines.swarm().running("talk")).extracting(Task::getNodeId).contains(id(3), id(1));
 
+    Path alerts = receiveAlerts();
     MachineSwarm.cutPower(node(3));
     awaitDown(node(3));
     for (int call = 0; call < 30; call++) {
       assertThat(responds(node(1))).isTrue();
     }
+    await("the alert").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(alerts).content().contains("Problem: node m3"));
     machines.restorePower(node(3));
     machines.awaitReady();
+  }
+
+  /** Sets a webhook at the client's machine. Returns the file with what arrives there. */
+  private Path receiveAlerts() throws IOException {
+    Path alerts = machines.directory().resolve("alerts");
+    machines.client().daemon(alerts, List.of("/usr/bin/python3", "-uc", """
+        from http.server import *
+        class Hook(BaseHTTPRequestHandler):
+          def do_POST(self):
+            print(self.rfile.read(int(self.headers["Content-Length"])))
+            self.send_response(204)
+            self.end_headers()
+        HTTPServer(("", 9000), Hook).serve_forever()
+        """));
+    Path url = Files.writeString(machines.directory().resolve("url"), "http://" + machines.ipv4(machines.client()) + ":9000");
+    machines.swarm().swarmctl().shows("webhook", "set", "--url-file", url.toString());
+    return alerts;
+  }
+
+  @Test
+  void aCrashedTaskRestartsWithoutManagersAndTheirReturnReplacesNone() {
+    Task task = startLineService(1, "--constraint", "node.hostname==m2").getFirst();
+    int process = task.getStatus().getContainer().getPid();
+    machines.lan().unplug(node(1).machine());
+    try {
+      in(node(2), "kill -9 -- -" + process);
+      await("the task responds again").atMost(Swarm.PATIENCE).until(() -> responds(node(3)));
+      awaitDown(node(2));
+    } finally {
+      machines.lan().plug(node(1).machine());
+    }
+    machines.awaitReady();
+    await("the manager knows of the restart").atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(machines.swarm().running("talk")).singleElement().satisfies(running -> {
+          assertThat(running.getId()).isEqualTo(task.getId());
+          assertThat(running.getStatus().getContainer().getPid()).isNotEqualTo(process);
+        }));
   }
 
   private String id(int number) {
