@@ -104,9 +104,9 @@ class PodmanTest {
   @Test
   @Tag("soak")
   void secretsAreVariablesAlsoOfOneOffCommands() {
-    swarm.secretAndConfig("word", "setting");
+    swarm.secretAndConfig("variable", "setting");
     for (String node : List.of(FOUND, LINKED)) {
-      swarm.create("web", WAIT, on(node), "--env", "WORD=plain", "--label", "swarmd.secret-env=WORD=word",
+      swarm.create("web", WAIT, on(node), "--env", "WORD=plain", "--label", "swarmd.secret-env=WORD=variable",
           "--mount", "type=volume,source=notes-" + node + ",target=/work");
       String container = only("web").getStatus().getContainer().getContainerId();
       assertThat(swarm.in(node, "web", "echo $WORD; echo kept > /work/note").orFail()).isEqualTo("hidden");
