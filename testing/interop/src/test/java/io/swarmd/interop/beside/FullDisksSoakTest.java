@@ -131,8 +131,9 @@ class FullDisksSoakTest implements MachineSwarm.Executors {
     assertThat(images(PODMAN)).contains("mine:1", "byid:1");
 
     docker(BUILDER, "node", "update", "--label-rm", "swarmd.prune-images", WORKER);
-    awaitPruned(WORKER, "short:1");
-    assertThat(images(WORKER)).contains("old:1", "stopped:1", "byid:1");
+    awaitPruned(WORKER, EngineImage.NAME);
+    // The tag of the service "mine" was resolved to the id of short:1.
+    assertThat(images(WORKER)).contains("short:1", "old:1", "stopped:1", "byid:1");
 
     ALL.forEach(this::empty);
     swarmctl.shows("service", "rollback", "web", "--to", "1");
