@@ -3,6 +3,7 @@ package io.swarmd.store.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
@@ -136,5 +137,21 @@ class EntryTest {
       System.gc();
       return interner.size() < 100;
     });
+  }
+
+  @Test
+  void followersApplyDeletionsAndFieldsThatAreSetButEmpty() {
+    StoreState before = (StoreState) manyTasks().after();
+    Task task = before.get(Table.TASK, "task0001").orElseThrow();
+    ChangeSet changed = transaction(before, writes -> {
+      writes.delete(Table.TASK, "task0000");
+      writes.update(Table.TASK, task.toBuilder().setJobIteration(task.getJobIteration()).build());
+      writes.update(Table.TASK, before.get(Table.TASK, "task0002").orElseThrow().toBuilder()
+          .addNetworks(NetworkAttachment.getDefaultInstance()).build());
+    });
+    ReplicatedState.Step step = new ReplicatedState(before, StateDigest.FOUNDING).apply(encode(changed), new Interner());
+    assertThat(step.transactions()).extracting(ChangeSet::changes).containsExactly(changed.changes());
+    assertThat(step.after().objects().sameObjects((StoreState) changed.after())).isTrue();
+    assertThat(step.after().objects().sameObjects(before)).isFalse();
   }
 }

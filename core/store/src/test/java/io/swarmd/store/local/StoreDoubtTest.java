@@ -105,4 +105,22 @@ class StoreDoubtTest extends StoreOnHeldLog {
     commit(4);
     assertThat(waiting).isCompleted();
   }
+
+  @Test
+  void aUnitThatFailsAfterItsTermIsUnknownAtOnce() {
+    propose(TERM, creation("a"));
+    log.listener().following();
+    environment.runDue();
+    fail(0);
+    assertThat(outcomes).containsExactly("a " + UNKNOWN);
+  }
+
+  @Test
+  void theNextUpdateSeesAnEntryThatTheHeadHadForgotten() {
+    create("a");
+    fail(0);
+    log.commitForgotten(0);
+    environment.runDue();
+    assertThat(reason(create("a"))).isEqualTo(Reason.EXISTS);
+  }
 }

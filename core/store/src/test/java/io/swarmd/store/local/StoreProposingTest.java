@@ -11,6 +11,7 @@ import io.swarmd.store.Unit;
 import io.swarmd.store.state.Samples;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -100,5 +101,23 @@ class StoreProposingTest extends StoreOnHeldLog {
     commit(3);
     assertThat(outcomes).containsExactly("m " + new Outcome.Committed(4), "seen " + new Outcome.Committed(4),
         "m " + new Outcome.Conflict(Reason.EXISTS, Reason.EXISTS.text()));
+  }
+
+  @Test
+  void editsOfLargeObjectsAreSplitIntoEntriesThatFit() {
+    List<String> ids = List.of("a", "b", "c", "d");
+    for (String id : ids) {
+      propose(TERM, Unit.of(id, new Unit.Create<>(Table.SERVICE, Samples.service(id, id.repeat(600_000)))));
+      commit(ids.indexOf(id));
+    }
+    propose(TERM, ids.stream().map(id -> Unit.of(id, new Unit.Edit<>(Table.SERVICE, id, stored ->
+        Optional.of(stored.toBuilder().setSpec(Samples.service(id, id.repeat(600_001)).getSpec()).build()))))
+        .toArray(Unit[]::new));
+    for (int i = ids.size(); i < log.appended().size(); i++) {
+      commit(i);
+    }
+    assertThat(outcomes).hasSize(8).allMatch(line -> line.contains("Committed"));
+    assertThat(log.appended()).extracting(appended -> appended.entry().bytes().length)
+        .allMatch(bytes -> bytes <= LIMITS.entryBytes());
   }
 }
