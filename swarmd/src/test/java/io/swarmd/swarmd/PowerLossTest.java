@@ -43,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** All managers lose power at once during writes, and restart in some order. */
-@Tag("soak")
 @Timeout(900)
 @Tag("longer")
 class PowerLossTest {

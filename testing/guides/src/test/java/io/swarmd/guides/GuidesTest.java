@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs every command of the guides and compares its output with the page. {@code -Dguides.write=true} writes the output into
- * the pages instead; {@code -Dguides.page=secrets,updates} selects pages.
+ * the pages instead; {@code -Dguides.page=secrets,updates} selects pages, and {@code -Dguides.engines=true} those with Engines.
  */
 class GuidesTest {
 
@@ -33,7 +33,8 @@ class GuidesTest {
 
   @TestFactory
   Stream<DynamicTest> pages() throws IOException {
-    return tests(List.of(Page.BARE, Page.SWARM, Page.ONE_ENGINE));
+    return tests(Boolean.getBoolean("guides.engines") ? List.of(Page.ONE_ENGINE)
+        : List.of(Page.BARE, Page.SWARM, Page.ONE_ENGINE));
   }
 
   /** These tests take minutes. Run them with {@code -Dgroups=soak -DexcludedGroups=}. */

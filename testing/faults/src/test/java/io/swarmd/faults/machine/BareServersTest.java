@@ -11,18 +11,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +27,6 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Types docs/start/servers.md on the laptop of {@code swarmd/packaging/test/bare-servers}. The tests are stages, in order. */
-@Tag("on-change")
 @Needs({"mmdebstrap", "pebble", "actionlint"})
 @Timeout(1200)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -44,7 +39,9 @@ class BareServersTest {
   private static final String SHELL = "export PATH=~/swarmctl/bin:$PATH CURL_CA_BUNDLE=/srv/root.crt\n";
   private static final String NODES = "docker node ls --format '{{.Hostname}} {{.Status}} {{if .ManagerStatus}}manager{{end}}'";
 
-  private static String page;
+  private static final ManualPage PAGE = new ManualPage("docs/start/servers.md");
+  private static final ManualPage SETUP = new ManualPage("docs/operate/setup.md");
+
   private static boolean failed;
 
   @RegisterExtension
@@ -57,18 +54,17 @@ class BareServersTest {
   @BeforeAll
   @Timeout(1800)
   static void startMachines(@TempDir Path directory) throws IOException {
-    page = Files.readString(Checkout.file("docs/start/servers.md"));
     Machine.prepare();
     if (System.getProperty("packages") == null) {
-      script("swarmd/packaging/test/quick-deb", Machine.ROOT, directory.resolve("new.deb"));
+      Machine.onHost("swarmd/packaging/test/quick-deb", Machine.ROOT, directory.resolve("new.deb"));
       Output.of(new ProcessBuilder("sh", "-c", "mv new.deb $(dpkg-deb -W --showformat \"$0\" new.deb)",
           "swarmd_${Version}_${Architecture}.deb").directory(directory.toFile())).orFail();
-      script("swarmd/packaging/client/build", directory);
+      Machine.onHost("swarmd/packaging/client/build", directory);
     }
-    script("swarmd/packaging/test/bare-servers", System.getProperty("packages", directory.toString()), 1, 2, 3, 4);
+    Machine.onHost("swarmd/packaging/test/bare-servers", System.getProperty("packages", directory.toString()), 1, 2, 3, 4);
     Path shopRoot = Checkout.file("target/shop-root.tar");
     if (Files.notExists(shopRoot)) {
-      script("docs/examples/shop/images/make", "root", directory.resolve("root.tar"));
+      Machine.onHost("docs/examples/shop/images/make", "root", directory.resolve("root.tar"));
       Files.move(directory.resolve("root.tar"), shopRoot);
     }
     Output.of(Machine.script("on", "8", "cat > /srv/shop-root.tar").redirectInput(shopRoot.toFile())).orFail();
@@ -84,26 +80,12 @@ class BareServersTest {
     Machine.stopAll();
   }
 
-  private static void script(String path, Object... arguments) {
-    List<String> command = Stream.concat(Stream.of(Checkout.file(path)), Stream.of(arguments)).map(Object::toString).toList();
-    Output.of(new ProcessBuilder(command), new byte[0], Duration.ofMinutes(20)).orFail();
-  }
-
-  private static String block(String heading, String language) {
-    int start = page.indexOf("```" + language + "\n", page.indexOf("## " + heading)) + language.length() + "```\n".length();
-    return page.substring(start, page.indexOf("```", start));
-  }
-
-  private static Output as(String user, String commands) {
-    return LAPTOP.attempt("cd ~" + user + "; runuser -u " + user + " -- bash -ec '" + commands.replace("'", "'\\''") + "'");
-  }
-
   private static String type(String commands) {
-    return as("me", SHELL + commands).orFail();
+    return LAPTOP.attemptAs("me", SHELL + commands).orFail();
   }
 
   private static String fails(String commands) {
-    Output output = as("me", SHELL + commands);
+    Output output = LAPTOP.attemptAs("me", SHELL + commands);
     assertThat(output.exitCode()).as(output.text()).isEqualTo(255);
     return output.text();
   }
@@ -111,7 +93,7 @@ class BareServersTest {
   @Test
   @Order(1)
   void theClientStartsFromAnyPath() {
-    assertThat(as("me", block("1.", "sh") + "swarmctl version").orFail()).startsWith("swarmctl swarmd");
+    assertThat(LAPTOP.attemptAs("me", PAGE.block("tar ") + "swarmctl version").orFail()).startsWith("swarmctl swarmd");
     assertThat(type("cp -r swarmctl 'my tools'; ln -s 'my tools/bin/swarmctl' link; HOME=/usr busybox sh link version"))
         .startsWith("swarmctl swarmd").hasLineCount(1);
     assertThat(fails("PATH=/usr/bin ./link version")).contains("needs Java 25 or later, but none was found");
@@ -140,9 +122,9 @@ class BareServersTest {
   @Test
   @Order(3)
   void oneCommandCreatesTheSwarm() {
-    String shown = type("echo y | script -qec 'stty cols 130 rows 40; " + block("2.", "sh") + "' /dev/null");
+    String shown = type("echo y | script -qec 'stty cols 130 rows 40; " + PAGE.block("cluster create") + "' /dev/null");
     assertThat(shown.replaceAll(" +", " ")).contains("[y/N]")
-        .contains(block("2.", "text").replaceAll(" +", " ").lines().skip(1).toList());
+        .contains(PAGE.block("Context: ").replaceAll(" +", " ").lines().skip(1).toList());
     assertThat(type(NODES).lines()).containsExactly("m1 Ready manager", "m2 Ready manager", "m3 Ready manager");
   }
 
@@ -159,13 +141,13 @@ class BareServersTest {
         swarmctl cluster update default --acme-url https://198.51.100.9:14000/dir --acme-ca /srv/pebble.crt
         shop/images/make build /srv/shop-root.tar
         """);
-    assertThat(type(block("4.", "sh"))).contains("\"version\":\"1\"");
+    assertThat(type(PAGE.block("curl"))).contains("\"version\":\"1\"");
   }
 
   @Test
   @Order(5)
   void theCiJobDeploysTheNextVersion() {
-    String job = block("Deploy from CI", "yaml");
+    String job = PAGE.block("runs-on");
     assertThat(job).hasLineCount(10);
     Output.of(new ProcessBuilder("actionlint", "-"), job.getBytes(StandardCharsets.UTF_8)).orFail();
     LAPTOP.run("useradd -m ci; cp -r ~me/shop ~ci; chown -R ci: ~ci; cp ~me/swarmctl_*.tar.gz /srv/client.tar.gz");
@@ -174,9 +156,10 @@ class BareServersTest {
     String variables = Pattern.compile("([A-Z_]+): (?:\"\\$\\{\\{ )?([\\w.]+)").matcher(job).results()
         .map(found -> found.group(1) + "='" + settings.getOrDefault(found.group(2), found.group(2)) + "'")
         .collect(Collectors.joining(" ", "export CI=true ", "; cd shop\n"));
-    as("ci", "sed -i 's/^VERSION = .*/VERSION = \"2\"/' shop/app/shop.py").orFail();
-    Pattern.compile("- run: (.*)").matcher(job).results().forEach(step -> as("ci", variables + step.group(1)).orFail());
-    assertThat(type(block("4.", "sh").lines().toList().getLast())).contains("\"version\":\"2\"");
+    LAPTOP.attemptAs("ci", "sed -i 's/^VERSION = .*/VERSION = \"2\"/' shop/app/shop.py").orFail();
+    Pattern.compile("- run: (.*)").matcher(job).results()
+        .forEach(step -> LAPTOP.attemptAs("ci", variables + step.group(1)).orFail());
+    assertThat(type(PAGE.block("curl").lines().toList().getLast())).contains("\"version\":\"2\"");
   }
 
   @Test
@@ -209,7 +192,7 @@ class BareServersTest {
     assertThat(fails("swarmctl node add -y admin@m4")).contains("overlay traffic does not get to 198.51.100.3");
     SECOND.run("ufw --force delete 1");
 
-    type("swarmctl node add -y admin@m4");
+    type(SETUP.block("admin@w1").replace("admin@w1 admin@w2:2222", "-y admin@m4:22"));
     assertThat(type(NODES)).endsWith("m4 Ready");
     assertThat(type("docker -H ssh://admin@m4 info")).contains("Swarm: active");
     assertThat(SPARE.run("journalctl; ls /etc/swarmd /var/cache"))
@@ -223,13 +206,15 @@ class BareServersTest {
     FIRST.run("systemctl kill -s KILL swarmd; dpkg --purge swarmd; rm -rf /var/lib/swarmd /etc/swarmd");
     assertThat(fails("swarmctl cluster create -y root@m1 root@m2")).contains("'swarmctl -H ssh://root@m2 node add root@m1'");
     await("m1 is down").atMost(Machine.TIMEOUT)
-        .until(() -> as("me", SHELL + "swarmctl -H ssh://root@m2 node ls").text().matches("(?s).* m1 +ACCEPTED +DOWN .*"));
+        .until(() -> LAPTOP.attemptAs("me", SHELL + "swarmctl -H ssh://root@m2 node ls").text()
+            .matches("(?s).* m1 +ACCEPTED +DOWN .*"));
     assertThat(fails("swarmctl -H ssh://root@m2 node add -y root@m1"))
         .contains("which is down", "swarmctl node demote", "--managers 3");
 
-    page = Files.readString(Checkout.file("docs/operate/setup.md"));
-    type(block("Reinstalled machine", "sh").replace("node add", "node add --yes"));
+    type(SETUP.block("node demote").replace("node add", "node add --yes"));
 
     assertThat(type(NODES).lines()).containsExactly("m1 Ready manager", "m2 Ready manager", "m3 Ready manager", "m4 Ready");
+    PAGE.assertAllCommandsWereUsed();
+    SETUP.assertAllCommandsWereUsed();
   }
 }

@@ -42,16 +42,14 @@ class DataMistakesSoakTest {
   static void install(@TempDir Path directory) throws IOException, InterruptedException {
     Machine.prepare();
     Path released = Machine.deb(ReleasedBuild.program(Release.FOURTH.commit(), "swarmd").root(), "released");
-    Path postgres = directory.resolve("postgres.tar");
-    Output.of(new ProcessBuilder("bash", "-ec", PostgresStack.PACK, postgres.toString()), new byte[0], Machine.TIMEOUT).orFail();
     for (Machine machine : MACHINES) {
       machine.switchOn();
       machine.feed(Path.of("/usr/bin/restic"), "install /dev/stdin /usr/bin/restic");
       machine.install(released);
       machine.run("docker context create swarm --docker host=unix:///run/swarmd-docker.sock; docker context use swarm");
     }
-    MANAGER.feed(postgres, "mkdir /root/pg; tar -xC /root/pg");
-    MANAGER.run(PostgresStack.IMPORT + "docker swarm init --availability pause");
+    PostgresStack.importImages(MANAGER, directory);
+    MANAGER.run("docker swarm init --availability pause");
     String token = MANAGER.run("docker swarm join-token -q worker");
     for (Machine worker : MACHINES.subList(1, MACHINES.size())) {
       worker.attempt("docker swarm join --token " + token + " " + MANAGER.address() + ":2377");
@@ -104,23 +102,6 @@ class DataMistakesSoakTest {
     stack.insert(1);
     MANAGER.run("swarmctl volume restore --force old_db");
     stack.awaitRows(3);
-  }
-
-  @Test
-  void noSecondServerStartsOnTheVolume() {
-    PostgresStack stack = start("renamed", NAMED).write("postgres", "pg", NAMED, 2);
-
-    for (String mistake : List.of(stack.deploy("swarmctl"), stack.deploy("docker"))) {
-      Output refusal = MANAGER.attempt(mistake);
-      assertThat(refusal.succeeded()).as("%s: %s", mistake, refusal.text()).isFalse();
-      assertThat(refusal.text()).contains("volume renamed_db");
-    }
-    // Nothing in this spec reveals PostgreSQL, so managers only warn, and the node decides.
-    assertThat(MANAGER.run("docker service scale -d renamed_db=2")).contains("can corrupt a database");
-    stack.awaitError("PostgreSQL already runs on volume renamed_db");
-    stack.insert(3);
-    MANAGER.run(stack.deploy("docker") + " --prune");
-    stack.awaitRows(6);
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.swarmd.faults.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,14 +37,6 @@ class EmulatedMachineSoakTest {
     Machine.stopAll();
   }
 
-  private static Path deb() throws IOException {
-    Path packages = Machine.ROOT.resolve("target/dist");
-    assumeTrue(Files.isDirectory(packages), "run bin/package first");
-    try (Stream<Path> files = Files.list(packages)) {
-      return files.filter(file -> file.toString().endsWith(".deb")).findFirst().orElseThrow();
-    }
-  }
-
   private static void startManager() {
     EMULATED.run(START);
     EMULATED.awaitSuccess("cat /root/log; grep -q 'node is ready' /root/log", SLOW);
@@ -60,7 +50,7 @@ class EmulatedMachineSoakTest {
 
   @Test
   void managerOnDebianKernelSurvivesPowerLoss() throws IOException {
-    Path deb = deb();
+    Path deb = Machine.packaged("*.deb");
     Machine.prepare();
     for (Machine machine : List.of(EMULATED, WORKER)) {
       machine.switchOn();

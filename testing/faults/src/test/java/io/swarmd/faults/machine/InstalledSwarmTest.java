@@ -169,7 +169,7 @@ class InstalledSwarmTest {
   }
 
   @Test
-  @Order(1)
+  @Order(0)
   void anUpgradeOfThePackageKeepsContainersAndCalls() throws IOException {
     List<String> before = List.of(MANAGER.run(CONTAINERS), WORKER.run(CONTAINERS));
     withoutLostCalls(() -> Stream.of(MANAGER, WORKER).forEach(machine -> {
@@ -181,6 +181,28 @@ class InstalledSwarmTest {
     assertThat(List.of(MANAGER.run(CONTAINERS), WORKER.run(CONTAINERS))).isEqualTo(before);
     assertThat(MANAGER.run("swarmctl node ls --format wide").lines().skip(2)).hasSize(2)
         .allMatch(row -> row.contains(" " + Release.CURRENT + ".2"));
+  }
+
+  @Test
+  @Order(1)
+  @Needs("pg_ctlcluster")
+  void noSecondDatabaseServerStartsOnAVolume() {
+    PostgresStack.importImages(MANAGER, directory);
+    PostgresStack stack = new PostgresStack(MANAGER, "renamed").write("db", "pg", "db:/srv/data", 0).start()
+        .write("postgres", "pg", "db:/srv/data", 0);
+
+    for (String mistake : List.of(stack.deploy("swarmctl"), stack.deploy("docker"))) {
+      Output refusal = MANAGER.attempt(mistake);
+      assertThat(refusal.succeeded()).as("%s: %s", mistake, refusal.text()).isFalse();
+      assertThat(refusal.text()).contains("volume renamed_db");
+    }
+    // Nothing in this spec reveals PostgreSQL, so managers only warn, and the node decides.
+    assertThat(MANAGER.run("docker service scale -d renamed_db=2")).contains("can corrupt a database");
+    stack.awaitError("PostgreSQL already runs on volume renamed_db");
+    stack.insert(3);
+    MANAGER.run(stack.deploy("docker") + " --prune");
+    stack.awaitRows(6);
+    MANAGER.run("docker stack rm renamed");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,11 +52,25 @@ record Machine(int number, Map<String, String> settings) {
         Stream.concat(Stream.of(ROOT.resolve("swarmd/packaging/test/machines").toString()), Stream.of(arguments)).toList());
   }
 
+  /** Runs a script of this checkout on this host. */
+  static void onHost(String path, Object... arguments) {
+    execute(new ProcessBuilder(Stream.concat(Stream.of(ROOT.resolve(path)), Stream.of(arguments)).map(Object::toString).toList()))
+        .orFail();
+  }
+
+  /** The file of {@code bin/package} whose name matches. Skips the test if there are no packages. */
+  static Path packaged(String glob) throws IOException {
+    Path packages = ROOT.resolve("target/dist");
+    assumeTrue(Files.isDirectory(packages), "run bin/package first");
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(packages, glob)) {
+      return files.iterator().next();
+    }
+  }
+
   /** Packs a built checkout. */
   static Path deb(Path checkout, String name) {
     Path file = ROOT.resolve("target/machines").resolve(name + ".deb");
-    execute(new ProcessBuilder(ROOT.resolve("swarmd/packaging/test/quick-deb").toString(), checkout.toString(), file.toString()))
-        .orFail();
+    onHost("swarmd/packaging/test/quick-deb", checkout, file);
     return file;
   }
 
@@ -84,6 +99,11 @@ record Machine(int number, Map<String, String> settings) {
   /** Runs a script as root; it ends at the first command that fails. */
   Output attempt(String script) {
     return execute(command("on", "bash", "-es"), ("{\n" + script + "\n} < /dev/null").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Like {@link #attempt}, as another user in their home directory. */
+  Output attemptAs(String user, String script) {
+    return attempt("cd ~" + user + "; runuser -u " + user + " -- bash -ec '" + script.replace("'", "'\\''") + "'");
   }
 
   String run(String script) {

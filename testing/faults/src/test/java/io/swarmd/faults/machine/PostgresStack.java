@@ -1,14 +1,17 @@
 package io.swarmd.faults.machine;
 
+import io.swarmd.testtools.engine.Output;
+import java.nio.file.Path;
+
 /** A stack with one PostgreSQL server, whose files are in {@code /srv/data}. Commands run on the manager. */
 record PostgresStack(Machine manager, String name) {
   /** Packs this host's PostgreSQL into the file {@code $0}. */
-  static final String PACK = """
+  private static final String PACK = """
       cd /usr/lib/postgresql/15; programs=$(echo $PWD/bin/{postgres,initdb,psql} $PWD/lib/{plpgsql,dict_snowball}.so)
       tar -chf $0 $programs $(ldd $programs | grep -oP '\\s\\K/\\S+' | sort -u) /usr/share/postgresql/15 /usr/share/zoneinfo/UTC
       """;
   /** Makes the images pg, which has a VOLUME, and pg:plain from that archive in {@code /root/pg}. */
-  static final String IMPORT = """
+  private static final String IMPORT = """
       cd /root/pg; mkdir -p bin etc; install -d -m 1777 tmp; install -d -m 700 -o 70 srv/data; install -d -o 70 srv
       cp /usr/bin/busybox bin/sh; echo postgres:x:70:70::/tmp:/bin/sh > etc/passwd
       printf '#!/bin/sh -e\\n[ -e $PGDATA ] || initdb -N\\nexec postgres -k /tmp\\n' > bin/start; chmod +x bin/start
@@ -18,16 +21,25 @@ record PostgresStack(Machine manager, String name) {
       tar -c . | docker import "${settings[@]}" -c 'VOLUME /srv/data' - pg
       """;
 
-  /** Writes its Compose file. The volume db keeps that many backups. */
+  /** @param directory for temporary files */
+  static void importImages(Machine machine, Path directory) {
+    Path archive = directory.resolve("postgres.tar");
+    Output.of(new ProcessBuilder("bash", "-ec", PACK, archive.toString()), new byte[0], Machine.TIMEOUT).orFail();
+    machine.feed(archive, "mkdir /root/pg; tar -xC /root/pg");
+    machine.run(IMPORT);
+  }
+
+  /** Writes its Compose file. The volume db keeps that many backups; with 0 it has no backups. */
   PostgresStack write(String service, String image, String mounts, int keep) {
+    String labels = keep == 0 ? "" : "swarmd.backup: '@yearly', swarmd.backup.keep: '" + keep + "'";
     manager.run("""
         cat > %s.yaml << 'END'
         version: "3.8"
         services:
           %s: {image: "%s", volumes: [%s]}
         volumes:
-          db: {labels: {swarmd.backup: "@yearly", swarmd.backup.keep: "%d"}}
-        END""".formatted(name, service, image, mounts, keep));
+          db: {labels: {%s}}
+        END""".formatted(name, service, image, mounts, labels));
     return this;
   }
 

@@ -128,7 +128,6 @@ class CarefulUpdatesTest {
   }
 
   @Test
-  @Tag("soak")
   @Tag("looks-after-itself-30")
   void canaryWithMoreErrorsIsRolledBack() throws IOException {
     start(1, 3);

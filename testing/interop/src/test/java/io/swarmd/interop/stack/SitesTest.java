@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** One swarm on three sites. Two of them are behind routers with NAT. */
-@Tag("soak")
 @Timeout(600)
 class SitesTest {
 
