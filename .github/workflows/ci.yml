@@ -5,12 +5,18 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      group:
+        description: A group of '.ci/run --all'
+        required: true
+        type: string
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.ref }}-${{ inputs.group }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -46,16 +52,18 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
-      - name: Run the README's commands, lint and all tests
+      - name: ${{ inputs.group || 'Run the commands of the README, lint and the longer tests, without soaks' }}
+        env:
+          GROUP: ${{ inputs.group }}
         run: |
           # Maven takes the home directory from /etc/passwd, and the runner sets another one.
           export HOME=/root
           git config --global --add safe.directory "$PWD"
-          .ci/run
+          .ci/run ${GROUP:+--all "$GROUP"}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports
+          name: test-reports-${{ inputs.group || 'regular' }}
           path: |
             **/target/surefire-reports
             **/target/test.log
