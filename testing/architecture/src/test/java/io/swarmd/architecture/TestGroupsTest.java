@@ -106,7 +106,7 @@ class TestGroupsTest {
 
   @Test
   void theRegularRunHasTheTestOfEveryPromise() throws IOException {
-    String table = Files.readString(Checkout.file("docs/internals/promises.md"));
+    String table = Files.readString(Checkout.file("docs/internals/promises.md")).split("\\|", 2)[1];
     String features = Files.readString(Checkout.file("README.md")).split("## Features|## Installation")[1];
     assertThat(findAll("\\(\\.\\./([^)#]+\\.md)", table)).containsAll(findAll("\\(docs/([^)#]+\\.md)", features));
 

@@ -120,4 +120,14 @@ class StoreProposingTest extends StoreOnHeldLog {
     assertThat(log.appended()).extracting(appended -> appended.entry().bytes().length)
         .allMatch(bytes -> bytes <= LIMITS.entryBytes());
   }
+
+  @Test
+  void aDeletionOfAnOutdatedVersionIsAConflict() {
+    CompletableFuture<Service> created = create("a");
+    commit(0);
+    long version = created.resultNow().getMeta().getVersion().getIndex();
+    propose(TERM, Unit.of("a", new Unit.Delete<>(Table.SERVICE, "a", version - 1)));
+    assertThat(outcomes).singleElement().asString().startsWith("a Conflict");
+    assertThat(log.appended()).hasSize(1);
+  }
 }
