@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
+import io.swarmd.testtools.engine.Output;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +42,16 @@ class ManyContainersStartTest {
     this.engines = engines;
   }
 
+  /** Also after a failure, as they would keep later tests from removing the shop's network. */
+  @AfterEach
+  void removeServices() {
+    await("the services are removed").atMost(Swarm.PATIENCE).until(() -> {
+      machines.running().docker("service", "rm", "starts", "crowd");
+      Output listed = machines.running().docker("service", "ls", "-q", "-f", "name=starts", "-f", "name=crowd");
+      return listed.succeeded() && listed.text().isBlank();
+    });
+  }
+
   @Test
   @Tag("containers-1")
   void theFirstProcessReachesAServiceAtOnce() {
@@ -50,7 +63,6 @@ class ManyContainersStartTest {
             .allMatch(task -> task.getStatus().getState().getNumber() > TaskState.RUNNING.getNumber()));
     assertThat(machines.swarm().tasks("starts"))
         .allSatisfy(task -> assertThat(task.getStatus().getState()).isEqualTo(TaskState.COMPLETE));
-    machines.swarm().remove("starts");
   }
 
   @Test
@@ -77,6 +89,5 @@ class ManyContainersStartTest {
     }
     assertThat(addresses).hasSize(50).isEqualTo(given);
     assertThat(hardware).hasSize(50);
-    machines.swarm().remove("crowd");
   }
 }
