@@ -369,8 +369,10 @@ class WebPageOfManagerTest {
         WebUiLauncher.of(options("--web-changes", "--web-tlscacert", viewers.file("ca.pem").toString(), "--tlsverify",
         "--tlscacert", authority.file("ca.pem").toString()))) {
       page.show(manager);
-      assertThat(live(admin).until("pay_web")).contains("\"admin\":true").doesNotContain("foreign");
-      assertThat(live(viewer).until("pay_web")).contains("\"admin\":false", "\"viewer\":true", "\"foreign\":true");
+      // The status of a service, which has its name too, may arrive before the service.
+      String firstService = "\"services\":{\"";
+      assertThat(live(admin).until(firstService)).contains("\"admin\":true").doesNotContain("foreign");
+      assertThat(live(viewer).until(firstService)).contains("\"admin\":false", "\"viewer\":true", "\"foreign\":true");
       assertThat(get(viewer, "/api/services/pay_web/logs").body()).contains("may not call SubscribeLogs");
       assertThat(drain(viewer).statusCode()).isEqualTo(403);
     } finally {
