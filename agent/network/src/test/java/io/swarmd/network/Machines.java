@@ -14,8 +14,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 
 /**
@@ -33,7 +35,8 @@ final class Machines implements AutoCloseable {
 
   private final Kernel kernel = new LinuxKernel();
   private final String mark = UUID.randomUUID().toString().substring(0, 6);
-  private final NetworkNamespace wire = kernel.create("overlay-test-" + mark + "-wire");
+  private final Queue<NetworkNamespace> handles = new ConcurrentLinkedQueue<>();
+  private final NetworkNamespace wire = create("overlay-test-" + mark + "-wire");
   private final Set<String> nodes = new HashSet<>();
 
   Machines() {
@@ -122,7 +125,7 @@ final class Machines implements AutoCloseable {
   /** Adds a machine to one of the networks. */
   NetworkNamespace plugIn(int number, String cable, IpAddress address) {
     nodes.add(id(number));
-    NetworkNamespace machine = kernel.create("overlay-test-" + mark + "-" + number);
+    NetworkNamespace machine = create("overlay-test-" + mark + "-" + number);
     plugIn(machine, "port" + number, cable, "eth0", address);
     return machine;
   }
@@ -180,8 +183,15 @@ final class Machines implements AutoCloseable {
     return new NodeNetworks(new RealEnvironment(), id(number), () -> address, machine, helpers);
   }
 
+  private NetworkNamespace create(String name) {
+    NetworkNamespace namespace = kernel.create(name);
+    handles.add(namespace);
+    return namespace;
+  }
+
   @Override
   public void close() {
+    handles.forEach(NetworkNamespace::close);
     kernel.names("overlay-test-" + mark).forEach(kernel::delete);
     nodes.forEach(id -> kernel.names("swarmd-" + id).forEach(kernel::delete));
   }

@@ -64,6 +64,7 @@ abstract class OverlayMachines {
   NetworkNamespace run(int node, int host) {
     NetworkNamespace namespace = kernels.get(node).open(nodes.get(node).open(task(host)).namespace());
     open.add(new Greeter(Integer.toString(host), namespace));
+    open.add(namespace);
     places.put(host, node);
     return namespace;
   }

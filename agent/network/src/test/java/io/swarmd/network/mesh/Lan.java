@@ -12,7 +12,9 @@ import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.overlay.EngineAddresses;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Machines as network namespaces. Each has the addresses 192.0.2.N and 2001:db8::N on a common network. Nodes also have the
@@ -25,7 +27,8 @@ final class Lan implements AutoCloseable {
 
   private final Kernel kernel = new LinuxKernel();
   private final String prefix = "mesh-test-" + UUID.randomUUID().toString().substring(0, 8) + "-";
-  private final NetworkNamespace wires = kernel.create(prefix + "wires");
+  private final Queue<NetworkNamespace> handles = new ConcurrentLinkedQueue<>();
+  private final NetworkNamespace wires = create(prefix + "wires");
 
   Lan() {
     wires.addBridge("lan");
@@ -39,7 +42,7 @@ final class Lan implements AutoCloseable {
 
   /** Creates a machine that is not a node. */
   NetworkNamespace machine(int number) {
-    NetworkNamespace machine = kernel.create(prefix + "m" + number);
+    NetworkNamespace machine = create(prefix + "m" + number);
     plug(machine, number, "lan", UPLINK, Optional.empty());
     machine.change(List.of(), List.of(
         new LinkAddress(UPLINK, Samples.address("192.0.2." + number), 24),
@@ -59,7 +62,7 @@ final class Lan implements AutoCloseable {
    * of that node's bridge, as if they came by VXLAN.
    */
   NetworkNamespace engine(int number, int node) {
-    NetworkNamespace engine = kernel.create(prefix + "e" + number);
+    NetworkNamespace engine = create(prefix + "e" + number);
     plug(engine, "vx0", "ingress", "eth0", Optional.of(MacAddress.of(Samples.address("10.0.0." + number))));
     engine.change(List.of(), List.of(new LinkAddress("eth0", Samples.address("10.0.0." + number), 24)));
     wires.filter(EngineAddresses.rules(List.of("10.0.0." + node + "/24")));
@@ -78,7 +81,7 @@ final class Lan implements AutoCloseable {
 
   /** Creates the namespace of a task. */
   NetworkNamespace task(String id) {
-    return kernel.create(prefix + id);
+    return create(prefix + id);
   }
 
   /** Deletes the namespace of a task. */
@@ -92,8 +95,15 @@ final class Lan implements AutoCloseable {
         Optional.of(Samples.address(via)), UPLINK);
   }
 
+  private NetworkNamespace create(String name) {
+    NetworkNamespace namespace = kernel.create(name);
+    handles.add(namespace);
+    return namespace;
+  }
+
   @Override
   public void close() {
+    handles.forEach(NetworkNamespace::close);
     kernel.names(prefix).forEach(kernel::delete);
   }
 }
