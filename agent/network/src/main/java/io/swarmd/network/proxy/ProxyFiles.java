@@ -38,8 +38,11 @@ public record ProxyFiles(Path directory) {
     return compresses ? "c" : "r";
   }
 
-  /** Replaces the files of another release. HAProxy reads them only when it starts. */
-  public void write() throws IOException {
+  /**
+   * Replaces the files of another release. HAProxy reads them only when it starts. Synchronized, because the write of a cancelled
+   * step continues while the step is repeated.
+   */
+  public synchronized void write() throws IOException {
     Files.createDirectories(directory.getParent());
     Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     Files.setPosixFilePermissions(Files.createDirectories(root()), PosixFilePermissions.fromString("rwx--x--x"));
@@ -75,7 +78,7 @@ public record ProxyFiles(Path directory) {
     Files.move(Files.writeString(directory.resolve("draft"), text), file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  void delete() throws IOException {
+  synchronized void delete() throws IOException {
     Directories.deleteTree(directory);
   }
 }
