@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -78,6 +79,27 @@ class LostNodeInUpdateTest {
     }
     assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.PAUSED);
     assertThat(rig.wanted("s")).anyMatch(task -> !image(task).equals(NEW));
+  }
+
+  @ParameterizedTest
+  @EnumSource(value = TaskState.class, names = {"PREPARING", "RUNNING"})
+  void theFailureOfTheReplacementItselfCounts(TaskState reached) {
+    given(UpdateOrder.STOP_FIRST, false);
+    bringFirstNewTaskTo(reached);
+    Task lost = firstNew();
+    // A replacement is recognized by its later creation time.
+    rig.pass(Duration.ofSeconds(1));
+    injectFault(NodeFault.DRAINED, lost.getNodeId());
+    rig.pass(Duration.ofSeconds(1));
+    if (reached == TaskState.PREPARING) {
+      assertThat(rig.wanted("s")).as("the next slots wait").filteredOn(task -> image(task).equals(NEW)).hasSize(1);
+    }
+
+    Task replacement = rig.wanted("s").stream().filter(task -> task.getSlot() == lost.getSlot() && image(task).equals(NEW))
+        .findFirst().orElseThrow();
+    assertThat(replacement.getId()).isNotEqualTo(lost.getId());
+    rig.report(replacement.getId(), TaskState.FAILED).settle();
+    assertThat(rig.service("s").getUpdateStatus().getState()).isEqualTo(UpdateState.PAUSED);
   }
 
   private void given(UpdateOrder order, boolean everyNode) {

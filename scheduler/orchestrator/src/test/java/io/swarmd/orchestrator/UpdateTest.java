@@ -31,6 +31,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UpdateTest {
@@ -336,6 +337,38 @@ class UpdateTest {
 
     rig.report(newTasks().getFirst().getId(), TaskState.FAILED).settle();
     assertThat(state()).isEqualTo(UpdateState.ROLLBACK_STARTED);
+  }
+
+  @Test
+  void aNewLeaderWatchesTheLastTaskOfARollback() {
+    given(1, updating(UpdateConfig.newBuilder().setFailureAction(FailureAction.ROLLBACK)));
+    newImage();
+    firstNewTaskFails();
+
+    rig.start().pass(Duration.ofSeconds(60));
+    assertThat(state()).isEqualTo(UpdateState.ROLLBACK_STARTED);
+
+    rig.report(rig.wanted("s").getFirst().getId(), TaskState.FAILED).settle();
+    assertThat(state()).isEqualTo(UpdateState.ROLLBACK_PAUSED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UPDATING, COMPLETED", "ROLLBACK_STARTED, ROLLBACK_COMPLETED"})
+  void aNewLeaderCompletesAnUpdateThatHasNothingLeft(UpdateState inherited, UpdateState expected) {
+    rig.given(replicated("s", 0).toBuilder().setUpdateStatus(UpdateStatus.newBuilder().setState(inherited)).build());
+    rig.start().settle();
+    assertThat(state()).isEqualTo(expected);
+  }
+
+  @Test
+  void aNewLeaderContinuesWithTheNextSlotAfterARunningTask() {
+    given(2, updating(UpdateConfig.newBuilder().setParallelism(1).setDelay(WireTime.span(Duration.ofSeconds(3)))));
+    newImage();
+    agentsActUntilQuiet(TaskState.RUNNING);
+    assertThat(newTasks()).hasSize(1);
+
+    rig.start().settle().pass(Duration.ofSeconds(3));
+    assertThat(newTasks()).hasSize(2);
   }
 
   @Test
