@@ -77,9 +77,12 @@ final class NewFeatures {
   private final Path directory;
   /** What "cluster backup-keys" printed, for each round that could use the features of 0.4. */
   private final Map<Integer, String> backupKeys = new TreeMap<>();
+  private final boolean hasProcesses;
   private int round;
 
-  NewFeatures(Path directory) throws IOException {
+  /** @param hasProcesses whether tasks really run, so that a client can attach to a one-off command */
+  NewFeatures(Path directory, boolean hasProcesses) throws IOException {
+    this.hasProcesses = hasProcesses;
     this.directory = directory;
     Files.writeString(directory.resolve("url"), "http://127.0.0.1:1/");
     // No task uses the secret, so the driver is never called.
@@ -99,6 +102,9 @@ final class NewFeatures {
     round++;
     ALWAYS.forEach(command -> run(swarm, command).orFail());
     for (Feature feature : NEW) {
+      if (!hasProcesses && feature.command().contains(" -- ")) {
+        continue;
+      }
       if (!oldest.isBefore(feature.since())) {
         run(swarm, feature.command()).orFail();
       } else {

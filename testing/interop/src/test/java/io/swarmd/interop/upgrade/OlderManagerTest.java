@@ -57,7 +57,7 @@ class OlderManagerTest {
         await("m1 is an older manager").atMost(Swarm.PATIENCE).until(() -> swarm.nodes("m1").getFirst(), node ->
             node.getRole() == NodeRole.MANAGER && Release.of(node.getDescription()).equals(Optional.of(release)));
 
-        new NewFeatures(directory).requestAll(swarm, release);
+        new NewFeatures(directory, false).requestAll(swarm, release);
       } finally {
         older.shutdownNow();
       }

@@ -114,7 +114,7 @@ class UpgradeTest {
     release = from;
     released = ReleasedBuild.program(release.commit(), "swarmd");
     begin();
-    NewFeatures features = new NewFeatures(directory.path());
+    NewFeatures features = new NewFeatures(directory.path(), true);
     Machine client = lan.machine("client");
     List<Swarmd> managers = MANAGERS.stream().map(nodes::get).toList();
     writer.scheduleWithFixedDelay(() -> write(managers.get(writes.get() % managers.size())), 0, 200, TimeUnit.MILLISECONDS);
