@@ -7,12 +7,14 @@ import static io.swarmd.orchestrator.TestObjects.withImage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Service;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.Version;
 import io.swarmd.model.rollout.RequestCounts.Counts;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.orchestrator.LoopRig;
+import io.swarmd.store.Table;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +22,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A canary and an old task count their requests. Automatic promotion is due after two minutes. */
 class RolloutsTest {
@@ -106,5 +110,36 @@ class RolloutsTest {
     serve(10, Map.of(CANARY, new Counts(0, 40), OLD, new Counts(0, 100)));
 
     assertThat(message()).contains("errors in 10.0% of 100 requests");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCanaryThatFailsEndsTheTrial(boolean underNextLeader) {
+    rig.report(CANARY, TaskState.FAILED);
+    if (underNextLeader) {
+      rig.start();
+    }
+    rig.settle();
+
+    assertThat(message()).contains("failure", CANARY);
+  }
+
+  @Test
+  void anOldTaskThatFailsDoesNotCountAgainstTheCanary() {
+    rig.report(OLD, TaskState.FAILED).settle().pass(Duration.ofSeconds(10));
+
+    assertThat(rig.service("s").getRollout().hasTrial()).isTrue();
+    assertThat(rig.service("s").getRollout().getTrial().getFailure()).isEmpty();
+  }
+
+  @Test
+  void aRequestedPromotionNeedsNoCounters() {
+    rig.update(Table.SERVICE, "s", service -> {
+      Service.Builder promoted = service.toBuilder();
+      promoted.getRolloutBuilder().getTrialBuilder().setPromote(true);
+      return promoted.build();
+    }).settle();
+
+    assertPromoted();
   }
 }
