@@ -143,7 +143,8 @@ class ContainerAccessTest {
     Path toTask = machines.directory().resolve("followed");
     Daemon following = entry.machine().daemon(toTask,
         List.of("docker", "-H", entry.dockerHost(), "logs", "-f", "--tail", "1", container));
-    await("lines come").atMost(Swarm.PATIENCE).until(() -> Files.readAllLines(toTask).size() > 5);
+    await("lines come").atMost(Swarm.PATIENCE)
+        .untilAsserted(() -> assertThat(Files.readAllLines(toTask)).hasSizeGreaterThan(5));
     following.kill();
   }
 
