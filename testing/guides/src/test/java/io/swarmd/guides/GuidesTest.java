@@ -76,7 +76,7 @@ class GuidesTest {
   private static void prepareShop() throws IOException {
     Tools.need("docker-compose");
     Tools.need("mmdebstrap");
-    Path root = Checkout.file("target/shop-root.tar");
+    Path root = Checkout.file("target/shop/root.tar");
     if (Files.notExists(root)) {
       Path unfinished = Files.createDirectories(root.getParent()).resolve("shop-root-unfinished.tar");
       Output.of(new ProcessBuilder(DOCS.resolve("examples/shop/images/make").toString(), "root", unfinished.toString()),

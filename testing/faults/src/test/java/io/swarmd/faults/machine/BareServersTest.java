@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -62,10 +63,10 @@ class BareServersTest {
       Machine.onHost("swarmd/packaging/client/build", directory);
     }
     Machine.onHost("swarmd/packaging/test/bare-servers", System.getProperty("packages", directory.toString()), 1, 2, 3, 4);
-    Path shopRoot = Checkout.file("target/shop-root.tar");
+    Path shopRoot = Files.createDirectories(Checkout.file("target/shop")).resolve("root.tar");
     if (Files.notExists(shopRoot)) {
-      Machine.onHost("docs/examples/shop/images/make", "root", directory.resolve("root.tar"));
-      Files.move(directory.resolve("root.tar"), shopRoot);
+      Machine.onHost("docs/examples/shop/images/make", "root", shopRoot.resolveSibling("draft.tar"));
+      Files.move(shopRoot.resolveSibling("draft.tar"), shopRoot);
     }
     Output.of(Machine.script("on", "8", "cat > /srv/shop-root.tar").redirectInput(shopRoot.toFile())).orFail();
   }
@@ -160,10 +161,12 @@ class BareServersTest {
     Pattern.compile("- run: (.*)").matcher(job).results()
         .forEach(step -> LAPTOP.attemptAs("ci", variables + step.group(1)).orFail());
     assertThat(type(PAGE.block("curl").lines().toList().getLast())).contains("\"version\":\"2\"");
+    PAGE.assertAllCommandsWereUsed();
   }
 
   @Test
   @Order(6)
+  @Tag("on-change")
   void aRepetitionChangesNothingAndAnotherSwarmIsRefused() {
     assertThat(type("swarmctl cluster create root@m3 one root@m2")).contains("for ssh://root@m1", "The swarm is ready");
     assertThat(fails("swarmctl cluster create -y --name second root@m4 root@m1")).contains("root@m1: is in another swarm");
@@ -171,6 +174,7 @@ class BareServersTest {
 
   @Test
   @Order(7)
+  @Tag("on-change")
   void aSudoUserAddsANodeBehindUfwAfterDpkgWasKilled() {
     SPARE.run("""
         apt-get -qq update; apt-get -qq install sudo; ufw allow 22/tcp; ufw --force enable
@@ -202,6 +206,7 @@ class BareServersTest {
 
   @Test
   @Order(8)
+  @Tag("on-change")
   void theManualReplacesReinstalledManager() throws IOException {
     FIRST.run("systemctl kill -s KILL swarmd; dpkg --purge swarmd; rm -rf /var/lib/swarmd /etc/swarmd");
     assertThat(fails("swarmctl cluster create -y root@m1 root@m2")).contains("'swarmctl -H ssh://root@m2 node add root@m1'");
@@ -214,7 +219,6 @@ class BareServersTest {
     type(SETUP.block("node demote").replace("node add", "node add --yes"));
 
     assertThat(type(NODES).lines()).containsExactly("m1 Ready manager", "m2 Ready manager", "m3 Ready manager", "m4 Ready");
-    PAGE.assertAllCommandsWereUsed();
     SETUP.assertAllCommandsWereUsed();
   }
 }
