@@ -157,10 +157,10 @@ public final class MachineSwarm implements AutoCloseable {
     nodes.forEach(node -> swarm().awaitReady(node.machine().name()));
   }
 
-  /** Waits until the managers consider a node down. */
+  /** Waits until the managers consider a node down. Its last heartbeat may have had the 60 s period of an earlier test. */
   void awaitDown(Swarmd node) {
     String name = node.machine().name();
-    await(name + " is missed").atMost(Swarm.PATIENCE).ignoreExceptions().until(() -> swarm().nodes(name).stream()
+    await(name + " is missed").atMost(Swarm.PATIENCE.plusMinutes(3)).ignoreExceptions().until(() -> swarm().nodes(name).stream()
         .allMatch(known -> known.getStatus().getState() == NodeStatus.State.DOWN));
   }
 
