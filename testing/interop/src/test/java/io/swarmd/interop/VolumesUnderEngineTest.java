@@ -132,8 +132,9 @@ class VolumesUnderEngineTest {
       assertThat(swarm.awaitRunning("writer", 1)).extracting(Task::getId).containsExactly(task.getId());
 
       swarm.removeAll();
-      awaitCalls("CreateVolume", "ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume", "NodeUnpublishVolume",
-          "NodeUnstageVolume", "ControllerUnpublishVolume");
+      // A restarted node stages and publishes its volumes again. CSI requires both calls to be idempotent.
+      awaitCalls("CreateVolume", "ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume", "NodeStageVolume",
+          "NodePublishVolume", "NodeUnpublishVolume", "NodeUnstageVolume", "ControllerUnpublishVolume");
       driver.kill();
     }
   }
