@@ -25,6 +25,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -189,14 +190,23 @@ final class NetworkedCluster {
 
   /** The nodes with tasks in one of the networks, and the gossip relays. */
   Set<String> nodesIn(Set<String> networkIds) {
-    return Stream.concat(relays(), running().filter(task -> networks(task).anyMatch(networkIds::contains)).map(Task::getNodeId))
+    return Stream.concat(relaysOf(networkIds),
+            running().filter(task -> networks(task).anyMatch(networkIds::contains)).map(Task::getNodeId))
         .collect(Collectors.toSet());
   }
 
-  /** The gossip relays have the state of all networks, although their tasks use only a few. */
-  private Stream<String> relays() {
-    return cluster.workers().stream().filter(worker -> cluster.networks(worker).items().stream()
-        .filter(NetworkChange::hasNetwork).count() >= services / SERVICES_PER_NETWORK).map(SimulatedWorker::nodeId);
+  /** The two gossip relays also have the networks that Docker Engines are in, which their own tasks need not use. */
+  private Stream<String> relaysOf(Set<String> networkIds) {
+    return cluster.workers().stream()
+        .filter(worker -> knownNetworks(worker)
+            .anyMatch(id -> !id.equals("ingress") && !networksOn(worker.nodeId()).contains(id)))
+        .sorted(Comparator.comparing(SimulatedWorker::nodeId)).limit(2)
+        .filter(relay -> knownNetworks(relay).anyMatch(networkIds::contains)).map(SimulatedWorker::nodeId);
+  }
+
+  private Stream<String> knownNetworks(SimulatedWorker worker) {
+    return cluster.networks(worker).items().stream().filter(NetworkChange::hasNetwork)
+        .map(item -> item.getNetwork().getNetworkId());
   }
 
   private static Stream<String> networks(Task task) {
