@@ -160,6 +160,8 @@ class DataRulesTest {
       a_one own                             | a_two own                            | v       | /var/lib/mysql
       a_one own setpriv postgres -D /p      | a_two own nice postgres -D /p        | v       | /p
       a_one redis PGDATA=/p                 | a_two valkey/valkey valkey-server    | v       | /data
+      a_one postgres PGDATA=/p/1            | a_two postgres PGDATA=/p/1/          | v       | /p
+      a_one own gosu redis redis-server     | a_two own exec redis-server          | v       | /data
       a_db own:1 serve                      | a_main own:2 serve                   | v       | /srv
       """)
   void secondServerIsRefusedWithoutTheLabel(String first, String second, String source, String target) {
@@ -187,6 +189,30 @@ class DataRulesTest {
     ServiceSpec.Builder next = spec(second, "v", target);
     assertThat(create(next)).singleElement().asString().contains("may write to volume v at the same time");
     assertThat(label(next.getAnnotations().getName(), "a", "b")).isEmpty();
+  }
+
+  @Test
+  void serversMayShareAVolumeThatDoesNotHoldTheirFiles() {
+    for (String name : List.of("a_one", "b_two")) {
+      ServiceSpec.Builder server = spec(name + " postgres PGDATA=/p/own/data", "shared", "/p");
+      server.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource(name)
+          .setTarget("/p/own");
+      assertThat(create(server)).hasSizeLessThan(2);
+    }
+    assertRefused(() -> scale("a_one", 2), "volume a_one");
+  }
+
+  @Test
+  void serversMayUseDifferentSubpathsOfAVolume() {
+    create(inSubpath("a_one", "one"));
+    create(inSubpath("b_two", "two"));
+    assertRefused(() -> create(inSubpath("c_three", "two")), "b_two");
+  }
+
+  private static ServiceSpec.Builder inSubpath(String name, String subpath) {
+    ServiceSpec.Builder server = postgres(name);
+    server.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).getVolumeOptionsBuilder().setSubpath(subpath);
+    return server;
   }
 
   @Test
