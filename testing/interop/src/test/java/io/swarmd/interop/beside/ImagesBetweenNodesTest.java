@@ -257,8 +257,10 @@ class ImagesBetweenNodesTest {
           .run("find", files, "-name", "part2", "-newerct", "@" + began).text().lines()).as(() -> state("large"))
           .contains(files + "/part2"));
       node.kill();
-      assertThat(inLarge(to, "sha256sum part* || true")).as("the copy was under way").isNotEqualTo(sums);
+      // If the source was killed, the target may have deleted its partial copy already.
+      String copied = to.machine().run("bash", "-c", "cd " + files + " && sha256sum part*").text().strip();
       node.start();
+      assertThat(copied).as("the copy was interrupted").isNotEqualTo(sums);
     });
     // The daemons of tests lack the optimizing compiler, and copy only 3 MB/s on a busy machine.
     await("it runs on the target").atMost(Duration.ofMinutes(5)).untilAsserted(() -> assertThat(machines.swarm().running("large"))
