@@ -143,18 +143,19 @@ class VolumeHomesTest {
 
   @Test
   @Tag("soak")
-  void taskThatWasCutOffForDaysStopsFirst() {
+  void taskThatWasCutOffForDaysIsKept() {
     start(1);
     deploy(spec("db", "data"));
     String home = home("data");
     worker(home).machine().behavior(SLOW_TO_STOP);
 
+    List<String> before = List.copyOf(worker(home).machine().running());
     cluster.cutOff(home);
     advance(Duration.ofHours(25));
     cluster.network().healAll();
     advance(Duration.ofMinutes(65));
     assertThat(running()).isEqualTo(Map.of("db", home));
-    assertThat(cluster.commits().sticky().returns()).isEqualTo(1);
+    assertThat(worker(home).machine().running()).hasSize(1).containsExactlyElementsOf(before);
   }
 
   @Test
