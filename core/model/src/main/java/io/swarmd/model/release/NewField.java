@@ -27,6 +27,7 @@ import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.ReplacedData;
+import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.api.v1.VolumeBackupPlan;
@@ -122,7 +123,8 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(NodeStatus.getDescriptor(), "held", Release.FIFTH),
       write(TaskStatus.getDescriptor(), "loss", Release.FIFTH),
       write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),
-      drop(Service.getDescriptor(), "resolved_image", Release.FIFTH, "a resolved tag"));
+      drop(Service.getDescriptor(), "resolved_image", Release.FIFTH, "a resolved tag"),
+      write(Rollout.getDescriptor(), "of_deploy", Release.SIXTH));
 
   private static final Map<Descriptor, List<NewField>> GATED =
       ALL.stream().filter(added -> added.action != MixedVersionAction.WRITE)
