@@ -10,6 +10,8 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.drift.EffectiveService;
+import io.swarmd.model.progress.ServiceProgress;
+import io.swarmd.model.progress.SlotTasks;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;

@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.service.progress;
 
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.Service;
+import io.swarmd.model.progress.ServiceProgress;
 
 /** Formats the numbers of running and desired tasks, and the progress of jobs, like docker (control sheet, 18.2). */
 public final class Replicas {
@@ -14,7 +15,7 @@ public final class Replicas {
       case REPLICATED -> running + "/" + Long.toUnsignedString(service.getSpec().getReplicated().getReplicas());
       case GLOBAL -> "global";
       case REPLICATED_JOB, GLOBAL_JOB -> running + "/" + status.getDesiredTasks()
-          + " (" + status.getCompletedTasks() + "/" + completions(service, status) + " completed)";
+          + " (" + status.getCompletedTasks() + "/" + ServiceProgress.completions(service, status) + " completed)";
       case MODE_NOT_SET -> "";
     };
   }
@@ -24,11 +25,5 @@ public final class Replicas {
     long most = service.getSpec().getTask().getPlacement().getMaxReplicas();
     return (service.getSpec().hasGlobal() ? status.getRunningTasks() + "/" + status.getDesiredTasks()
         : text(service, status)) + (most == 0 ? "" : " (max " + Long.toUnsignedString(most) + " per node)");
-  }
-
-  /** Returns how many tasks of a job have to complete; for a global job the number of matching nodes. */
-  static long completions(Service job, ServiceStatus status) {
-    return job.getSpec().hasReplicatedJob() ? job.getSpec().getReplicatedJob().getTotalCompletions()
-        : status.getDesiredTasks() + status.getCompletedTasks();
   }
 }

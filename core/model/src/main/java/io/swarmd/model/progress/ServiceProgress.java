@@ -1,4 +1,4 @@
-package io.swarmd.swarmctl.service.progress;
+package io.swarmd.model.progress;
 
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.RestartPolicy;
@@ -28,7 +28,7 @@ import java.util.function.Function;
  * @param obstacle why it is not reached; empty when unknown
  * @param permanentFailure why it can never be reached; empty while it can
  */
-record ServiceProgress(boolean job, long done, long desired, boolean reached, UpdateState update, String obstacle,
+public record ServiceProgress(boolean job, long done, long desired, boolean reached, UpdateState update, String obstacle,
     Optional<String> permanentFailure) {
 
   private static final int EXIT_THRESHOLD = 3;
@@ -38,7 +38,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
    * @param current its tasks with the current spec
    * @param waiting why a task is pending, if managers know
    */
-  static ServiceProgress of(Service requested, Service service, ServiceStatus status, List<Task> current,
+  public static ServiceProgress of(Service requested, Service service, ServiceStatus status, List<Task> current,
       Function<Task, Optional<WaitingTask>> waiting) {
     String obstacle = current.isEmpty() && service.getSpec().hasGlobal()
         ? "no node can run a task yet" : obstacle(current, waiting);
@@ -51,7 +51,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
    *
    * @param current the tasks with the current spec
    */
-  static boolean isStuck(Service service, List<Task> current) {
+  public static boolean isStuck(Service service, List<Task> current) {
     if (current.isEmpty()) {
       return ServiceMode.of(service) == ServiceMode.GLOBAL || ServiceMode.of(service) == ServiceMode.GLOBAL_JOB;
     }
@@ -78,7 +78,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   }
 
   /** Whether an update or its rollback is in progress. */
-  boolean replacing() {
+  public boolean replacing() {
     return replacing(update);
   }
 
@@ -86,20 +86,26 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
     return update == UpdateState.UPDATING || update == UpdateState.ROLLBACK_STARTED;
   }
 
-  String count() {
+  public String count() {
     return job ? "job progress: " + done + " out of " + desired + " completed"
         : "overall progress: " + (update == UpdateState.ROLLBACK_STARTED ? "rolling back update: " : "")
             + done + " out of " + desired + " tasks";
   }
 
   /** Returns the count, and the obstacle if there is one. */
-  String summary() {
+  public String summary() {
     return count() + (reached || obstacle.isEmpty() ? "" : " (" + obstacle + ")");
+  }
+
+  /** Returns how many tasks of a job have to complete; for a global job the number of matching nodes. */
+  public static long completions(Service job, ServiceStatus status) {
+    return job.getSpec().hasReplicatedJob() ? job.getSpec().getReplicatedJob().getTotalCompletions()
+        : status.getDesiredTasks() + status.getCompletedTasks();
   }
 
   private static ServiceProgress ofJob(Service job, ServiceStatus status, List<Task> current, String obstacle) {
     JobEnd end = JobEnd.of(job, current);
-    long total = Replicas.completions(job, status) + (job.getSpec().hasGlobalJob() ? end.exhausted() : 0);
+    long total = completions(job, status) + (job.getSpec().hasGlobalJob() ? end.exhausted() : 0);
     // The status may have been read before the first task of a global job was created.
     boolean begun = !TimeLimit.isExceeded(job)
         && (job.getSpec().hasReplicatedJob() || !current.isEmpty() && (total > 0 || !end.live()));
@@ -185,7 +191,7 @@ record ServiceProgress(boolean job, long done, long desired, boolean reached, Up
   }
 
   /** Returns why the task does not run: the managers' reason, else its own error; empty when unknown. */
-  static String blockingReason(Task task, Function<Task, Optional<WaitingTask>> waiting) {
+  public static String blockingReason(Task task, Function<Task, Optional<WaitingTask>> waiting) {
     return waiting.apply(task).map(why -> why.getText() + (why.getHint().isEmpty() ? "" : ", " + why.getHint()))
         .orElse(VisibleText.value(task.getStatus().getErr()));
   }

@@ -1,4 +1,4 @@
-package io.swarmd.swarmctl.service.progress;
+package io.swarmd.model.progress;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The tasks of a service, grouped by slot. */
-final class SlotTasks {
+public final class SlotTasks {
 
   private SlotTasks() {}
 
-  static List<List<Task>> of(Service service, List<Task> tasks) {
+  public static List<List<Task>> of(Service service, List<Task> tasks) {
     ServiceMode mode = ServiceMode.of(service);
     return List.copyOf(tasks.stream().collect(Collectors.groupingBy(task -> Slot.of(task, mode))).values());
   }
 
-  static Task newest(List<Task> place) {
+  public static Task newest(List<Task> place) {
     return place.stream().max(TaskTime.FIRST_MADE_FIRST).orElseThrow();
   }
 
@@ -27,7 +27,7 @@ final class SlotTasks {
    * Returns the last tasks of slots that stay empty: they ended by themselves and were not replaced. The leader shuts a task down
    * and creates the next one in one step (orchestration sheet, 9.1).
    */
-  static List<Task> givenUp(Service service, List<Task> tasks) {
+  public static List<Task> givenUp(Service service, List<Task> tasks) {
     return of(service, tasks).stream().filter(place -> place.stream().noneMatch(TaskStates::wanted))
         .map(SlotTasks::newest).filter(task -> !TaskStates.leaving(task) && endedByItself(task)).toList();
   }
