@@ -1,5 +1,6 @@
 package io.swarmd.network;
 
+import io.swarmd.agent.access.ListeningSockets;
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.access.TaskConnection;
 import io.swarmd.agent.exec.CallOrder;
@@ -163,6 +164,11 @@ final class NetworkedController extends ForwardingController {
     @Override
     public TaskConnection connect(int port) throws IOException {
       return access.connect(port);
+    }
+
+    @Override
+    public Optional<ListeningSockets> listeningSockets() {
+      return access.listeningSockets();
     }
 
     @Override

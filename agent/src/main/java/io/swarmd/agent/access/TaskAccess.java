@@ -5,6 +5,7 @@ import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.TaskCommand;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * Opens commands and connections in one task. Calls may block. They throw a runtime exception, whose message is shown to users,
@@ -49,5 +50,10 @@ public interface TaskAccess {
   /** Probes the paths from the task to others in one of its networks. */
   default NetworkProbeResult probe(NetworkProbe probe) throws IOException {
     throw new IllegalStateException("the task is in no network of this node's swarmd");
+  }
+
+  /** The sockets on which the task listens; empty if this node cannot see them. */
+  default Optional<ListeningSockets> listeningSockets() {
+    return Optional.empty();
   }
 }

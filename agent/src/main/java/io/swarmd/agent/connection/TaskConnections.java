@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.agent.access.CommandNotFound;
+import io.swarmd.agent.access.ServingCheck;
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.access.TaskConnection;
 import io.swarmd.agent.dispatch.DispatcherConnections;
@@ -214,14 +215,16 @@ public final class TaskConnections implements TaskWatcher, AutoCloseable {
           Optional<ToTask> call = manager.next();
           yield call.isPresent() ? Optional.of(access.call(call.get().getCall())) : Optional.empty();
         }
-        case PROBE -> {
-          byte[] result = access.probe(wanted.getProbe()).toByteArray();
-          sendOpened("");
-          output(result, result.length);
-          yield Optional.empty();
-        }
+        case PROBE -> respond(access.probe(wanted.getProbe()).toByteArray());
+        case SERVING -> respond(ServingCheck.run(access, wanted.getServing()).toByteArray());
         default -> throw unsupported();
       };
+    }
+
+    private Optional<TaskConnection> respond(byte[] result) throws IOException {
+      sendOpened("");
+      output(result, result.length);
+      return Optional.empty();
     }
 
     private Optional<TaskConnection> opened(String engineApi, TaskConnection connection) throws IOException {

@@ -1,5 +1,6 @@
 package io.swarmd.agent.process;
 
+import io.swarmd.agent.access.ListeningSockets;
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.access.TaskConnection;
 import io.swarmd.agent.system.NetworkNamespace;
@@ -26,6 +27,14 @@ record ProcessAccess(ProcessSpec spec, TaskDirectory directory, ProcessExecutorC
   @Override
   public TaskConnection connect(int port) throws IOException {
     return new NetworkNamespace(Path.of("/proc", Long.toString(process().pid()), "ns", "net")).connection(port);
+  }
+
+  @Override
+  public Optional<ListeningSockets> listeningSockets() {
+    Optional<ProcessTable.Identity> first = directory.process().filter(ProcessTable.Identity::isAlive);
+    Optional<ListeningSockets> found =
+        first.flatMap(process -> ListeningSockets.ofProcesses(process.pid(), ProcessTable.family(process.pid())));
+    return first.filter(ProcessTable.Identity::isAlive).isPresent() ? found : Optional.of(ListeningSockets.NONE);
   }
 
   @Override

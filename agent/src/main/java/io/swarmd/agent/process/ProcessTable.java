@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads information about processes from /proc. */
 final class ProcessTable {
@@ -11,6 +14,7 @@ final class ProcessTable {
   private static final Path PROC = Path.of("/proc");
   /** Index of the start time, counted from the field after the command's closing bracket. */
   private static final int START_FIELD = 19;
+  private static final int SESSION_FIELD = 3;
 
   private ProcessTable() {}
 
@@ -33,6 +37,14 @@ final class ProcessTable {
   /** The process that currently has this pid. */
   static Optional<Identity> find(long pid) {
     return stat(pid).map(fields -> new Identity(pid, Long.parseLong(fields[START_FIELD])));
+  }
+
+  /** The leader of a session, its members and its descendants. */
+  static Set<Long> family(long leader) {
+    Stream<ProcessHandle> session = ProcessHandle.allProcesses()
+        .filter(process -> stat(process.pid()).filter(fields -> Long.parseLong(fields[SESSION_FIELD]) == leader).isPresent());
+    return Stream.concat(session, ProcessHandle.of(leader).stream().flatMap(ProcessHandle::descendants))
+        .map(ProcessHandle::pid).collect(Collectors.toSet());
   }
 
   /** The kernel's boot id, which is new after each start of the machine. */

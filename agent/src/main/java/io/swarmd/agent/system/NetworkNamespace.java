@@ -39,6 +39,11 @@ public record NetworkNamespace(Path file) {
     return open(() -> connectHere(port));
   }
 
+  /** Opens a TCP socket in the namespace, without connecting it. The caller closes it. */
+  public SocketChannel socket() throws IOException {
+    return open(SocketChannel::open);
+  }
+
   /** Listens at a free port of 127.0.0.1 in the namespace. The caller closes the socket. */
   public ServerSocketChannel listen() throws IOException {
     return open(() -> ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getByName(LOCALHOST.getFirst()), 0)));

@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.agent.access.CommandNotFound;
+import io.swarmd.agent.access.ListeningSockets;
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.access.TaskConnection;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.api.v1.TerminalSize;
+import io.swarmd.testtools.Needs;
+import io.swarmd.testtools.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -144,6 +147,26 @@ class ProcessAccessTest {
       Recorder recorder = new Recorder();
       assertThat(port.listen(recorder)).isEmpty();
       assertThat(recorder.output).hasToString("answer");
+    }
+  }
+
+  @Test
+  @Needs("perl")
+  void listsOnlyTheSocketsOfTheTaskAndItsChildren() throws IOException {
+    int port = Ports.free();
+    String listen = "perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(Listen => 1, LocalPort => " + port + "); sleep'";
+    TaskController server = ProcessExecutor.open(directory.resolve("other"))
+        .controller(command("t2", "sh", "-c", listen + " & wait"), NoDependencies.INSTANCE);
+    try {
+      server.prepare().join();
+      server.start().join();
+      TaskAccess ofServer = server.access().orElseThrow();
+      await().untilAsserted(() -> assertThat(ofServer.listeningSockets().map(ListeningSockets::ports)).contains(List.of(port)));
+      assertThat(access.listeningSockets().orElseThrow().ports()).isEmpty();
+      server.shutdown().join();
+      assertThat(ofServer.listeningSockets()).contains(ListeningSockets.NONE);
+    } finally {
+      server.remove().join();
     }
   }
 }

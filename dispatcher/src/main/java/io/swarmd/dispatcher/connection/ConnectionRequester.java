@@ -43,7 +43,7 @@ final class ConnectionRequester {
   private static final String EARLIER_RELEASE =
       "the leader runs an earlier release of swarmd, which has no connections to tasks: upgrade it, too";
   /** These kinds name a task. All others are calls to a node. */
-  private static final Set<ToCase> TO_TASK = Set.of(ToCase.COMMAND, ToCase.PORT, ToCase.ENGINE, ToCase.PROBE);
+  private static final Set<ToCase> TO_TASK = Set.of(ToCase.COMMAND, ToCase.PORT, ToCase.ENGINE, ToCase.PROBE, ToCase.SERVING);
   private static final Map<ToCase, String> SUBJECTS =
       Map.of(ToCase.DRIVER, "CSI plugins", ToCase.IMAGE, "the images of a node", ToCase.VOLUME, "the volumes of a node",
           ToCase.LOCAL_VOLUMES, "the volumes of a node");

@@ -23,6 +23,7 @@ import io.swarmd.dispatcher.connection.ConnectionLimits;
 import io.swarmd.dispatcher.connection.ConnectionRequestsService;
 import io.swarmd.dispatcher.connection.NodeCalls;
 import io.swarmd.dispatcher.connection.NodeRpc;
+import io.swarmd.dispatcher.connection.NodeTaskProbes;
 import io.swarmd.dispatcher.connection.TaskConnectionsService;
 import io.swarmd.dispatcher.image.ImageCalls;
 import io.swarmd.dispatcher.image.ImageFinder;
@@ -146,7 +147,8 @@ public final class Manager implements AutoCloseable {
       BackupsFeature backups = BackupsFeature.over(connections.rpc, store, this::backupStub);
       VolumeNodes volumeNodes = new NodeVolumeCalls(connections.rpc)::query;
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
-          settings.self(), backups, volumeNodes, Optional.of(backups.keeperIn(settings.directory().path())::keep),
+          settings.self(), backups, volumeNodes, new NodeTaskProbes(connections.rpc, store::view),
+          Optional.of(backups.keeperIn(settings.directory().path())::keep),
           SwarmHistory.Storage.of(new DiskFiles(ManagerData.in(settings.directory()).history()), links)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(volumeNodes);

@@ -59,6 +59,7 @@ import io.swarmd.membership.role.RoleManager;
 import io.swarmd.membership.service.ChannelHealthProbe;
 import io.swarmd.membership.service.RaftMembershipService;
 import io.swarmd.membership.service.RaftService;
+import io.swarmd.model.rollout.TaskProbes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.raftstore.backup.BackupService;
@@ -138,7 +139,7 @@ final class ManagerParts implements AutoCloseable {
    */
   ManagerParts(Environment environment, Environment longLived, Metrics metrics, Store store, ManagerGroup group,
       Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, VolumeNodes volumeNodes,
-      Optional<BackupService.Keeper> keeper, SwarmHistory.Storage historyStorage) {
+      TaskProbes probes, Optional<BackupService.Keeper> keeper, SwarmHistory.Storage historyStorage) {
     this.environment = environment;
     this.longLived = longLived;
     this.metrics = metrics;

@@ -20,6 +20,7 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
+import io.swarmd.model.rollout.TaskProbes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.orchestrator.schedule.TaskCommands;
 import io.swarmd.store.ReplicatedLog;
@@ -83,7 +84,7 @@ public final class MemoryManager implements AutoCloseable {
       parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, connections.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), BackupsFeature.withoutStorage(), VolumeNodes.NONE,
-          Optional.empty(), SwarmHistory.Storage.of(new MemoryFiles(), connections.others())));
+          TaskProbes.NONE, Optional.empty(), SwarmHistory.Storage.of(new MemoryFiles(), connections.others())));
       List<Leadership.Part> leading = new ArrayList<>(
           parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {

@@ -1,6 +1,8 @@
 package io.swarmd.model.route;
 
 import io.swarmd.api.Annotations;
+import io.swarmd.api.EndpointSpec;
+import io.swarmd.api.PortConfig;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.schedule.Schedule;
@@ -50,6 +52,16 @@ public record Route(String host, int port, String path, boolean strip, boolean p
   /** Host and path. No two routes have the same. */
   public String name() {
     return host + path;
+  }
+
+  /** The port at which it reaches tasks: its own, else their only published TCP port, else 80. */
+  public int portIn(EndpointSpec endpoint) {
+    if (port != 0) {
+      return port;
+    }
+    List<Integer> targets = endpoint.getPortsList().stream()
+        .filter(config -> config.getProtocol() == PortConfig.Protocol.TCP).map(PortConfig::getTargetPort).distinct().toList();
+    return targets.size() == 1 ? targets.getFirst() : RouteProxy.HTTP;
   }
 
   /** The names of the secrets that it needs. */

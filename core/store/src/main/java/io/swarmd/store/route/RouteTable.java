@@ -3,7 +3,6 @@ package io.swarmd.store.route;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachmentConfig;
-import io.swarmd.api.PortConfig;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -55,9 +54,7 @@ public final class RouteTable {
   public record Entry(Route route, Service service, List<String> networkIds, String problem) {
 
     public int port() {
-      List<Integer> own = service.getSpec().getEndpoint().getPortsList().stream()
-          .filter(port -> port.getProtocol() == PortConfig.Protocol.TCP).map(PortConfig::getTargetPort).distinct().toList();
-      return route.port() != 0 ? route.port() : own.size() == 1 ? own.getFirst() : RouteProxy.HTTP;
+      return route.portIn(service.getSpec().getEndpoint());
     }
   }
 
@@ -86,7 +83,7 @@ public final class RouteTable {
             .thenComparing(service -> WireTime.instant(service.getMeta().getCreatedAt()))).toList();
     services.stream().filter(service -> labels(service).containsLabels(Route.LABEL)).forEach(this::addOwn);
     if (settings.getTraefikLabels()) {
-      TraefikMiddlewares middlewares = new TraefikMiddlewares(services, service -> Teams.of(service, view).map(Team::getName));
+      TraefikMiddlewares middlewares = middlewares(services, view);
       services.stream().filter(service -> !labels(service).containsLabels(Route.LABEL))
           .forEach(service -> addTraefikRoutes(service, middlewares));
     }
@@ -116,6 +113,24 @@ public final class RouteTable {
   /** As {@link #withLast}, for the final state of a stack deploy, in which no route may be shared. */
   public static RouteTable afterDeploy(String serviceId, StoreView view) {
     return new RouteTable(view, settings(view), serviceId, Purpose.CHECK_DEPLOY);
+  }
+
+  /** The routes that a version of a service asks for, by its own label or by Traefik's. Ignores conflicts. */
+  public static List<Route> requestedBy(Service version, StoreView view) {
+    if (labels(version).containsLabels(Route.LABEL) || !settings(view).getTraefikLabels()) {
+      return Route.of(labels(version));
+    }
+    List<Service> services = Stream.concat(Stream.of(version), view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).stream()
+        .filter(other -> !other.getId().equals(version.getId()))).toList();
+    try {
+      return TraefikLabels.read(version, middlewares(services, view)).routes();
+    } catch (IllegalArgumentException unreadable) {
+      return List.of();
+    }
+  }
+
+  private static TraefikMiddlewares middlewares(List<Service> services, StoreView view) {
+    return new TraefikMiddlewares(services, service -> Teams.of(service, view).map(Team::getName));
   }
 
   public static DoorSettings settings(StoreView view) {

@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.access;
 import com.github.dockerjava.api.command.ExecCreateCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectExecResponse;
+import io.swarmd.agent.access.ListeningSockets;
 import io.swarmd.agent.access.SocketConnection;
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.access.TaskConnection;
@@ -28,6 +29,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +38,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Access to a task that runs as a container.
@@ -46,6 +51,8 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
   private static final int CHUNK_BYTES = 32 << 10;
   private static final int ERROR_OUTPUT = 2;
   private static final int RESERVED_BYTES = 3;
+  /** Sandboxes such as gVisor and Kata have a network stack of their own, whose sockets /proc does not list. */
+  private static final Pattern SANDBOXES = Pattern.compile("runsc|gvisor|kata|krun|firecracker");
 
   @Override
   public TaskConnection attach(TaskCommand command, Runnable start) throws IOException {
@@ -95,6 +102,38 @@ public record ContainerAccess(Engine engine, Supplier<InspectContainerResponse> 
       throw new IllegalStateException("the task's node uses a remote Engine, at " + engine.address());
     }
     return new NetworkNamespace(EngineNamespaces.of(container.get())).connection(port);
+  }
+
+  @Override
+  public Optional<ListeningSockets> listeningSockets() {
+    InspectContainerResponse inspected = container.get();
+    Optional<ListeningSockets> found = isRunning(inspected) && isVisible(inspected) ? sockets(inspected) : Optional.empty();
+    return found.isPresent() || isRunning(container.get()) ? found : Optional.of(ListeningSockets.NONE);
+  }
+
+  private static boolean isRunning(InspectContainerResponse inspected) {
+    return Boolean.TRUE.equals(inspected.getState().getRunning());
+  }
+
+  /** In another PID namespace than the Engine's, the container's pid names another process or none. */
+  private boolean isVisible(InspectContainerResponse inspected) {
+    try {
+      return engine.isOnThisMachine()
+          && !SANDBOXES.matcher(Objects.toString(inspected.getHostConfig().getRuntime(), "")).find()
+          && Files.readString(Path.of("/proc/" + inspected.getState().getPidLong() + "/cgroup")).contains(inspected.getId());
+    } catch (IOException invisible) {
+      return false;
+    }
+  }
+
+  private static Optional<ListeningSockets> sockets(InspectContainerResponse inspected) {
+    long pid = inspected.getState().getPidLong();
+    String mode = Objects.toString(inspected.getHostConfig().getNetworkMode(), "");
+    if (!mode.equals("host") && !mode.startsWith("container:")) {
+      return ListeningSockets.ofNamespace(pid);
+    }
+    Stream<Long> descendants = ProcessHandle.of(pid).stream().flatMap(ProcessHandle::descendants).map(ProcessHandle::pid);
+    return ListeningSockets.ofProcesses(pid, Stream.concat(Stream.of(pid), descendants).collect(Collectors.toSet()));
   }
 
   @Override
