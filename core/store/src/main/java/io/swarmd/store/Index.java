@@ -24,6 +24,7 @@ import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.startorder.StartOrder;
@@ -90,7 +91,8 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final String ROUTED = "routed";
   /** Services with routes, also those in Traefik's labels. Others have no key. */
   public static final Index<Service> SERVICE_BY_ROUTE = new Index<>(Table.SERVICE, "route",
-      s -> s.getSpec().getAnnotations().containsLabels(Route.LABEL) || TraefikLabels.arePresent(s.getSpec())
+      s -> ServingVersion.specs(s).stream()
+          .anyMatch(spec -> spec.getAnnotations().containsLabels(Route.LABEL) || TraefikLabels.arePresent(spec))
           ? List.of(ROUTED) : List.of());
 
   /** By the names of the volumes that it has labels for backups on. */
@@ -187,7 +189,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
 
   private static List<String> ports(Service service) {
     List<PortConfig> asked = service.getSpec().getEndpoint().getPortsList();
-    List<PortConfig> given = service.getEndpoint().getPortsList();
+    List<PortConfig> given = ServingVersion.allocatedPorts(service);
     return asked.isEmpty() && given.isEmpty() ? List.of() : portKeys(Stream.concat(asked.stream(), given.stream()).toList());
   }
 

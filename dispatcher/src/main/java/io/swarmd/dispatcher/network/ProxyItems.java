@@ -1,5 +1,6 @@
 package io.swarmd.dispatcher.network;
 
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.DoorCertificate;
 import io.swarmd.api.v1.DoorConfig;
 import io.swarmd.api.v1.DoorKeys;
@@ -7,17 +8,22 @@ import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.RouteAccess;
+import io.swarmd.api.v1.RouteTarget;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.Header;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Change;
+import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.route.RouteHost;
 import io.swarmd.store.route.RouteTable;
+import io.swarmd.store.route.RouteTargets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +38,32 @@ final class ProxyItems {
 
   private final Topics topics;
   private Map<String, RouteHost> hosts = Map.of();
+
+  private final Map<String, List<RouteItem>> routesByService = new HashMap<>();
+
+  /** A published route, which changes with the tasks of other versions. */
+  private record RouteItem(DoorRoute.Builder item, RouteTargets targets) {
+
+    /** Returns whether the item has changed. */
+    boolean update(String taskId, StoreView view) {
+      RouteTarget usual = targets.usual();
+      RouteTarget target =
+          view.get(Table.TASK, taskId).filter(TaskStates::onAgent).map(task -> targets.of(task, view)).orElse(usual);
+      if (target.equals(item.getTaskTargetsOrDefault(taskId, usual))) {
+        return false;
+      }
+      if (target.equals(usual)) {
+        item.removeTaskTargets(taskId);
+      } else {
+        item.putTaskTargets(taskId, target);
+      }
+      return true;
+    }
+
+    NetworkChange toChange() {
+      return NetworkChange.newBuilder().setRoute(item).build();
+    }
+  }
 
   ProxyItems(Topics topics) {
     this.topics = topics;
@@ -49,6 +81,19 @@ final class ProxyItems {
     }
     changedHosts.forEach(name -> name.map(hosts::get).flatMap(host -> certificate(host, after))
         .ifPresent(item -> topics.publish(topics.proxy(), item, false)));
+    for (Change<?> change : changes) {
+      if (change.object() instanceof Task task) {
+        updateTargets(task, after);
+      }
+    }
+  }
+
+  private void updateTargets(Task task, StoreView view) {
+    for (RouteItem route : routesByService.getOrDefault(task.getServiceId(), List.of())) {
+      if (route.update(task.getId(), view)) {
+        topics.publish(topics.proxy(), route.toChange(), false);
+      }
+    }
   }
 
   /** While the settings are unreadable, the published items stay as they are. A manager that has none uses the defaults. */
@@ -60,9 +105,10 @@ final class ProxyItems {
 
   private void replace(RouteTable table, StoreView view) {
     hosts = table.hosts();
+    routesByService.clear();
     List<NetworkChange> items = new ArrayList<>(List.of(config(table.settings(), view)));
     for (RouteHost host : hosts.values()) {
-      host.paths().forEach(path -> items.add(route(path, host)));
+      host.paths().forEach(path -> items.add(addRoute(path, host, view)));
       certificate(host, view).ifPresent(items::add);
     }
     Set<NetworkChange> kept = items.stream().map(Removals::of).collect(Collectors.toSet());
@@ -80,7 +126,14 @@ final class ProxyItems {
         .addAllProxyProtocolFrom(settings.getProxyProtocolFromList())).build();
   }
 
-  private static NetworkChange route(RouteTable.Entry entry, RouteHost host) {
+  private NetworkChange addRoute(RouteTable.Entry entry, RouteHost host, StoreView view) {
+    RouteItem route = new RouteItem(route(entry, host), new RouteTargets(entry));
+    view.find(Index.TASK_BY_SERVICE, entry.service().getId()).forEach(task -> route.update(task.getId(), view));
+    routesByService.computeIfAbsent(entry.service().getId(), _ -> new ArrayList<>()).add(route);
+    return route.toChange();
+  }
+
+  private static DoorRoute.Builder route(RouteTable.Entry entry, RouteHost host) {
     Route route = entry.route();
     DoorRoute.Builder item = DoorRoute.newBuilder().setName(route.name())
         .setServiceId(entry.service().getId()).addAllNetworkIds(entry.networkIds()).setPort(entry.port()).setStrip(route.strip())
@@ -96,7 +149,7 @@ final class ProxyItems {
     } else {
       item.addAllLogins(access.getLoginsList());
     }
-    return NetworkChange.newBuilder().setRoute(item).build();
+    return item;
   }
 
   private static Optional<NetworkChange> certificate(RouteHost host, StoreView view) {

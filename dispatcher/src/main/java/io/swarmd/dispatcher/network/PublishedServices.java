@@ -2,11 +2,14 @@ package io.swarmd.dispatcher.network;
 
 import io.swarmd.api.Endpoint.VirtualIP;
 import io.swarmd.api.EndpointSpec.ResolutionMode;
+import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkService;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.rollout.ServingVersion;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +37,8 @@ final class PublishedServices {
     return Set.copyOf(services.keySet());
   }
 
-  void put(Service service) {
+  void put(Service stored) {
+    Service service = ServingVersion.of(stored);
     set(service.getId(), new Offer(ServiceItems.of(service, id -> topics.network(id).isPresent()),
         AttachedTask.ingress(service.getEndpoint().getPortsList(), service.getSpec().getAnnotations())));
   }
@@ -85,8 +89,17 @@ final class PublishedServices {
       }
       NetworkTraits.requestedBy(service.getSpec()).stream().filter(config -> items.containsKey(config.getTarget()))
           .forEach(config -> items.get(config.getTarget()).addAllAliases(config.getAliasesList()));
+      if (ServingVersion.overlaps(service)) {
+        // In a network that only the other version has, the name would resolve to an address without tasks.
+        List<String> own = networkIds(service.getSpec());
+        networkIds(service.getPreviousSpec()).stream().filter(id -> !own.contains(id)).forEach(items::remove);
+      }
       return items.values().stream().filter(item -> isOverlay.test(item.getNetworkId()))
           .map(NetworkService.Builder::build).toList();
+    }
+
+    private static List<String> networkIds(ServiceSpec spec) {
+      return NetworkTraits.requestedBy(spec).stream().map(NetworkAttachmentConfig::getTarget).toList();
     }
 
     private static NetworkService.Builder item(

@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import io.swarmd.api.Network;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.DoorSettings;
@@ -17,6 +19,7 @@ import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.store.route.RouteTable;
 import io.swarmd.store.state.StoreState;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +84,49 @@ class ProxyItemsTest {
   void hstsCoversTheHost() {
     assertThat(docs(swarm("a.test hsts", "a.test/docs")).orElseThrow().getHsts()).isTrue();
     assertThat(docs(swarm("b.test hsts", "a.test/docs")).orElseThrow().getHsts()).isFalse();
+  }
+
+  @Test
+  void routesOfADeployChangeAtItsSwitch() {
+    Service.Builder service = updated("a.test:81/docs", "b.test:82/docs");
+    service.getRolloutBuilder().setOfDeploy(true).setNextSet(1).getTrialBuilder();
+    assertThat(docs(service).getName()).isEqualTo("a.test/docs");
+
+    Service.Builder unrouted = service.clone();
+    unrouted.getSpecBuilder().getAnnotationsBuilder().clearLabels();
+    assertThat(docs(unrouted).getPort()).isEqualTo(81);
+
+    service.getRolloutBuilder().clearTrial().clearNextSet().setServingSet(1).getKeptBuilder();
+    assertThat(docs(service).getName()).isEqualTo("b.test/docs");
+  }
+
+  @Test
+  void anOldTaskIsReachedAtThePortOfItsVersion() {
+    Service.Builder service = updated("a.test:81/docs", "a.test:82/docs");
+    assertThat(docs(service).getPort()).isEqualTo(82);
+    assertThat(docs(service).getTaskTargetsOrThrow("old").getPort()).isEqualTo(81);
+  }
+
+  @Test
+  void aCorrectedLabelAppliesToRunningTasks() {
+    Service.Builder service = updated("a.test:81/docs", "a.test:82/docs");
+    service.getSpecBuilder().setTask(service.getPreviousSpec().getTask());
+    assertThat(docs(service).getTaskTargetsMap()).isEmpty();
+  }
+
+  private static Service.Builder updated(String oldRoutes, String newRoutes) {
+    Service.Builder service = service("web", newRoutes).toBuilder().setPreviousSpec(service("web", oldRoutes).getSpec());
+    service.getPreviousSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("web:1");
+    service.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("web:2");
+    service.getSpecVersionBuilder().setIndex(2);
+    return service;
+  }
+
+  /** With one task of the previous version. */
+  private static DoorRoute docs(Service.Builder service) {
+    Task.Builder old = NetworkSamples.task("old", "n", "web", TaskState.RUNNING, List.of("front")).toBuilder()
+        .setSpec(service.getPreviousSpec().getTask()).setServiceAnnotations(service.getPreviousSpec().getAnnotations());
+    return docs(swarm("x.test", "y.test").with(service.build(), old.build())).orElseThrow();
   }
 
   private static String accessToDocs(StoreState view) {

@@ -18,6 +18,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -149,7 +150,7 @@ final class Decisions {
         return new Verdict.Settled<>();
       }
       String serviceId = task.getServiceId();
-      Optional<Service> service = view.get(Table.SERVICE, serviceId);
+      Optional<Service> service = view.get(Table.SERVICE, serviceId).map(stored -> ServingVersion.ofTask(stored, task));
       if (!serviceId.isEmpty() && !(service.isPresent() && settledServices.contains(serviceId))) {
         return Verdict.waits(Lack.service(serviceId), "");
       }

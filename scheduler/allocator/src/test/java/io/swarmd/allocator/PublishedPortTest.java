@@ -177,4 +177,24 @@ class PublishedPortTest extends AllocatorFixture {
     configured.put(Table.TASK, task("t", "s")).settle();
     assertThat(configured.get(Table.TASK, "t").getStatus().getState()).isEqualTo(TaskState.PENDING);
   }
+
+  @Test
+  void bothVersionsOfADeployKeepTheirPorts() {
+    cluster.put(Table.NETWORK, ingress()).put(Table.SERVICE, service("s", vip(port(0, 80)))).settle();
+    Service old = service1("s");
+    Service.Builder trial = old.toBuilder().setPreviousSpec(old.getSpec()).setSpec(service("s", vip()).getSpec());
+    trial.getRolloutBuilder().setOfDeploy(true).setNextSet(1).getTrialBuilder();
+    cluster.put(Table.SERVICE, trial.build()).put(Table.TASK, task("restarted", "s"))
+        .put(Table.TASK, task("next", "s").toBuilder().setTaskSet(1).build()).settle();
+    cluster.put(Table.SERVICE, service("other", vip(port(30_000, 80)))).settle();
+
+    assertThat(task1("restarted").getEndpoint()).isEqualTo(old.getEndpoint());
+    assertThat(task1("restarted").getNetworksCount()).isOne();
+    assertThat(task1("next").getEndpoint().getPortsList()).isEmpty();
+    assertThat(service1("other").hasEndpoint()).isFalse();
+
+    cluster.put(Table.SERVICE, service1("s").toBuilder().setSpec(old.getSpec()).clearRollout().build()).settle();
+    assertThat(service1("s").getEndpoint()).isEqualTo(old.getEndpoint());
+    assertThat(service1("s").hasPreviousEndpoint()).isFalse();
+  }
 }

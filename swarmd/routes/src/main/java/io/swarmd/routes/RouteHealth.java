@@ -22,13 +22,16 @@ import io.swarmd.store.Table;
 import io.swarmd.store.route.ProxyReports;
 import io.swarmd.store.route.RouteHost;
 import io.swarmd.store.route.RouteTable;
+import io.swarmd.store.route.RouteTargets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reports the health of each route. Each problem includes its fix (docs/reference/route-status.md). Pure. */
@@ -145,10 +148,18 @@ public final class RouteHealth {
       add(status, TASK_PORT, ReasonCode.ROUTE_WITHOUT_TASK, isStarting(service) ? RouteChecks.unknown("a task is starting")
           : RouteChecks.failed(ReasonCode.ROUTE_WITHOUT_TASK + "see \"docker service ps " + status.getServiceName() + "\""));
     } else {
-      TaskPortCheck port = new TaskPortCheck(tasks, entry.port(), proxies.reports(), now);
+      TaskPortCheck port = portCheck(entry, tasks);
       add(status, TASK_PORT, port.isClosed() ? ReasonCode.ROUTE_PORT_CLOSED : ReasonCode.OTHER,
           port.of(status.getName(), status.getServiceName()));
     }
+  }
+
+  /** While versions with different ports serve, the route's own port is the one in question. */
+  private TaskPortCheck portCheck(RouteTable.Entry entry, List<Task> tasks) {
+    RouteTargets targets = new RouteTargets(entry);
+    Map<Integer, List<Task>> byPort = tasks.stream().collect(Collectors.groupingBy(task -> targets.of(task, view).getPort()));
+    int port = byPort.containsKey(entry.port()) ? entry.port() : Collections.min(byPort.keySet());
+    return new TaskPortCheck(byPort.get(port), port, proxies.reports(), now);
   }
 
   private List<Task> servingTasks(Service service) {

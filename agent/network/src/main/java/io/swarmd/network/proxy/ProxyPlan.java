@@ -2,6 +2,7 @@ package io.swarmd.network.proxy;
 
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.api.v1.RouteTarget;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.state.ClusterNetworks;
@@ -23,6 +24,12 @@ record ProxyPlan(ProxyTable table, Map<String, Set<Server>> servers, Set<String>
 
   /** A task as an HAProxy server. The name encodes all fields, so any change yields a new server. */
   record Server(String taskId, String address, int port, boolean h2c) {
+
+    static Server of(String taskId, IpAddress address, DoorRoute route) {
+      RouteTarget target =
+          route.getTaskTargetsOrDefault(taskId, RouteTarget.newBuilder().setPort(route.getPort()).setH2C(route.getH2C()).build());
+      return new Server(taskId, address.toString(), target.getPort(), target.getH2C());
+    }
 
     String name() {
       return taskId + "_" + address + "_" + port + (h2c ? "_h2" : "");
@@ -51,7 +58,7 @@ record ProxyPlan(ProxyTable table, Map<String, Set<Server>> servers, Set<String>
           .flatMap(id -> byNetwork.getOrDefault(id, Map.of()).getOrDefault(route.getServiceId(), List.of()).stream())
           .forEach(task -> task.getAddressesList().stream().flatMap(address -> Subnet.parseAddress(address).stream())
               .filter(IpAddress::isIpv4).findFirst().ifPresent(address -> byTask.putIfAbsent(task.getTaskId(),
-                  new Server(task.getTaskId(), address.toString(), route.getPort(), route.getH2C()))));
+                  Server.of(task.getTaskId(), address, route))));
       servers.put(route.getName(), Set.copyOf(byTask.values()));
     }
     return new ProxyPlan(state.proxy(), servers, lost);

@@ -5,6 +5,7 @@ import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.rollout.ServingVersion;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public final class PortConflict {
 
   private static Optional<String> with(Service other, List<PortConfig> wanted) {
     List<PortConfig> taken = Stream.concat(published(other.getSpec().getEndpoint().getPortsList()),
-        published(other.getEndpoint().getPortsList())).toList();
+        published(ServingVersion.allocatedPorts(other))).toList();
     for (PortConfig port : wanted) {
       for (PortConfig existing : taken) {
         if (collide(port, existing)) {

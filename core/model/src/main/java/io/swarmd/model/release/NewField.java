@@ -124,6 +124,7 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(TaskStatus.getDescriptor(), "loss", Release.FIFTH),
       write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),
       drop(Service.getDescriptor(), "resolved_image", Release.FIFTH, "a resolved tag"),
+      reject(Service.getDescriptor(), "previous_endpoint", Release.SIXTH, "a deploy that changes ports"),
       write(Rollout.getDescriptor(), "of_deploy", Release.SIXTH));
 
   private static final Map<Descriptor, List<NewField>> GATED =

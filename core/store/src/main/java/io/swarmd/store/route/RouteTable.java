@@ -10,6 +10,7 @@ import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.ReleasedService;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
@@ -79,12 +80,14 @@ public final class RouteTable {
     this.view = view;
     this.settings = settings;
     List<Service> services = view.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).stream()
+        .map(service -> purpose == Purpose.SERVE ? ServingVersion.of(service) : service)
         .sorted(Comparator.comparing((Service service) -> service.getId().equals(lastServiceId))
             .thenComparing(service -> WireTime.instant(service.getMeta().getCreatedAt()))).toList();
     services.stream().filter(service -> labels(service).containsLabels(Route.LABEL)).forEach(this::addOwn);
     if (settings.getTraefikLabels()) {
       TraefikMiddlewares middlewares = middlewares(services, view);
       services.stream().filter(service -> !labels(service).containsLabels(Route.LABEL))
+          .filter(service -> TraefikLabels.arePresent(service.getSpec()))
           .forEach(service -> addTraefikRoutes(service, middlewares));
     }
     if (purpose == Purpose.SERVE) {
@@ -141,12 +144,17 @@ public final class RouteTable {
   public static boolean isChangedBy(Change<?> change, StoreView after) {
     return switch (change.object()) {
       case Service service -> change.wasOrIs(Service.class, RouteTable::isRouted)
-          && !(change instanceof Change.Updated<?> updated && ((Service) updated.old()).getSpec().equals(service.getSpec()));
+          && !(change instanceof Change.Updated<?> updated && routesAlike((Service) updated.old(), service));
       case Secret secret -> ProxySecrets.is(secret)
           ? secret.getId().equals(ProxySecrets.SETTINGS) || secret.getId().equals(ProxySecrets.RELEASED) : hasRoutes(after);
       case Network _ -> hasRoutes(after);
       default -> Teams.changesPolicy(change) && hasRoutes(after);
     };
+  }
+
+  private static boolean routesAlike(Service one, Service other) {
+    return ServingVersion.specs(one).equals(ServingVersion.specs(other))
+        && ServingVersion.isPrevious(one) == ServingVersion.isPrevious(other);
   }
 
   private static boolean isRouted(Service service) {

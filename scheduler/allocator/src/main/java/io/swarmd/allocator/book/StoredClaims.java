@@ -9,6 +9,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.task.TaskStates;
 import java.time.Instant;
 import java.util.HashSet;
@@ -36,10 +37,10 @@ public final class StoredClaims {
 
   public static Set<Claim> of(Service service) {
     Set<Claim> claims = new HashSet<>();
-    for (Endpoint.VirtualIP vip : service.getEndpoint().getVirtualIpsList()) {
+    for (Endpoint.VirtualIP vip : ServingVersion.virtualIps(service)) {
       address(vip.getNetworkId(), vip.getAddr()).ifPresent(claims::add);
     }
-    for (PortConfig port : service.getEndpoint().getPortsList()) {
+    for (PortConfig port : ServingVersion.allocatedPorts(service)) {
       if (port.getPublishMode() == PublishMode.INGRESS && port.getPublishedPort() != 0) {
         claims.add(new Claim.Port(PortNumber.published(port)));
       }

@@ -12,12 +12,14 @@ import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.port.PortIdentity;
 import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.rollout.ServingVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -41,41 +43,50 @@ public final class ServiceRule {
     Subject subject = new Subject(Subject.Kind.SERVICE, service.getId());
     Set<Claim> before = book.heldBy(subject);
     try {
-      Endpoint endpoint = endpoint(service, subject, book, ingress);
-      boolean bare = !service.getSpec().hasEndpoint() && endpoint.equals(Endpoint.getDefaultInstance());
-      if (bare ? !service.hasEndpoint() : endpoint.equals(service.getEndpoint()) && service.hasEndpoint()) {
-        return new Verdict.Settled<>();
-      }
-      Service.Builder changed = service.toBuilder();
-      return Verdict.write((bare ? changed.clearEndpoint() : changed.setEndpoint(endpoint)).build());
+      Service allocated = allocated(service, subject, book, ingress);
+      return allocated.equals(service) ? new Verdict.Settled<>() : Verdict.write(allocated);
     } catch (UnavailableException refusal) {
       book.settle(subject, before);
       return Verdict.waits(refusal.shortOf(), refusal.getMessage());
     }
   }
 
-  private static Endpoint endpoint(Service service, Subject subject, Book book, Optional<AllocatedNetwork> ingress) {
-    Endpoint.Builder endpoint = Endpoint.newBuilder();
-    if (service.getSpec().hasEndpoint()) {
-      endpoint.setSpec(service.getSpec().getEndpoint());
-    }
+  /** While a deploy runs two versions, each has its own ports, and they share the virtual IPs of all their networks. */
+  private static Service allocated(Service service, Subject subject, Book book, Optional<AllocatedNetwork> ingress) {
+    List<ServiceSpec> specs = ServingVersion.specs(service);
     // Checked before ports are chosen, so that a service that waits for a network uses no port numbers.
-    wantedNetworks(service, ingress).forEach(id -> requireNetwork(id, book));
-    endpoint.addAllPorts(PortChoice.take(service, subject, book));
-    if (service.getSpec().getEndpoint().getMode() == ResolutionMode.VIP) {
-      endpoint.addAllVirtualIps(virtualIps(service, subject, book, ingress));
+    specs.forEach(spec -> wantedNetworks(spec, ingress).forEach(id -> requireNetwork(id, book)));
+    Endpoint.Builder endpoint = withPorts(service, service.getSpec(), subject, book);
+    Optional<Endpoint.Builder> previous = Optional.of(specs.getLast())
+        .filter(spec -> !spec.getEndpoint().equals(endpoint.getSpec())).map(spec -> withPorts(service, spec, subject, book));
+    List<VirtualIP> virtualIps = virtualIps(service, subject, book, ingress);
+    Stream.concat(Stream.of(endpoint), previous.stream()).filter(each -> each.getSpec().getMode() == ResolutionMode.VIP)
+        .forEach(each -> each.addAllVirtualIps(virtualIps));
+    Service.Builder changed = service.toBuilder().clearEndpoint().clearPreviousEndpoint();
+    if (endpoint.hasSpec() || endpoint.getVirtualIpsCount() > 0) {
+      changed.setEndpoint(endpoint);
     }
-    return endpoint.build();
+    previous.ifPresent(changed::setPreviousEndpoint);
+    return changed.build();
+  }
+
+  private static Endpoint.Builder withPorts(Service service, ServiceSpec spec, Subject subject, Book book) {
+    Endpoint.Builder endpoint = Endpoint.newBuilder();
+    if (spec.hasEndpoint()) {
+      endpoint.setSpec(spec.getEndpoint());
+    }
+    return endpoint.addAllPorts(
+        new PortChoice(subject, book).choose(spec.getEndpoint().getPortsList(), ServingVersion.endpoint(service, spec)));
   }
 
   /** The ingress network first, then those of the spec in their order. */
-  private static Set<String> wantedNetworks(Service service, Optional<AllocatedNetwork> ingress) {
+  private static Set<String> wantedNetworks(ServiceSpec spec, Optional<AllocatedNetwork> ingress) {
     Set<String> wanted = new LinkedHashSet<>();
-    if (NetworkTraits.needsIngress(service.getSpec().getEndpoint())) {
+    if (NetworkTraits.needsIngress(spec.getEndpoint())) {
       wanted.add(ingress.map(network -> network.network().getId())
           .orElseThrow(() -> new UnavailableException(Lack.INGRESS, "ingress network is missing")));
     }
-    for (NetworkAttachmentConfig config : NetworkTraits.requestedBy(service.getSpec())) {
+    for (NetworkAttachmentConfig config : NetworkTraits.requestedBy(spec)) {
       wanted.add(config.getTarget());
     }
     return wanted;
@@ -110,9 +121,11 @@ public final class ServiceRule {
   private static List<VirtualIP> virtualIps(Service service, Subject subject, Book book,
       Optional<AllocatedNetwork> ingress) {
     Set<NetworkAddress> missing = new LinkedHashSet<>();
-    wantedNetworks(service, ingress).forEach(id -> NetworkAddress.in(requireNetwork(id, book)).forEach(missing::add));
+    ServingVersion.specs(service).stream().filter(spec -> spec.getEndpoint().getMode() == ResolutionMode.VIP)
+        .flatMap(spec -> wantedNetworks(spec, ingress).stream())
+        .forEach(id -> NetworkAddress.in(requireNetwork(id, book)).forEach(missing::add));
     List<VirtualIP> result = new ArrayList<>();
-    for (VirtualIP stored : service.getEndpoint().getVirtualIpsList()) {
+    for (VirtualIP stored : ServingVersion.virtualIps(service)) {
       NetworkAddress place = NetworkAddress.of(stored);
       if (missing.contains(place) && still(stored, place, subject, book)) {
         missing.remove(place);
@@ -152,12 +165,7 @@ public final class ServiceRule {
     }
 
     /** @throws UnavailableException if a port is not available */
-    static List<PortConfig> take(Service service, Subject subject, Book book) {
-      return new PortChoice(subject, book)
-          .choose(service.getSpec().getEndpoint().getPortsList(), service.getEndpoint());
-    }
-
-    private List<PortConfig> choose(List<PortConfig> wanted, Endpoint stored) {
+    List<PortConfig> choose(List<PortConfig> wanted, Endpoint stored) {
       // Ports with fixed numbers come first, so that their numbers are not chosen for others.
       wanted.stream().filter(port -> !automatic(port) && port.getPublishMode() == PublishMode.INGRESS)
           .forEach(this::takeNamed);

@@ -14,6 +14,7 @@ import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.Passwords;
 import io.swarmd.model.route.Route;
@@ -145,8 +146,8 @@ public final class RouteUse {
   }
 
   private static Stream<Service> users(StoreView all, Secret secret) {
-    return all.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).stream().filter(service -> Route.of(service.getSpec().getAnnotations())
-        .stream().flatMap(route -> route.secrets().stream())
+    return all.find(Index.SERVICE_BY_ROUTE, Index.ROUTED).stream().filter(service -> ServingVersion.specs(service).stream()
+        .flatMap(spec -> Route.of(spec.getAnnotations()).stream()).flatMap(route -> route.secrets().stream())
         .anyMatch(secret.getSpec().getAnnotations().getName()::equalsIgnoreCase));
   }
 
