@@ -101,7 +101,7 @@ final class NetworkReconciler {
 
   NetworkReconciler(EventLoop loop, NetworkNamespace own, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays,
       VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, NetworkServices helpers, PeerMonitor peers,
-      BusyPorts busyPorts) {
+      BusyPorts busyPorts, Withdrawals withdrawals) {
     this.loop = loop;
     this.own = own;
     this.underlay = underlay;
@@ -115,7 +115,7 @@ final class NetworkReconciler {
     this.peers = peers;
     this.busyPorts = busyPorts;
     peers.onVerdictChange(this::scheduleWrite);
-    this.withdrawals = new Withdrawals(loop);
+    this.withdrawals = withdrawals;
     this.adoption = new Adoption(loop, this::scheduleWrite);
     loop.schedule(COMPARE_INTERVAL, this::compare);
     loop.schedule(TUNNEL_INTERVAL, this::watchTunnel);
@@ -134,6 +134,7 @@ final class NetworkReconciler {
     received = latest;
     down.retainListed(received);
     state = down.withdrawFrom(received);
+    withdrawals.trackSwitches(tasks.all(), state);
     withdrawals.update(state);
     adoption.begin();
     if (!sameNodes) {

@@ -126,7 +126,7 @@ public final class NodeNetworks implements TaskNetworks {
     this.ingress = new IngressLeg(own, overlays);
     this.peers = new PeerMonitor(environment, loop, nodeId, new OverlayProbes(overlays), () -> changed.run());
     this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers, peers,
-        new BusyPorts(loop, helpers.ports(), () -> changed.run()));
+        new BusyPorts(loop, helpers.ports(), () -> changed.run()), new Withdrawals(loop, environment::monotonicNanos));
     if (isFirstDaemon) {
       loop.execute(reconciler::skipAdoption);
     }

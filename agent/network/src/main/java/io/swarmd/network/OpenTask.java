@@ -2,9 +2,12 @@ package io.swarmd.network;
 
 import io.swarmd.agent.network.ProcessNetwork;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.state.ClusterNetworks;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A task on this node whose network is open.
@@ -20,9 +23,17 @@ record OpenTask(Task task, NetworkNamespace namespace, OutsideLink outside, Opti
 
   /** Returns whether the task takes new connections in any of its networks, according to the managers. */
   boolean isServing(ClusterNetworks state) {
+    return endpoints(state).anyMatch(NetworkEndpoint::getServing);
+  }
+
+  /** Returns whether the task is kept after a switch to a newer set. */
+  boolean isSuperseded(ClusterNetworks state) {
+    return endpoints(state).anyMatch(NetworkEndpoint::getSuperseded);
+  }
+
+  private Stream<NetworkEndpoint> endpoints(ClusterNetworks state) {
     return task.getNetworksList().stream()
-        .map(attachment -> state.members(attachment.getNetwork().getId()).endpoints().get(task.getId()))
-        .anyMatch(endpoint -> endpoint != null && endpoint.getServing());
+        .map(attachment -> state.members(attachment.getNetwork().getId()).endpoints().get(task.getId())).filter(Objects::nonNull);
   }
 
   /** Returns whether the managers have sent the members of all its networks. */

@@ -7,21 +7,24 @@ import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.task.ShownTask;
+import io.swarmd.network.kernel.ClientConnection;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.state.ClusterNetworks;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Tasks that are about to be stopped. Managers announce to all nodes that a task takes no new connections before they tell its
- * own node to stop it. So once this node has the announcement, the other nodes need only a moment more. Proxies then finish their
- * requests and close their connections, which the task also waits for (docs/reference/routes.md, 3). Not thread-safe: runs on one
- * loop.
+ * own node to stop it. So once this node has the announcement, the other nodes need only a moment more. The task also waits for
+ * requests in flight (docs/reference/routes.md, 3). Not thread-safe: runs on one loop.
  */
 final class Withdrawals {
 
@@ -33,18 +36,34 @@ final class Withdrawals {
   private static final Duration DRAIN_POLL = Duration.ofMillis(100);
   private static final Duration REQUEST_POLL = Duration.ofMillis(20);
 
-  /** A connection without data for this long is taken to be in a client's pool. */
-  private static final Duration IDLE_TIME = Duration.ofSeconds(2);
+  /** How long a superseded task keeps its clients after the switch, even if its set is dropped sooner. */
+  private static final Duration MIN_KEEP_TIME = Duration.ofMinutes(1);
 
   private final EventLoop loop;
+  private final LongSupplier nanos;
+  /** The deadlines of superseded tasks, by id. */
+  private final Map<String, Long> keptUntil = new HashMap<>();
   private final Map<String, Leaving> leaving = new HashMap<>();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
 
   /** @param done completes when new connections go to other tasks */
   private record Leaving(OpenTask task, CompletableFuture<Void> done, boolean settling) {}
 
-  Withdrawals(EventLoop loop) {
+  /** @param nanos a monotonic clock; on a busy machine, polls take much longer than their interval */
+  Withdrawals(EventLoop loop, LongSupplier nanos) {
     this.loop = loop;
+    this.nanos = nanos;
+  }
+
+  /** Records when tasks lose their traffic to a newer set. */
+  void trackSwitches(Collection<OpenTask> tasks, ClusterNetworks latest) {
+    for (OpenTask open : tasks) {
+      if (open.isSuperseded(latest)) {
+        keptUntil.putIfAbsent(open.task().getId(), deadlineIn(MIN_KEEP_TIME));
+      } else if (open.isServing(latest)) {
+        keptUntil.remove(open.task().getId());
+      }
+    }
   }
 
   boolean has(String taskId) {
@@ -75,9 +94,9 @@ final class Withdrawals {
         return task;
       }
       if (hasAlternative(task.task())) {
-        loop.schedule(PROPAGATION_DELAY, () -> drain(task, ShownTask.grace(task.task().task())));
+        loop.schedule(PROPAGATION_DELAY, () -> drain(task, graceDeadline(task)));
       } else {
-        loop.execute(() -> finishRequests(task, PROPAGATION_DELAY));
+        loop.execute(() -> finishRequests(task, deadlineIn(PROPAGATION_DELAY)));
       }
       return new Leaving(task.task(), task.done(), true);
     });
@@ -85,6 +104,10 @@ final class Withdrawals {
 
   /** Whether new connections are better off once all nodes avoid the task: another task takes them, or a proxy holds them. */
   private boolean hasAlternative(OpenTask open) {
+    return hasReplacement(open) || RouteProxy.is(open.task()) || mayHaveRoute(open);
+  }
+
+  private boolean hasReplacement(OpenTask open) {
     Task task = open.task();
     String serviceId = task.getServiceId();
     boolean inNetworks = task.getNetworksList().stream()
@@ -92,7 +115,7 @@ final class Withdrawals {
         .anyMatch(endpoint -> endpoint.getServing() && endpoint.getServiceId().equals(serviceId));
     boolean behindPorts = new LocalTask(task, open.outside(), false).ingressPorts()
         .anyMatch(port -> !state.shares().getOrDefault(port, Map.of()).isEmpty());
-    return inNetworks || behindPorts || RouteProxy.is(task) || mayHaveRoute(open);
+    return inNetworks || behindPorts;
   }
 
   /** Only nodes with a proxy know the routes. */
@@ -101,21 +124,46 @@ final class Withdrawals {
         || state.proxy().routes().values().stream().anyMatch(route -> route.getServiceId().equals(open.task().getServiceId())));
   }
 
-  /** Gives requests in flight as much time as they have with other replicas. */
-  private void finishRequests(Leaving task, Duration left) {
-    if (!task.done().isDone() && left.isPositive() && inspect(task.task(), namespace -> namespace.hasActiveClients(IDLE_TIME))) {
-      loop.schedule(REQUEST_POLL, () -> finishRequests(task, left.minus(REQUEST_POLL)));
+  /** Nothing takes new requests until the only replica has stopped, so it waits only briefly. */
+  private void finishRequests(Leaving task, long deadline) {
+    if (!task.done().isDone() && isBefore(deadline)
+        && inspect(task.task(), namespace -> namespace.hasActiveClients(ClientConnection.IDLE_TIME))) {
+      loop.schedule(REQUEST_POLL, () -> finishRequests(task, deadline));
     } else {
-      drain(task, ShownTask.grace(task.task().task()));
+      drain(task, graceDeadline(task));
     }
   }
 
-  private void drain(Leaving task, Duration left) {
-    if (!task.done().isDone() && left.isPositive() && isUsedByProxy(task.task())) {
-      loop.schedule(DRAIN_POLL, () -> drain(task, left.minus(DRAIN_POLL)));
+  private void drain(Leaving task, long deadline) {
+    if (!task.done().isDone() && (isKeptForClients(task.task()) || (isBefore(deadline) && hasRequests(task.task())))) {
+      loop.schedule(DRAIN_POLL, () -> drain(task, deadline));
     } else {
       task.done().complete(null);
     }
+  }
+
+  private long graceDeadline(Leaving task) {
+    return deadlineIn(ShownTask.grace(task.task().task()));
+  }
+
+  private long deadlineIn(Duration time) {
+    return nanos.getAsLong() + TimeUnit.NANOSECONDS.convert(time);
+  }
+
+  private boolean isBefore(long deadline) {
+    return deadline - nanos.getAsLong() > 0;
+  }
+
+  private boolean isKeptForClients(OpenTask open) {
+    Long deadline = keptUntil.get(open.task().getId());
+    return deadline != null && isBefore(deadline) && hasReplacement(open)
+        && inspect(open, namespace -> !namespace.clients().isEmpty());
+  }
+
+  /** A proxy finishes its own requests after the stop signal. */
+  private boolean hasRequests(OpenTask open) {
+    return isUsedByProxy(open) || (!RouteProxy.is(open.task()) && hasReplacement(open)
+        && inspect(open, namespace -> namespace.clients().stream().anyMatch(ClientConnection::hasRequestInFlight)));
   }
 
   private boolean isUsedByProxy(OpenTask task) {
@@ -138,6 +186,7 @@ final class Withdrawals {
 
   /** Removes a task that has ended. */
   void end(String taskId) {
+    keptUntil.remove(taskId);
     Leaving ended = leaving.remove(taskId);
     if (ended != null) {
       ended.done().complete(null);

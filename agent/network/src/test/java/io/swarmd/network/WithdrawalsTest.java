@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.network.kernel.ClientConnection;
 import io.swarmd.network.kernel.FakeKernel;
 import io.swarmd.network.kernel.FakeNamespace;
 import io.swarmd.network.state.ClusterNetworks;
@@ -21,12 +22,19 @@ class WithdrawalsTest {
   private final Cluster cluster = new Cluster().node("here", "192.0.2.1", true).node("other", "192.0.2.2", true)
       .with(Cluster.network(7)).task(7, "web", "here", 5, false).task(7, "db", "other", 9, true);
 
+  private Duration stalled = Duration.ZERO;
+  private final Withdrawals withdrawals =
+      new Withdrawals(environment.newLoop("networks"), () -> environment.monotonicNanos() + stalled.toNanos());
+
   private CompletableFuture<Void> withdraw(ClusterNetworks state) {
+    return withdrawals.begin(task(), state);
+  }
+
+  private OpenTask task() {
     Task.Builder task = Task.newBuilder().setId("task5").setServiceId("web");
     task.addNetworksBuilder().setNetwork(Cluster.network(7));
     task.getEndpointBuilder().addPortsBuilder().setPublishedPort(8080).setTargetPort(80);
-    return new Withdrawals(environment.newLoop("networks"))
-        .begin(new OpenTask(task.build(), namespace, new OutsideLink("", List.of()), Optional.empty()), state);
+    return new OpenTask(task.build(), namespace, new OutsideLink("", List.of()), Optional.empty());
   }
 
   private void assertWaitsHalfASecond(ClusterNetworks state) {
@@ -83,5 +91,42 @@ class WithdrawalsTest {
         .addAllAddresses(Cluster.addresses(7, 20));
 
     assertWaitsHalfASecond(cluster.state().after(proxy.build()));
+  }
+
+  private static ClientConnection client(long receivedMillis, long sentMillis) {
+    return new ClientConnection(
+        Optional.of(Duration.ofMillis(receivedMillis)), Optional.of(Duration.ofMillis(sentMillis)), false);
+  }
+
+  @Test
+  void requestAtAPortDelaysStopByTheGracePeriodHoweverSlowPollsAre() {
+    namespace.setClients(client(100, 200));
+    CompletableFuture<Void> withdrawn = withdraw(cluster.share(8080, "other").state());
+    environment.runFor(Duration.ofSeconds(2));
+    assertThat(withdrawn).isNotDone();
+    stalled = Duration.ofSeconds(9);
+    environment.runFor(Duration.ofMillis(100));
+    assertThat(withdrawn).isDone();
+  }
+
+  @Test
+  void pooledConnectionsDoNotDelayStop() {
+    namespace.setClients(client(20, 10), client(9000, 3000));
+    assertWaitsHalfASecond(cluster.share(8080, "other").state());
+  }
+
+  @Test
+  void supersededTaskKeepsItsClientsForAMinuteAfterTheSwitch() {
+    ClusterNetworks state = cluster.task(7, "web", "other", 6, true).state();
+    NetworksMessage.Builder kept = NetworksMessage.newBuilder();
+    kept.addChangesBuilder().setEndpoint(state.members("net7").endpoints().get("task5").toBuilder().setSuperseded(true));
+    withdrawals.trackSwitches(List.of(task()), state.after(kept.build()));
+    namespace.setClients(client(20, 10));
+    environment.runFor(Duration.ofSeconds(5));
+    CompletableFuture<Void> withdrawn = withdraw(state);
+    environment.runFor(Duration.ofSeconds(54));
+    assertThat(withdrawn).isNotDone();
+    environment.runFor(Duration.ofSeconds(2));
+    assertThat(withdrawn).isDone();
   }
 }

@@ -61,7 +61,7 @@ record AttachedTask(
         .filter(attachment -> NetworkKind.isOverlay(attachment.getNetwork()))
         .collect(Collectors.partitioningBy(attachment -> !onEngine && NetworkTraits.ingress(attachment.getNetwork()),
             Collectors.mapping(attachment -> onEngine ? EngineItems.endpoint(task, attachment, node, serving)
-                : with(standby, endpoint(task, attachment, node, serving)), Collectors.toList())));
+                : with(standby, sets.isSuperseded(task), endpoint(task, attachment, node, serving)), Collectors.toList())));
     List<IngressPort> ports = ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations());
     AttachedTask attached = new AttachedTask(
         task.getNodeId(), task.getServiceId(), endpoints.get(false), endpoints.get(true), ports, serving, RouteProxy.is(task));
@@ -103,8 +103,8 @@ record AttachedTask(
         .build();
   }
 
-  private static NetworkEndpoint with(Standby standby, NetworkEndpoint endpoint) {
-    return standby == Standby.NONE ? endpoint : endpoint.toBuilder().setStandby(standby).build();
+  private static NetworkEndpoint with(Standby standby, boolean superseded, NetworkEndpoint endpoint) {
+    return standby == Standby.NONE ? endpoint : endpoint.toBuilder().setStandby(standby).setSuperseded(superseded).build();
   }
 
   List<String> networkIds() {

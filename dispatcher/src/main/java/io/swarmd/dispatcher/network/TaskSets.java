@@ -25,4 +25,8 @@ record TaskSets(long serving, long next) {
     }
     return next != 0 && task.getTaskSet() == next ? Standby.NEXT : Standby.KEPT;
   }
+
+  boolean isSuperseded(Task task) {
+    return task.getTaskSet() < serving;
+  }
 }

@@ -195,6 +195,9 @@ public interface NetworkNamespace extends AutoCloseable {
   /** Returns whether an accepted TCP connection was opened or has carried data within this time. */
   boolean hasActiveClients(Duration within);
 
+  /** Returns the established connections to its listening TCP ports, except those from loopback. */
+  List<ClientConnection> clients();
+
   /** Claims a role in this namespace for this process. Returns empty while another process has it. */
   Optional<Claim> claim(String role);
 

@@ -30,6 +30,7 @@ public final class FakeNamespace implements NetworkNamespace {
 
   private Path path;
   private volatile boolean activeClients;
+  private volatile List<ClientConnection> clients = List.of();
   private final Predicate<FakeNamespace> endsWhenClosed;
   private final Map<String, FakeLink> links = new HashMap<>();
   private final Set<KernelObject> others = new HashSet<>();
@@ -337,6 +338,15 @@ public final class FakeNamespace implements NetworkNamespace {
   @Override
   public boolean hasActiveClients(Duration within) {
     return activeClients;
+  }
+
+  @Override
+  public List<ClientConnection> clients() {
+    return clients;
+  }
+
+  public void setClients(ClientConnection... connected) {
+    clients = List.of(connected);
   }
 
   public void setActiveClients(boolean active) {

@@ -5,6 +5,7 @@ import static java.net.StandardSocketOptions.SO_REUSEPORT;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
+import io.swarmd.network.kernel.ClientConnection;
 import io.swarmd.network.kernel.Deletion;
 import io.swarmd.network.kernel.EchoSocket;
 import io.swarmd.network.kernel.KernelException;
@@ -346,6 +347,13 @@ final class LinuxNamespace implements NetworkNamespace {
   public boolean isConnected(Set<IpAddress> peers) {
     try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
       return ProgramSockets.isConnected(sockets, peers);
+    }
+  }
+
+  @Override
+  public List<ClientConnection> clients() {
+    try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
+      return ProgramSockets.clients(sockets);
     }
   }
 

@@ -1,10 +1,13 @@
 package io.swarmd.network.kernel.linux;
 
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.kernel.ClientConnection;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,9 +34,28 @@ final class ProgramSockets {
   /** Offsets in {@code struct tcp_info}. */
   private static final int LAST_DATA_SENT_AT = 44;
   private static final int LAST_DATA_RECEIVED_AT = 52;
+  private static final int DATA_SEGMENTS_IN_AT = 152;
+  private static final int DATA_SEGMENTS_OUT_AT = 156;
+  private static final int UNACKNOWLEDGED_AT = 24;
+  private static final int UNSENT_AT = 144;
 
-  /** @param idle the time since a TCP connection last carried data */
-  private record Open(int family, byte[] key, Duration idle) {
+  /** @param info the {@code struct tcp_info} of a TCP socket; else empty */
+  private record Open(int family, byte[] key, ByteBuffer info) {
+
+    /** The time since the connection last carried data. */
+    Duration idle() {
+      return info.limit() == 0 ? Duration.ZERO : Collections.min(List.of(time(LAST_DATA_SENT_AT), time(LAST_DATA_RECEIVED_AT)));
+    }
+
+    ClientConnection asClient() {
+      return new ClientConnection(Optional.of(time(LAST_DATA_RECEIVED_AT)).filter(_ -> info.getInt(DATA_SEGMENTS_IN_AT) != 0),
+          Optional.of(time(LAST_DATA_SENT_AT)).filter(_ -> info.getInt(DATA_SEGMENTS_OUT_AT) != 0),
+          info.getInt(UNACKNOWLEDGED_AT) != 0 || info.getInt(UNSENT_AT) != 0);
+    }
+
+    private Duration time(int offset) {
+      return Duration.ofMillis(Integer.toUnsignedLong(info.getInt(offset)));
+    }
 
     ConnectionTuple ends() {
       ByteBuffer fields = ByteBuffer.wrap(key).order(ByteOrder.BIG_ENDIAN);
@@ -61,9 +83,16 @@ final class ProgramSockets {
   }
 
   static boolean hasActiveClients(NetlinkSocket socket, Duration within) {
+    return accepted(socket, ESTABLISHED | CLOSE_WAIT).anyMatch(open -> open.idle().compareTo(within) < 0);
+  }
+
+  static List<ClientConnection> clients(NetlinkSocket socket) {
+    return accepted(socket, ESTABLISHED).filter(open -> !open.ends().other().isLoopback()).map(Open::asClient).toList();
+  }
+
+  private static Stream<Open> accepted(NetlinkSocket socket, int states) {
     Set<Integer> ports = tcp(socket, LISTENING).map(open -> open.ends().ownPort()).collect(Collectors.toSet());
-    return tcp(socket, ESTABLISHED | CLOSE_WAIT)
-        .anyMatch(open -> ports.contains(open.ends().ownPort()) && open.idle().compareTo(within) < 0);
+    return tcp(socket, states).filter(open -> ports.contains(open.ends().ownPort()));
   }
 
   private static Stream<Open> tcp(NetlinkSocket socket, int states) {
@@ -83,17 +112,12 @@ final class ProgramSockets {
     return socket.dump(request(LIST, Message.DUMP, family, protocol, states, new byte[KEY_BYTES]), (data, found) -> {
       byte[] key = new byte[KEY_BYTES];
       data.body().get(KEY_AT, key);
-      found.accept(new Open(family, key, idleTime(new Attributes(data.body(), HEADER_BYTES))));
+      found.accept(new Open(family, key, tcpInfo(new Attributes(data.body(), HEADER_BYTES))));
     });
   }
 
-  private static Duration idleTime(Attributes socket) {
-    if (!socket.has(INET_DIAG_INFO)) {
-      return Duration.ZERO;
-    }
-    ByteBuffer info = ByteBuffer.wrap(socket.raw(INET_DIAG_INFO)).order(ByteOrder.nativeOrder());
-    return Duration.ofMillis(Math.min(
-        Integer.toUnsignedLong(info.getInt(LAST_DATA_SENT_AT)), Integer.toUnsignedLong(info.getInt(LAST_DATA_RECEIVED_AT))));
+  private static ByteBuffer tcpInfo(Attributes socket) {
+    return ByteBuffer.wrap(socket.has(INET_DIAG_INFO) ? socket.raw(INET_DIAG_INFO) : new byte[0]).order(ByteOrder.nativeOrder());
   }
 
   private static Message request(int type, int flags, int family, int protocol, int states, byte[] key) {

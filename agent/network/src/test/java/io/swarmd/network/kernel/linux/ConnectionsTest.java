@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.kernel.ClientConnection;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
@@ -113,6 +114,22 @@ class ConnectionsTest {
 
       Waits.await().until(() -> !server.hasActiveClients(recently));
       Waits.await().until(() -> stream.write(ByteBuffer.allocate(1)) == 1 && server.hasActiveClients(recently));
+    }
+  }
+
+  @Test
+  void aRequestIsInFlightUntilItsResponse() throws IOException {
+    try (NetworkNamespace client = place("client", 24, "10.0.1.1"); NetworkNamespace server = place("server", 24, "10.0.1.2");
+        ServerSocketChannel listening = server.listen(new InetSocketAddress("10.0.1.2", PORT));
+        SocketChannel stream = client.stream(new InetSocketAddress("10.0.1.1", 0))) {
+      stream.connect(listening.getLocalAddress());
+      try (SocketChannel accepted = listening.accept()) {
+        assertThat(server.clients()).hasSize(1).noneMatch(ClientConnection::hasRequestInFlight);
+        stream.write(ByteBuffer.allocate(1));
+        Waits.await().until(() -> server.clients().getFirst().hasRequestInFlight());
+        accepted.write(ByteBuffer.allocate(1));
+        Waits.await().until(() -> !server.clients().getFirst().hasRequestInFlight());
+      }
     }
   }
 }
