@@ -10,6 +10,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.RouteAccess;
 import io.swarmd.api.v1.RouteTarget;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.route.Header;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
@@ -139,6 +140,7 @@ final class ProxyItems {
         .setServiceId(entry.service().getId()).addAllNetworkIds(entry.networkIds()).setPort(entry.port()).setStrip(route.strip())
         .setPlain(route.plain()).setH2C(route.h2c()).setRedirect(route.redirect())
         .setHsts(host.hsts() && !route.plain()).setLog(route.options().log()).setCompress(route.options().compress())
+        .setWatched(ServingVersion.overlaps(entry.service()))
         .addAllRequestHeaders(route.options().requestHeaders().stream().map(Header::toWire).toList())
         .addAllResponseHeaders(route.options().responseHeaders().stream().map(Header::toWire).toList());
     // A redirect reaches no task and may be plain, so it asks for no password.

@@ -53,6 +53,7 @@ public final class UsageTracker implements TaskUse {
   private final Store store;
   private final StoredPolicy policy = new StoredPolicy();
   private final RequestTracker requests;
+  private final StackRequests stackRequests;
   private final ProxyTracker proxies;
   private final Map<String, NodeReport> nodes = new HashMap<>();
   private final TimeSeries serviceSeries = new TimeSeries();
@@ -74,6 +75,7 @@ public final class UsageTracker implements TaskUse {
   public UsageTracker(Environment environment, Store store) {
     this.environment = environment;
     this.requests = new RequestTracker(environment, EXPIRY);
+    this.stackRequests = new StackRequests(environment, EXPIRY);
     this.proxies = new ProxyTracker(environment, EXPIRY);
     this.loop = environment.newLoop("usage");
     this.store = store;
@@ -93,13 +95,16 @@ public final class UsageTracker implements TaskUse {
     return CompletableFuture.supplyAsync(() -> {
       boolean isOwn = store.view().get(Table.TASK, report.getTaskId())
           .filter(task -> RouteProxy.is(task) && task.getNodeId().equals(nodeId)).isPresent();
+      if (isOwn) {
+        stackRequests.update(report.getTaskId(), report.getTasksMap(), store.view());
+      }
       return ReportProxyChecksResponse.newBuilder().setResend(isOwn && !proxies.updateChecks(report)).build();
     }, loop);
   }
 
-  /** For the leader's canary analysis. */
+  /** For the leader's canary analysis and deploys. */
   public RequestCounts requests() {
-    return requests;
+    return taskId -> stackRequests.of(taskId).or(() -> requests.of(taskId));
   }
 
   public ProxyTracker proxies() {
@@ -119,6 +124,7 @@ public final class UsageTracker implements TaskUse {
         tasks.put(task.getId(), measured(task, last.tasks().get(task.getId()), counters, passed));
         recent.addSample(task, counters, report.getClockNanos(), view);
         if (counters.hasDoor() && RouteProxy.is(task)) {
+          stackRequests.update(task.getId(), counters.getDoor().getTasksMap(), view);
           requests.updateFromProxies(proxies.update(task.getId(), counters.getDoor(), report.getClockNanos()), view);
         }
       });
@@ -152,6 +158,7 @@ public final class UsageTracker implements TaskUse {
   private void step() {
     scheduled = false;
     requests.evictExpired();
+    stackRequests.evictExpired();
     proxies.evictExpired();
     long now = environment.monotonicNanos();
     nodes.values().removeIf(report -> isExpired(report, now));

@@ -98,6 +98,8 @@ class ProxyItemsTest {
 
     service.getRolloutBuilder().clearTrial().clearNextSet().setServingSet(1).getKeptBuilder();
     assertThat(docs(service).getName()).isEqualTo("b.test/docs");
+    assertThat(docs(service).getWatched()).isTrue();
+    assertThat(docs(service.clearRollout()).getWatched()).isFalse();
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.swarmd.network.proxy;
 
+import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.ProxyChecks;
 import io.swarmd.api.v1.ReportProxyChecksRequest;
 import io.swarmd.api.v1.ReportProxyChecksResponse;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -35,6 +37,13 @@ final class CheckReporter {
     } else if (nowNanos - sentNanos >= CONFIRM_INTERVAL.toNanos()) {
       sentNanos = nowNanos;
       send(latest.toBuilder().clearChecks().build());
+    }
+  }
+
+  /** Call this after {@link #report}, whose checks it confirms. */
+  synchronized void reportRequests(Map<String, CountedRequests> byTask) {
+    if (!byTask.isEmpty()) {
+      send(latest.toBuilder().clearChecks().putAllTasks(byTask).build());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.swarmd.network.proxy;
 
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.DoorCounters;
 import io.swarmd.api.v1.DoorRoute;
 import io.swarmd.api.v1.RouteCounters;
@@ -56,12 +57,12 @@ final class ProxyFeeder {
   private String lastFailure = "";
 
   /** @param problem empty if there is none */
-  private record Served(String backend, int port, String problem) {}
+  private record Served(String backend, int port, boolean watched, String problem) {}
 
   ProxyFeeder(Task task, NodeNetworks networks, Path directory, CheckReporter checks) {
     this.task = task;
     this.networks = networks;
-    this.monitor = new ProxyMonitor(() -> networks.socketOf(task.getId()), checks);
+    this.monitor = new ProxyMonitor(() -> networks.socketOf(task.getId()), checks, this::watchedRequests);
     this.directory = directory;
     this.socket = new HaproxySocket(directory.resolve("api.sock"));
     this.passwords = new PasswordVerifier(new ProxyFiles(directory));
@@ -167,7 +168,7 @@ final class ProxyFeeder {
     Map<String, Served> all = new HashMap<>();
     proxy.backends().forEach((name, backend) -> {
       DoorRoute route = known.proxy().routes().get(name);
-      all.put(name, new Served(backend, route.getPort(), route.getNetworkIdsList().stream().limit(1)
+      all.put(name, new Served(backend, route.getPort(), route.getWatched(), route.getNetworkIdsList().stream().limit(1)
           .map(id -> networkProblems.getOrDefault(id, ""))
           .filter(problem -> !problem.isEmpty()).findFirst().map("a proxy cannot join the service's network: "::concat)
           .or(() -> Optional.ofNullable(rejected.get(name.split("/", 2)[0])).map("a proxy rejects the certificate; "::concat))
@@ -194,6 +195,20 @@ final class ProxyFeeder {
       return closed || !configured.isDone() ? Optional.empty() : Optional.of(counters.build());
     } catch (IOException silent) {
       return Optional.empty();
+    }
+  }
+
+  private Map<String, CountedRequests> watchedRequests() {
+    DoorCounters.Builder counters = DoorCounters.newBuilder();
+    try {
+      for (Served route : served.values()) {
+        if (route.watched()) {
+          BackendStats.read(socket, route.backend()).addTo(counters, RouteCounters.getDefaultInstance());
+        }
+      }
+      return counters.getTasksMap();
+    } catch (IOException silent) {
+      return Map.of();
     }
   }
 
