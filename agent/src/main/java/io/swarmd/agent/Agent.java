@@ -34,7 +34,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.node.DiskLabels;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.GenericResources;
@@ -426,7 +426,7 @@ public final class Agent implements AutoCloseable {
     /** A task that did run does not count, because its own files may be on another disk. */
     private static boolean isSpaceFailure(TaskStatus status) {
       return (status.getState() == TaskState.REJECTED || status.getState() == TaskState.FAILED)
-          && !ReasonCode.TASK_EXITED.isIn(status.getErr())
+          && !TaskReason.of(status).isExit()
           && status.getErr().toLowerCase(Locale.ROOT).contains(NO_SPACE);
     }
 

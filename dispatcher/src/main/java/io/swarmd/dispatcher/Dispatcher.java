@@ -28,7 +28,7 @@ import io.swarmd.dispatcher.write.WriteQueue;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
@@ -307,7 +307,7 @@ public final class Dispatcher implements AutoCloseable {
       // The version holds whatever the clocks of leaders say. The time holds when managers have changed the task since.
       boolean unheardOf = stored.getMeta().getVersion().getIndex() < session.sinceVersion()
           || TaskTime.of(stored).filter(session.since()::isAfter).isPresent();
-      boolean ended = reported.getStateValue() > TaskState.RUNNING_VALUE || ReasonCode.NOT_SERVING.isIn(reported.getMessage());
+      boolean ended = reported.getStateValue() > TaskState.RUNNING_VALUE || RunningMessage.of(reported).isDown();
       return started && !TaskStates.terminal(stored) && ended && unheardOf;
     }
 

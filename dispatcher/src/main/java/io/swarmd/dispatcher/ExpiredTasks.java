@@ -7,6 +7,7 @@ import io.swarmd.dispatcher.write.WriteQueue;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.loss.AtMostOne;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -79,8 +80,8 @@ final class ExpiredTasks {
   private static boolean recordEnd(Transaction transaction, String taskId, Instant now) {
     Optional<Task> stored = transaction.get(Table.TASK, taskId);
     stored.filter(task -> expires(task, transaction)).ifPresent(task -> {
-      TaskStatus.Builder ended = task.getStatus().toBuilder().setState(TaskState.SHUTDOWN).setTimestamp(WireTime.timestamp(now))
-          .setErr("its node is down, and the time in which it had to stop this task is over");
+      TaskStatus.Builder ended = task.getStatus().toBuilder().setState(TaskState.SHUTDOWN).setTimestamp(WireTime.timestamp(now));
+      TaskReason.other("its node is down, and the time in which it had to stop this task is over").writeTo(ended);
       transaction.update(Table.TASK, task.toBuilder().setStatus(ended).build());
     });
     return stored.isPresent();

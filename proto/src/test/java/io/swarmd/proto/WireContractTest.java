@@ -78,6 +78,8 @@ class WireContractTest {
         PACKAGE + "NodeDescription.tunnel", PACKAGE + "NodeDescription.csi_controllers",
         PACKAGE + "Volume.message", PACKAGE + "VolumePublishStatus.csi_node_id",
         PACKAGE + "NodeStatus.silent", PACKAGE + "NodeStatus.held", PACKAGE + "TaskStatus.loss",
+        PACKAGE + "TaskStatus.reason", PACKAGE + "TaskStatus.activity", PACKAGE + "UpdateStatus.reason",
+        PACKAGE + "Task.monitor", PACKAGE + "TaskStatus.monitored", PACKAGE + "ContainerStatus.exited_at",
         PACKAGE + "TaskStatus.node_was_away", PACKAGE + "SessionMessage.has_access_policy",
         PACKAGE + "Task.gave_way", PACKAGE + "Task.waits_for_others", PACKAGE + "Service.waits_for_others",
         PACKAGE + "Service.scaling", PACKAGE + "CreateServiceRequest.count_source", PACKAGE + "UpdateServiceRequest.count_source",

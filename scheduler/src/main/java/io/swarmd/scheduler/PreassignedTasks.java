@@ -2,6 +2,7 @@ package io.swarmd.scheduler;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.Filters.Reason;
 import io.swarmd.scheduler.host.Host;
@@ -82,14 +83,15 @@ final class PreassignedTasks {
   }
 
   /** Why the task does not fit on its node; empty when it fits. */
-  Optional<String> rejectionReason(Task task, Host host) {
+  Optional<TaskReason> rejectionReason(Task task, Host host) {
     Filters rules = filtersOf(task);
     int failed = rules.firstFailed(host);
     if (failed < 0) {
       return Optional.empty();
     }
     Reason reason = rules.reason(failed, host);
-    return Optional.of(rules.withAsked(Stream.of(reason), rules.explain(reason, 1)));
+    String text = rules.withAsked(Stream.of(reason), rules.explain(reason, 1));
+    return Optional.of(new TaskReason(rules.code(List.of(reason)), text));
   }
 
   private Filters filtersOf(Task task) {

@@ -7,6 +7,8 @@ import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.model.loss.AtMostOne;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -49,6 +51,10 @@ public record Predecessor(Task task, String reason, boolean lasting) {
     }
     return whyAwaited(other, node, policy)
         .map(why -> new Predecessor(other, "waits for node " + name + ", which is down: " + why, true));
+  }
+
+  TaskReason error() {
+    return new TaskReason(ReasonCode.WAITING, reason).blockedByNode(task.getNodeId());
   }
 
   private static Optional<String> whyAwaited(Task other, Node node, NodeLoss policy) {

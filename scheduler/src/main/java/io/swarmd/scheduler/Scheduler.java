@@ -11,6 +11,7 @@ import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
 import io.swarmd.model.time.WireTime;
@@ -195,7 +196,7 @@ public final class Scheduler implements ControlLoop {
     if (task.getStatus().getErr().equals(refusal.get())) {
       quotas.hold(task, refusal.get());
     } else {
-      setError(task, refusal.get(), now);
+      setError(task, TaskReason.other(refusal.get()), now);
     }
     return false;
   }
@@ -203,7 +204,7 @@ public final class Scheduler implements ControlLoop {
   private void await(Predecessor predecessor, Task task, Instant now) {
     forget(task.getId());
     if (predecessor.lasting() && !task.getStatus().getErr().equals(predecessor.reason())) {
-      setError(task, predecessor.reason(), now);
+      setError(task, predecessor.error(), now);
     } else {
       successors.add(task.getId(), predecessor.task());
     }
@@ -371,7 +372,7 @@ public final class Scheduler implements ControlLoop {
     waiting.remove(task.getId());
     switch (sticky.next(decided, quotas.teamOf(task))) {
       case StickyTasks.Next.AnyNode any -> waiting.add(task);
-      case StickyTasks.Next.Wait(Optional<String> error) -> error.ifPresent(text -> setError(task, text, now));
+      case StickyTasks.Next.Wait(Optional<TaskReason> error) -> error.ifPresent(reason -> setError(task, reason, now));
       case StickyTasks.Next.On(Host host) -> {
         if (admit(task, now)) {
           place(task, Decision.assign(task, host, volumes, now), true, view);
@@ -380,14 +381,14 @@ public final class Scheduler implements ControlLoop {
     }
   }
 
-  private void setError(Task task, String error, Instant now) {
-    if (!task.getStatus().getErr().equals(error)) {
+  private void setError(Task task, TaskReason error, Instant now) {
+    if (!task.getStatus().getErr().equals(error.text())) {
       propose(Unit.of(task.getId(), new Unit.Update<>(Table.TASK, Decision.explain(task, error, now))), task);
     }
   }
 
   private void decidePreassigned(Task task, Host host, StoreView view, Instant now) {
-    Optional<String> refusal = preassigned.rejectionReason(task, host);
+    Optional<TaskReason> refusal = preassigned.rejectionReason(task, host);
     if (refusal.isEmpty()) {
       preassigned.remove(task.getId());
       if (admit(task, now)) {
@@ -396,10 +397,10 @@ public final class Scheduler implements ControlLoop {
       return;
     }
     String advice = StartFirst.advice(task, view);
-    String text = refusal.get() + (advice.isEmpty() ? "" : "; " + advice);
+    String text = refusal.get().text() + (advice.isEmpty() ? "" : "; " + advice);
     if (!task.getStatus().getErr().equals(text)) {
       preassigned.remove(task.getId());
-      propose(Unit.of(task.getId(), new Unit.Update<>(Table.TASK, Decision.explain(task, text, now))), task);
+      setError(task, new TaskReason(refusal.get().code(), text), now);
     }
   }
 
@@ -447,9 +448,10 @@ public final class Scheduler implements ControlLoop {
       return;
     }
     String text = group.explain(task -> StartFirst.advice(task, view));
+    TaskReason reason = new TaskReason(group.code(), text);
     for (Task task : group.toTell(text)) {
       waiting.remove(task.getId());
-      propose(Unit.of(task.getId(), new Unit.Update<>(Table.TASK, Decision.explain(task, text, now))), task);
+      setError(task, reason, now);
     }
   }
 
@@ -477,16 +479,16 @@ public final class Scheduler implements ControlLoop {
           ((VolumeChoice.Result.Chosen) choice.selectOn(host)).volumes()).build()).orElse(task);
     }
 
-    static Task explain(Task task, String reason, Instant now) {
+    static Task explain(Task task, TaskReason reason, Instant now) {
       return task.toBuilder()
-          .setStatus(task.getStatus().toBuilder().setTimestamp(WireTime.timestamp(now)).setErr(reason))
+          .setStatus(reason.writeTo(task.getStatus().toBuilder()).setTimestamp(WireTime.timestamp(now)))
           .build();
     }
 
     static Task stop(Task task, Instant now) {
       return task.toBuilder()
           .setStatus(task.getStatus().toBuilder()
-              .setState(TaskState.SHUTDOWN).setTimestamp(WireTime.timestamp(now)).clearErr())
+              .setState(TaskState.SHUTDOWN).setTimestamp(WireTime.timestamp(now)).clearErr().clearReason())
           .build();
     }
 

@@ -10,18 +10,29 @@ public final class ExitFailure extends RuntimeException {
   private static final int KILLED = 137;
 
   private final transient ContainerStatus status;
+  private final ReasonCode code;
 
   public ExitFailure(ContainerStatus status) {
-    this(ReasonCode.TASK_EXITED + "non-zero exit (" + status.getExitCode() + ")", status);
+    this(ReasonCode.TASK_EXITED, exit(status), status);
   }
 
   public ExitFailure(ContainerStatus status, String cause) {
-    this(ReasonCode.TASK_EXITED + "non-zero exit (" + status.getExitCode() + "): " + cause, status);
+    this(ReasonCode.TASK_EXITED, exit(status) + ": " + cause, status);
   }
 
-  private ExitFailure(String message, ContainerStatus status) {
+  private ExitFailure(ReasonCode code, String message, ContainerStatus status) {
     super(message);
+    this.code = code;
     this.status = status;
+  }
+
+  private static String exit(ContainerStatus status) {
+    return ReasonCode.TASK_EXITED + "non-zero exit (" + status.getExitCode() + ")";
+  }
+
+  /** A failure of a task that was stopped because its health check failed. */
+  public static ExitFailure unhealthy(ContainerStatus status, String verdict) {
+    return new ExitFailure(ReasonCode.UNHEALTHY, exit(status) + ": " + verdict, status);
   }
 
   /**
@@ -32,8 +43,13 @@ public final class ExitFailure extends RuntimeException {
    */
   public static ExitFailure outOfMemory(ContainerStatus status, long limitBytes) {
     String limit = limitBytes > 0 ? "limit " + Amounts.bytes(limitBytes) : "this node has none left";
-    return status.getExitCode() == KILLED ? new ExitFailure("out of memory: " + limit, status)
-        : new ExitFailure(status, "a process of it ran out of memory, " + limit);
+    String message = status.getExitCode() == KILLED ? "out of memory: " + limit
+        : exit(status) + ": a process of it ran out of memory, " + limit;
+    return new ExitFailure(ReasonCode.OUT_OF_MEMORY, message, status);
+  }
+
+  public ReasonCode code() {
+    return code;
   }
 
   /** The status of the ended container or process, with its exit code. */

@@ -1,13 +1,32 @@
 package io.swarmd.agent.exec;
 
+import io.swarmd.model.reason.ReasonCode;
+
 /** A failure that may pass. The task keeps its state and shows the error, and the call is repeated. */
 public final class TemporaryFailure extends RuntimeException {
 
+  private final ReasonCode code;
+
   public TemporaryFailure(String message) {
-    super(message);
+    this(ReasonCode.OTHER, message);
   }
 
   public TemporaryFailure(String message, Throwable cause) {
     super(message, cause);
+    this.code = ReasonCode.OTHER;
+  }
+
+  private TemporaryFailure(ReasonCode code, String message) {
+    super(message);
+    this.code = code;
+  }
+
+  /** The task must not start on the data that the node has now. */
+  public static TemporaryFailure wrongData(String why) {
+    return new TemporaryFailure(ReasonCode.WRONG_DATA, ReasonCode.WRONG_DATA + why);
+  }
+
+  public ReasonCode code() {
+    return code;
   }
 }

@@ -6,7 +6,6 @@ import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeStamp;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
@@ -118,7 +117,7 @@ public final class VolumeGuard {
   }
 
   private static TemporaryFailure waiting(IOException reason) {
-    return new TemporaryFailure(ReasonCode.WRONG_DATA + reason.getMessage());
+    return TemporaryFailure.wrongData(reason.getMessage());
   }
 
   /** Stamps an existing volume as active, with at least this generation. Repeating the call changes nothing. */

@@ -208,7 +208,7 @@ final class ProcessController implements TaskController {
 
   private ExitFailure failure(String verdict) {
     ContainerStatus process = status.orElse(ContainerStatus.getDefaultInstance());
-    return new ExitFailure(process, verdict);
+    return ExitFailure.unhealthy(process, verdict);
   }
 
   @Override
@@ -396,7 +396,7 @@ final class ProcessController implements TaskController {
         ended.completeExceptionally(new ExitFailure(
             status.setExitCode(UNKNOWN_EXIT_CODE).build(), "the process is gone and its exit code is not known"));
       } else if (verdict.isPresent()) {
-        ended.completeExceptionally(new ExitFailure(status.setExitCode(code.getAsInt()).build(), verdict.get()));
+        ended.completeExceptionally(ExitFailure.unhealthy(status.setExitCode(code.getAsInt()).build(), verdict.get()));
       } else if (code.getAsInt() != 0) {
         ended.completeExceptionally(exitFailure(status.setExitCode(code.getAsInt()).build()));
       } else {

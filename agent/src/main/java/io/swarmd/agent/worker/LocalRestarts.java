@@ -5,12 +5,13 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.model.oneoff.OneOff;
+import io.swarmd.model.reason.RunningMessage;
+import io.swarmd.model.reason.RunningMessage.Phase;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartHistory;
 import io.swarmd.model.restart.RestartRecord;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.NodeLoss;
-import io.swarmd.model.task.RunningMessage;
-import io.swarmd.model.task.RunningMessage.Phase;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,18 +54,18 @@ final class LocalRestarts {
   }
 
   static TaskStatus in(Phase phase, TaskStatus status) {
-    return status.toBuilder().setMessage(RunningMessage.of(status).in(phase).text()).build();
+    return RunningMessage.of(status).in(phase).writeTo(status.toBuilder()).build();
   }
 
-  /** @param error empty after a success */
-  static TaskStatus exited(TaskStatus running, String error) {
-    return in(Phase.EXITED, running).toBuilder().setErr(error).build();
+  /** @param error {@link TaskReason#NONE} after a success */
+  static TaskStatus exited(TaskStatus running, TaskReason error) {
+    return error.writeTo(in(Phase.EXITED, running).toBuilder()).build();
   }
 
   /** The final status of a task that has exited. */
   static TaskStatus finalStatus(TaskStatus exited) {
     return exited.getErr().isEmpty() ? StatusRules.moved(exited, TaskState.COMPLETE, TaskRunner.Operation.AWAIT_END.message())
-        : StatusRules.ended(in(Phase.SERVING, exited), exited.getErr());
+        : StatusRules.ended(in(Phase.SERVING, exited), TaskReason.of(exited));
   }
 
   static String cause(TaskStatus exited) {
@@ -72,7 +73,8 @@ final class LocalRestarts {
   }
 
   static TaskStatus restarting(TaskStatus exited) {
-    return StatusRules.moved(exited, TaskState.RUNNING, RunningMessage.of(exited).restarting(cause(exited)).text());
+    TaskReason cause = new TaskReason(TaskReason.of(exited).code(), cause(exited));
+    return RunningMessage.of(exited).restarting(cause).writeTo(exited.toBuilder()).clearErr().clearReason().build();
   }
 
   /** Templates that read secrets stay off the disk with them. */

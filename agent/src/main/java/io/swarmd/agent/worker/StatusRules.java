@@ -9,7 +9,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.task.RunningMessage.Phase;
+import io.swarmd.model.reason.RunningMessage.Phase;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.Optional;
@@ -25,7 +26,7 @@ final class StatusRules {
   record Failed(TaskStatus status, boolean retry) {}
 
   static TaskStatus moved(TaskStatus before, TaskState state, String message) {
-    return before.toBuilder().setState(state).setMessage(message).clearErr().build();
+    return before.toBuilder().setState(state).setMessage(message).clearActivity().clearErr().clearReason().build();
   }
 
   /**
@@ -36,28 +37,28 @@ final class StatusRules {
     if (FailureCause.chain(failure).anyMatch(StatusRules::isInterruption)) {
       return new Failed(before, true);
     }
-    String error = text(failure);
+    TaskReason error = reason(failure);
     if (FailureCause.chain(failure).anyMatch(TemporaryFailure.class::isInstance)) {
-      return new Failed(before.toBuilder().setErr(error).build(), true);
+      return new Failed(error.writeTo(before.toBuilder()).build(), true);
     }
     return new Failed(ended(before, error), false);
   }
 
   /** The status of a task that cannot continue: rejected if it never began to start, else failed. */
-  static TaskStatus ended(TaskStatus before, String error) {
+  static TaskStatus ended(TaskStatus before, TaskReason error) {
     boolean begun = before.getState().getNumber() >= TaskState.STARTING.getNumber();
-    return before.toBuilder().setState(begun ? TaskState.FAILED : TaskState.REJECTED).setErr(error).build();
+    return error.writeTo(before.toBuilder()).setState(begun ? TaskState.FAILED : TaskState.REJECTED).build();
   }
 
   /** The status after a controller was created: a new task becomes accepted, others keep their state. */
   static TaskStatus resolved(TaskStatus before) {
-    if (before.getState() == TaskState.RUNNING && ReasonCode.STOPPING_WITH_NODE.isIn(before.getMessage())) {
+    if (LocalRestarts.isIn(Phase.STOPPING_WITH_NODE, before)) {
       // The daemon was killed before it stopped the task, which must get connections again.
-      return before.toBuilder().setMessage(TaskRunner.Operation.START.message()).build();
+      return LocalRestarts.in(Phase.SERVING, before);
     }
     if (LocalRestarts.isIn(Phase.STOPPING, before) || LocalRestarts.isIn(Phase.RESTARTING, before)) {
       // It may be running. If not, its controller says so at once.
-      return LocalRestarts.in(Phase.SERVING, before).toBuilder().clearErr().build();
+      return LocalRestarts.in(Phase.SERVING, before).toBuilder().clearErr().clearReason().build();
     }
     return before.getState().getNumber() < TaskState.ACCEPTED.getNumber()
         ? moved(before, TaskState.ACCEPTED, "accepted")
@@ -67,8 +68,8 @@ final class StatusRules {
   /** The status if no controller could be created. A task that has ended keeps its state. */
   static TaskStatus unresolved(TaskStatus before, Throwable failure) {
     TaskStatus explained =
-        before.toBuilder().setMessage("resolving controller failed").setErr(text(failure)).build();
-    return before.getState().getNumber() > TaskState.RUNNING.getNumber() ? explained : ended(explained, text(failure));
+        reason(failure).writeTo(before.toBuilder()).setMessage("resolving controller failed").clearActivity().build();
+    return before.getState().getNumber() > TaskState.RUNNING.getNumber() ? explained : ended(explained, reason(failure));
   }
 
   /** Adds the status of the container or process to a task that has reached STARTING (4.3.4). */
@@ -103,6 +104,15 @@ final class StatusRules {
   static String text(Throwable failure) {
     Throwable cause = FailureCause.of(failure);
     return cause.getMessage() == null || cause.getMessage().isEmpty() ? cause.getClass().getSimpleName() : cause.getMessage();
+  }
+
+  private static TaskReason reason(Throwable failure) {
+    ReasonCode code = switch (FailureCause.of(failure)) {
+      case ExitFailure exit -> exit.code();
+      case TemporaryFailure temporary -> temporary.code();
+      default -> ReasonCode.OTHER;
+    };
+    return new TaskReason(code, text(failure));
   }
 
   private static Optional<ExitFailure> exit(Throwable failure) {

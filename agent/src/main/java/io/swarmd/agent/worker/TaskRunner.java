@@ -8,8 +8,9 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage.Phase;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartHistory;
-import io.swarmd.model.task.RunningMessage.Phase;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import java.time.Duration;
@@ -82,10 +83,10 @@ final class TaskRunner {
     }
     if (reason == ReasonCode.CLEANING_UP) {
       if (isIn(Phase.SERVING) && TaskStates.desired(task) == TaskState.SHUTDOWN_VALUE) {
-        settle(task.getStatus().toBuilder().setMessage(reason.toString()).build(), Optional.empty());
+        settle(LocalRestarts.in(Phase.CLEANING_UP, task.getStatus()), Optional.empty());
       }
     } else if (task.getStatus().getState() == TaskState.STARTING && reason == ReasonCode.NOT_HEALTHY_YET) {
-      settle(task.getStatus().toBuilder().setErr(reason + text).build(), Optional.empty());
+      settle(new TaskReason(reason, reason + text).writeTo(task.getStatus().toBuilder()).build(), Optional.empty());
     } else if (task.getStatus().getState() == TaskState.STARTING) {
       // The controller may have found its container only now.
       settle(task.getStatus(), Optional.empty());
@@ -193,8 +194,8 @@ final class TaskRunner {
       return failed(operation, failure);
     }
     settle(switch (operation) {
-      case AWAIT_END -> LocalRestarts.exited(task.getStatus(), "");
-      case RESTART -> LocalRestarts.in(Phase.SERVING, task.getStatus()).toBuilder().clearErr().build();
+      case AWAIT_END -> LocalRestarts.exited(task.getStatus(), TaskReason.NONE);
+      case RESTART -> LocalRestarts.in(Phase.SERVING, task.getStatus()).toBuilder().clearErr().clearReason().build();
       default -> StatusRules.moved(task.getStatus(), operation.success(), operation.message());
     }, Optional.empty());
     return true;
@@ -203,7 +204,8 @@ final class TaskRunner {
   private boolean failed(Operation operation, Throwable failure) {
     StatusRules.Failed outcome = StatusRules.failed(task.getStatus(), failure);
     boolean exited = !outcome.retry() && (operation == Operation.AWAIT_END || operation == Operation.RESTART);
-    settle(exited ? LocalRestarts.exited(task.getStatus(), outcome.status().getErr()) : outcome.status(), Optional.of(failure));
+    TaskStatus next = exited ? LocalRestarts.exited(task.getStatus(), TaskReason.of(outcome.status())) : outcome.status();
+    settle(next, Optional.of(failure));
     if (outcome.retry()) {
       retry = context.loop().schedule(context.retryPause(), this::advance);
     }
@@ -318,7 +320,7 @@ final class TaskRunner {
     boolean exited = isIn(Phase.EXITED);
     if (before.getState() == TaskState.RUNNING && !exited) {
       // The managers then take it out of its networks, and a task in networks waits for that.
-      settle(before.toBuilder().setMessage(ReasonCode.STOPPING_WITH_NODE.toString()).build(), Optional.empty());
+      settle(LocalRestarts.in(Phase.STOPPING_WITH_NODE, before), Optional.empty());
     }
     CompletableFuture<Boolean> isFinal = before.getState() == TaskState.RUNNING && mayRestart() ? context.managers().confirm()
         : CompletableFuture.completedFuture(true);
@@ -330,11 +332,11 @@ final class TaskRunner {
 
   private void stoppedWithNode(TaskStatus before, String error, boolean isFinal) {
     if (before.getState() != TaskState.RUNNING) {
-      settle(StatusRules.ended(before, error), Optional.empty());
+      settle(StatusRules.ended(before, TaskReason.other(error)), Optional.empty());
       return;
     }
     if (!isIn(Phase.EXITED)) {
-      settle(LocalRestarts.exited(before, error), Optional.empty());
+      settle(LocalRestarts.exited(before, TaskReason.other(error)), Optional.empty());
     }
     if (isFinal || context.managers().isResponding()) {
       setStatus(LocalRestarts.finalStatus(task.getStatus()));

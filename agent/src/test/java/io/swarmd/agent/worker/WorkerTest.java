@@ -118,6 +118,7 @@ class WorkerTest {
     apply(complete("1", assigned("a"), assigned("b")));
     expect("a", TaskState.REJECTED, "preparing", "no such thing");
     expect("b", TaskState.FAILED, "started", "task: non-zero exit (1)");
+    assertThat(last("b").getReason().getCode()).isEqualTo("TASK_EXITED");
     assertThat(last("b").getContainer().getExitCode()).isEqualTo(1);
     assertThat(last("b").getContainer().getPid()).isEqualTo(7);
   }

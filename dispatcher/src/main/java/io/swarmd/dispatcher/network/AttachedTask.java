@@ -17,7 +17,7 @@ import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.port.HostAddresses;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
@@ -52,8 +52,7 @@ record AttachedTask(
       return Optional.empty();
     }
     boolean runs = task.getStatus().getState() == TaskState.RUNNING && (TaskStates.wanted(task) || TaskStates.lost(task))
-        && !ReasonCode.NOT_SERVING.isIn(task.getStatus().getMessage())
-        && !ReasonCode.STOPPING_WITH_NODE.isIn(task.getStatus().getMessage());
+        && RunningMessage.of(task.getStatus()).phase() == RunningMessage.Phase.SERVING;
     Standby standby = runs ? sets.standby(task) : Standby.NONE;
     boolean serving = runs && standby == Standby.NONE;
     boolean onEngine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;

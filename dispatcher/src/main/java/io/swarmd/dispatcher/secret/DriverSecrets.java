@@ -7,6 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.loop.Timer;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
@@ -114,7 +115,7 @@ public final class DriverSecrets implements ProvidedSecrets {
     String driver = "secret driver \"" + secret.getSpec().getDriver().getName() + "\"";
     CompletableFuture<ProvidedSecret> answer = call(secret, task);
     Timer slow = loop.schedule(SLOW, () ->
-        report(task, task.getStatus().getState(), "waits for " + name + " from " + driver));
+        report(task, task.getStatus().getState(), TaskReason.waitsFor(name + " from " + driver)));
     Timer limit = loop.schedule(LIMIT, () -> answer.completeExceptionally(
         new IllegalStateException(driver + " has not responded within " + LIMIT.toSeconds() + " s")));
     fetch.cancellations.add(() -> answer.cancel(false));
@@ -129,13 +130,13 @@ public final class DriverSecrets implements ProvidedSecrets {
       } else if (!answer.isCancelled()) {
         String reason = name + " is missing: " + FailureCause.of(failure).getMessage();
         log.warn("task {}: {}", TaskName.of(task), reason);
-        report(task, TaskState.REJECTED, reason);
+        report(task, TaskState.REJECTED, TaskReason.other(reason));
       }
     }, loop).exceptionally(_ -> null));
   }
 
-  private void report(Task task, TaskState state, String error) {
-    report.accept(task.toBuilder().setStatus(task.getStatus().toBuilder().setState(state).setErr(error)).build());
+  private void report(Task task, TaskState state, TaskReason error) {
+    report.accept(task.toBuilder().setStatus(error.writeTo(task.getStatus().toBuilder()).setState(state)).build());
   }
 
   private CompletableFuture<ProvidedSecret> call(Secret secret, Task task) {

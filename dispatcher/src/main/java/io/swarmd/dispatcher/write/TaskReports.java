@@ -6,7 +6,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
@@ -61,7 +61,7 @@ public final class TaskReports implements WriteRule<TaskStatus> {
    */
   static Optional<TaskStatus> next(TaskStatus stored, TaskStatus reported, String leaderNodeId, Instant now) {
     boolean found = stored.getLoss() == TaskLoss.LOST && reported.getState() == TaskState.RUNNING
-        && !ReasonCode.NOT_SERVING.isIn(reported.getMessage());
+        && !RunningMessage.of(reported).isDown();
     if (reported.getStateValue() < stored.getStateValue() || !found && says(stored).equals(says(reported))) {
       return Optional.empty();
     }

@@ -18,8 +18,9 @@ import io.swarmd.api.v1.TunnelEnd;
 import io.swarmd.dispatcher.network.PublishedServices.ServiceItems;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.release.Release;
-import io.swarmd.model.task.RunningMessage;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -85,7 +86,7 @@ class ItemsTest {
   void aTaskThatItsNodeReportsAsDownDoesNotServe() {
     for (RunningMessage.Phase phase : RunningMessage.Phase.values()) {
       Task.Builder task = task(TaskState.RUNNING);
-      task.getStatusBuilder().setMessage(new RunningMessage(phase, 1, "exit code 0").text());
+      task.getStatusBuilder().setMessage(new RunningMessage(phase, 1, TaskReason.other("exit code 0")).text());
       assertThat(endpoint(task).getServing()).as("%s", phase).isEqualTo(phase == RunningMessage.Phase.SERVING);
     }
   }

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.model.placement.NodeRule;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
@@ -49,9 +50,12 @@ public final class Filters {
   private static final int MAX_REQUEST_LENGTH = 200;
 
   private final List<Filter> filters;
+  /** The index of the rule for constraints, or -1. */
+  private final int constraints;
   private final LongSupplier position;
 
-  private Filters(List<Filter> filters, LongSupplier position) {
+  private Filters(List<Filter> filters, int constraints, LongSupplier position) {
+    this.constraints = constraints;
     this.filters = filters;
     this.position = position;
   }
@@ -69,11 +73,13 @@ public final class Filters {
   public static Filters of(Task task, Volumes volumes, Optional<Team> team) {
     Optional<ClusterVolumeFilter> ofVolumes = ClusterVolumeFilter.of(task, volumes);
     List<Filter> filters = new ArrayList<>(List.of(new ReadyFilter(task)));
+    int constraints = -1;
     for (NodeRules kind : NodeRules.values()) {
       Optional<NodeRule> rule = kind.of(task, team);
       // The rules that depend on a host's tasks go between the others, in SwarmKit's order.
       switch (kind) {
         case PLUGINS -> ResourceFilter.of(task).ifPresent(filters::add);
+        case CONSTRAINTS -> constraints = rule.isPresent() ? filters.size() : -1;
         case CONTAINER -> {
           HostPortFilter.of(task).ifPresent(filters::add);
           MaxReplicasFilter.of(task).ifPresent(filters::add);
@@ -83,7 +89,7 @@ public final class Filters {
       }
       rule.ifPresent(one -> filters.add(kind == NodeRules.SETTINGS ? new GpuFilter(one, GpuChoice.of(task)) : new OfNode(one)));
     }
-    return new Filters(filters, ofVolumes.isPresent() ? volumes::position : () -> 0);
+    return new Filters(filters, constraints, ofVolumes.isPresent() ? volumes::position : () -> 0);
   }
 
   /** Changes when hosts that have not changed may fit, or fit no more. */
@@ -106,6 +112,14 @@ public final class Filters {
   public String withAsked(Stream<Reason> reasons, String text) {
     return reasons.map(reason -> filters.get(reason.filter()).asksFor()).filter(asked -> !asked.isEmpty()).findFirst()
         .map(asked -> asked.substring(0, Math.min(asked.length(), MAX_REQUEST_LENGTH)) + ": " + text).orElse(text);
+  }
+
+  /** The code for a task that hosts refuse. Missing resources come first, as they hide whether a host meets later rules. */
+  public ReasonCode code(List<Reason> reasons) {
+    if (reasons.stream().anyMatch(reason -> filters.get(reason.filter()) instanceof ResourceFilter)) {
+      return ReasonCode.NO_RESOURCES;
+    }
+    return reasons.stream().anyMatch(reason -> reason.filter() == constraints) ? ReasonCode.CONSTRAINTS_UNMET : ReasonCode.OTHER;
   }
 
   public int count() {

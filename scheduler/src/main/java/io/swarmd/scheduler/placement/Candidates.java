@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.model.ranking.NodeRanking;
 import io.swarmd.model.ranking.NodeRanking.Level;
 import io.swarmd.model.ranking.NodeRanking.Rank;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.Filters.Reason;
 import io.swarmd.scheduler.host.Host;
@@ -137,6 +138,11 @@ final class Candidates {
       checkAll();
     }
     return refused.explain();
+  }
+
+  /** The code for {@link #explain}. */
+  public ReasonCode code() {
+    return refused.code();
   }
 
   private void checkAll() {
@@ -359,6 +365,10 @@ final class Candidates {
 
     private Count countOf(Reason reason) {
       return reason.cause().isEmpty() ? plain[reason.filter()] : withCause.computeIfAbsent(reason, Count::new);
+    }
+
+    ReasonCode code() {
+      return filters.code(Arrays.stream(plain).filter(count -> count.hosts > 0).map(count -> count.reason).toList());
     }
 
     String explain() {

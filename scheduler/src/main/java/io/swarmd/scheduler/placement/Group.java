@@ -1,6 +1,7 @@
 package io.swarmd.scheduler.placement;
 
 import io.swarmd.api.Task;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import java.time.Instant;
@@ -121,6 +122,11 @@ public final class Group {
       explanation = counted + (more.isEmpty() ? "" : "; " + more);
     }
     return explanation;
+  }
+
+  /** The code for {@link #explain}. */
+  public ReasonCode code() {
+    return candidates.code();
   }
 
   /** The tasks that do not have this error yet. The next call expects that it was written to them. */

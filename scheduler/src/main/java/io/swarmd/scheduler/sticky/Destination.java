@@ -6,6 +6,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.ReadyFilter;
@@ -50,7 +51,7 @@ public sealed interface Destination {
   record Home(String nodeId, String reason, Optional<Copy> copy) implements Destination {
 
     /** The task's error; empty if it fits. */
-    public Optional<String> rejectionReason(Task task, Host host, Volumes volumes, Optional<Team> team) {
+    public Optional<TaskReason> rejectionReason(Task task, Host host, Volumes volumes, Optional<Team> team) {
       // Its own node need not be able to copy.
       Filters filters = Filters.of((copy.isPresent() ? Sticky.MOVE : Sticky.STAY).in(task), volumes, team);
       int failed = filters.firstFailed(host);
@@ -61,7 +62,9 @@ public sealed interface Destination {
       String why = !ReadyFilter.ready(host.node()) ? notReadyReason(host.node())
           : filters.explain(filters.reason(failed, host), 1).replace(" on 1 node", "")
               + (detail.isEmpty() || !filters.reason(failed, host).cause().isEmpty() ? "" : " (" + detail + ")");
-      return Optional.of(waitsFor(NodeName.of(host.node()), reason, why));
+      ReasonCode code = filters.code(List.of(filters.reason(failed, host)));
+      TaskReason waiting = waitsFor(NodeName.of(host.node()), reason, why);
+      return Optional.of(code == ReasonCode.OTHER ? waiting : waiting.withCode(code));
     }
 
     private static String notReadyReason(Node node) {
@@ -83,7 +86,7 @@ public sealed interface Destination {
   }
 
   /** No node: the one with the data is unavailable, or a backup needs the data unchanged. */
-  record Absent(String nodeId, String error) implements Destination {}
+  record Absent(String nodeId, TaskReason error) implements Destination {}
 
   /** No node until another task with the same data has stopped on this node, or has copied the data there. */
   record Occupied(String nodeId, String taskId) implements Destination {}
@@ -98,7 +101,7 @@ public sealed interface Destination {
   }
 
   /** The node name comes early, as the docker CLI shows only 30 characters. */
-  static String waitsFor(String node, String reason, String why) {
-    return ReasonCode.WAITING + " for " + node + ", which " + reason + ": " + why;
+  static TaskReason waitsFor(String node, String reason, String why) {
+    return TaskReason.waitsFor(node + ", which " + reason + ": " + why).blockedByNode(node);
   }
 }

@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeHome;
@@ -64,7 +65,7 @@ public final class StickyTasks {
     record On(Host host) implements Next {}
 
     /** @param error empty to leave the task as it is */
-    record Wait(Optional<String> error) implements Next {}
+    record Wait(Optional<TaskReason> error) implements Next {}
   }
 
   private final Hosts hosts;
@@ -204,9 +205,9 @@ public final class StickyTasks {
       case Destination.Anywhere _, Destination.Away _ -> new Next.AnyNode();
       case Destination.Absent absent -> new Next.Wait(Optional.of(absent.error()));
       // Every update passes through this, and clients would show an error as a failure.
-      case Destination.Occupied _ -> new Next.Wait(Optional.of(""));
+      case Destination.Occupied _ -> new Next.Wait(Optional.of(TaskReason.NONE));
       case Destination.Home home -> hosts.find(home.nodeId()).filter(Host::present).map(host -> {
-        Optional<String> error = home.rejectionReason(decision.task(), host, volumes, team);
+        Optional<TaskReason> error = home.rejectionReason(decision.task(), host, volumes, team);
         return error.isEmpty() ? new Next.On(host) : new Next.Wait(error);
       }).map(Next.class::cast).orElse(new Next.Wait(Optional.empty()));
     };

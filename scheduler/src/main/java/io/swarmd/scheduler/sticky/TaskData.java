@@ -8,6 +8,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
@@ -89,12 +90,12 @@ final class TaskData {
     Optional<String> unreadable = view.find(Index.UNREADABLE_RESOURCE, Index.UNREADABLE).stream().map(Resource::getId)
         .filter(id -> dependencies().contains(id)).findFirst();
     if (unreadable.isPresent()) {
-      return new Destination.Absent("", UnreadableRecordException.message(unreadable.get()));
+      return new Destination.Absent("", TaskReason.other(UnreadableRecordException.message(unreadable.get())));
     }
     return Homes.mountedBy(task).stream().flatMap(name -> view.get(Table.RESOURCE, VolumeBackup.id(name)).stream())
         .flatMap(resource -> VolumeBackup.of(resource).stream())
         .filter(state -> VolumeBackup.holdsTasks(state.getRun())).findFirst()
-        .<Destination>map(state -> new Destination.Absent("", VolumeBackup.heldText(state)))
+        .<Destination>map(state -> new Destination.Absent("", VolumeBackup.heldReason(state)))
         .orElseGet(this::unlessHeld);
   }
 
@@ -173,8 +174,8 @@ final class TaskData {
   private Optional<Destination> splitAcrossNodes(List<DataHome> all, Function<DataHome, String> nodeOf) {
     Function<DataHome, String> text = home -> home.contents() + " on " + NodeName.of(node(nodeOf.apply(home)), home.nodeName());
     return all.stream().filter(home -> !nodeOf.apply(home).equals(nodeOf.apply(all.getFirst()))).findFirst()
-        .map(other -> new Destination.Absent(nodeOf.apply(other),
-            "waits for its data to be on one node: it needs " + text.apply(all.getFirst()) + " and " + text.apply(other)));
+        .map(other -> new Destination.Absent(nodeOf.apply(other), TaskReason.waitsFor(
+            "its data to be on one node: it needs " + text.apply(all.getFirst()) + " and " + text.apply(other))));
   }
 
   /** Excludes volumes that another task has copied to the new node. Includes those that no task has used yet. */

@@ -89,9 +89,9 @@ final class WaitingReasons {
     return Optional.of(switch (Destination.of(task, mode, view)) {
       case Destination.Anywhere anywhere -> unplaced(mode.in(task));
       case Destination.Away away -> unplaced(mode.in(task));
-      case Destination.Absent absent -> withoutItsNode(absent.error(), hasVolumes);
+      case Destination.Absent absent -> withoutItsNode(absent.error().text(), hasVolumes);
       case Destination.Home home -> home.rejectionReason(task, hosts().find(home.nodeId()).orElseThrow(), volumes(),
-          Teams.of(task, view)).map(error -> withoutItsNode(error, hasVolumes)).orElseGet(() -> withNode(task));
+          Teams.of(task, view)).map(error -> withoutItsNode(error.text(), hasVolumes)).orElseGet(() -> withNode(task));
       case Destination.Occupied old -> blockedBy(old);
     });
   }

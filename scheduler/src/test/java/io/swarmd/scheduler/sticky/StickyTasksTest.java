@@ -6,6 +6,8 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.store.state.StoreState;
@@ -29,8 +31,8 @@ class StickyTasksTest {
         SlotHome.on(old.build(), "db-id", 1).resource(Optional.empty()));
     String waits = "waits for w1, which has its data: it is down";
 
-    assertThat(Destination.of(task.build(), Sticky.STAY, state)).isEqualTo(new Destination.Absent("old", waits));
-    assertThat(Destination.of(task.build(), Sticky.STAY, state.with(again))).isEqualTo(new Destination.Absent("old",
+    assertThat(Destination.of(task.build(), Sticky.STAY, state)).isEqualTo(absent(waits));
+    assertThat(Destination.of(task.build(), Sticky.STAY, state.with(again))).isEqualTo(absent(
         waits + "; another node has that name now: if it has the data, run \"swarmctl service home db.1 w1\""));
   }
 
@@ -46,5 +48,9 @@ class StickyTasksTest {
     assertThat(StickyTasks.asOrdinary(PLAIN, StoreState.of(SlotHome.EXTENSION,
         new SlotHome("db", 1, "n1", "n1").resource(Optional.empty())))).as("a task from before the label").isEmpty();
     assertThat(StickyTasks.asOrdinary(PLAIN, StoreState.EMPTY)).contains(PLAIN);
+  }
+
+  private static Destination absent(String error) {
+    return new Destination.Absent("old", new TaskReason(ReasonCode.WAITING, error).blockedByNode("w1"));
   }
 }

@@ -102,7 +102,7 @@ public final class StickySlots {
 
   private static void forget(Invocation in, String typed) {
     Released slot = released(in, typed);
-    boolean hasData = !ReasonCode.WRONG_DATA.isIn(slot.shown().text());
+    boolean hasData = slot.shown().reason() != ReasonCode.WRONG_DATA;
     in.confirm(FORCE, typed + " may then start on another node, with empty volumes or an older copy"
         + " that is there." + (hasData ? " Its data stays on " + slot.shown().node() + "." : ""), "nothing was forgotten");
     change(in, slot, slot.shown().home().forgotten().resource(Optional.empty()), "");

@@ -7,6 +7,8 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
@@ -59,6 +61,14 @@ class LayeringTest {
       noClasses().that()
           .resideOutsideOfPackages(packagesOf(Stream.of("routes", "backups", "alerts", "history", "swarmd", "simulation")))
           .should().dependOnClassesThat().resideInAnyPackage(packagesOf(Stream.of("routes", "backups", "alerts", "history")));
+
+  /** The two classes of swarmctl read errors of calls to older managers, which are no statuses. */
+  @ArchTest static final ArchRule onlyTheAdapterSearchesStatusesForPhrases =
+      noClasses().that()
+          .haveNameNotMatching(".*\\.(reason\\.(LegacyStatuses|ReasonCode)|swarmctl\\..*(DeployCheck|LocalVolumes))")
+          .should().accessTargetWhere(JavaAccess.Predicates.targetOwner(JavaClass.Predicates.simpleName("ReasonCode"))
+              .and(JavaAccess.Predicates.target(nameMatching("isIn"))))
+          .because("code branches on TaskReason, UpdateReason and RunningMessage, so that messages can change");
 
   @ArchTest static final ArchRule loopsTrackCallsWithAsyncCalls =
       noClasses().that().areAssignableTo(ControlLoop.class)

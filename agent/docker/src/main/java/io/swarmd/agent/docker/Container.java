@@ -140,7 +140,7 @@ record Container(InspectContainerResponse inspected) {
 
   /** The failure of a container that was stopped because its health check failed, with the output of the last probe. */
   ExitFailure unhealthyEnd(Container stopped) {
-    return new ExitFailure(stopped.status(), "dockerexec: unhealthy container" + lastProbeSuffix());
+    return ExitFailure.unhealthy(stopped.status(), "dockerexec: unhealthy container" + lastProbeSuffix());
   }
 
   /** The output of the last probe, to append to a message. */

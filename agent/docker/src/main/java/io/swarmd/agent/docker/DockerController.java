@@ -431,7 +431,7 @@ final class DockerController implements TaskController {
       stop();
       Container stopped = find().orElse(container);
       recordStatus(stopped);
-      throw health.flatMap(HealthWatch::unhealthyReason).map(verdict -> new ExitFailure(stopped.status(), verdict))
+      throw health.flatMap(HealthWatch::unhealthyReason).map(verdict -> ExitFailure.unhealthy(stopped.status(), verdict))
           .orElseGet(() -> container.unhealthyEnd(stopped));
     }
     recordStatus(container);

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.schedule.PlannedTimes;
@@ -129,12 +130,9 @@ public final class VolumeBackup {
   }
 
   /** The status message of a task held by a run. */
-  public static String heldText(VolumeBackupState state) {
-    return (isRestore(state.getRun()) ? ReasonCode.HELD_BY_RESTORE : ReasonCode.HELD_BY_BACKUP) + state.getVolume();
-  }
-
-  public static boolean isHeldText(String error) {
-    return ReasonCode.HELD_BY_BACKUP.isIn(error) || ReasonCode.HELD_BY_RESTORE.isIn(error);
+  public static TaskReason heldReason(VolumeBackupState state) {
+    ReasonCode code = isRestore(state.getRun()) ? ReasonCode.HELD_BY_RESTORE : ReasonCode.HELD_BY_BACKUP;
+    return new TaskReason(code, code + state.getVolume()).blockedByVolume(state.getVolume());
   }
 
   /** The problem with a volume's backups, if any. The text is stable while the problem lasts. */

@@ -6,6 +6,7 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.UpdateReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -48,9 +49,12 @@ public record ShownVersion(long number, Timestamp since, String changes, String 
   }
 
   private static String update(UpdateStatus update, boolean current) {
-    String[] parts = update.getMessage().split(ReasonCode.TASK_FAILED.toString(), 2);
-    String why = parts.length == 2 ? ": " + parts[1]
-        : ReasonCode.IMAGE_MISSING.isIn(update.getMessage()) ? ": missing image" : "";
+    UpdateReason reason = UpdateReason.of(update);
+    String why = switch (reason.code()) {
+      case TASK_FAILED -> ": " + reason.failure().replaceFirst(ReasonCode.TASK_FAILED.toString(), "");
+      case IMAGE_MISSING -> ": missing image";
+      default -> "";
+    };
     return switch (update.getState()) {
       case COMPLETED, ROLLBACK_COMPLETED -> "completed";
       case PAUSED, ROLLBACK_PAUSED -> "paused" + why;

@@ -9,6 +9,7 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
@@ -154,7 +155,7 @@ public record ServiceProgress(boolean job, long done, long desired, boolean reac
   /** Such a task is never stopped, so the waiting would not end. {@code docker compose up --wait} gives up here, too. */
   private static Optional<String> notHealthy(Service service, List<Task> current) {
     return current.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.STARTING)
-        .map(task -> task.getStatus().getErr()).filter(ReasonCode.NOT_HEALTHY_YET::isIn).findFirst()
+        .map(TaskReason::of).filter(reason -> reason.is(ReasonCode.NOT_HEALTHY_YET)).map(TaskReason::text).findFirst()
         .map(error -> "service " + service.getSpec().getAnnotations().getName() + " is " + VisibleText.value(error)
             + "; its task keeps running; if it needs longer to start, give the health check a start_period");
   }

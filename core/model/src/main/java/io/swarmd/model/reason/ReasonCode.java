@@ -1,6 +1,9 @@
 package io.swarmd.model.reason;
 
+import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A reason that code branches on. Its name is sent beside the message (docs/reference/wire.md, 4). The message keeps a fixed
@@ -32,10 +35,17 @@ public enum ReasonCode {
   CLEANING_UP("stopped, cleaning up", String::equals),
   REJECTED_BY_MANAGER("task rejected by ", String::startsWith),
   TASK_EXITED("task: ", String::startsWith),
+  UNHEALTHY("unhealthy container", String::contains),
+  OUT_OF_MEMORY("out of memory", String::contains),
+  NO_RESOURCES("insufficient resources", String::contains),
+  CONSTRAINTS_UNMET("scheduling constraints not satisfied", String::contains),
+  /** The error of a Docker Engine when a task changes while the Engine prepares it. */
+  PREPARATION_INTERRUPTED("node is missing network attachments", String::contains),
   // Statuses of updates.
   UPDATE_FAILED(" due to ", String::contains),
   TASK_FAILED("failure or early termination of ", String::contains),
   IMAGE_MISSING("a missing image", String::contains),
+  ROLLBACK_REQUESTED("manually requested rollback", String::startsWith),
   // Problems of routes and backups.
   ROUTE_NOT_SERVED("not served: ", String::startsWith),
   ROUTE_WITHOUT_TASK("no task runs: ", String::startsWith),
@@ -43,12 +53,20 @@ public enum ReasonCode {
   CERTIFICATE("certificate", String::contains),
   DUMP_FAILED("the dump command ended with ", String::contains);
 
+  private static final Map<String, ReasonCode> BY_NAME =
+      Stream.of(values()).collect(Collectors.toUnmodifiableMap(ReasonCode::name, code -> code));
+
   private final String phrase;
   private final BiPredicate<String, String> position;
 
   ReasonCode(String phrase, BiPredicate<String, String> position) {
     this.phrase = phrase;
     this.position = position;
+  }
+
+  /** A later release may send codes that this one does not know. */
+  static ReasonCode named(String name) {
+    return BY_NAME.getOrDefault(name, OTHER);
   }
 
   /** The code alone decides. It is empty if the peer sent none, and only then is the message read. */

@@ -10,6 +10,7 @@ import com.google.protobuf.Message;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.Config;
 import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeStatus;
@@ -17,6 +18,7 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.v1.BackupTarget;
@@ -28,6 +30,7 @@ import io.swarmd.api.v1.IssuedChain;
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.Rollout;
+import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.api.v1.VolumeBackupPlan;
@@ -125,6 +128,14 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(ContainerSpec.getDescriptor(), "resolved_image", Release.FIFTH),
       drop(Service.getDescriptor(), "resolved_image", Release.FIFTH, "a resolved tag"),
       reject(Service.getDescriptor(), "previous_endpoint", Release.SIXTH, "a deploy that changes ports"),
+      write(TaskStatus.getDescriptor(), "reason", Release.SIXTH),
+      write(TaskStatus.getDescriptor(), "activity", Release.SIXTH),
+      write(TaskStatus.getDescriptor(), "monitored", Release.SIXTH),
+      write(UpdateStatus.getDescriptor(), "reason", Release.SIXTH),
+      write(ContainerStatus.getDescriptor(), "exited_at", Release.SIXTH),
+      write(ServiceVersion.getDescriptor(), "crashing", Release.SIXTH),
+      write(ServiceVersion.getDescriptor(), "last_good", Release.SIXTH),
+      drop(Task.getDescriptor(), "monitor", Release.SIXTH, "a monitor period that the node confirms"),
       write(Rollout.getDescriptor(), "of_deploy", Release.SIXTH));
 
   private static final Map<Descriptor, List<NewField>> GATED =

@@ -1,8 +1,12 @@
 package io.swarmd.model.status;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.Task;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +31,14 @@ public record NodeFacts(Map<String, String> names, Set<String> down) {
     return names.containsKey(id) && !down.contains(id);
   }
 
-  /** A node that is down, and that a task's error mentions. */
-  Optional<String> downNodeIn(String error) {
-    List<String> words = List.of(error.split("[^\\w.-]+"));
-    return down.stream().filter(id -> words.contains(id) || words.contains(name(id))).findFirst();
+  /** A node that is down, and that the task waits for or names in its unmet constraints. */
+  Optional<String> downNodeBlocking(Task task, TaskReason reason) {
+    List<String> named = new ArrayList<>();
+    if (reason.blocker().hasNode()) {
+      named.add(reason.blocker().getNode());
+    } else if (reason.is(ReasonCode.CONSTRAINTS_UNMET)) {
+      task.getSpec().getPlacement().getConstraintsList().forEach(one -> named.addAll(List.of(one.split("[^\\w.-]+"))));
+    }
+    return down.stream().filter(id -> named.contains(id) || named.contains(name(id))).findFirst();
   }
 }

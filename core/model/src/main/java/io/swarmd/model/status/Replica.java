@@ -3,6 +3,8 @@ package io.swarmd.model.status;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
@@ -33,7 +35,6 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   private static final Duration SHORT_LIFE = Duration.ofMinutes(1);
   private static final Duration MIN_RECOVERY = Duration.ofSeconds(15);
   private static final Pattern EXIT = Pattern.compile("^" + ReasonCode.TASK_EXITED + "non-zero exit \\((-?\\d+)\\)");
-  private static final String UNHEALTHY = "unhealthy container";
 
   /** @param completes whether tasks are meant to exit */
   static List<Replica> of(Stream<Task> tasks, ServiceMode mode, boolean completes) {
@@ -80,7 +81,7 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
 
   static boolean serves(Task task, NodeFacts nodes) {
     return isLive(task) && task.getStatus().getState() == TaskState.RUNNING && nodes.isUp(task.getNodeId())
-        && !ReasonCode.NOT_SERVING.isIn(task.getStatus().getMessage());
+        && !RunningMessage.of(task.getStatus()).isDown();
   }
 
   /** During an update this may be the old task. */
@@ -105,7 +106,7 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   }
 
   boolean failedHealthCheck() {
-    return failures.getFirst().getStatus().getErr().contains(UNHEALTHY);
+    return TaskReason.of(failures.getFirst()).is(ReasonCode.UNHEALTHY);
   }
 
   /** Keeps the phrases after which {@code VisibleFields} cuts off output, so it must come last in a text. */
@@ -115,6 +116,7 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
     if (error.isEmpty()) {
       return TaskStates.completed(failed) ? "exit code 0" : failed.getStatus().getMessage();
     }
-    return failedHealthCheck() ? error.substring(error.indexOf(UNHEALTHY)) : EXIT.matcher(error).replaceFirst("exit code $1");
+    return failedHealthCheck() ? error.substring(Math.max(0, error.indexOf(ReasonCode.UNHEALTHY.toString())))
+        : EXIT.matcher(error).replaceFirst("exit code $1");
   }
 }

@@ -6,8 +6,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
-import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.task.ShownTask;
@@ -17,8 +17,6 @@ import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Explains why a replica is not running steadily. Its service decides how severe that is. Pure. */
 record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
@@ -28,12 +26,11 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
 
   /** Docker's default. Managers do not know the health check of an image. */
   private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(30);
-  private static final String NO_RESOURCES = "insufficient resources";
-  private static final Pattern DEPENDENCY = Pattern.compile(ReasonCode.WAITING + " for ([\\w.-]+): ");
 
   Optional<ObjectStatus.Builder> of(Replica replica) {
     Task task = replica.current();
-    String error = task.getStatus().getErr();
+    TaskReason reason = TaskReason.of(task);
+    String error = reason.text();
     if (Replica.serves(task, nodes)) {
       return replica.failsRepeatedly() && !clock.hasReached(replica.recoveredAt()) ? Optional.of(failing(replica))
           : Optional.empty();
@@ -46,11 +43,11 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     if (!Replica.isLive(task)) {
       return replica.failures().isEmpty() ? Optional.empty() : Optional.of(failing(replica));
     }
-    if (!error.isEmpty() && (TaskStates.unassigned(task) || ReasonCode.WAITING.isIn(error))) {
-      ObjectStatus.Builder pending = pending(replica, error).setSince(task.getMeta().getCreatedAt());
+    if (!error.isEmpty() && (TaskStates.unassigned(task) || reason.isWaiting())) {
+      ObjectStatus.Builder pending = pending(replica, reason).setSince(task.getMeta().getCreatedAt());
       return Optional.of(!StatusRules.isProblem(pending) && replica.failsRepeatedly() ? failing(replica) : pending);
     }
-    if (ReasonCode.NOT_HEALTHY_YET.isIn(error)) {
+    if (reason.is(ReasonCode.NOT_HEALTHY_YET)) {
       return Optional.of(StateName.UNHEALTHY.with(Level.WARNING, error).setTaskId(task.getId())
           .setSince(task.getMeta().getCreatedAt()).setNextStep(inspect(task)));
     }
@@ -66,7 +63,7 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
           .setNextStep("check the image and the mounts: node " + nodes.name(failed.getNodeId()) + " cannot start the task");
     }
     status.setTaskId(failed.getId());
-    if (!replica.failedHealthCheck() && status.getReason().contains("out of memory")) {
+    if (TaskReason.of(failed).is(ReasonCode.OUT_OF_MEMORY)) {
       return status.setAction("edit")
           .setNextStep("give it more memory: swarmctl service update " + service + " --limit-memory SIZE");
     }
@@ -89,37 +86,38 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     return TaskStates.wanted(ended) && RestartRule.of(ended.getSpec()).condition() != RestartPolicy.RestartCondition.NONE;
   }
 
-  private ObjectStatus.Builder pending(Replica replica, String error) {
+  private ObjectStatus.Builder pending(Replica replica, TaskReason reason) {
+    String error = reason.text();
     Task task = replica.current();
     ObjectStatus.Builder status = StateName.PENDING.with(Level.WARNING, error);
-    if (VolumeBackup.isHeldText(error)) {
+    if (reason.isHeldByBackupOrRestore()) {
       // A backup that fails or is overdue is a problem of its volume.
       return status.setLevel(Level.PROGRESS);
     }
-    Optional<String> down = nodes.downNodeIn(error).or(() -> replica.lostNode(nodes));
+    Optional<String> down = nodes.downNodeBlocking(task, reason).or(() -> replica.lostNode(nodes));
     if (down.isPresent()) {
       return causedBy(down.get(), status);
     }
-    if (ReasonCode.WAITING.isIn(error) && !VolumeChecks.blocks(task)
+    if (reason.isWaiting() && !VolumeChecks.blocks(task)
         && !clock.hasReached(TaskTime.made(task).plus(START_GRACE_PERIOD))) {
       return status.setLevel(Level.PROGRESS);
     }
-    Matcher dependency = DEPENDENCY.matcher(error);
-    if (dependency.lookingAt()) {
-      return status.setCause(StatusRules.causedByService(dependency.group(1)))
-          .setNextStep("check the service that it depends on: " + dependency.group(1));
+    String dependency = reason.blocker().getService();
+    if (!dependency.isEmpty()) {
+      return status.setCause(StatusRules.causedByService(dependency))
+          .setNextStep("check the service that it depends on: " + dependency);
     }
     // Services that ask for different amounts lack the same resource.
-    String cause = error.contains(NO_RESOURCES) ? error.replaceAll("[\\d.]+( [KMGT]iB)?", "") : error;
-    return status.setCause(StatusRules.causedByError(cause)).setNextStep(placementAdvice(task, error));
+    String cause = reason.is(ReasonCode.NO_RESOURCES) ? error.replaceAll("[\\d.]+( [KMGT]iB)?", "") : error;
+    return status.setCause(StatusRules.causedByError(cause)).setNextStep(placementAdvice(task, reason));
   }
 
-  private static String placementAdvice(Task task, String error) {
-    if (error.contains(NO_RESOURCES)) {
-      return "lower the reservations or the replicas, or add a node";
-    }
-    return error.contains("constraints not satisfied") ? "change the constraints, or add or activate a node that meets them"
-        : inspect(task);
+  private static String placementAdvice(Task task, TaskReason reason) {
+    return switch (reason.code()) {
+      case NO_RESOURCES -> "lower the reservations or the replicas, or add a node";
+      case CONSTRAINTS_UNMET -> "change the constraints, or add or activate a node that meets them";
+      default -> inspect(task);
+    };
   }
 
   private ObjectStatus.Builder causedBy(String nodeId, ObjectStatus.Builder status) {

@@ -5,11 +5,10 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /** What a service's last update adds to its status. Pure. */
@@ -47,7 +46,8 @@ final class UpdateStatuses {
   }
 
   private static String failure(UpdateStatus update) {
-    return List.of(update.getMessage().split(ReasonCode.UPDATE_FAILED.toString(), 2)).getLast();
+    UpdateReason reason = UpdateReason.of(update);
+    return reason.isFailure() ? reason.failure() : update.getMessage();
   }
 
   /** Empty unless the last change was a rollback. */
@@ -56,7 +56,7 @@ final class UpdateStatuses {
     if (update.getState() != UpdateStatus.UpdateState.ROLLBACK_COMPLETED) {
       return "";
     }
-    return ReasonCode.UPDATE_FAILED.isIn(update.getMessage()) ? "Rolled back automatically: " + failure(update)
+    return UpdateReason.of(update).isFailure() ? "Rolled back automatically: " + failure(update)
         : "Rolled back manually";
   }
 

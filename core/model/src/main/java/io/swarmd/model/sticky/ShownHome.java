@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import java.util.Collection;
@@ -18,8 +19,13 @@ import java.util.stream.Collectors;
  * Describes for users where a slot's data is and what its task is doing. Pure.
  *
  * @param node the name of the node that has the data
+ * @param reason why its task waits
  */
-public record ShownHome(SlotHome home, String node, Use use, String text) {
+public record ShownHome(SlotHome home, String node, Use use, String text, ReasonCode reason) {
+
+  public ShownHome(SlotHome home, String node, Use use, String text) {
+    this(home, node, use, text, ReasonCode.OTHER);
+  }
 
   /** What happens with the data. */
   public enum Use {
@@ -56,14 +62,15 @@ public record ShownHome(SlotHome home, String node, Use use, String text) {
       return inUse ? new ShownHome(home, node, Use.IN_USE, "in use") : new ShownHome(home, node, Use.IDLE, "kept, no task");
     }
     Task task = newest.get();
-    String error = task.getStatus().getErr();
+    TaskReason reason = TaskReason.of(task);
+    String error = reason.text();
     if (!task.getCopyFromNodeId().isEmpty()) {
       String progress = error.isEmpty() ? task.getStatus().getMessage() : error;
       return new ShownHome(home, node, Use.MOVING,
           "moves to " + NodeName.of(nodes.apply(task.getNodeId()), task.getNodeId()) + ": " + progress);
     }
     return error.isEmpty() ? new ShownHome(home, node, Use.PENDING, "waits for its old task to stop")
-        : new ShownHome(home, node, Use.WAITING, ReasonCode.WAITING.isIn(error) ? error : "waits: " + error);
+        : new ShownHome(home, node, Use.WAITING, reason.isWaiting() ? error : "waits: " + error, reason.code());
   }
 
   /** Why the slot cannot be forgotten now; empty if it can. */

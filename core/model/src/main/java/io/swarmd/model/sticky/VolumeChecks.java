@@ -7,6 +7,7 @@ import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.task.TaskStates;
 import java.util.Optional;
@@ -76,6 +77,6 @@ public final class VolumeChecks {
 
   /** Whether the task's node refuses to start it because of a {@link #problem}. */
   public static boolean blocks(Task task) {
-    return TaskStates.observed(task) < TaskState.RUNNING_VALUE && ReasonCode.WRONG_DATA.isIn(task.getStatus().getErr());
+    return TaskStates.observed(task) < TaskState.RUNNING_VALUE && TaskReason.of(task).is(ReasonCode.WRONG_DATA);
   }
 }

@@ -4,6 +4,7 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.TaskLoss;
+import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;

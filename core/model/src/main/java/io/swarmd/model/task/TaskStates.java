@@ -3,7 +3,7 @@ package io.swarmd.model.task;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.TaskLoss;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage;
 
 /**
  * Predicates on the observed and the desired state of a task. States are compared by number, so that states of later versions are
@@ -20,7 +20,7 @@ public final class TaskStates {
 
   /** The task has ended, or its node has stopped its processes and is only removing its network. */
   public static boolean stopped(Task task) {
-    return terminal(task) || !wanted(task) && ReasonCode.CLEANING_UP.isIn(task.getStatus().getMessage());
+    return terminal(task) || !wanted(task) && RunningMessage.of(task.getStatus()).phase() == RunningMessage.Phase.CLEANING_UP;
   }
 
   /** The task is on an agent and has not ended: observed from ASSIGNED to RUNNING. */

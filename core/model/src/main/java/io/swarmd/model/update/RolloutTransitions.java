@@ -122,7 +122,7 @@ public final class RolloutTransitions {
 
   private static Service.Builder updating(Service.Builder service) {
     if (service.hasUpdateStatus() && service.getUpdateStatus().getState() != UpdateState.ROLLBACK_STARTED) {
-      service.getUpdateStatusBuilder().setState(UpdateState.UPDATING).setMessage("update in progress");
+      service.getUpdateStatusBuilder().setState(UpdateState.UPDATING).setMessage("update in progress").clearReason();
     }
     return service;
   }

@@ -33,6 +33,7 @@ public final class VisibleFields {
       Annotations name
       Annotations.LabelsEntry key value
       Any type_url
+      Blocker service node volume
       Certificate csr certificate cn
       Cluster id defaultAddressPool
       Cluster.BlacklistedCertificatesEntry key
@@ -89,7 +90,9 @@ public final class VisibleFields {
       SecretReference secret_id secret_name
       Service id
       SpreadOver spread_descriptor
+      StatusReason code task_id failure
       Task id service_id node_id copy_from_node_id
+      TaskActivity phase last_cause last_code
       TaskStatus message err applied_by
       Topology.SegmentsEntry key value
       TunnelAdmission public_key address refusal
@@ -151,6 +154,8 @@ public final class VisibleFields {
   /** Errors of tasks, and copies of them. They may end with what a health check wrote, or with the command. */
   private static final Map<String, Set<String>> ERRORS = parse("""
       Rollout.Trial failure
+      StatusReason failure
+      TaskActivity last_cause
       TaskStatus message err
       UpdateStatus message
       """);

@@ -14,6 +14,7 @@ import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ public final class TaskRule {
   /** The task, still NEW, with the reason why it waits. */
   public static Task explain(Task task, String why, Instant now) {
     return task.toBuilder()
-        .setStatus(task.getStatus().toBuilder().setErr(why).setTimestamp(WireTime.timestamp(now))).build();
+        .setStatus(TaskReason.other(why).writeTo(task.getStatus().toBuilder()).setTimestamp(WireTime.timestamp(now))).build();
   }
 
   private static List<NetworkAttachmentConfig> wanted(Task task, Optional<Service> service,

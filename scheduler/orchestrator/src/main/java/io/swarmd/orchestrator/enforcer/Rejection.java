@@ -3,6 +3,7 @@ package io.swarmd.orchestrator.enforcer;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
@@ -26,15 +27,16 @@ public final class Rejection {
     if (TaskStates.onAgent(task) && Homes.keepsData(task, view)) {
       return TaskStates.desire(task, TaskState.SHUTDOWN);
     }
-    return task.toBuilder().setStatus(task.getStatus().toBuilder().setState(TaskState.REJECTED)
-        .setTimestamp(WireTime.timestamp(now)).setMessage(ReasonCode.REJECTED_BY_MANAGER + enforcer).setErr(error)
+    TaskReason reason = new TaskReason(ReasonCode.REJECTED_BY_MANAGER, error);
+    return task.toBuilder().setStatus(reason.writeTo(task.getStatus().toBuilder()).setState(TaskState.REJECTED)
+        .setTimestamp(WireTime.timestamp(now)).setMessage(ReasonCode.REJECTED_BY_MANAGER + enforcer).clearActivity()
         .clearAppliedBy().clearAppliedAt()).build();
   }
 
   /** Whether an enforcer, not its agent, terminated the task. */
   public static boolean wasRejected(Task task) {
     return task.getStatus().getState() == TaskState.REJECTED
-        && ReasonCode.REJECTED_BY_MANAGER.isIn(task.getStatus().getMessage());
+        && TaskReason.of(task).is(ReasonCode.REJECTED_BY_MANAGER);
   }
 
   /** Whether the task has a node, should run, and has not ended. */

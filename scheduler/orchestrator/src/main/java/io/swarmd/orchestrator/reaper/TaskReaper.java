@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.EffectiveService;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
@@ -149,9 +150,9 @@ public final class TaskReaper extends Reconciler<TaskReaper.Key> {
       return List.of();
     }
     Optional<Task> lastWord = lastWord(slot);
-    String status = service.getUpdateStatus().getMessage();
+    String failedId = UpdateReason.of(service.getUpdateStatus()).taskId();
     return slot.stream().sorted(TaskTime.FIRST_MADE_FIRST)
-        .filter(task -> deletable(task, Iteration.of(service)) && !status.contains(task.getId())
+        .filter(task -> deletable(task, Iteration.of(service)) && !task.getId().equals(failedId)
             && lastWord.filter(task::equals).isEmpty())
         .limit(slot.size() - limit).toList();
   }

@@ -8,7 +8,7 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.drift.SlotVersions;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.TaskRole;
@@ -59,7 +59,7 @@ public final class Rollouts extends Reconciler<String> {
     /** Since when all new tasks have been running, or the old set has been kept. */
     private Optional<Instant> since = Optional.empty();
     private Instant nextReading = Instant.MIN;
-    private Optional<String> failure = Optional.empty();
+    private Optional<UpdateReason> failure = Optional.empty();
 
     Watch(List<Long> of) {
       this.of = of;
@@ -133,7 +133,7 @@ public final class Rollouts extends Reconciler<String> {
     Watch watch = watches.get(task.getServiceId());
     if (watch.failure.isEmpty() && TaskEnd.hasFailed(task, view)
         && view.get(Table.SERVICE, task.getServiceId()).filter(service -> TaskRole.of(service, task).isOnTrial()).isPresent()) {
-      watch.failure = Optional.of(TaskEnd.describe(task));
+      watch.failure = Optional.of(TaskEnd.reason(task));
       enqueue(task.getServiceId());
     }
   }
@@ -176,7 +176,7 @@ public final class Rollouts extends Reconciler<String> {
   private Service.Builder reconcileTrial(Service service, RolloutPolicy policy, Watch watch, StoreView view, Instant now) {
     Rollout.Trial trial = service.getRollout().getTrial();
     if (!trial.getFailure().isEmpty()) {
-      return failed(service, trial.getFailure(), policy, now);
+      return failed(service, UpdateReason.ofTrial(service), policy, now);
     }
     RolloutSlots slots = RolloutSlots.of(service, policy, view);
     boolean runs = slots.areUp() && slots.wanted() > 0;
@@ -207,7 +207,7 @@ public final class Rollouts extends Reconciler<String> {
   private void readErrors(Service service, RolloutSlots slots, Watch watch, Instant now) {
     if (!now.isBefore(watch.nextReading)) {
       watch.errors.read(slots.onTrial(), slots.others(), counts);
-      watch.failure = watch.failure.or(watch.errors::failure);
+      watch.failure = watch.failure.or(() -> watch.errors.failure().map(UpdateReason::failed));
       watch.nextReading = now.plus(READING_INTERVAL);
     }
     enqueueAt(service.getId(), watch.nextReading);
@@ -226,22 +226,26 @@ public final class Rollouts extends Reconciler<String> {
     return withStatus(service, UpdateState.PAUSED, text + why, now);
   }
 
-  private static Service.Builder failed(Service service, String why, RolloutPolicy policy, Instant now) {
+  private static Service.Builder failed(Service service, UpdateReason why, RolloutPolicy policy, Instant now) {
     if (!policy.pausesOnFailure()) {
-      return withStatus(SpecChange.autoRolledBack(service), UpdateState.ROLLBACK_STARTED,
-          "update rolled back" + ReasonCode.UPDATE_FAILED + why, now);
+      return withStatus(SpecChange.autoRolledBack(service), UpdateState.ROLLBACK_STARTED, "update rolled back", why, now);
     }
     Service.Builder paused = service.toBuilder();
-    paused.getRolloutBuilder().getTrialBuilder().setFailure(why).clearPromote();
-    return withStatus(paused, UpdateState.PAUSED, "update paused" + ReasonCode.UPDATE_FAILED + why, now);
+    paused.getRolloutBuilder().getTrialBuilder().setFailure(why.failure()).clearPromote();
+    return withStatus(paused, UpdateState.PAUSED, "update paused", why, now);
+  }
+
+  private static Service.Builder withStatus(Service.Builder service, UpdateState state, String message, Instant now) {
+    return withStatus(service, state, message, UpdateReason.NONE, now);
   }
 
   /** The status of a stopped service says that it is stopped. */
-  private static Service.Builder withStatus(Service.Builder service, UpdateState state, String message, Instant now) {
+  private static Service.Builder withStatus(Service.Builder service, UpdateState state, String what, UpdateReason why,
+      Instant now) {
     if (EffectiveService.isStopped(service.getSpec())) {
       return service;
     }
-    UpdateStatus.Builder status = service.getUpdateStatusBuilder().setState(state).setMessage(message);
+    UpdateStatus.Builder status = why.writeTo(service.getUpdateStatusBuilder(), what).setState(state);
     if (!status.hasStartedAt()) {
       status.setStartedAt(WireTime.timestamp(now));
     }

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.LimitedRun;
 import io.swarmd.model.drift.EffectiveService;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -106,8 +107,8 @@ public final class TimeLimits extends Reconciler<String> {
       if (Iteration.of(service).counts(task) && task.getStatus().getState() == TaskState.SHUTDOWN
           && !TaskStates.leaving(task) && TaskTime.of(task).filter(stopped -> !stopped.isBefore(exceeded)).isPresent()) {
         Task.Builder failed = task.toBuilder();
-        failed.getStatusBuilder().setState(task.getNodeId().isEmpty() ? TaskState.SHUTDOWN : TaskState.FAILED)
-            .setErr(TimeLimit.failure(service).orElseThrow());
+        TaskReason.other(TimeLimit.failure(service).orElseThrow()).writeTo(failed.getStatusBuilder())
+            .setState(task.getNodeId().isEmpty() ? TaskState.SHUTDOWN : TaskState.FAILED);
         if (!failed.build().equals(task)) {
           write(service.getId(), Unit.of(task.getId(), new Unit.Update<>(Table.TASK, failed.build())));
         }

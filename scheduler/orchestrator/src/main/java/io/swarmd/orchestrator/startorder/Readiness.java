@@ -7,6 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
@@ -19,10 +20,10 @@ import io.swarmd.orchestrator.work.GlobalNodes;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Decides whether a service's dependencies are ready (docs/reference/orchestration/nodes-order-and-schedules.md, 20.2). Pure. */
 public final class Readiness {
@@ -33,11 +34,22 @@ public final class Readiness {
 
   /** Describes what the service waits for; empty when it may start. */
   public static Optional<String> missing(Service waiting, StoreView view) {
+    return reason(waiting, view).map(TaskReason::text);
+  }
+
+  /** The first missing dependency is the blocker. */
+  static Optional<TaskReason> reason(Service waiting, StoreView view) {
     Annotations annotations = waiting.getSpec().getAnnotations();
-    String missing = StartOrder.of(annotations).stream()
-        .flatMap(dependency -> missing(dependency, dependency.name(annotations), view).stream())
-        .collect(Collectors.joining("; "));
-    return missing.isEmpty() ? Optional.empty() : Optional.of("waits for " + missing);
+    List<String> names = new ArrayList<>();
+    List<String> texts = new ArrayList<>();
+    for (Dependency dependency : StartOrder.of(annotations)) {
+      String name = dependency.name(annotations);
+      missing(dependency, name, view).ifPresent(text -> {
+        names.add(name);
+        texts.add(text);
+      });
+    }
+    return names.stream().findFirst().map(TaskReason.waitsFor(String.join("; ", texts))::blockedByService);
   }
 
   private static Optional<String> missing(Dependency dependency, String name, StoreView view) {
@@ -124,7 +136,7 @@ public final class Readiness {
     private Optional<String> failure() {
       return tasks.stream().filter(task -> !TaskStates.completed(task) && TaskStates.terminal(task))
           .filter(task -> !task.getStatus().getErr().isEmpty()).max(TaskTime.FIRST_MADE_FIRST)
-          .map(task -> task.getStatus().getErr().replaceFirst("^task: ", ""))
+          .map(task -> TaskReason.of(task).shortText())
           .map(reason -> reason.length() <= MAX_REASON_LENGTH ? reason : reason.substring(0, MAX_REASON_LENGTH) + "...");
     }
   }

@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -129,8 +130,8 @@ public final class StartGate extends Reconciler<String> {
     }
     Optional<StackDeploys.Hold> hold = deploys.hold(service.get(), now);
     hold.ifPresent(held -> enqueueAt(serviceId, held.until()));
-    Optional<String> missing = Readiness.missing(service.get(), view)
-        .or(() -> hold.map(held -> "waits for " + String.join(", ", held.unwritten()) + ": a deploy may be about to change it"))
+    Optional<TaskReason> missing = Readiness.reason(service.get(), view)
+        .or(() -> hold.map(StartGate::awaitDeploy))
         .or(() -> awaitHandover(service.get(), view, now));
     if (missing.isPresent()) {
       explain(serviceId, missing.get(), view, now);
@@ -140,23 +141,27 @@ public final class StartGate extends Reconciler<String> {
     }
   }
 
-  private Optional<String> awaitHandover(Service service, StoreView view, Instant now) {
+  private static TaskReason awaitDeploy(StackDeploys.Hold hold) {
+    return TaskReason.waitsFor(String.join(", ", hold.unwritten()) + ": a deploy may be about to change it");
+  }
+
+  private Optional<TaskReason> awaitHandover(Service service, StoreView view, Instant now) {
     Optional<VolumeWriter> waits = MountedVolumes.awaitingHandover(service, view);
     waits.ifPresent(_ -> enqueueAt(service.getId(), now.plus(HANDOVER_INTERVAL)));
-    return waits.map(writer -> "waits for the previous server on " + writer.describe() + " to stop");
+    return waits.map(writer -> TaskReason.waitsFor("the previous server on " + writer.describe() + " to stop"));
   }
 
   /** Progress of a large service would otherwise change all tasks that wait for it again and again. */
-  private void explain(String serviceId, String text, StoreView view, Instant now) {
+  private void explain(String serviceId, TaskReason reason, StoreView view, Instant now) {
     List<Task> outdated = view.find(Index.TASK_BY_SERVICE, serviceId).stream()
         .filter(task -> task.getWaitsForOthers() && TaskStates.wanted(task) && task.getStatus().getState() == TaskState.PENDING)
-        .filter(task -> !task.getStatus().getErr().equals(text)).toList();
+        .filter(task -> !task.getStatus().getErr().equals(reason.text())).toList();
     Instant next = waiting.getOrDefault(serviceId, now);
     boolean mayChange = !now.isBefore(next);
     List<Task> explained =
         mayChange ? outdated : outdated.stream().filter(task -> task.getStatus().getErr().isEmpty()).toList();
     explained.forEach(task -> write(serviceId, Unit.of(task.getId(), new Unit.Update<>(Table.TASK, task.toBuilder()
-        .setStatus(task.getStatus().toBuilder().setErr(text).setTimestamp(WireTime.timestamp(now))).build()))));
+        .setStatus(reason.writeTo(task.getStatus().toBuilder()).setTimestamp(WireTime.timestamp(now))).build()))));
     if (explained.size() < outdated.size()) {
       enqueueAt(serviceId, next);
     } else if (!explained.isEmpty()) {

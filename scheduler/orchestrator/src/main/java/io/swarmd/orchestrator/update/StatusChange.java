@@ -4,7 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
 import java.time.Instant;
@@ -65,19 +65,19 @@ sealed interface StatusChange {
   }
 
   private static Service completed(Service service, UpdateState state, String message, Instant at) {
-    return with(service, service.getUpdateStatus().toBuilder()
-        .setState(state).setMessage(message).setCompletedAt(WireTime.timestamp(at)));
+    UpdateStatus status = service.getUpdateStatus();
+    return with(service, UpdateReason.of(status).writeTo(status.toBuilder(), message)
+        .setState(state).setCompletedAt(WireTime.timestamp(at)));
   }
 
   private static Service failed(Service service, UpdateState state, String what, Task task) {
-    return with(service, service.getUpdateStatus().toBuilder().setState(state)
-        .setMessage(what + ReasonCode.UPDATE_FAILED + TaskEnd.describe(task)));
+    return with(service, TaskEnd.reason(task).writeTo(service.getUpdateStatus().toBuilder(), what).setState(state));
   }
 
   /** The reason for an automatic rollback stays in the message. */
   private static String afterRollback(Service service) {
-    String why = service.getUpdateStatus().getMessage();
-    return ReasonCode.UPDATE_FAILED.isIn(why) ? "rollback completed; " + why : "rollback completed";
+    boolean isAutomatic = UpdateReason.of(service.getUpdateStatus()).isFailure();
+    return isAutomatic ? "rollback completed; update rolled back" : "rollback completed";
   }
 
   private static Service with(Service service, UpdateStatus.Builder status) {

@@ -5,6 +5,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.enforcer.Rejection;
@@ -14,8 +16,6 @@ import io.swarmd.store.StoreView;
 /** Decides whether a task of an update failed because of the new version (docs/reference/orchestration/services.md, 10.3). */
 public final class TaskEnd {
 
-  /** The error of a Docker Engine when a task changes while the Engine prepares it. */
-  private static final String INTERRUPTED = "node is missing network attachments";
   private static final int MAX_REASON_LENGTH = 1_000;
 
   private TaskEnd() {}
@@ -32,7 +32,7 @@ public final class TaskEnd {
    */
   static boolean isFaultOfVersion(Task task) {
     return TaskStates.wanted(task) && !lostWithNode(task.getStatus()) && !Rejection.wasRejected(task)
-        && !task.getStatus().getErr().contains(INTERRUPTED);
+        && !TaskReason.of(task).is(ReasonCode.PREPARATION_INTERRUPTED);
   }
 
   /** Nodes report SHUTDOWN for a task that should run only when they leave the swarm. */
@@ -45,9 +45,13 @@ public final class TaskEnd {
     return TaskStates.completed(task) && RestartRule.of(task.getSpec()).condition() != RestartCondition.ANY;
   }
 
+  public static UpdateReason reason(Task failed) {
+    return new UpdateReason(ReasonCode.TASK_FAILED, failed.getId(), describe(failed));
+  }
+
   /** The failure for an update status. The task's error is copied, as the task is deleted at some time while the status stays. */
   public static String describe(Task failed) {
-    String error = failed.getStatus().getErr().replaceFirst("^" + ReasonCode.TASK_EXITED, "");
+    String error = TaskReason.of(failed).shortText();
     if (error.isEmpty()) {
       error = "it ended with state " + failed.getStatus().getState();
     }

@@ -59,6 +59,7 @@ class StartGateTest {
     Service db = named(replicated("db", 2));
     given("db:service_healthy", db, running(db, "d1", 1, "n"), task(db, "d2", 2, "n", TaskState.RUNNING, TaskState.STARTING));
     assertThat(statusMessage()).isEqualTo("waits for db: 1 of 2 healthy");
+    assertThat(rig.task("t").getStatus().getReason().getBlocker().getService()).isEqualTo("db");
 
     rig.report("d2", TaskState.RUNNING).pass(Duration.ofMillis(200));
     assertThat(mayStart()).isTrue();

@@ -5,6 +5,7 @@ import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
@@ -31,15 +32,13 @@ final class BlockedUpdate {
         + " (" + missing.reason() + ")";
     boolean isRollback = updated.getUpdateStatus().getState() == UpdateState.ROLLBACK_STARTED;
     if (!isRollback && rollsBack(before, updated, rule)) {
-      return with(SpecChange.autoRolledBack(updated), UpdateState.ROLLBACK_STARTED,
-          "update rolled back" + ReasonCode.UPDATE_FAILED + why, now);
+      return with(SpecChange.autoRolledBack(updated), UpdateState.ROLLBACK_STARTED, "update rolled back", why, now);
     }
     Service.Builder paused = updated.toBuilder();
     if (updated.getRollout().hasTrial()) {
       paused.getRolloutBuilder().getTrialBuilder().setFailure(why).clearPromote();
     }
-    return with(paused, isRollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
-        "update paused" + ReasonCode.UPDATE_FAILED + why, now);
+    return with(paused, isRollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED, "update paused", why, now);
   }
 
   private static boolean rollsBack(Service before, Service updated, UpdateRule rule) {
@@ -52,8 +51,9 @@ final class BlockedUpdate {
         && state != UpdateState.PAUSED && state != UpdateState.ROLLBACK_PAUSED;
   }
 
-  private static Optional<Service> with(Service.Builder service, UpdateState state, String message, Instant now) {
+  private static Optional<Service> with(Service.Builder service, UpdateState state, String what, String why, Instant now) {
+    UpdateReason reason = new UpdateReason(ReasonCode.IMAGE_MISSING, "", why);
     return Optional.of(service.setUpdateStatus(
-        UpdateStatus.newBuilder().setState(state).setMessage(message).setStartedAt(WireTime.timestamp(now))).build());
+        reason.writeTo(UpdateStatus.newBuilder(), what).setState(state).setStartedAt(WireTime.timestamp(now))).build());
   }
 }

@@ -17,6 +17,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.service.ServiceMode;
@@ -198,7 +199,7 @@ public final class ServiceUpdate {
   }
 
   private UpdateStatus.Builder rollback(String message) {
-    return UpdateStatus.newBuilder().setState(UpdateStatus.UpdateState.ROLLBACK_STARTED).setMessage(message)
-        .setStartedAt(WireTime.timestamp(environment.now()));
+    return UpdateReason.ROLLBACK_REQUESTED.writeTo(UpdateStatus.newBuilder(), message)
+        .setState(UpdateStatus.UpdateState.ROLLBACK_STARTED).setStartedAt(WireTime.timestamp(environment.now()));
   }
 }

@@ -11,6 +11,8 @@ import io.swarmd.model.history.EventType;
 import io.swarmd.model.history.SpecDifference;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.oneoff.OneOff;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
@@ -62,7 +64,7 @@ final class ServiceEvents {
     List<SpecDifference> differences = differences(view);
     if (after.getUpdateStatus().getState() == UpdateStatus.UpdateState.ROLLBACK_STARTED
         && !after.getUpdateStatus().equals(before.getUpdateStatus())) {
-      boolean isManual = after.getUpdateStatus().getMessage().startsWith("manually");
+      boolean isManual = UpdateReason.of(after.getUpdateStatus()).code() == ReasonCode.ROLLBACK_REQUESTED;
       return Optional.of(isManual ? describe(Level.PROGRESS, "rolled back", differences)
           : describe(Level.WARNING, "rolled back after a failed update", differences));
     }

@@ -46,7 +46,7 @@ public final class LocalVolumeStatuses {
         .filter(error -> error.contains(volume.name())).findFirst();
     if (refusal.isPresent()) {
       // The service of the waiting task has the alert.
-      return unavailable(refusal.get().substring(ReasonCode.WRONG_DATA.toString().length()))
+      return unavailable(refusal.get().replaceFirst("^" + ReasonCode.WRONG_DATA, ""))
           .setCause(StatusRules.causedByError(refusal.get()));
     }
     String obstacle = volume.data().obstacle();

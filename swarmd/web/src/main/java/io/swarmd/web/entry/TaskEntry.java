@@ -3,7 +3,9 @@ package io.swarmd.web.entry;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.model.container.TaskGpus;
-import io.swarmd.model.task.RunningMessage;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import java.time.Instant;
@@ -14,7 +16,6 @@ import java.util.regex.Pattern;
 /** A task as JSON. */
 public final class TaskEntry {
 
-  private static final Pattern OUT_OF_MEMORY = Pattern.compile("^out of memory: |\\): a process of it ran out of memory");
   private static final Pattern HEALTH_OUTPUT = Pattern.compile("unhealthy container: (.+)", Pattern.DOTALL);
 
   private TaskEntry() {}
@@ -26,11 +27,11 @@ public final class TaskEntry {
   /** Nodes report a lack of memory and the output of a failed health check in the task's error. */
   public static Entry details(Task task) {
     TaskStatus status = task.getStatus();
-    String error = status.getErr().isEmpty() ? RunningMessage.of(status).lastCause() : status.getErr();
-    Matcher health = HEALTH_OUTPUT.matcher(error);
+    TaskReason reason = status.getErr().isEmpty() ? RunningMessage.of(status).lastCause() : TaskReason.of(status);
+    Matcher health = HEALTH_OUTPUT.matcher(reason.text());
     return summary(task).text("id", task.getId()).time("made", task.getMeta().getCreatedAt())
         .text("image", task.getSpec().getContainer().getImage()).text("container", status.getContainer().getContainerId())
-        .flag("oom", OUT_OF_MEMORY.matcher(error).find()).text("health", health.find() ? health.group(1) : "")
+        .flag("oom", reason.is(ReasonCode.OUT_OF_MEMORY)).text("health", health.find() ? health.group(1) : "")
         .texts("addresses", task.getNetworksList().stream().flatMap(network -> network.getAddressesList().stream())
             .map(address -> address.replaceFirst("/.*", "")).toList());
   }

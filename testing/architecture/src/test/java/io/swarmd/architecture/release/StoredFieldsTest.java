@@ -16,7 +16,9 @@ import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.PrunedImages;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.api.v1.StatusReason;
 import io.swarmd.api.v1.SwarmBackupState;
+import io.swarmd.api.v1.TaskActivity;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
@@ -74,11 +76,14 @@ class StoredFieldsTest {
   @Test
   void fieldsThatCrashOlderManagersAreNeverWritten() {
     List<Descriptor> composed = List.of(TaskStatus.getDescriptor(), NetworkAttachment.getDescriptor());
+    // ShapeTest checks that the log does not share these.
+    List<Descriptor> plain = List.of(StatusReason.getDescriptor(), TaskActivity.getDescriptor());
     assertThat(NewField.ALL).allSatisfy(added -> {
       Descriptor owner = added.field().getContainingType();
       assertThat(added.action() != MixedVersionAction.WRITE).as("whether the gate checks %s", added.field())
           .isEqualTo(OBJECTS.contains(owner));
-      assertThat(composed.contains(owner) && added.field().getJavaType() == JavaType.MESSAGE)
+      assertThat(composed.contains(owner) && added.field().getJavaType() == JavaType.MESSAGE
+          && !plain.contains(added.field().getMessageType()))
           .as("whether %s may be shared", added.field()).isFalse();
     });
   }

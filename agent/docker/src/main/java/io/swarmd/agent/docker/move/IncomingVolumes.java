@@ -11,7 +11,6 @@ import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
@@ -242,7 +241,7 @@ public final class IncomingVolumes {
   private void requireNoLeftover(String volume, Set<String> knownTasks) {
     for (EngineVolumes.User user : moves.volumes().users(volume)) {
       if (user.isRunning() && user.isReplica() && !knownTasks.contains(user.labels().path("com.docker.swarm.task.id").asText())) {
-        throw new TemporaryFailure(ReasonCode.WRONG_DATA + "a container of an earlier node on its machine uses volume " + volume
+        throw TemporaryFailure.wrongData("a container of an earlier node on its machine uses volume " + volume
             + ": run \"docker stop " + user.name() + "\" there");
       }
     }

@@ -6,7 +6,6 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.service.ServiceOption;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +35,7 @@ public record PostgresServers(Engine engine) {
         new EngineVolumes(engine).users(mount.getSource()).stream()
             .filter(user -> user.isRunning() && !user.id().equals(containerId) && isTwin(user.id(), containerId, mount))
             .findFirst().ifPresent(twin -> {
-              throw new TemporaryFailure(ReasonCode.WRONG_DATA + "PostgreSQL already runs on volume " + mount.getSource()
+              throw TemporaryFailure.wrongData("PostgreSQL already runs on volume " + mount.getSource()
                   + ", in container " + twin.name() + ": run one server, and update it stop-first");
             });
       }
