@@ -22,7 +22,6 @@ import io.swarmd.network.NodeNetworks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -73,15 +72,12 @@ public final class ProxyExecutor implements TaskExecutor {
         () -> processes().controller(fastStop.build(), dependencies), files);
   }
 
-  /**
-   * HAProxy runs in quiet mode, or it would print a line per backend on exit. That closes stdout, so it logs to a duplicate. The
-   * proxy joins its other networks later.
-   */
+  /** The proxy joins its other networks later. */
   private static Task asProcess(Task task, ProxyFiles files) {
     Task.Builder process = task.toBuilder().clearLogDriver().clearNetworks().addAllNetworks(
         task.getNetworksList().stream().filter(attachment -> NetworkTraits.ingress(attachment.getNetwork())).toList());
     process.getSpecBuilder().getContainerBuilder().clearArgs().clearCommand()
-        .addAllCommand(List.of("sh", "-c", "exec haproxy -q -db -f \"$0\" 3>&1", files.settings().toString()));
+        .addAllCommand(files.command());
     return process.build();
   }
 

@@ -19,6 +19,22 @@ import java.util.stream.IntStream;
 /** The directory with the settings and the socket of one proxy. No key of a route is ever written there. */
 public record ProxyFiles(Path directory) {
 
+  /**
+   * HAProxy runs in quiet mode, or it would print a line per backend on exit. That closes stdout, so it logs to a duplicate. It
+   * also hides why a start fails, so such a start is repeated without it. The shell outlasts the signals to its process group.
+   */
+  private static final String LAUNCH = """
+      trap : USR1 TERM INT
+      haproxy -q -db -f "$0" 3>&1
+      code=$?
+      if [ $code = 1 ]; then timeout --foreground 5 haproxy -db -f "$0" 3>&1; fi
+      exit $code
+      """;
+
+  List<String> command() {
+    return List.of("sh", "-c", LAUNCH, settings().toString());
+  }
+
   public Path settings() {
     return directory.resolve("haproxy.cfg");
   }

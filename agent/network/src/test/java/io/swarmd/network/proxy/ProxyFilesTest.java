@@ -2,6 +2,8 @@ package io.swarmd.network.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.testtools.Needs;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -11,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProxyFilesTest {
@@ -31,5 +34,15 @@ class ProxyFilesTest {
         assertThat(settings.get()).isEqualTo(complete);
       }
     }
+  }
+
+  @Test
+  @Needs("haproxy")
+  void aFailedStartSaysWhy(@TempDir Path directory) throws Exception {
+    ProxyFiles files = new ProxyFiles(directory);
+    Files.writeString(files.settings(), "global\n  misspelled\n");
+    Process proxy = new ProcessBuilder(files.command()).start();
+    assertThat(proxy.getErrorStream()).asString(StandardCharsets.UTF_8).contains("unknown keyword 'misspelled'");
+    assertThat(proxy.waitFor()).isOne();
   }
 }
