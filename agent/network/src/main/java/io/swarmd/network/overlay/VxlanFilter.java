@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,6 +32,10 @@ public final class VxlanFilter {
   /** By family. */
   private final Map<String, RuleTable> written = new HashMap<>();
   private List<Subnet> allowed = List.of();
+  /** What the written tables were built from. Most updates concern only tasks. */
+  private Optional<Inputs> applied = Optional.empty();
+
+  private record Inputs(Set<OverlaySettings> networks, IpAddress address, Set<IpAddress> nodes, List<Subnet> allowed) {}
 
   public VxlanFilter(NetworkNamespace own) {
     this.own = own;
@@ -46,6 +51,11 @@ public final class VxlanFilter {
    * @param nodes the data path addresses of the nodes that it knows
    */
   public void update(Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes) {
+    Optional<Inputs> inputs = Optional.of(new Inputs(Set.copyOf(networks), address, Set.copyOf(nodes), allowed));
+    if (inputs.equals(applied)) {
+      return;
+    }
+    applied = Optional.empty();
     for (String family : FAMILIES) {
       RuleTable wanted = table(family, networks, address, nodes);
       // After a failure, the next update replaces the table.
@@ -55,6 +65,7 @@ public final class VxlanFilter {
       }
       written.put(family, wanted);
     }
+    applied = inputs;
   }
 
   private RuleTable table(String family, Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes) {
@@ -101,6 +112,7 @@ public final class VxlanFilter {
 
   public void erase() {
     written.clear();
+    applied = Optional.empty();
     FAMILIES.forEach(family -> own.filter(RuleTable.deleting(family, TABLE)));
   }
 }
