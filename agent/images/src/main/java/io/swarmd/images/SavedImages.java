@@ -41,6 +41,7 @@ public final class SavedImages {
   private final Map<String, Slot> slots = new ConcurrentHashMap<>();
   private final Map<String, Manifest> known = new ConcurrentHashMap<>();
   private final RegistryNames registryNames;
+  private final RetainedImages retained;
 
   /** The cache entry of one image. The first caller saves the image while others wait. */
   private final class Slot {
@@ -69,7 +70,7 @@ public final class SavedImages {
   }
 
   /**
-   * @param directory for files; whatever an earlier process left there is deleted, but for manifests
+   * @param directory for files; whatever an earlier process left there is deleted, but for manifests and retained images
    * @throws IOException if the directory cannot be written
    */
   public SavedImages(Path directory, Engine engine, InstantSource clock) throws IOException {
@@ -79,6 +80,7 @@ public final class SavedImages {
     this.clock = clock;
     Files.createDirectories(manifests);
     this.registryNames = new RegistryNames(directory.resolve("registry-names"));
+    this.retained = new RetainedImages(directory.resolve("retained"), clock);
     try (Stream<Path> files = Files.list(directory)) {
       files.filter(Files::isRegularFile).forEach(SavedImages::delete);
     }
@@ -123,6 +125,19 @@ public final class SavedImages {
     return image.get();
   }
 
+  /** Keeps the archive of an image beyond {@link #RETENTION} and restarts; blocks while the Engine saves it. */
+  public void retain(String id) throws IOException {
+    if (retained.archive(id).isEmpty()) {
+      get(id);
+      retained.add(id, file(id));
+    }
+    retained.markUsed(id);
+  }
+
+  public RetainedImages retained() {
+    return retained;
+  }
+
   /** The manifest of an image; the image is saved only if the manifest is not known yet. */
   public Manifest manifest(String id) throws IOException {
     Manifest manifest = known.get(id);
@@ -161,6 +176,7 @@ public final class SavedImages {
 
   /** Forgets an image that the Engine no longer has. */
   public void forget(String id) {
+    retained.remove(id);
     known.remove(id);
     registryNames.forget(id);
     delete(manifests.resolve(Blob.hex(id)));

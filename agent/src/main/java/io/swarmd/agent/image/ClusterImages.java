@@ -3,6 +3,7 @@ package io.swarmd.agent.image;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
+import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.ReadImageRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,4 +35,9 @@ public interface ClusterImages {
 
   /** Reads a part of an image from another node. The stream ends early when that node fails. The caller closes it. */
   InputStream read(ReadImageRequest request) throws IOException;
+
+  /** Those of the images that a service needs, now or after a rollback. Empty if no manager says. */
+  default Optional<NodeImages> selectNeeded(NodeImages images) {
+    return Optional.empty();
+  }
 }

@@ -7,6 +7,7 @@ import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageSourcesGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
+import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.ReadImageRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,5 +39,15 @@ public record ManagersImages(ManagerRpc managers) implements ClusterImages {
   @Override
   public InputStream read(ReadImageRequest request) throws IOException {
     return managers.stream(channel -> ImagesGrpc.newBlockingV2Stub(channel).read(request));
+  }
+
+  @Override
+  public Optional<NodeImages> selectNeeded(NodeImages images) {
+    try {
+      return Optional.of(managers.call(channel -> ImageSourcesGrpc.newBlockingStub(channel)
+          .withDeadlineAfter(FIND_TIMEOUT_SECONDS, TimeUnit.SECONDS).selectNeeded(images)));
+    } catch (StatusRuntimeException unknown) {
+      return Optional.empty();
+    }
   }
 }

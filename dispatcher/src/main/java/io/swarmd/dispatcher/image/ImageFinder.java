@@ -17,6 +17,7 @@ import io.swarmd.api.v1.ImagePermit;
 import io.swarmd.api.v1.ImageServer;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.NetworkNode;
+import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.WaitForImage;
 import io.swarmd.dispatcher.image.KnownImage.RegistryState;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
@@ -28,6 +29,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.image.UnneededImages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,6 +113,15 @@ public final class ImageFinder implements AutoCloseable {
       end();
     }
     return answer;
+  }
+
+  /** If the term ends first, the node's call times out. */
+  CompletableFuture<NodeImages> selectNeeded(NodeImages images) {
+    return CompletableFuture.supplyAsync(() -> {
+      UnneededImages unneeded = UnneededImages.ofAllVersions(store.view());
+      return NodeImages.newBuilder()
+          .addAllImages(images.getImagesList().stream().filter(image -> !unneeded.has(image)).toList()).build();
+    }, loop);
   }
 
   private void begin(Task task, StoreView view, FindImageRequest request, Requester requester) {

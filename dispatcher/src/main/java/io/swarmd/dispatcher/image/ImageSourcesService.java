@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageSourcesGrpc;
+import io.swarmd.api.v1.NodeImages;
 import io.swarmd.identity.Caller;
 import io.swarmd.identity.transport.Responses;
 import java.util.Optional;
@@ -26,6 +27,13 @@ public final class ImageSourcesService extends ImageSourcesGrpc.ImageSourcesImpl
     String nodeId = Caller.current().nodeId();
     leading.get().ifPresentOrElse(
         finder -> Responses.sendLater(observer, finder.find(nodeId, request)),
+        () -> observer.onError(NOT_LEADING.asRuntimeException()));
+  }
+
+  @Override
+  public void selectNeeded(NodeImages request, StreamObserver<NodeImages> observer) {
+    leading.get().ifPresentOrElse(
+        finder -> Responses.sendLater(observer, finder.selectNeeded(request)),
         () -> observer.onError(NOT_LEADING.asRuntimeException()));
   }
 }

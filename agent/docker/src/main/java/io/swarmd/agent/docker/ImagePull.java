@@ -91,6 +91,7 @@ final class ImagePull {
   LocalImage await() {
     if (here.isEmpty()) {
       here = Optional.of(isNotNeeded() ? asNamed() : exchange.isPresent() ? find(exchange.get()) : pullOrUseLocal());
+      exchange.filter(_ -> !isResolvedDigest).ifPresent(images -> images.markUsed(here.get().id().orElse(image.text())));
     }
     return here.get();
   }

@@ -51,6 +51,8 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
   /** The source nodes, in query order. */
   volatile List<String> sources = List.of();
   volatile Optional<FindImageResponse> answer = Optional.empty();
+  /** The ids of the images that a rollback needs. */
+  volatile List<String> needed = List.of();
 
   DockerNode add(String name, Engine engine, Path files) {
     return add(name, engine, files, new MemoryTaskDatabase());
@@ -125,6 +127,12 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
     }
     found.getWaitBuilder().setReason("no node has " + images.get(request.getTaskId())).setSeconds(1);
     return Optional.of(found.build());
+  }
+
+  @Override
+  public Optional<NodeImages> selectNeeded(NodeImages candidates) {
+    return Optional.of(NodeImages.newBuilder()
+        .addAllImages(candidates.getImagesList().stream().filter(image -> needed.contains(image.getId())).toList()).build());
   }
 
   @Override

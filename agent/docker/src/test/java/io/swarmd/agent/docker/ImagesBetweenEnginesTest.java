@@ -23,6 +23,7 @@ import io.swarmd.testtools.engine.Folder;
 import io.swarmd.testtools.engine.Machine;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -170,6 +171,27 @@ class ImagesBetweenEnginesTest {
     await().atMost(TIMEOUT)
         .until(() -> ENGINES.get(to).docker("logs", "web.1." + next.getId()).text().contains("hello" + images));
     assertThat(nodes.sent.get() - first).as("changed layers only").isBetween((long) BIG / 10, (long) BIG / 2);
+  }
+
+  @Test
+  void neededImageSurvivesTheEnginesPruning() {
+    Engine engine = ENGINES.get("a");
+    EngineImage.importInto(engine);
+    ImageDescription built = nodes.describe("a", build("a", EngineImage.NAME, "kept:1", 10), false);
+    Path copy = files("a").resolve("saved/retained").resolve(built.getId().replace("sha256:", ""));
+    nodes.needed = List.of(built.getId());
+    Task.Builder first = run("a", "kept:1");
+    nodes.nodes.get("a").await(first, TaskState.RUNNING);
+    await().until(() -> Files.exists(copy));
+
+    engine.docker("rm", "-f", "web.1." + first.getId()).orFail();
+    engine.docker("system", "prune", "-af").orFail();
+    assertThat(engine.docker("images", "-aq").orFail()).isEmpty();
+    runAs("a", "kept:1@" + built.getDigest(), built);
+
+    nodes.needed = List.of();
+    runAs("a", "kept:1@" + built.getDigest(), built);
+    await().until(() -> Files.notExists(copy));
   }
 
   /** Runs an image and returns the image name its container was created with. */

@@ -5,6 +5,7 @@ import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageSource;
+import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.http.BulkInputStream;
 import io.swarmd.identity.tls.NodeIdentity;
@@ -52,6 +53,11 @@ final class DirectReader implements ClusterImages {
     Optional<FindImageResponse> found = throughManagers.find(request);
     found.map(FindImageResponse::getSource).filter(source -> !source.getAddress().isEmpty()).ifPresent(this::remember);
     return found;
+  }
+
+  @Override
+  public Optional<NodeImages> selectNeeded(NodeImages images) {
+    return throughManagers.selectNeeded(images);
   }
 
   private void remember(ImageSource source) {

@@ -167,9 +167,18 @@ public final class Engine implements AutoCloseable {
 
   /** Makes an image without files. Engines need an image for every container, even for one that never starts. */
   public void importEmptyImage(String name) {
-    try (DockerHttpClient.Response response = open(DockerHttpClient.Request.builder().method(DockerHttpClient.Request.Method.POST)
-        .path("/images/create?fromSrc=-&repo=" + URLEncoder.encode(name, StandardCharsets.UTF_8))
-        .putHeader("Content-Type", "application/x-tar").bodyBytes(new byte[EMPTY_TAR_BYTES]).build())) {
+    upload("/images/create?fromSrc=-&repo=" + URLEncoder.encode(name, StandardCharsets.UTF_8),
+        DockerHttpClient.Request.builder().bodyBytes(new byte[EMPTY_TAR_BYTES]));
+  }
+
+  /** As {@code docker load}. */
+  public void loadImage(InputStream archive) {
+    upload("/images/load?quiet=1", DockerHttpClient.Request.builder().body(archive));
+  }
+
+  private void upload(String path, DockerHttpClient.Request.Builder archive) {
+    try (DockerHttpClient.Response response = open(
+        archive.method(DockerHttpClient.Request.Method.POST).path(path).putHeader("Content-Type", "application/x-tar").build())) {
       for (JsonNode line : JSON.readerFor(JsonNode.class).<JsonNode>readValues(response.getBody()).readAll()) {
         if (line.has("error")) {
           throw new IllegalStateException(line.path("error").asText());

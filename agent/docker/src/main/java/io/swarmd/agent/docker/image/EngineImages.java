@@ -10,6 +10,9 @@ import io.swarmd.images.SavedImages;
 import io.swarmd.model.image.ImageName;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -24,12 +27,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds local images by id, tag or digest. Some Engines forget the digest of an image that did not come from a registry, so
  * manifests that were once made or received are remembered here.
  */
 final class EngineImages {
+
+  private static final Logger log = LoggerFactory.getLogger(EngineImages.class);
 
   /** Engines treat a name such as {@code db} as an id prefix, and anyone can craft an image with such an id. */
   private static final Pattern ID_PREFIX = Pattern.compile("[0-9a-f]{1,11}");
@@ -56,16 +63,35 @@ final class EngineImages {
     if (named.isPresent() || !Blob.isDigest(digest)) {
       return named;
     }
-    return inspect(digest).or(() -> saved.id(digest).or(() -> saved.idByConfig(digest)).flatMap(this::remembered)).or(() -> all()
-        .filter(image -> digests(image).contains(digest)).findFirst().flatMap(image -> inspect(id(image))));
+    return inspect(digest).or(() -> restored(digest))
+        .or(() -> saved.id(digest).or(() -> saved.idByConfig(digest)).flatMap(this::remembered))
+        .or(() -> all().filter(image -> digests(image).contains(digest)).findFirst()
+            .flatMap(image -> inspect(id(image))));
   }
 
   private Optional<JsonNode> remembered(String id) {
-    Optional<JsonNode> image = inspect(id);
-    if (image.isEmpty()) {
+    Optional<JsonNode> image = inspect(id).or(() -> restored(id));
+    if (image.isEmpty() && saved.retained().archive(id).isEmpty()) {
       saved.forget(id);
     }
     return image;
+  }
+
+  /** Loads a retained image that was pruned from the Engine. Its archive has no tags, so none moves. */
+  private Optional<JsonNode> restored(String id) {
+    return saved.retained().archive(id).flatMap(archive -> load(id, archive));
+  }
+
+  private synchronized Optional<JsonNode> load(String id, Path archive) {
+    if (inspect(id).isEmpty()) {
+      try (InputStream content = Files.newInputStream(archive)) {
+        engine.loadImage(content);
+        log.info("restored image {}, which was removed from the Engine", id);
+      } catch (IOException | EngineRefusal | IllegalStateException failure) {
+        log.warn("cannot restore image {}: {}", id, failure.getMessage());
+      }
+    }
+    return inspect(id);
   }
 
   /** The image with this manifest, under any name. Engines use the manifest or config digest as its id. */

@@ -34,9 +34,13 @@ public final class ImageExchange implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ImageExchange.class);
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
+  /** Saving an image must not slow down the start of its task. */
+  private static final Duration RETENTION_DELAY = Duration.ofSeconds(10);
+  private static final Duration RETENTION_INTERVAL = Duration.ofMinutes(10);
 
   private final Engine engine;
   private final EngineImages images;
+  private final ImageRetention retention;
   private final LocalNames names;
   private final ReceivedBlobs received;
   private final ReadPermits permits = new ReadPermits();
@@ -55,14 +59,33 @@ public final class ImageExchange implements AutoCloseable {
     this.engine = engine;
     this.images = new EngineImages(engine, new SavedImages(
         directory.resolve("saved"), id -> engine.open("/images/" + id + "/get").getBody(), InstantSource.system()));
+    this.retention = new ImageRetention(images);
     this.names = new LocalNames(images, new OwnTags(directory.resolve("own-tags")));
     this.received = new ReceivedBlobs(directory.resolve("received"), InstantSource.system());
     sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_INTERVAL.toSeconds(), SWEEP_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+    sweeper.scheduleWithFixedDelay(
+        this::updateRetention, RETENTION_INTERVAL.toSeconds(), RETENTION_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  /** Reports that a task runs this local image, which a rollback may need again. */
+  public synchronized void markUsed(String reference) {
+    if (retention.markUsed(reference) && !sweeper.isShutdown()) {
+      var _ = sweeper.schedule(this::updateRetention, RETENTION_DELAY.toSeconds(), TimeUnit.SECONDS);
+    }
+  }
+
+  private void updateRetention() {
+    try {
+      retention.update(cluster);
+    } catch (RuntimeException failure) {
+      log.warn("cannot update the copies of images for rollbacks: {}", failure.getMessage());
+    }
   }
 
   private void sweep() {
     try {
       images.saved().sweep();
+      images.saved().retained().trim();
       received.sweep();
     } catch (RuntimeException failure) {
       log.warn("unused blobs of images may be left: {}", failure.getMessage());
