@@ -189,4 +189,12 @@ class WaitingForUpdatesTest {
     line.shows("service", "update", "web", "--rollback", "--wait");
     assertThat(line.err).endsWith("verify: service web converged\n");
   }
+
+  @Test
+  void rollbackThatChangesNothingSucceedsWithAWarning() {
+    service("a", UpdateState.ROLLBACK_COMPLETED, "rollback completed");
+    line.control.services.replaceAll(service -> service.toBuilder().setPreviousSpec(service.getSpec()).build());
+    line.shows("service", "rollback", "web");
+    assertThat(line.err).contains("service web is unchanged", "--to");
+  }
 }

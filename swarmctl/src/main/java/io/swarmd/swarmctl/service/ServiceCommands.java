@@ -300,7 +300,9 @@ public final class ServiceCommands {
       }
       UpdateServiceRequest.Builder request = request(in, stored, stored.getSpec());
       if (!in.given(TO.name())) {
-        Progress.follow(in, change(in, request.setRollback(Rollback.PREVIOUS)));
+        Service back = change(in, request.setRollback(Rollback.PREVIOUS));
+        VersionCommands.warnIfUnchanged(in, stored, back);
+        Progress.follow(in, back);
         return;
       }
       List<ServiceVersion> versions = Resources.versions(in, stored);

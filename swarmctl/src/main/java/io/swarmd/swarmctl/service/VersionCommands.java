@@ -7,11 +7,13 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.GetConfigRequest;
+import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.history.ShownVersion;
 import io.swarmd.model.history.SpecDifference;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -127,5 +129,14 @@ public final class VersionCommands {
 
   private static List<ServiceVersion> versions(Invocation in) {
     return Resources.versions(in, Objects.service(in.control(), in.arguments().getFirst()));
+  }
+
+  /** After an unchanged deploy the previous spec is the current one. Scripts rely on such a rollback doing nothing. */
+  static void warnIfUnchanged(Invocation in, Service before, Service after) {
+    if (before.hasPreviousSpec() && ResolvedImages.storedSpec(before).equals(ResolvedImages.storedSpec(after))) {
+      String name = before.getSpec().getAnnotations().getName();
+      in.warn(List.of("service " + name + " is unchanged, because its last update changed nothing; to restore an earlier "
+          + "version, see 'service history " + name + "' and use --to"));
+    }
   }
 }

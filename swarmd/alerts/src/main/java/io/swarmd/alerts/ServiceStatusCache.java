@@ -63,7 +63,7 @@ final class ServiceStatusCache {
     Optional<Evaluation> last = Optional.ofNullable(byService.get(service.getId()));
     ServiceStatuses.Input input = last.filter(known -> known.version() == view.version()).map(Evaluation::input)
         .orElseGet(() -> new ServiceStatuses.Input(service, tasks.get(),
-            view.get(Table.RESOURCE, ExecRuns.resourceId(service.getId())), nodes));
+            view.get(Table.RESOURCE, ExecRuns.resourceId(service.getId())), view.get(Table.RESOURCE, service.getId()), nodes));
     Optional<Evaluation> valid = last.filter(known -> known.clock().holdsAt(now) && known.input().equals(input));
     StatusClock clock = valid.map(Evaluation::clock).orElseGet(() -> new StatusClock(now));
     ObjectStatus status = valid.map(Evaluation::status).orElseGet(() -> ServiceStatuses.of(input,

@@ -8,14 +8,22 @@ import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceRequest.Rollback;
+import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.history.LastGoodVersion;
 import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.store.Table;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stored versions of services, and rollbacks to each (docs/reference/control/api.md, 7.6). */
 class ServiceVersionsTest {
@@ -96,6 +104,52 @@ class ServiceVersionsTest {
     control.call(stub -> stub.removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build()));
 
     assertThat(control.store.view().all(Table.RESOURCE)).extracting(Table.RESOURCE::id).containsExactly(other.getId());
+  }
+
+  @Test
+  void versionThatCrashesAfterItsUpdateIsNoRollbackTarget() {
+    Service service = update(control.create(image("web:1")), image("web:2"));
+    for (String id : List.of("t1", "t2", "t3")) {
+      control.store.commit(Task.newBuilder().setId(id).setServiceId(service.getId()).setSlot(1)
+          .setSpec(service.getSpec().getTask()).setSpecVersion(service.getSpecVersion()).setDesiredState(TaskState.SHUTDOWN)
+          .setStatus(TaskStatus.newBuilder().setState(TaskState.FAILED)).build());
+    }
+
+    service = update(service, image("web:2"));
+    assertThat(service.getPreviousSpec().getTask().getContainer().getImage()).isEqualTo("web:1");
+
+    service = update(service, image("web:3"));
+    assertThat(LastGoodVersion.unlessPrevious(service, control.store.view().get(Table.RESOURCE, service.getId()))).contains(1L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UPDATING, web:1", "PAUSED, web:1", "COMPLETED, web:2", "ROLLBACK_STARTED, web:2", "ROLLBACK_COMPLETED, web:2"})
+  void rollbackAfterARepeatedDeployLeavesOnlyAnUnprovenVersion(UpdateState state, String expected) {
+    Service service = update(control.create(image("web:1")), image("web:2"));
+    control.store.commit(service.toBuilder().setUpdateStatus(UpdateStatus.newBuilder().setState(state)).build());
+
+    Service back = rollBack(update(control.store.get(Table.SERVICE, service.getId()), image("web:2")));
+
+    assertThat(back.getSpec().getTask().getContainer().getImage()).isEqualTo(expected);
+  }
+
+  @Test
+  void rollbacksIgnoreTheStartOrder() {
+    ServiceSpec.Builder first = image("web:1");
+    first.getAnnotationsBuilder().putLabels(StartOrder.LABEL, "migration:service_completed_successfully");
+    ServiceSpec.Builder second = image("web:2").setAnnotations(first.getAnnotations());
+
+    Service service = rollBackTo(update(control.create(first), second), 1);
+    assertThat(service.getWaitsForOthers()).isFalse();
+
+    service = update(service, second);
+    assertThat(service.getWaitsForOthers()).isTrue();
+    assertThat(rollBack(service).getWaitsForOthers()).isFalse();
+  }
+
+  private Service rollBack(Service service) {
+    return control.call(stub -> stub.updateService(
+        request(service, service.getSpec().toBuilder()).setRollback(Rollback.PREVIOUS).build())).getService();
   }
 
   private void secret(String id) {

@@ -13,10 +13,11 @@ import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
-import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.TaskState;
 import io.swarmd.embed.docker.DockerAccess;
 import io.swarmd.embed.start.Deadline;
 import io.swarmd.embed.start.NodeStarter;
+import io.swarmd.model.update.UpdateOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +72,7 @@ public final class Swarm implements AutoCloseable {
    * Waits until a service has all its tasks running, and any update is complete.
    *
    * @throws IllegalArgumentException when there is no such service
-   * @throws IllegalStateException after a minute, with the errors of its tasks
+   * @throws IllegalStateException if its last update failed, or after a minute, with the errors of its tasks
    */
   public void awaitService(String name) {
     new ServiceWait(control, name).await();
@@ -160,7 +161,8 @@ public final class Swarm implements AutoCloseable {
 
     void await() {
       try {
-        Deadline.until(() -> hasAllTasks(service()), "all tasks of " + name + " to run");
+        Deadline.until(() -> isUpdated(service()) && hasAllTasks(service()) && isUpdated(service()),
+            "all tasks of " + name + " to run");
       } catch (IllegalStateException late) {
         throw new IllegalStateException(late.getMessage() + errors(), late);
       }
@@ -175,11 +177,26 @@ public final class Swarm implements AutoCloseable {
       return found.getFirst();
     }
 
+    /** Asked again after the tasks, since an update may start while they are read. */
+    private boolean isUpdated(Service service) {
+      UpdateOutcome outcome = UpdateOutcome.of(service);
+      if (outcome.isStuck() || outcome == UpdateOutcome.ROLLED_BACK_AFTER_FAILURE) {
+        throw new IllegalStateException("the update of " + name + " failed: " + service.getUpdateStatus().getMessage());
+      }
+      return outcome == UpdateOutcome.NONE || outcome.isComplete();
+    }
+
     private boolean hasAllTasks(Service service) {
       ServiceStatus tasks = control.listServiceStatuses(
           ListServiceStatusesRequest.newBuilder().addServices(service.getId()).build()).getStatuses(0);
-      return tasks.getRunningTasks() == tasks.getDesiredTasks()
-          && service.getUpdateStatus().getState() != UpdateStatus.UpdateState.UPDATING;
+      return tasks.getRunningTasks() == tasks.getDesiredTasks() && runningUpToDate(service) >= tasks.getDesiredTasks();
+    }
+
+    /** An update that has not started has no status, so only the tasks show it. */
+    private long runningUpToDate(Service service) {
+      ListTasksRequest.Filters.Builder filters = ListTasksRequest.Filters.newBuilder().addServiceIds(service.getId());
+      return control.listTasks(ListTasksRequest.newBuilder().setFilters(filters.setUpToDate(true)).build()).getTasksList()
+          .stream().filter(task -> task.getStatus().getState() == TaskState.RUNNING).count();
     }
 
     /** The errors of its tasks. */

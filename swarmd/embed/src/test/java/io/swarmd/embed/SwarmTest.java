@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.dockerjava.api.model.SwarmNodeState;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.Task;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,32 @@ class SwarmTest {
       assertThatThrownBy(() -> swarm.awaitService("report")).hasMessage("there is no service report");
       swarm.close();
       assertThatThrownBy(swarm::docker).hasMessage("the swarm is closed");
+    }
+  }
+
+  @Test
+  void awaitServiceReportsAFailedUpdateAlthoughTheOldTaskRuns() {
+    TaskRunner runner = new TaskRunner() {
+      @Override
+      public void prepare(Task task) {
+        if (task.getSpec().getContainer().getImage().equals("report:2")) {
+          throw new IllegalStateException("broken image");
+        }
+      }
+
+      @Override
+      public void run(RunningTask task) throws InterruptedException {
+        new CountDownLatch(1).await();
+      }
+    };
+    try (Swarm swarm = Swarm.builder().runner(runner).start()) {
+      new Services(swarm, "report").create(1);
+      swarm.awaitService("report");
+      var service = swarm.docker().inspectServiceCmd("report").exec();
+      service.getSpec().getTaskTemplate().getContainerSpec().withImage("report:2");
+      swarm.docker().updateServiceCmd(service.getId(), service.getSpec()).withVersion(service.getVersion().getIndex()).exec();
+
+      assertThatThrownBy(() -> swarm.awaitService("report")).hasMessageContainingAll("update of report failed", "broken image");
     }
   }
 }

@@ -17,10 +17,13 @@ import io.swarmd.model.label.UnversionedLabels;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.UpdateOutcome;
 import io.swarmd.model.visibility.VisibleFields;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -60,13 +63,20 @@ public final class ServiceHistory {
    * @param stored the resource with the service's id, if there is one
    */
   public static Optional<Resource> changed(Service before, Service after, Optional<Resource> stored, Instant now) {
+    return changed(before, after, stored, () -> false, now);
+  }
+
+  /** @param isCrashing whether the tasks of the old spec keep crashing; asked only if the change ends a version */
+  public static Optional<Resource> changed(Service before, Service after, Optional<Resource> stored, BooleanSupplier isCrashing,
+      Instant now) {
     Optional<ServiceVersions> readable = UnreadableRecordException.skipping(() -> known(before, stored));
     if (readable.isEmpty()) {
       return Optional.empty(); // An unreadable history must not block updates and rollbacks.
     }
     ServiceVersions known = readable.get();
     ServiceVersions next = versionedPart(before.getSpec()).equals(versionedPart(after.getSpec()))
-        ? known.toBuilder().setPresent(withOutcome(known.getPresent(), before)).build() : next(known, before, after, now);
+        ? known.toBuilder().setPresent(withOutcome(known.getPresent(), before)).build()
+        : next(known, before, after, isCrashing.getAsBoolean(), now);
     if (next.getPresent().getNumber() == 1 || stored.isPresent() && next.equals(known)) {
       return Optional.empty();
     }
@@ -109,7 +119,7 @@ public final class ServiceHistory {
   }
 
   /** The part of a spec that defines a version. */
-  private static ServiceSpec versionedPart(ServiceSpec spec) {
+  static ServiceSpec versionedPart(ServiceSpec spec) {
     ServiceSpec.Builder kept = VisibleFields.of(spec).toBuilder();
     if (kept.hasReplicated()) {
       kept.getReplicatedBuilder().clearReplicas();
@@ -120,19 +130,29 @@ public final class ServiceHistory {
     return UnversionedLabels.without(kept.build());
   }
 
-  private static ServiceVersions next(ServiceVersions known, Service before, Service after, Instant now) {
+  private static ServiceVersions next(ServiceVersions known, Service before, Service after, boolean isCrashing, Instant now) {
     ServiceVersion.Builder left = withOutcome(known.getPresent(), before).toBuilder().setSpec(versionedPart(before.getSpec()));
-    if (before.hasUpdateStatus()) {
+    // An interrupted rollback says nothing about the version that it was restoring.
+    if (before.hasUpdateStatus() && UpdateOutcome.of(before) != UpdateOutcome.ROLLING_BACK) {
       left.setUpdate(before.getUpdateStatus());
     }
     // Only an automatic rollback leaves no previous spec, and then the new status has the reason.
     if (after.hasUpdateStatus() && !after.hasPreviousSpec()) {
       left.setUpdate(after.getUpdateStatus());
     }
-    ServiceVersions.Builder next = known.toBuilder().addFormer(left)
+    ServiceVersions.Builder next = known.toBuilder().addFormer(left.setCrashing(isCrashing))
         .setPresent(ServiceVersion.newBuilder().setNumber(left.getNumber() + 1).setSince(WireTime.timestamp(now)));
+    List<ServiceVersion> all = new ArrayList<>(next.getFormerList());
+    all.add(next.getPresent().toBuilder().setSpec(versionedPart(after.getSpec())).build());
+    LastGoodVersion.choose(all).ifPresent(good -> next.getPresentBuilder().setLastGood(good.getNumber()));
+    return trimmed(next);
+  }
+
+  /** Removes the last good version last, so that a series of bad deploys does not push it out. */
+  private static ServiceVersions trimmed(ServiceVersions.Builder next) {
     while (next.getFormerCount() > MAX_VERSIONS || next.getFormerCount() > 0 && next.build().getSerializedSize() > MAX_BYTES) {
-      next.removeFormer(0);
+      boolean keepsOldest = next.getFormerCount() > 1 && next.getFormer(0).getNumber() == next.getPresent().getLastGood();
+      next.removeFormer(keepsOldest ? 1 : 0);
     }
     return next.build();
   }

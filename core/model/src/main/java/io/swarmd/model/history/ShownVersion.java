@@ -7,6 +7,7 @@ import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.UpdateReason;
+import io.swarmd.model.update.UpdateOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -55,12 +56,12 @@ public record ShownVersion(long number, Timestamp since, String changes, String 
       case IMAGE_MISSING -> ": missing image";
       default -> "";
     };
-    return switch (update.getState()) {
-      case COMPLETED, ROLLBACK_COMPLETED -> "completed";
-      case PAUSED, ROLLBACK_PAUSED -> "paused" + why;
-      case UPDATING -> current ? "under way" : "not finished";
-      case ROLLBACK_STARTED -> current ? "under way" : why.isEmpty() ? "not finished" : "failed" + why;
-      case UNKNOWN, UNRECOGNIZED -> "";
+    return switch (UpdateOutcome.of(update)) {
+      case COMPLETED, ROLLED_BACK_AFTER_FAILURE, ROLLED_BACK_ON_REQUEST -> "completed";
+      case FAILED, ROLLBACK_FAILED, AWAITING_PROMOTION -> "paused" + why;
+      case IN_PROGRESS -> current ? "under way" : "not finished";
+      case ROLLING_BACK -> current ? "under way" : why.isEmpty() ? "not finished" : "failed" + why;
+      case NONE -> "";
     };
   }
 }

@@ -15,6 +15,7 @@ import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.update.UpdateOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,10 +145,11 @@ public record ServiceProgress(boolean job, long done, long desired, boolean reac
   private static Optional<String> stopped(Service requested, Service service) {
     String name = "service " + service.getSpec().getAnnotations().getName();
     String message = service.getUpdateStatus().getMessage();
-    return switch (service.getUpdateStatus().getState()) {
-      case PAUSED, ROLLBACK_PAUSED -> Optional.of(name + " is not converging: " + message);
-      case ROLLBACK_COMPLETED -> ResolvedImages.storedSpec(service).equals(ResolvedImages.storedSpec(requested))
-          ? Optional.empty() : Optional.of(name + " was rolled back after its update failed: " + message);
+    return switch (UpdateOutcome.of(service.getUpdateStatus())) {
+      case FAILED, ROLLBACK_FAILED -> Optional.of(name + " is not converging: " + message);
+      case ROLLED_BACK_AFTER_FAILURE, ROLLED_BACK_ON_REQUEST ->
+          ResolvedImages.storedSpec(service).equals(ResolvedImages.storedSpec(requested))
+              ? Optional.empty() : Optional.of(name + " was rolled back after its update failed: " + message);
       default -> Optional.empty();
     };
   }

@@ -62,7 +62,7 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
     return TaskStates.wanted(task) && !TaskStates.terminal(task);
   }
 
-  private static boolean hasFailed(Task task, boolean completes) {
+  static boolean hasFailed(Task task, boolean completes) {
     return switch (task.getStatus().getState()) {
       case FAILED, REJECTED -> true;
       case COMPLETE -> !completes;

@@ -18,6 +18,7 @@ import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.UpdateOutcome;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -33,8 +34,10 @@ public final class ServiceStatuses {
    *
    * @param tasks all of the service, also those that have ended
    * @param commands the record of its scheduled commands
+   * @param history the record of its versions
    */
-  public record Input(Service service, List<Task> tasks, Optional<Resource> commands, NodeFacts nodes) {}
+  public record Input(Service service, List<Task> tasks, Optional<Resource> commands, Optional<Resource> history,
+      NodeFacts nodes) {}
 
   /** Of replicas with different troubles, the one that explains most speaks for the service. */
   private static final List<String> PRECEDENCE = Stream.of(StateName.UNHEALTHY, StateName.CRASH_LOOP, StateName.FAILED,
@@ -106,7 +109,9 @@ public final class ServiceStatuses {
     boolean lostNode = status.getCause().startsWith(StatusRules.NODE);
     if (!isJob && !lostNode && PRECEDENCE.contains(status.getState())
         && UpdateStatuses.isToBlame(service, WireTime.instant(status.getSince()))) {
-      UpdateStatuses.suggestRollback(service, status);
+      UpdateStatuses.suggestRollback(input, status);
+    } else if (!lostNode && UpdateOutcome.of(service) == UpdateOutcome.ROLLBACK_FAILED) {
+      UpdateStatuses.suggestLastGood(input, status);
     }
     // While other tasks run, the node's alert says it all.
     return (lostNode && StateName.DEGRADED.isStateOf(status) ? status : withAlert(status)).build();
@@ -131,8 +136,8 @@ public final class ServiceStatuses {
       return StateName.STOPPED.with(Level.IDLE, "scaled to 0 replicas").setAction("scale");
     }
     Optional<ObjectStatus.Builder> trouble = trouble();
-    return trouble.filter(StatusRules::isProblem).map(this::withSeverity).or(() -> UpdateStatuses.of(service)).or(() -> trouble)
-        .or(this::failedCommand).orElseGet(this::steady);
+    return trouble.filter(StatusRules::isProblem).map(this::withSeverity).or(() -> UpdateStatuses.of(service, input))
+        .or(() -> trouble).or(this::failedCommand).orElseGet(this::steady);
   }
 
   private ObjectStatus.Builder steady() {

@@ -5,8 +5,10 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.model.history.LastGoodVersion;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.UpdateOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -23,26 +25,25 @@ final class UpdateStatuses {
   private UpdateStatuses() {}
 
   /** Empty unless an update or a rollback is unfinished. */
-  static Optional<ObjectStatus.Builder> of(Service service) {
+  static Optional<ObjectStatus.Builder> of(Service service, ServiceStatuses.Input input) {
     UpdateStatus update = service.getUpdateStatus();
-    Optional<ObjectStatus.Builder> status = switch (update.getState()) {
-      case UPDATING -> Optional.of(StateName.UPDATING.with(Level.PROGRESS, update.getMessage()));
-      case ROLLBACK_STARTED -> Optional.of(StateName.ROLLING_BACK.with(Level.PROGRESS, update.getMessage()));
-      case PAUSED -> Optional.of(paused(service));
-      case ROLLBACK_PAUSED -> Optional.of(StateName.ROLLBACK_PAUSED.with(Level.WARNING, failure(update)).setAction("edit")
-          .setNextStep("deploy a version that works"));
-      case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED -> Optional.empty();
+    Optional<ObjectStatus.Builder> status = switch (UpdateOutcome.of(service)) {
+      case IN_PROGRESS -> Optional.of(StateName.UPDATING.with(Level.PROGRESS, update.getMessage()));
+      case ROLLING_BACK -> Optional.of(StateName.ROLLING_BACK.with(Level.PROGRESS, update.getMessage()));
+      case AWAITING_PROMOTION -> Optional.of(StateName.AWAITING_PROMOTION.with(Level.WARNING, update.getMessage())
+          .setAction("promote").setNextStep("test the new version, then: swarmctl service promote " + name(service)));
+      case FAILED -> Optional.of(paused(input));
+      case ROLLBACK_FAILED -> Optional.of(suggestLastGood(input, StateName.ROLLBACK_PAUSED.with(Level.WARNING, failure(update))
+          .setAction("edit").setNextStep("deploy a version that works")));
+      case NONE, COMPLETED, ROLLED_BACK_AFTER_FAILURE, ROLLED_BACK_ON_REQUEST -> Optional.empty();
     };
     return status.map(found -> found.setSince(update.hasStartedAt() ? update.getStartedAt() : service.getMeta().getUpdatedAt()));
   }
 
-  private static ObjectStatus.Builder paused(Service service) {
-    if (service.getRollout().hasTrial() && service.getRollout().getTrial().getFailure().isEmpty()) {
-      return StateName.AWAITING_PROMOTION.with(Level.WARNING, service.getUpdateStatus().getMessage()).setAction("promote")
-          .setNextStep("test the new version, then: swarmctl service promote " + service.getSpec().getAnnotations().getName());
-    }
+  private static ObjectStatus.Builder paused(ServiceStatuses.Input input) {
+    Service service = input.service();
     ObjectStatus.Builder status = StateName.UPDATE_PAUSED.with(Level.WARNING, failure(service.getUpdateStatus()));
-    return service.hasPreviousSpec() ? suggestRollback(service, status) : status.setNextStep("deploy a version that works");
+    return service.hasPreviousSpec() ? suggestRollback(input, status) : status.setNextStep("deploy a version that works");
   }
 
   private static String failure(UpdateStatus update) {
@@ -52,19 +53,18 @@ final class UpdateStatuses {
 
   /** Empty unless the last change was a rollback. */
   static String rollbackNote(Service service) {
-    UpdateStatus update = service.getUpdateStatus();
-    if (update.getState() != UpdateStatus.UpdateState.ROLLBACK_COMPLETED) {
-      return "";
-    }
-    return UpdateReason.of(update).isFailure() ? "Rolled back automatically: " + failure(update)
-        : "Rolled back manually";
+    return switch (UpdateOutcome.of(service)) {
+      case ROLLED_BACK_AFTER_FAILURE -> "Rolled back automatically: " + failure(service.getUpdateStatus());
+      case ROLLED_BACK_ON_REQUEST -> "Rolled back manually";
+      default -> "";
+    };
   }
 
   /** Whether trouble since this time began with an update of the tasks, which a rollback would undo. */
   static boolean isToBlame(Service service, Instant since) {
     UpdateStatus update = service.getUpdateStatus();
-    boolean isRecent = switch (update.getState()) {
-      case UPDATING, PAUSED -> true;
+    boolean isRecent = switch (UpdateOutcome.of(service)) {
+      case IN_PROGRESS, AWAITING_PROMOTION, FAILED -> true;
       case COMPLETED -> since.isBefore(WireTime.instant(update.getCompletedAt()).plus(AFTERMATH));
       default -> false;
     };
@@ -73,8 +73,20 @@ final class UpdateStatuses {
         && !service.getPreviousSpec().getTask().toBuilder().setForceUpdate(task.getForceUpdate()).build().equals(task);
   }
 
-  static ObjectStatus.Builder suggestRollback(Service service, ObjectStatus.Builder status) {
-    return status.setAction("rollback")
-        .setNextStep("undo the last update: swarmctl service rollback " + service.getSpec().getAnnotations().getName());
+  static ObjectStatus.Builder suggestRollback(ServiceStatuses.Input input, ObjectStatus.Builder status) {
+    return suggestLastGood(input,
+        status.setAction("rollback").setNextStep("undo the last update: swarmctl service rollback " + name(input.service())));
+  }
+
+  /** Replaces the advice if a plain rollback would not restore the last good version. */
+  static ObjectStatus.Builder suggestLastGood(ServiceStatuses.Input input, ObjectStatus.Builder status) {
+    LastGoodVersion.unlessPrevious(input.service(), input.history()).ifPresent(version -> status
+        .setAction("rollback").setRollbackTo(version)
+        .setNextStep("restore the last good version: swarmctl service rollback --to " + version + " " + name(input.service())));
+    return status;
+  }
+
+  private static String name(Service service) {
+    return service.getSpec().getAnnotations().getName();
   }
 }

@@ -8,11 +8,17 @@ import com.google.protobuf.StringValue;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.Version;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.status.NodeFacts;
+import io.swarmd.model.status.ServiceStatuses;
+import io.swarmd.model.status.StatusClock;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
 import java.time.Instant;
@@ -144,6 +150,33 @@ class ServiceHistoryTest {
     assertThat(change(image("web:3"))).isFalse();
   }
 
+  @Test
+  void statusAdvisesTheLastGoodVersionAfterAnyNumberOfBadOnes() {
+    change(image("bad:0"));
+    ends(UpdateState.PAUSED, "update paused due to failure");
+    assertThat(serviceStatus().getNextStep()).isEqualTo("undo the last update: swarmctl service rollback web");
+
+    for (int bad = 1; bad < 2 * ServiceHistory.MAX_VERSIONS; bad++) {
+      change(image("bad:" + bad));
+      ends(UpdateState.PAUSED, "update paused due to failure");
+
+      assertThat(serviceStatus().getNextStep()).endsWith("swarmctl service rollback --to 1 web");
+      assertThat(serviceStatus().getRollbackTo()).isEqualTo(1);
+    }
+    assertThat(images()).hasSize(ServiceHistory.MAX_VERSIONS + 1).startsWith("1 web:1");
+  }
+
+  @Test
+  void interruptedRollbackLeavesItsVersionGood() {
+    change(image("web:2"));
+    ends(UpdateState.PAUSED, "update paused due to failure");
+    change(image("web:1"));
+    ends(UpdateState.ROLLBACK_STARTED, "update rolled back due to failure");
+    change(image("web:3"));
+
+    assertThat(ServiceHistory.of(service, stored).getLast().getLastGood()).isEqualTo(3);
+  }
+
   /** Returns whether the resource was written. */
   private boolean change(ServiceSpec spec) {
     Service after = SpecChange.requested(service, spec, Version.getDefaultInstance()).build();
@@ -172,5 +205,12 @@ class ServiceHistoryTest {
     spec.getReplicatedBuilder().setReplicas(2);
     spec.getTaskBuilder().getContainerBuilder().setImage(image);
     return spec.build();
+  }
+
+  private ObjectStatus serviceStatus() {
+    Task.Builder running = Task.newBuilder().setSlot(1).setDesiredState(TaskState.RUNNING);
+    return ServiceStatuses.of(
+        new ServiceStatuses.Input(service, List.of(running.build()), Optional.empty(), stored, NodeFacts.of(List.of())),
+        Optional.empty(), new StatusClock(Instant.EPOCH));
   }
 }

@@ -26,7 +26,8 @@ class ServiceStatusesTest {
     List<Task> tasks = IntStream.range(0, errors.length).mapToObj(at -> Task.newBuilder().setSlot(at + 1L)
         .setDesiredState(TaskState.RUNNING).setStatus(TaskStatus.newBuilder().setState(TaskState.PENDING).setErr(errors[at]))
         .build()).toList();
-    return ServiceStatuses.of(new ServiceStatuses.Input(service.build(), tasks, Optional.empty(), NodeFacts.of(List.of())),
+    return ServiceStatuses.of(
+        new ServiceStatuses.Input(service.build(), tasks, Optional.empty(), Optional.empty(), NodeFacts.of(List.of())),
         Optional.empty(), new StatusClock(Instant.EPOCH.plus(Duration.ofHours(1))));
   }
 

@@ -16,6 +16,7 @@ import io.swarmd.model.startorder.StartOrder.Dependency;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.update.UpdateOutcome;
 import io.swarmd.orchestrator.work.GlobalNodes;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -39,6 +40,10 @@ public final class Readiness {
 
   /** The first missing dependency is the blocker. */
   static Optional<TaskReason> reason(Service waiting, StoreView view) {
+    if (UpdateOutcome.of(waiting).isRollback()) {
+      // It restores what ran before, and must not wait for the dependency whose failure caused it.
+      return Optional.empty();
+    }
     Annotations annotations = waiting.getSpec().getAnnotations();
     List<String> names = new ArrayList<>();
     List<String> texts = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.UpdateOutcome;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -128,7 +129,8 @@ public final class StartGate extends Reconciler<String> {
     if (service.isEmpty()) {
       return;
     }
-    Optional<StackDeploys.Hold> hold = deploys.hold(service.get(), now);
+    Optional<StackDeploys.Hold> hold =
+        deploys.hold(service.get(), now).filter(_ -> !UpdateOutcome.of(service.get()).isRollback());
     hold.ifPresent(held -> enqueueAt(serviceId, held.until()));
     Optional<TaskReason> missing = Readiness.reason(service.get(), view)
         .or(() -> hold.map(StartGate::awaitDeploy))

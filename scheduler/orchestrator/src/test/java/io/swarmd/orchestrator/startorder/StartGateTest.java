@@ -11,6 +11,7 @@ import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.orchestrator.LoopRig;
@@ -251,5 +252,15 @@ class StartGateTest {
     Service db = named(replicated("db", 1));
     rig.given(db, running(db, "d", 1, "n")).start().settle().report("d", TaskState.FAILED).pass(Duration.ofMinutes(1));
     assertThat(rig.unitsSeen()).isZero();
+  }
+
+  @Test
+  void automaticRollbackWaitsForNoDependency() {
+    given("db");
+
+    rig.update(Table.SERVICE, "web", web -> web.toBuilder()
+        .setUpdateStatus(UpdateStatus.newBuilder().setState(UpdateStatus.UpdateState.ROLLBACK_STARTED)).build()).settle();
+
+    assertThat(mayStart()).isTrue();
   }
 }

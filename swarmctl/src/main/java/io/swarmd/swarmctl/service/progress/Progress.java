@@ -6,10 +6,10 @@ import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.UpdateStatus.UpdateState;
-import io.swarmd.api.v1.Rollout;
+import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.drift.EffectiveService;
+import io.swarmd.model.history.LastGoodVersion;
 import io.swarmd.model.progress.ServiceProgress;
 import io.swarmd.model.progress.SlotTasks;
 import io.swarmd.model.rollout.TaskRole;
@@ -18,6 +18,7 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.UpdateOutcome;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.FailureReason;
@@ -25,6 +26,7 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Names;
+import io.swarmd.swarmctl.lookup.Resources;
 import io.swarmd.swarmctl.task.StateWord;
 import io.swarmd.swarmctl.task.WaitingReasons;
 import java.io.PrintStream;
@@ -65,8 +67,6 @@ public final class Progress {
   /** Codes after which trying again is pointless. */
   private static final Set<Status.Code> FINAL = Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT,
       Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED, Status.Code.UNIMPLEMENTED);
-  private static final Set<UpdateState> ROLLBACKS =
-      Set.of(UpdateState.ROLLBACK_STARTED, UpdateState.ROLLBACK_PAUSED, UpdateState.ROLLBACK_COMPLETED);
 
   private final Invocation in;
   private final Service asked;
@@ -143,16 +143,25 @@ public final class Progress {
   /** The retry of a paused update may have no task left to replace. Managers then monitor none, and never pause it again. */
   void failIfRetryFailed() {
     if (newFailure.isPresent() && !asked.hasJobStatus() && !isUpdating) {
-      FailedVersions history = FailedVersions.read(in, asked);
-      if (history.includesCurrent()) {
+      List<ServiceVersion> history = versions(asked);
+      if (LastGoodVersion.isCurrentStuck(history)) {
         throw failure("service " + name + " is not converging: its update has failed before, and a task failed again ("
             + newFailure.get() + ")", history);
       }
     }
   }
 
-  private CommandException failure(String why, FailedVersions history) {
-    return new CommandException(why + seeTasks() + history.rollbackTarget().map(version ->
+  private List<ServiceVersion> versions(Service service) {
+    try {
+      return Resources.versions(in, service);
+    } catch (StatusRuntimeException unavailable) {
+      return List.of(); // this must not hide the error that it would explain
+    }
+  }
+
+  private CommandException failure(String why, List<ServiceVersion> history) {
+    Optional<ServiceVersion> target = LastGoodVersion.isCurrentStuck(history) ? LastGoodVersion.of(history) : Optional.empty();
+    return new CommandException(why + seeTasks() + target.map(ServiceVersion::getNumber).map(version ->
         "\nTo see the tasks' output:  swarmctl service logs " + name
             + "\nTo roll back:              swarmctl service rollback --to " + version + " " + name).orElse(""));
   }
@@ -249,7 +258,7 @@ public final class Progress {
     List<String> tasks = listsTasks ? TaskLines.of(service, current, reasons::of, nodes::node) : List.of();
     display.show(tasks.isEmpty() ? lastLine : standing.count(), tasks);
     standing.permanentFailure().ifPresent(why -> {
-      throw failure(why, FailedVersions.read(in, stored));
+      throw failure(why, versions(stored));
     });
     return isFinal(standing, current, steady(service));
   }
@@ -267,7 +276,7 @@ public final class Progress {
 
   /** Otherwise the command would report the success of somebody else's version as its own. */
   private void warnIfSuperseded(Service stored) {
-    boolean isRolledBack = ROLLBACKS.contains(stored.getUpdateStatus().getState());
+    boolean isRolledBack = UpdateOutcome.of(stored).isRollback();
     // A manager that lags may still have an earlier version.
     boolean isNewer = stored.getMeta().getVersion().getIndex() > asked.getMeta().getVersion().getIndex();
     if (!isSuperseded && !isRolledBack && isNewer
@@ -288,9 +297,7 @@ public final class Progress {
 
   /** That pause is no failure: the service has come as far as its labels let it. */
   private static boolean waitsForPromotion(Service service) {
-    Rollout.Trial trial = service.getRollout().getTrial();
-    return service.getRollout().hasTrial() && trial.getFailure().isEmpty() && !trial.getPromote()
-        && service.getUpdateStatus().getState() == UpdateState.PAUSED;
+    return UpdateOutcome.of(service) == UpdateOutcome.AWAITING_PROMOTION && !service.getRollout().getTrial().getPromote();
   }
 
   /** Canaries are watched as long as other new tasks, since managers take back those that fail. */

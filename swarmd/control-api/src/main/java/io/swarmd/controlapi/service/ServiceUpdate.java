@@ -160,7 +160,7 @@ public final class ServiceUpdate {
     Service.Builder changed = request.getRollback() == UpdateServiceRequest.Rollback.PREVIOUS
         ? RolloutTransitions.rolledBack(stored, rolledBack(stored))
         : SpecChange.requested(stored, spec, request.getServiceVersion());
-    if (isRepeated(stored, changed) && Versions.hasFailed(tx, stored)) {
+    if (isRepeated(stored, changed) && Versions.isUnproven(tx, stored, environment.now())) {
       // A retried deploy must not make the failed version its own rollback target.
       changed.setPreviousSpec(stored.getPreviousSpec()).setPreviousSpecVersion(stored.getPreviousSpecVersion());
     }
@@ -174,6 +174,10 @@ public final class ServiceUpdate {
     }
     if (request.getRollbackTo() != 0 && !ServiceMode.of(stored).job() && !changed.getRollout().hasTrial()) {
       changed.setUpdateStatus(rollback("manually requested rollback to version " + request.getRollbackTo()));
+    }
+    if (request.getRollbackTo() != 0 || goesBack(stored, request)) {
+      // A failed dependency is often the reason for the rollback. The wait for a volume's handover is decided afterwards.
+      changed.setWaitsForOthers(false);
     }
     changed.getMetaBuilder().setVersion(request.getServiceVersion());
     return changed.build();

@@ -6,12 +6,13 @@ import io.swarmd.api.SecretReference;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
-import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.status.CrashLoops;
+import io.swarmd.model.update.UpdateOutcome;
 import io.swarmd.store.Index;
 import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
@@ -27,14 +28,23 @@ final class Versions {
 
   /** Stores the version that a change ends, in the transaction of the change. Writes nothing when the spec stays as it is. */
   static void keep(Transaction tx, Service before, Service after, Instant now) {
-    ServiceHistory.changed(before, after, tx.get(Table.RESOURCE, before.getId()), now)
+    ServiceHistory.changed(before, after, tx.get(Table.RESOURCE, before.getId()), () -> isCrashing(tx, before, now), now)
         .ifPresent(next -> Records.put(tx, Table.RESOURCE, next));
   }
 
+  /** Whether the update to the current version is unfinished or has failed, or its tasks keep crashing. */
+  static boolean isUnproven(StoreView view, Service service, Instant now) {
+    return UpdateOutcome.of(service) == UpdateOutcome.IN_PROGRESS || hasFailed(view, service) || isCrashing(view, service, now);
+  }
+
+  private static boolean isCrashing(StoreView view, Service service, Instant now) {
+    return CrashLoops.affectAllReplicas(service, view.find(Index.TASK_BY_SERVICE, service.getId()), now);
+  }
+
   /** Whether the last update to the current version was paused. The history knows that after the status is cleared. */
-  static boolean hasFailed(StoreView view, Service service) {
+  private static boolean hasFailed(StoreView view, Service service) {
     return UnreadableRecordException.skipping(() -> ServiceHistory.of(service, view.get(Table.RESOURCE, service.getId())))
-        .filter(versions -> versions.getLast().getUpdate().getState() == UpdateStatus.UpdateState.PAUSED).isPresent();
+        .filter(versions -> UpdateOutcome.of(versions.getLast().getUpdate()) == UpdateOutcome.FAILED).isPresent();
   }
 
   static void deleteHistory(Transaction tx, String serviceId) {
@@ -59,12 +69,19 @@ final class Versions {
     ServiceSpec wanted = versions.stream().filter(version -> version.getNumber() == request.getRollbackTo()).findFirst()
         .map(ServiceVersion::getSpec).orElseThrow(() -> Refusal.failedPrecondition("service " + ObjectNames.of(service)
             + " has no version " + Long.toUnsignedString(request.getRollbackTo()) + ": available versions are "
-            + versions.getFirst().getNumber() + " to " + present.getNumber()));
+            + numbers(versions)));
     ServiceSpec.Builder back = ServiceHistory.rollbackSpec(service.getSpec(), wanted).toBuilder();
     if (back.getTask().hasContainer()) {
       renew(back.getTaskBuilder().getContainerBuilder(), service, view);
     }
     return request.toBuilder().setSpec(back).build();
+  }
+
+  /** The last good version may be much older than the others. */
+  private static String numbers(List<ServiceVersion> versions) {
+    long first = versions.getFirst().getNumber();
+    boolean hasGap = versions.size() > 1 && versions.get(1).getNumber() > first + 1;
+    return first + (hasGap ? " and " + versions.get(1).getNumber() : "") + " to " + versions.getLast().getNumber();
   }
 
   /**

@@ -16,6 +16,7 @@ import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.update.UpdateOutcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.ArrayList;
@@ -164,19 +165,19 @@ final class ServiceEvents {
   private Optional<StoredEvent.Builder> outcome() {
     UpdateStatus update = after.getUpdateStatus();
     // A scheduled service has an update status only for clients that wait for one.
-    if (update.getState() == before.getUpdateStatus().getState() || Schedule.isSet(after.getSpec().getAnnotations())) {
+    if (UpdateOutcome.of(after) == UpdateOutcome.of(before) || Schedule.isSet(after.getSpec().getAnnotations())) {
       return Optional.empty();
     }
     String took = update.hasStartedAt()
         ? EventSubject.after(update.getCompletedAt().getSeconds() - update.getStartedAt().getSeconds()) : "";
-    boolean isTrial = awaitsPromotion(after) && after.getRollout().getTrial().getFailure().isEmpty();
-    return switch (update.getState()) {
+    return switch (UpdateOutcome.of(after)) {
       case COMPLETED -> Optional.of(subject.event(EventType.DEPLOY, Level.OK, "update completed" + took));
-      case ROLLBACK_COMPLETED -> Optional.of(subject.event(EventType.DEPLOY, Level.OK, "rollback completed"));
-      case PAUSED -> Optional.of(isTrial ? subject.event(EventType.DEPLOY, Level.IDLE, "update waits for its promotion")
-          : subject.event(EventType.DEPLOY, Level.WARNING, "update paused after a failure"));
-      case ROLLBACK_PAUSED -> Optional.of(subject.event(EventType.DEPLOY, Level.CRITICAL, "rollback paused after a failure"));
-      case UNKNOWN, UPDATING, ROLLBACK_STARTED, UNRECOGNIZED -> Optional.empty();
+      case ROLLED_BACK_AFTER_FAILURE, ROLLED_BACK_ON_REQUEST ->
+          Optional.of(subject.event(EventType.DEPLOY, Level.OK, "rollback completed"));
+      case AWAITING_PROMOTION -> Optional.of(subject.event(EventType.DEPLOY, Level.IDLE, "update waits for its promotion"));
+      case FAILED -> Optional.of(subject.event(EventType.DEPLOY, Level.WARNING, "update paused after a failure"));
+      case ROLLBACK_FAILED -> Optional.of(subject.event(EventType.DEPLOY, Level.CRITICAL, "rollback paused after a failure"));
+      case NONE, IN_PROGRESS, ROLLING_BACK -> Optional.empty();
     };
   }
 

@@ -16,6 +16,7 @@ public final class StatusEntry {
         .text("name", status.getName()).text("state", status.getState()).word("level", status.getLevel())
         .text("reason", status.getReason()).time("since", status.getSince()).text("next", status.getNextStep())
         .text("action", status.getAction()).text("cause", status.getCause()).text("task", status.getTaskId())
+        .number("rollbackTo", status.getRollbackTo())
         .number("running", status.getRunning()).number("desired", status.getDesired()).text("schedule", status.getSchedule())
         .time("nextRun", status.getNextRun()).text("lastResult", status.getLastResult()).toString();
   }

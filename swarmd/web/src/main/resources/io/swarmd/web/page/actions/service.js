@@ -76,7 +76,8 @@ function availableActions(service, status) {
     {name: 'restart', label: 'Restart', on: manage && !status.schedule, open: () => confirmFor(service, 'restart', 'Restart')},
     {name: 'scale', label: 'Scale', on: change && service.mode === 'replicated', open: () => scale(service)},
     {name: 'edit', label: 'Edit', on: manage, open: () => attempt(editService(service))},
-    {name: 'rollback', label: 'Roll back', on: change && service.rollback, open: () => rollBack(service)},
+    {name: 'rollback', label: 'Roll back', on: change && (service.rollback || status.rollbackTo),
+      open: () => rollBack(service, status.rollbackTo || undefined)},
     {name: 'shell', label: 'Shell', on: running && !service.foreign, open: () => running && showShell(service.name, running)},
   ].filter(action => action.on);
 }

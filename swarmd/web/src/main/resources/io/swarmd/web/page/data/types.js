@@ -15,6 +15,7 @@
  * @property {number} [since]
  * @property {string} [next] the next step
  * @property {string} [action] the name of the action that would fix it
+ * @property {number} [rollbackTo] the last good version, unless it is the previous one
  * @property {string} [cause] equal for problems with one cause
  * @property {number} [rank] a problem's place in the managers' order
  * @property {string} [task] the id of the task whose output explains it
