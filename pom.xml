@@ -46,6 +46,7 @@
     <module>swarmd/routes</module>
     <module>swarmd/backups</module>
     <module>swarmd/alerts</module>
+    <module>swarmd/stacks</module>
     <module>swarmd/history</module>
     <module>swarmd/docker-api</module>
     <module>swarmd/web</module>

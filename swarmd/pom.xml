@@ -60,6 +60,11 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>stacks</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>history</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -173,6 +173,12 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>stacks</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>history</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

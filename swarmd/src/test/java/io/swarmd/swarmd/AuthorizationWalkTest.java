@@ -107,6 +107,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.Waiting", Access.MANAGERS),
       Map.entry("swarmd.v1.Login", Access.MANAGERS),
       Map.entry("swarmd.v1.Capacity", Access.MANAGERS),
+      Map.entry("swarmd.v1.Stacks", Access.MANAGERS),
       Map.entry("swarmd.v1.Plans", Access.MANAGERS),
       Map.entry("swarmd.v1.StackMounts", Access.MANAGERS),
       Map.entry("swarmd.v1.UsageReports", Access.WORKERS_TOO),

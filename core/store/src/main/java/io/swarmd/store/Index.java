@@ -27,6 +27,8 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.TraefikLabels;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.storage.Renames;
@@ -87,6 +89,9 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       s -> keys(StartOrder.of(s.getSpec().getAnnotations()), other -> nameKey(other.name(s.getSpec().getAnnotations()))));
   /** By the ports that it asks for or was given, of any protocol. Keys are made by {@link #portKeys}. */
   public static final Index<Service> SERVICE_BY_PORT = new Index<>(Table.SERVICE, "port", Index::ports);
+  public static final Index<Service> SERVICE_BY_STACK = new Index<>(Table.SERVICE, "stack",
+      s -> unlessEmpty(Stack.of(s.getSpec().getAnnotations())));
+
   /** The one key of {@link #SERVICE_BY_ROUTE}. */
   public static final String ROUTED = "routed";
   /** Services with routes, also those in Traefik's labels. Others have no key. */
@@ -128,9 +133,9 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** Keys are made by {@link #kindKey}. */
   public static final Index<Resource> RESOURCE_BY_KIND = new Index<>(Table.RESOURCE, "kind",
       r -> unlessEmpty(kindKey(r.getKind())));
-  /** The histories of services, by the secrets and configs of their former versions. */
-  public static final Index<Resource> HISTORY_BY_DEPENDENCY =
-      new Index<>(Table.RESOURCE, "dependency", ServiceHistory::dependencies);
+  /** The histories of services and stacks, by the secrets and configs of their former versions. */
+  public static final Index<Resource> HISTORY_BY_DEPENDENCY = new Index<>(Table.RESOURCE, "dependency",
+      r -> StackRecord.of(r).map(StackRecord::files).orElseGet(() -> ServiceHistory.dependencies(r)));
 
   /** The one key of the indexes of internal records that cannot be parsed. */
   public static final String UNREADABLE = "unreadable";
@@ -147,6 +152,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
       FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE,
+      SERVICE_BY_STACK,
       SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET, SERVICE_BY_MOUNT, TASK_BY_WRITABLE_MOUNT,
       SERVICE_BY_VOLUME_PATTERN, HOME_BY_VOLUME_PATTERN, HOME_BY_NODE, LEAVING_TASK_BY_SERVICE);
 

@@ -5,6 +5,7 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.route.RouteProxy;
@@ -136,7 +137,7 @@ final class ChangeRouter {
       state.globals().add(id);
     }
     boolean specChanged = !(change instanceof Change.Updated<?> updated && updated.old() instanceof Service old
-        && Writes.asksTheSame(old, service));
+        && Writes.asksTheSame(old, service) && !startsRollback(old, service));
     rebalancer.serviceChanged(service, specChanged, now);
     if (specChanged && mode.job()) {
       // A new iteration: every slot has all its attempts again.
@@ -184,5 +185,11 @@ final class ChangeRouter {
 
   private Worklist work() {
     return state.work();
+  }
+
+  /** A rollback to an equal spec changes no task, but has to be completed too. */
+  private static boolean startsRollback(Service old, Service service) {
+    return service.getUpdateStatus().getState() == UpdateState.ROLLBACK_STARTED
+        && old.getUpdateStatus().getState() != UpdateState.ROLLBACK_STARTED;
   }
 }

@@ -47,7 +47,7 @@ final class OutageCluster {
   private static final int MAX_CONVERGENCE_SECONDS = 600;
 
   final Cluster cluster;
-  private final SimulatedEnvironment environment;
+  final SimulatedEnvironment environment;
   private final Checks checks;
   private final Set<String> disconnected = new TreeSet<>();
 
@@ -73,7 +73,7 @@ final class OutageCluster {
     return new Answers().then(_ -> { });
   }
 
-  private Optional<ControlService> control() {
+  Optional<ControlService> control() {
     return cluster.leader().flatMap(SimulatedManager::control);
   }
 
@@ -106,7 +106,7 @@ final class OutageCluster {
     return List.of("web", "global", "sticky", "waiting", "single");
   }
 
-  private Service service(String name) {
+  Service service(String name) {
     return view().byName(Table.SERVICE, name).iterator().next();
   }
 

@@ -147,7 +147,7 @@ public final class Manager implements AutoCloseable {
       BackupsFeature backups = BackupsFeature.over(connections.rpc, store, this::backupStub);
       VolumeNodes volumeNodes = new NodeVolumeCalls(connections.rpc)::query;
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
-          settings.self(), backups, volumeNodes, new NodeTaskProbes(connections.rpc, store::view),
+          settings.self(), backups, volumeNodes, new NodeTaskProbes(connections.rpc, store::view), connections.lookup,
           Optional.of(backups.keeperIn(settings.directory().path())::keep),
           SwarmHistory.Storage.of(new DiskFiles(ManagerData.in(settings.directory()).history()), links)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
@@ -206,7 +206,7 @@ public final class Manager implements AutoCloseable {
     NettyServerBuilder builder = RemoteApi.builder(
         ListenAddress.socketAddress(settings.remote()), settings.identity(), gate);
     ServerInterceptor proxy = new LeaderProxy(Port.REMOTE, loops, store, raft.group(), links);
-    Stream.of(parts.services(connections.lookup), parts.remoteServices(), connections.services(), auditServices, volumeServices,
+    Stream.of(parts.services(), parts.remoteServices(), connections.services(), auditServices, volumeServices,
             List.of(remoteHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .forEach(service -> builder.addService(
             ReadableRequests.of(ServerInterceptors.intercept(service, parts.accessWithAuthors(), proxy, audited))));
@@ -223,7 +223,7 @@ public final class Manager implements AutoCloseable {
     BindableService node = new ManagerNodeService(store, settings.identity().current().nodeId(),
         settings.directory().certificates().certificatePath(), new ImageLoader(settings.engine()));
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
-    return Stream.of(parts.services(connections.lookup), connections.services(), auditServices, volumeServices,
+    return Stream.of(parts.services(), connections.services(), auditServices, volumeServices,
             ServerReflection.services(), List.of(localHealth, node, new ReplicaService(store::replicated, store::leading)))
         .flatMap(List::stream)
         .<BindableService>map(service -> intercepted(proxy, service)).toList();

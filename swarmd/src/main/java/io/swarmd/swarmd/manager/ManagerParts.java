@@ -8,6 +8,7 @@ import io.swarmd.alerts.QuorumAlert;
 import io.swarmd.alerts.StatusBoard;
 import io.swarmd.allocator.AllocatorSettings;
 import io.swarmd.allocator.key.NetworkKeyRotation;
+import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.backups.BackupsFeature;
 import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.ca.issuance.CertificateIssuer;
@@ -69,6 +70,7 @@ import io.swarmd.routes.certificate.AcmeAuthorities;
 import io.swarmd.scheduler.waiting.CapacityService;
 import io.swarmd.scheduler.waiting.DrainPreview;
 import io.swarmd.scheduler.waiting.WaitingService;
+import io.swarmd.stacks.StacksFeature;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
@@ -129,6 +131,8 @@ final class ManagerParts implements AutoCloseable {
   private final List<ManagerFeature> features;
   private final StatusSource statuses;
   private final SwarmHistory history;
+  private final ImageLookup images;
+  private final WaitingService waiting;
 
   /**
    * The parts of one manager.
@@ -139,7 +143,7 @@ final class ManagerParts implements AutoCloseable {
    */
   ManagerParts(Environment environment, Environment longLived, Metrics metrics, Store store, ManagerGroup group,
       Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, VolumeNodes volumeNodes,
-      TaskProbes probes, Optional<BackupService.Keeper> keeper, SwarmHistory.Storage historyStorage) {
+      TaskProbes probes, ImageLookup images, Optional<BackupService.Keeper> keeper, SwarmHistory.Storage historyStorage) {
     this.environment = environment;
     this.longLived = longLived;
     this.metrics = metrics;
@@ -162,15 +166,24 @@ final class ManagerParts implements AutoCloseable {
     this.usage = new UsageTracker(longLived, store);
     RoutesFeature routes = new RoutesFeature(new AcmeAuthorities(), usage.proxies());
     HomesFeature homes = new HomesFeature(volumeNodes);
-    StatusBoard board = new StatusBoard(List.of(routes, backups, homes));
+    this.images = images;
+    this.waiting = new WaitingService(store, workers, RouteHealth::advice);
+    StacksFeature stacks = new StacksFeature(store, images, probes, usage.requests(), waiting::advice, this::recordAuthor);
+    StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks));
     this.statuses = board.source(environment, store, group);
-    this.features = List.of(routes, backups, homes, new AlertsFeature(new HttpWebhook(workers), board));
+    this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
     this.history = new SwarmHistory(new ManagerContext(longLived, store, group, workers), self.identity().current().nodeId(),
         historyStorage, new SwarmHistory.Sources(statuses, usage::list, usage.proxies()));
     if (RECORDS_HISTORY) {
       history.start();
+    }
+  }
+
+  private void recordAuthor(long version, List<String> ids, AuditEvent author) {
+    if (RECORDS_HISTORY) {
+      history.authors().proposed(version, ids, author);
     }
   }
 
@@ -183,8 +196,7 @@ final class ManagerParts implements AutoCloseable {
   }
 
   /** The services of both the remote port and the control socket. */
-  List<BindableService> services(ImageLookup images) {
-    WaitingService waiting = new WaitingService(store, workers, RouteHealth::advice);
+  List<BindableService> services() {
     ManagerContext context = new ManagerContext(longLived, store, group, workers);
     return Stream.concat(features.stream().flatMap(feature -> feature.services(context).stream()), Stream.of(
         new ControlService(longLived, store, group, workers, externalCas, waiting::adviseOn, self.secretDrivers()::has, images),

@@ -84,7 +84,7 @@ public final class MemoryManager implements AutoCloseable {
       parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, connections.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), BackupsFeature.withoutStorage(), VolumeNodes.NONE,
-          TaskProbes.NONE, Optional.empty(), SwarmHistory.Storage.of(new MemoryFiles(), connections.others())));
+          TaskProbes.NONE, ImageLookup.NONE, Optional.empty(), SwarmHistory.Storage.of(new MemoryFiles(), connections.others())));
       List<Leadership.Part> leading = new ArrayList<>(
           parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {
@@ -118,7 +118,7 @@ public final class MemoryManager implements AutoCloseable {
   private List<BindableService> services() {
     HealthService health = new HealthService(HealthService.RAFT);
     health.set(HealthService.RAFT, true);
-    List<BindableService> all = new ArrayList<>(parts.services(ImageLookup.NONE));
+    List<BindableService> all = new ArrayList<>(parts.services());
     all.add(health);
     return all;
   }

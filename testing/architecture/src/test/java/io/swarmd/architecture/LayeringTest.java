@@ -55,12 +55,14 @@ class LayeringTest {
   @ArchTest static final ArchRule volumes = knowsNoOtherPart("volumes");
 
   @ArchTest static final ArchRule featuresDoNotKnowEachOther =
-      slices().matching("io.swarmd.(routes|backups|alerts|history)..").should().notDependOnEachOther();
+      slices().matching("io.swarmd.(routes|backups|alerts|history|stacks)..").should().notDependOnEachOther();
 
   @ArchTest static final ArchRule onlyTheDaemonAndTheSimulationKnowFeatures =
       noClasses().that()
-          .resideOutsideOfPackages(packagesOf(Stream.of("routes", "backups", "alerts", "history", "swarmd", "simulation")))
-          .should().dependOnClassesThat().resideInAnyPackage(packagesOf(Stream.of("routes", "backups", "alerts", "history")));
+          .resideOutsideOfPackages(
+              packagesOf(Stream.of("routes", "backups", "alerts", "history", "stacks", "swarmd", "simulation")))
+          .should().dependOnClassesThat()
+          .resideInAnyPackage(packagesOf(Stream.of("routes", "backups", "alerts", "history", "stacks")));
 
   /** The two classes of swarmctl read errors of calls to older managers, which are no statuses. */
   @ArchTest static final ArchRule onlyTheAdapterSearchesStatusesForPhrases =
@@ -184,6 +186,7 @@ class LayeringTest {
       noClasses().that().resideInAnyPackage("io.swarmd.orchestrator..", "io.swarmd.scheduler..", "io.swarmd.allocator..",
               "io.swarmd.dispatcher..", "io.swarmd.ca..", "io.swarmd.model..", "io.swarmd.store..", "io.swarmd.membership..",
               "io.swarmd.gossip..", "io.swarmd.volumes..", "io.swarmd.routes..", "io.swarmd.backups..", "io.swarmd.alerts..",
+              "io.swarmd.stacks..",
               "io.swarmd.history..")
           .should().callMethod(System.class, "currentTimeMillis")
           .orShould().callMethod(System.class, "nanoTime")

@@ -39,7 +39,7 @@ class MessagesTest {
         Stream.of("agent", "agent/docker", "scheduler/allocator/src/main/java/io/swarmd/allocator/rule")
             .flatMap(place -> in(place, FAILURE)),
         Stream.of("agent", "scheduler", "scheduler/orchestrator", "scheduler/allocator", "dispatcher", "swarmd/control-api",
-            "swarmd/routes", "swarmd/backups", "swarmd/alerts", "swarmd/history")
+            "swarmd/routes", "swarmd/backups", "swarmd/alerts", "swarmd/history", "swarmd/stacks")
             .flatMap(module -> in(module, STATUS))).flatMap(texts -> texts);
     assertThat(said.filter(text -> !page.contains("`" + text + "`")).distinct().sorted())
         .as("add these to docs/reference/messages.md, each with its cause and what to do").isEmpty();

@@ -28,21 +28,21 @@ import java.util.function.Function;
  * Normalizes specs so that those with the same meaning are equal. Clients sort lists whose order has no meaning, and send omitted
  * values back as zero, empty or the default.
  */
-final class NormalForm {
+public final class NormalForm {
 
   private static final FieldDescriptor LOG_DRIVER =
       TaskSpec.getDescriptor().findFieldByNumber(TaskSpec.LOG_DRIVER_FIELD_NUMBER);
 
   private NormalForm() {}
 
-  static TaskSpec of(TaskSpec spec) {
+  public static TaskSpec of(TaskSpec spec) {
     TaskSpec.Builder plain = spec.toBuilder();
     DefaultValues.fillIn(plain);
     Unordered.sort(plain);
     return (TaskSpec) withoutEmptyParts(plain.build());
   }
 
-  static EndpointSpec of(EndpointSpec spec) {
+  public static EndpointSpec of(EndpointSpec spec) {
     return spec.getPortsCount() < 2 ? spec : Unordered.sorted(spec);
   }
 

@@ -13,8 +13,10 @@ import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.PrunedImages;
 import io.swarmd.api.v1.ReleasedRoutes;
+import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
@@ -30,6 +32,7 @@ import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.VolumeHome;
 import java.util.List;
@@ -74,6 +77,10 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
           "the backup state of the swarm: see 'swarmctl cluster backups'"),
       resource(PruneRecord.EXTENSION, payload(PrunedImages.getDefaultInstance()), Visibility.ADMINS,
           "the list of pruned images: see 'swarmctl image pruned'"),
+      resource(StackRecord.EXTENSION, payload(StackHistory.getDefaultInstance()), Visibility.ADMINS,
+          "the history of a stack: 'swarmctl stack rm' removes it with the stack").needs(Need.STACK_REVISIONS),
+      secret(StackRecord.CONTENT_PREFIX, RevisionContent.getDefaultInstance(),
+          "a revision of a stack: see 'swarmctl stack history'").needs(Need.STACK_REVISIONS),
       secret(ProxySecrets.SETTINGS, DoorSettings.getDefaultInstance(),
           "the route settings: use 'swarmctl cluster update'").needs(Need.ROUTES),
       secret(ProxySecrets.KEYS, DoorKeys.getDefaultInstance(), "the keys for routes: see 'swarmctl route ca'").needs(Need.ROUTES),

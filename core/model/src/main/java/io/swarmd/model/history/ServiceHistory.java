@@ -119,7 +119,7 @@ public final class ServiceHistory {
   }
 
   /** The part of a spec that defines a version. */
-  static ServiceSpec versionedPart(ServiceSpec spec) {
+  public static ServiceSpec versionedPart(ServiceSpec spec) {
     ServiceSpec.Builder kept = VisibleFields.of(spec).toBuilder();
     if (kept.hasReplicated()) {
       kept.getReplicatedBuilder().clearReplicas();

@@ -41,6 +41,7 @@ import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.stack.DeployLabels;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
@@ -151,6 +152,12 @@ public final class KnownLabels {
       rollout(RolloutPolicy.KEEP_OLD, "`10m`", "how long to keep the old tasks of a blue-green update"),
       rollout(RolloutPolicy.PROMOTE, "`true`", "promotes the waiting version; is not stored"),
 
+      service(DeployLabels.VERIFY, "`false`", "excludes it from the [verification of deploys](../services/deploys.md)")
+          .members(FREE).since(Release.SIXTH, NOBODY).unversioned()
+          .rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
+      service(DeployLabels.TIMEOUT, "`10m`", "how long a new version may take to serve; the default is 3 minutes")
+          .members(FREE).since(Release.SIXTH, NOBODY).unversioned()
+          .rejectedUnless(value -> DeployLabels.parseTimeout(value).isPresent(), "is not a duration such as 90s or 10m"),
       option(ServiceOption.SHARED_VOLUMES, SWITCH,
           "allows a [second writer](../services/local-volumes.md#second-writers) on its volumes")
           .since(Release.FIFTH, NOBODY).unversioned(),

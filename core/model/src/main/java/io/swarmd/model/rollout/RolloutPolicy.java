@@ -39,6 +39,10 @@ public record RolloutPolicy(Optional<Share> canaries, Optional<Duration> promote
   private static final Duration DEFAULT_KEEP_OLD = Duration.ofMinutes(10);
   private static final List<String> TRIAL_LABELS = List.of(FOR, ON_FAILURE, ERRORS);
 
+  /** For the rollouts of a stack's deploy, which has its own timing. */
+  public static final RolloutPolicy OF_DEPLOY =
+      new RolloutPolicy(Optional.empty(), Optional.empty(), false, Optional.empty(), DEFAULT_KEEP_OLD);
+
   /** A number of slots, or a percentage of them. */
   public record Share(int amount, boolean percent) {
 

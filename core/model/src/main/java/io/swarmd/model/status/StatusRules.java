@@ -19,11 +19,12 @@ public final class StatusRules {
   public static final String ROUTE = "route";
   public static final String VOLUME = "volume";
   public static final String BACKUP = "backup";
+  public static final String DEPLOY = "deploy";
   public static final String RECORD = "record";
 
   /** In the order in which they are listed. */
   public static final List<String> KINDS = List.of(ProblemRules.QUORUM, NODE, ProblemRules.MANAGERS, PathProblems.KIND, RECORD,
-      SERVICE, ROUTE, VOLUME, BACKUP, ProblemRules.UPGRADE, STACK);
+      SERVICE, ROUTE, VOLUME, BACKUP, DEPLOY, ProblemRules.UPGRADE, STACK);
 
   static final Comparator<ObjectStatus> WORST_FIRST = Comparator.comparingInt(ObjectStatus::getLevelValue).reversed()
       .thenComparingInt(status -> KINDS.indexOf(status.getKind())).thenComparing(ObjectStatus::getName)

@@ -21,6 +21,9 @@ final class Database {
   private static final Set<String> IMAGES = Set.of("postgres", "postgresql", "postgis", "timescaledb", "timescaledb-ha",
       "pgvector", "pgautoupgrade", "mysql", "mysql-server", "mariadb", "percona", "percona-server", "mongo", "mongodb", "redis",
       "redis-stack", "redis-stack-server", "valkey");
+  /** These lock their files properly, but may convert them at an upgrade too. */
+  private static final Set<String> OTHER_IMAGES = Set.of("elasticsearch", "opensearch", "clickhouse", "clickhouse-server",
+      "influxdb", "cassandra", "scylla", "couchdb", "neo4j", "etcd", "cockroach", "rabbitmq", "kafka", "meilisearch", "qdrant");
   private static final Set<String> PROGRAMS =
       Set.of("postgres", "postmaster", "mysqld", "mysqld_safe", "mariadbd", "mongod", "redis-server", "valkey-server");
   private static final Set<String> DIRECTORY_FLAGS = Set.of("-D", "--datadir", "--dbpath", "--dir");
@@ -82,6 +85,10 @@ final class Database {
   /** False for a backup tool that mounts a server's files. */
   boolean isServer() {
     return runsServer || hasDatabaseName;
+  }
+
+  boolean isAnyServer() {
+    return isServer() || OTHER_IMAGES.contains(baseName(ImageName.of(container.getImage()).path()));
   }
 
   /** Whether the mount holds a database's files, rather than its socket, dumps or scripts. */

@@ -57,6 +57,11 @@ public record VolumeWriter(ServiceSpec spec, Mount mount, List<String> sources) 
     return Optional.of(mount.getSource()).filter(path -> mount.getType() == Mount.Type.BIND && !path.contains("{{"));
   }
 
+  /** Whether the service is a database server, or writes to the files of one. */
+  public static boolean isDatabase(ServiceSpec spec) {
+    return new Database(spec).isAnyServer() || of(spec).stream().anyMatch(VolumeWriter::hasDatabaseFiles);
+  }
+
   /** Whether managers start tasks of the spec without another update. */
   public static boolean isActive(ServiceSpec spec) {
     return !ServiceOption.STOPPED.isOn(spec)

@@ -34,6 +34,12 @@ public final class RolloutTransitions {
   /** @param changed the service with its new spec */
   static Service.Builder requested(Service before, Service.Builder changed, boolean promotes) {
     boolean tried = before.getRollout().hasTrial();
+    if (before.getRollout().getOfDeploy() && !SpecChange.replacesTasks(before, changed.build())) {
+      return withPrevious(changed, atPrevious(before)).setUpdateStatus(before.getUpdateStatus());
+    }
+    if (before.getRollout().getOfDeploy()) {
+      changed.getRolloutBuilder().clearOfDeploy();
+    }
     Optional<RolloutPolicy> policy = RolloutPolicy.of(changed.getSpec());
     if (policy.isEmpty() || Schedule.isJobOrScheduled(before.getSpec())) {
       return ended(tried ? withPrevious(changed, atPrevious(before)) : changed);
@@ -58,6 +64,20 @@ public final class RolloutTransitions {
       continueTrial(before, changed, policy.get());
     }
     return promotes ? promotionRequested(changed, policy.get()) : changed;
+  }
+
+  /** Turns a change that a stack's deploy has just written into a blue-green trial. */
+  public static Service.Builder beginForDeploy(Service before, Service.Builder changed) {
+    withPrevious(changed, before.getRollout().hasTrial() || hasFailed(before) ? atPrevious(before) : before);
+    begin(changed, RolloutPolicy.OF_DEPLOY);
+    changed.getRolloutBuilder().setOfDeploy(true);
+    return changed;
+  }
+
+  /** Gives the traffic to the next set. The old one stays until the deploy ends. */
+  public static Service.Builder promotedByDeploy(Service.Builder service) {
+    promoted(service, RolloutPolicy.OF_DEPLOY).getRolloutBuilder().setOfDeploy(true);
+    return service;
   }
 
   /** A version whose update is paused must not reach more slots because the next one is tried. */
@@ -149,7 +169,7 @@ public final class RolloutTransitions {
   /** Only the serving set stays, and all its slots get the spec. */
   public static Service.Builder ended(Service.Builder service) {
     if (service.hasRollout()) {
-      service.getRolloutBuilder().clearTrial().clearNextSet().clearKept();
+      service.getRolloutBuilder().clearTrial().clearNextSet().clearKept().clearOfDeploy();
     }
     return service;
   }

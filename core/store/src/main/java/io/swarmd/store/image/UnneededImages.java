@@ -10,6 +10,7 @@ import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.stack.StoredStacks;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -44,10 +45,12 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<Stri
         Stream.of(service.getSpec(), service.getPreviousSpec()))).flatMap(spec -> references(spec.getTask().getContainer()));
     Stream<String> tasks = view.all(Table.TASK).stream().filter(task -> !TaskStates.terminal(task))
         .flatMap(task -> references(task.getSpec().getContainer()));
+    Stream<String> revisions = StoredStacks.all(view).flatMap(history -> history.getRevisionsList().stream())
+        .flatMap(revision -> revision.getImagesList().stream());
     Set<ImageName> names = new HashSet<>();
     Set<String> digests = new HashSet<>();
     Set<String> ids = new HashSet<>();
-    Stream.concat(services, tasks).filter(reference -> !reference.isEmpty()).distinct().forEach(reference -> {
+    Stream.of(services, tasks, revisions).flatMap(all -> all).filter(name -> !name.isEmpty()).distinct().forEach(reference -> {
       if (ID.matcher(reference).matches()) {
         ids.add(reference.startsWith(SHA) ? reference : SHA + reference);
       }
@@ -60,7 +63,7 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<Stri
     return new UnneededImages(names, digests, ids);
   }
 
-  private static Stream<String> references(ContainerSpec container) {
+  public static Stream<String> references(ContainerSpec container) {
     return Stream.of(container.getImage(), ResolvedImages.exactReference(container));
   }
 

@@ -15,6 +15,7 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
@@ -77,7 +78,8 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
     return switch (change.object()) {
       case Service _ -> !(change instanceof Change.Created<?>);
       case Task task -> change instanceof Change.Deleted<?> || TaskStates.terminal(task);
-      case Resource resource -> resource.getKind().equals(ServiceHistory.EXTENSION.getAnnotations().getName());
+      case Resource resource -> resource.getKind().equals(ServiceHistory.EXTENSION.getAnnotations().getName())
+          || resource.getKind().equals(StackRecord.KIND);
       default -> true;
     };
   }

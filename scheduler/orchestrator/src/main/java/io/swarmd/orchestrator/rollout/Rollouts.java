@@ -102,7 +102,7 @@ public final class Rollouts extends Reconciler<String> {
   }
 
   private void track(Service service) {
-    if (!SlotVersions.differ(service)) {
+    if (!SlotVersions.differ(service) || service.getRollout().getOfDeploy()) {
       watches.remove(service.getId());
       return;
     }

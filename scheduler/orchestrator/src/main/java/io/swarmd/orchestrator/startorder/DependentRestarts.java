@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.DeployStep;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
@@ -15,6 +16,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.stack.StoredStacks;
 import java.time.Instant;
 import java.util.List;
 
@@ -35,8 +37,12 @@ public final class DependentRestarts {
     String name = updated.getSpec().getAnnotations().getName();
     Instant start = WireTime.instant(updated.getUpdateStatus().getStartedAt());
     return view.find(Index.SERVICE_BY_START_ORDER, Index.nameKey(name)).stream()
-        .filter(service -> restartsWith(service, name) && isOlder(service, start, view))
+        .filter(service -> restartsWith(service, name) && isOlder(service, start, view) && !isReplacedByDeploy(service, view))
         .<Unit.Write>map(service -> new Unit.Update<>(Table.SERVICE, restarted(service))).toList();
+  }
+
+  private static boolean isReplacedByDeploy(Service service, StoreView view) {
+    return StoredStacks.step(view, service).filter(DeployStep::getVerified).isPresent();
   }
 
   private static boolean restartsWith(Service service, String name) {

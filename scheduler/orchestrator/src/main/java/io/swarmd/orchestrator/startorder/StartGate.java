@@ -17,6 +17,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.home.MountedVolumes;
+import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -129,8 +130,10 @@ public final class StartGate extends Reconciler<String> {
     if (service.isEmpty()) {
       return;
     }
+    // Managers write the services of their own deploys in dependency order.
     Optional<StackDeploys.Hold> hold =
-        deploys.hold(service.get(), now).filter(_ -> !UpdateOutcome.of(service.get()).isRollback());
+        deploys.hold(service.get(), now).filter(_ -> !UpdateOutcome.of(service.get()).isRollback())
+            .filter(_ -> StoredStacks.step(view, service.get()).isEmpty());
     hold.ifPresent(held -> enqueueAt(serviceId, held.until()));
     Optional<TaskReason> missing = Readiness.reason(service.get(), view)
         .or(() -> hold.map(StartGate::awaitDeploy))

@@ -52,12 +52,13 @@ public final class Author {
 
   /** Returns the closure with the author of the call in this context. */
   public static <R> Function<Transaction, R> withAuthor(Context call, Function<Transaction, R> closure) {
-    Function<Transaction, R> audited = AuditNote.withAuthor(closure, () -> of(call));
     Listener listener = LISTENER.get(call);
-    if (listener == null) {
-      return audited;
-    }
-    AuditEvent author = of(call);
+    return listener == null ? AuditNote.withAuthor(closure, () -> of(call)) : withAuthor(of(call), listener, closure);
+  }
+
+  /** For work that managers do for an author after the call has ended. */
+  public static <R> Function<Transaction, R> withAuthor(AuditEvent author, Listener listener, Function<Transaction, R> closure) {
+    Function<Transaction, R> audited = AuditNote.withAuthor(closure, () -> author);
     return tx -> {
       R result = audited.apply(tx);
       if (tx instanceof StateTransaction own && own.changeCount() > 0) {

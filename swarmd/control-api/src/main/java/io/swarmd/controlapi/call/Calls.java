@@ -165,10 +165,12 @@ public final class Calls {
 
   /** The rights are those of the head, so a change of the policy counts for the very next write. */
   private <R> Function<Transaction, R> checked(Function<Transaction, R> closure, Optional<User> user) {
-    return user.isEmpty() ? closure : head -> {
-      Rights rights = policy.rightsOf(user, head);
-      return rights.admin() ? closure.apply(head) : CheckedTransaction.run(closure, head, user.get(), rights);
-    };
+    return user.isEmpty() ? closure : head -> runAs(user, policy.rightsOf(user, head), head, closure);
+  }
+
+  /** Runs the closure so that it sees and writes only what the user may. */
+  public static <R> R runAs(Optional<User> user, Rights rights, Transaction head, Function<Transaction, R> closure) {
+    return rights.admin() ? closure.apply(head) : CheckedTransaction.run(closure, head, user.orElseThrow(), rights);
   }
 
   private <R> CompletableFuture<R> written(Function<Transaction, R> closure) {

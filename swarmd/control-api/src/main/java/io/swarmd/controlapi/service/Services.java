@@ -31,6 +31,7 @@ import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateRule;
@@ -39,6 +40,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.route.RouteHandover;
+import io.swarmd.store.stack.StoredStacks;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
@@ -78,12 +80,15 @@ public final class Services {
     };
   }
 
-  /** Like {@link #remove(RemoveServiceRequest)}, and holds the service's routes for their next owner. */
+  /** Like {@link #remove(RemoveServiceRequest)}, and holds its routes for their next owner. A stack ends with it, if last. */
   public Function<Transaction, RemoveServiceResponse> remove(RemoveServiceRequest request, Instant now) {
     Function<Transaction, RemoveServiceResponse> removal = remove(request);
     return tx -> {
-      RouteHandover.release(Calls.unfiltered(tx), find(tx, request.getServiceId()), ServiceSpec.getDefaultInstance(), now);
-      return removal.apply(tx);
+      Service removed = find(tx, request.getServiceId());
+      RouteHandover.release(Calls.unfiltered(tx), removed, ServiceSpec.getDefaultInstance(), now);
+      RemoveServiceResponse response = removal.apply(tx);
+      StoredStacks.deleteIfEmpty(Calls.unfiltered(tx), Stack.of(removed.getSpec().getAnnotations()));
+      return response;
     };
   }
 

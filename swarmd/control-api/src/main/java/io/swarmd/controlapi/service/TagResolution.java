@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * Decides when a create or an update resolves its tag, and when it checks that the image exists
  * (docs/reference/dispatch/images.md, 13.8).
  */
-final class TagResolution {
+public final class TagResolution {
 
   private static final ImageName HOST = ImageName.of("host");
 
@@ -142,7 +142,7 @@ final class TagResolution {
     return !running.isEmpty() && !running.contains(image);
   }
 
-  static boolean hasImage(ServiceSpec spec) {
+  public static boolean hasImage(ServiceSpec spec) {
     String image = spec.getTask().getContainer().getImage();
     return !image.isEmpty() && !ImageName.of(image).isOfRepository(HOST);
   }

@@ -22,12 +22,12 @@ import java.time.Instant;
 import java.util.List;
 
 /** Stores the previous versions of services, and finds the target of a rollback (docs/reference/control/api.md, 7.6). */
-final class Versions {
+public final class Versions {
 
   private Versions() {}
 
   /** Stores the version that a change ends, in the transaction of the change. Writes nothing when the spec stays as it is. */
-  static void keep(Transaction tx, Service before, Service after, Instant now) {
+  public static void keep(Transaction tx, Service before, Service after, Instant now) {
     ServiceHistory.changed(before, after, tx.get(Table.RESOURCE, before.getId()), () -> isCrashing(tx, before, now), now)
         .ifPresent(next -> Records.put(tx, Table.RESOURCE, next));
   }
@@ -88,7 +88,7 @@ final class Versions {
    * Configs and mounted files keep the data they had, unless that is gone. Other secrets are taken by their names, except those
    * that the service still refers to.
    */
-  private static void renew(ContainerSpec.Builder container, Service service, StoreView view) {
+  public static void renew(ContainerSpec.Builder container, Service service, StoreView view) {
     List<String> held = Index.SERVICE_BY_DEPENDENCY.keys().apply(service);
     for (SecretReference.Builder secret : container.getSecretsBuilderList()) {
       if (view.get(Table.SECRET, secret.getSecretId())

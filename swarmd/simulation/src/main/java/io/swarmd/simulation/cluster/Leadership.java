@@ -24,6 +24,7 @@ import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.simulation.certificate.SimulatedIssuer;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
+import io.swarmd.stacks.StacksFeature;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.volumes.DriverControllers;
@@ -49,7 +50,7 @@ final class Leadership {
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
       HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers,
-      BackupNodes volumes, VolumeNodes volumeNodes, UsageTracker usage, Observer observer) {
+      BackupNodes volumes, VolumeNodes volumeNodes, UsageTracker usage, StacksFeature stacks, Observer observer) {
     this.environment = environment;
     this.store = store;
     this.group = group;
@@ -59,13 +60,13 @@ final class Leadership {
     RoutesFeature routes = new RoutesFeature(hosts, usage.proxies());
     BackupsFeature backups = new BackupsFeature(volumes, keepers, Optional.empty(), secrets);
     HomesFeature homes = new HomesFeature(volumeNodes);
-    StatusBoard board = new StatusBoard(List.of(routes, backups, homes));
+    StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks));
     this.statuses = board.source(environment, store, group);
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         secrets, NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
         drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images),
-        List.of(routes, backups, homes, new AlertsFeature(observer::webhookIsCalled, board)));
+        List.of(routes, backups, homes, stacks, new AlertsFeature(observer::webhookIsCalled, board)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

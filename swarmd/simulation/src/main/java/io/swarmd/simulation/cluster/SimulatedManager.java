@@ -22,17 +22,23 @@ import io.swarmd.history.SwarmHistory;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.rollout.TaskProbes;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.restic.Restic;
 import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
+import io.swarmd.stacks.StacksFeature;
+import io.swarmd.stacks.StacksService;
+import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.simulated.SimulatedGroup;
 import io.swarmd.volumes.DriverControllers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,13 +61,15 @@ public final class SimulatedManager {
   private final VolumeNodes volumeNodes;
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
+  private TaskProbes probes = TaskProbes.NONE;
   private BackupNodes volumes = BackupNodes.NONE;
   private Optional<SwarmHistory.Storage> historyStorage = Optional.empty();
   private Optional<Running> running = Optional.empty();
 
   /** The parts that are lost in a crash. */
   private record Running(ProcessEnvironment process, LocalStore store, Leadership leadership, ControlService control,
-      NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage, Optional<SwarmHistory> history) {}
+      NetworkFeed networks, NodeCertificateService certificates, UsageTracker usage, Optional<SwarmHistory> history,
+      StacksFeature stacks) {}
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
       DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, Supplier<BackupKeepers> keepers,
@@ -102,17 +110,19 @@ public final class SimulatedManager {
     ProcessEnvironment process = new ProcessEnvironment(machine, clockShift);
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
+    Store api = observer.storeOf("control-api", store);
+    StacksFeature stacks = new StacksFeature(api, ImageLookup.NONE, (task, service) -> probes.probe(task, service),
+        usage.requests(), (_, _) -> List.of(), (_, _, _) -> { });
     Leadership leadership = new Leadership(process, store, members, place(),
-        drivers, hosts, images, keepers.get(), volumes, volumeNodes, usage, observer);
-    ControlService control =
-        new ControlService(process, observer.storeOf("control-api", store), members, Runnable::run);
+        drivers, hosts, images, keepers.get(), volumes, volumeNodes, usage, stacks, observer);
+    ControlService control = new ControlService(process, api, members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());
     Optional<SwarmHistory> history = historyStorage.map(storage ->
         new SwarmHistory(new ManagerContext(process, store, members, Runnable::run), place(), storage,
             new SwarmHistory.Sources(leadership.statuses(), usage::list, usage.proxies())));
     history.ifPresent(SwarmHistory::start);
     running = Optional.of(new Running(process, store, leadership, control, networks,
-        new NodeCertificateService(store, process), usage, history));
+        new NodeCertificateService(store, process), usage, history, stacks));
     observer.managerStarted(store);
   }
 
@@ -137,6 +147,17 @@ public final class SimulatedManager {
   /** The control API, while the manager runs. */
   public Optional<ControlService> control() {
     return running.map(Running::control);
+  }
+
+  /** The API for stacks, while the manager runs. */
+  public Optional<StacksService> stacks() {
+    return running.map(now ->
+        now.stacks().service(new ManagerContext(now.process(), now.stacks().store(), members, Runnable::run)));
+  }
+
+  /** Sets what nodes respond when a deploy checks their tasks. */
+  public void setTaskProbes(TaskProbes nodes) {
+    probes = nodes;
   }
 
   /** The API for volume homes, while the manager runs. Its nodes report no volumes. */

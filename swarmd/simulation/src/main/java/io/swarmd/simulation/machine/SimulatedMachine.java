@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -52,6 +53,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   private UnaryOperator<Task> claimsFilter = UnaryOperator.identity();
   private final Set<String> killedByWatchdog = new TreeSet<>();
   private boolean isWatchdogBroken;
+  private Function<Task, Optional<Exit>> exits = _ -> Optional.empty();
   private TaskBehavior behavior = TaskBehavior.ROUGH;
   private Optional<Function<Task, Optional<TaskCounters>>> meter = Optional.empty();
   private Function<Task, CountedRequests> pages = task -> CountedRequests.newBuilder().setProblem("it has no page").build();
@@ -103,6 +105,20 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
 
   public void behavior(TaskBehavior now) {
     behavior = now;
+  }
+
+  public record Exit(Duration after, int code) {}
+
+  /** Lets tasks exit by their specs. The function is called at each start; if it returns nothing, the behavior applies. */
+  public void exitWhen(Function<Task, Optional<Exit>> program) {
+    exits = program;
+  }
+
+  /** Returns whether the task has such an exit. */
+  boolean scheduleExit(Task task, IntConsumer end) {
+    Optional<Exit> exit = exits.apply(task);
+    exit.ifPresent(planned -> loop.schedule(planned.after(), () -> end.accept(planned.code())));
+    return exit.isPresent();
   }
 
   /** Enables usage metrics for new tasks. They are off by default, which keeps long simulations fast. */

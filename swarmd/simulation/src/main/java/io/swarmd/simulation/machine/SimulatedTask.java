@@ -185,6 +185,9 @@ public final class SimulatedTask implements TaskController {
   }
 
   private void live() {
+    if (machine.scheduleExit(task, this::end)) {
+      return;
+    }
     TaskBehavior behavior = machine.behavior();
     if (ofJob) {
       int code = machine.chance(behavior.failWork()) ? 1 : 0;

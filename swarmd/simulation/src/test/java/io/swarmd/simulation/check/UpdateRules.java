@@ -12,12 +12,15 @@ import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.simulation.machine.SimulatedTask;
+import io.swarmd.stacks.revision.Specs;
+import io.swarmd.stacks.revision.StackView;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Index;
@@ -86,7 +89,12 @@ final class UpdateRules {
     if (asked(before, now) || retried(before, now)) {
       return;
     }
-    if (Stream.of(before, now).anyMatch(service -> RolloutPolicy.of(service.getSpec()).isPresent())) {
+    if (restoredByDeploy(now, after)) {
+      changedByManagers.accept(change);
+      return;
+    }
+    if (Stream.of(before, now).anyMatch(service -> RolloutPolicy.of(service.getSpec()).isPresent()
+        || service.getRollout().getOfDeploy())) {
       careful(change, after);
       return;
     }
@@ -105,6 +113,14 @@ final class UpdateRules {
     if (state == UpdateState.COMPLETED || state == UpdateState.ROLLBACK_COMPLETED) {
       complete(now, after);
     }
+  }
+
+  /** Whether it returns to the version that a revision of its stack has. */
+  private static boolean restoredByDeploy(Service now, StoreView after) {
+    StackView stack = new StackView(after, Stack.of(now.getSpec().getAnnotations()));
+    return state(now) == UpdateState.ROLLBACK_STARTED && stack.history().getRevisionsList().stream()
+        .flatMap(revision -> stack.specs(revision.getNumber()).values().stream())
+        .anyMatch(spec -> Specs.isSameVersion(spec, now.getSpec()));
   }
 
   /** Whether only the count has changed, as the labels of the service allow. */

@@ -1,0 +1,64 @@
+package io.swarmd.model.stack;
+
+import io.swarmd.api.Extension;
+import io.swarmd.api.Resource;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.StackHistory;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.model.record.InternalResources;
+import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.secret.InternalSecrets;
+import java.util.List;
+import java.util.Optional;
+
+/** The resource with a stack's history. Specs may hold passwords, so each revision has them in an internal secret. Pure. */
+public final class StackRecord {
+
+  public static final String KIND = "swarmd.stack";
+  public static final Extension EXTENSION = InternalResources.extension(KIND, "Revisions of stacks, kept by managers");
+  public static final String CONTENT_PREFIX = InternalSecrets.PREFIX + "revision.";
+
+  private StackRecord() {}
+
+  public static String id(String stack) {
+    return KIND + "." + stack;
+  }
+
+  public static String contentId(String stack, long revision) {
+    return CONTENT_PREFIX + stack + "." + revision;
+  }
+
+  /** Empty for another kind of resource, and for an unreadable one. */
+  public static Optional<StackHistory> of(Resource resource) {
+    if (!resource.getKind().equals(KIND)) {
+      return Optional.empty();
+    }
+    return UnreadableRecordException.skipping(
+        () -> InternalResources.read(Optional.of(resource), StackHistory.getDefaultInstance()));
+  }
+
+  public static boolean isActive(StackRevision revision) {
+    return switch (revision.getState()) {
+      case APPLYING, WATCHING, RESTORING -> true;
+      case SUCCEEDED, FAILED, SUPERSEDED, RECORDED, UNRECOGNIZED -> false;
+    };
+  }
+
+  /** The revision that managers work on. It is the newest. */
+  public static Optional<StackRevision> active(StackHistory history) {
+    return history.getRevisionsList().stream().filter(StackRecord::isActive).findFirst();
+  }
+
+  public static Optional<StackRevision> find(StackHistory history, long number) {
+    return history.getRevisionsList().stream().filter(revision -> revision.getNumber() == number).findFirst();
+  }
+
+  public static Optional<DeployStep> step(StackRevision revision, String service) {
+    return revision.getStepsList().stream().filter(step -> step.getName().equals(service)).findFirst();
+  }
+
+  /** The ids of the secrets and configs that kept revisions refer to. */
+  public static List<String> files(StackHistory history) {
+    return history.getRevisionsList().stream().flatMap(revision -> revision.getFilesList().stream()).distinct().toList();
+  }
+}

@@ -1,0 +1,2 @@
+/** The stored revisions of stacks, and the labels that configure their deploys. */
+package io.swarmd.model.stack;

@@ -1,0 +1,248 @@
+package io.swarmd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Mount;
+import io.swarmd.api.ReplicatedJob;
+import io.swarmd.api.RestartPolicy;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskSpec;
+import io.swarmd.api.v1.ApplyStackRequest;
+import io.swarmd.api.v1.ApplyStackResponse;
+import io.swarmd.api.v1.RollBackStackRequest;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.rollout.TaskProbes.Served;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.stack.RevisionText;
+import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.simulation.cluster.SimulatedManager;
+import io.swarmd.simulation.machine.SimulatedMachine.Exit;
+import io.swarmd.stacks.StacksService;
+import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.stacks.revision.StackView;
+import io.swarmd.store.Table;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The stack "shop" on simulated machines. The tag of an image says what its program does. */
+final class DeployedStack {
+
+  static final String NAME = "shop";
+  static final int PORT = 8080;
+
+  enum Program {
+    GOOD, SLOW, CRASHES, CRASHES_SOON, CRASHES_LATE, WRONG_PORT, ERRORS, WORKER, JOB, LONG_JOB, FAILING_JOB;
+
+    static Program of(TaskSpec task) {
+      return valueOf(task.getContainer().getImage().replaceAll(".*-", ""));
+    }
+
+    Optional<Exit> exit() {
+      return switch (this) {
+        case CRASHES -> exit(0, 1);
+        case CRASHES_SOON, FAILING_JOB -> exit(3, 1);
+        case CRASHES_LATE -> exit(20, 1);
+        case JOB -> exit(3, 0);
+        case LONG_JOB -> exit(45, 0);
+        default -> Optional.empty();
+      };
+    }
+
+    private static Optional<Exit> exit(int seconds, int code) {
+      return Optional.of(new Exit(Duration.ofSeconds(seconds), code));
+    }
+  }
+
+  final OutageCluster swarm;
+
+  /** By service, the seconds in which no task had traffic, or one that does not work had. */
+  final Map<String, Integer> outages = new TreeMap<>();
+  final List<Task> started = new ArrayList<>();
+  private final Map<String, Instant> startTimes = new HashMap<>();
+  private Set<String> runningJobs = Set.of();
+  private int requests;
+
+  DeployedStack(long seed, int managers) {
+    swarm = new OutageCluster(seed, managers, 1);
+    swarm.cluster.workers().forEach(worker -> worker.machine().exitWhen(task -> {
+      started.add(task);
+      startTimes.put(task.getId(), swarm.environment.now());
+      return Optional.of(task).filter(_ -> Stack.of(task.getServiceAnnotations()).equals(NAME))
+          .flatMap(_ -> Program.of(task.getSpec()).exit());
+    }));
+    swarm.cluster.managers().forEach(manager -> manager.setTaskProbes((task, labels) ->
+        swarm.cluster.network().call(manager.place(), task.getNodeId(), () -> swarm.node(task.getNodeId()).isRunning()
+            ? CompletableFuture.completedFuture(Optional.of(served(task, labels)))
+            : CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()))));
+  }
+
+  private boolean runs(Task task) {
+    return !task.getNodeId().isEmpty() && swarm.node(task.getNodeId()).machine().running().contains(task.getId());
+  }
+
+  private Served served(Task task, Annotations labels) {
+    Program program = Program.of(task.getSpec());
+    if (!runs(task) || program == Program.WORKER
+        || (program == Program.SLOW && swarm.environment.now().isBefore(startTimes.get(task.getId()).plusSeconds(30)))) {
+      return new Served(Set.of(), Map.of());
+    }
+    return program == Program.WRONG_PORT ? new Served(Set.of(PORT + 1), Map.of()) : new Served(Set.of(PORT),
+        Route.names(labels).stream().collect(Collectors.toMap(route -> route, _ -> program == Program.ERRORS ? 500 : 200)));
+  }
+
+  /** "web" has a route, "db" a volume, and "migrate" is a job. */
+  ServiceSpec.Builder spec(String key, int version, Program program, String... dependencies) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    Annotations.Builder labels = spec.getAnnotationsBuilder().setName(NAME + "_" + key).putLabels(Stack.LABEL, NAME);
+    spec.getReplicatedBuilder().setReplicas(1);
+    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/app:" + version + "-" + program);
+    spec.getTaskBuilder().addNetworksBuilder().setTarget(swarm.view().byName(Table.NETWORK, "app").iterator().next().getId());
+    switch (key) {
+      case "web" -> labels.putLabels(Route.LABEL, "shop.test:" + PORT + " plain");
+      case "db" -> spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.BIND).setSource("/srv/db")
+          .setTarget("/var/lib/postgresql/data");
+      case "migrate" -> spec.setReplicatedJob(ReplicatedJob.newBuilder().setMaxConcurrent(1).setTotalCompletions(1))
+          .getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.NONE);
+      default -> { }
+    }
+    if (dependencies.length > 0) {
+      labels.putLabels(StartOrder.LABEL,
+          String.join(",", dependencies).replace("migrate", "migrate:service_completed_successfully"));
+    }
+    return spec;
+  }
+
+  ApplyStackRequest.Builder request(ServiceSpec.Builder... specs) {
+    ApplyStackRequest.Builder request = ApplyStackRequest.newBuilder().setStack(NAME).setPrune(true);
+    request.getOptionsBuilder().setRequestId("request-" + ++requests);
+    Stream.of(specs).forEach(spec -> request.addServicesBuilder().setSpec(spec));
+    return request;
+  }
+
+  /** Never completes without a leader. */
+  <R> CompletableFuture<R> send(BiConsumer<StacksService, StreamObserver<R>> call) {
+    CompletableFuture<R> response = new CompletableFuture<>();
+    swarm.cluster.leader().flatMap(SimulatedManager::stacks).ifPresent(api -> call.accept(api, new StreamObserver<>() {
+      @Override
+      public void onNext(R value) {
+        response.complete(value);
+      }
+
+      @Override
+      public void onError(Throwable failure) {
+        response.completeExceptionally(failure);
+      }
+
+      @Override
+      public void onCompleted() {}
+    }));
+    return response;
+  }
+
+  <R> R call(BiConsumer<StacksService, StreamObserver<R>> call) {
+    CompletableFuture<R> response = send(call);
+    await(response::isDone);
+    return response.join();
+  }
+
+  ApplyStackResponse submit(ApplyStackRequest.Builder request) {
+    return call((api, observer) -> api.applyStack(request.build(), observer));
+  }
+
+  StackRevision deploy(ServiceSpec.Builder... specs) {
+    submit(request(specs));
+    return outcome();
+  }
+
+  StackRevision rollBack(long to) {
+    this.<ApplyStackResponse>call((api, observer) ->
+        api.rollBackStack(RollBackStackRequest.newBuilder().setStack(NAME).setRevision(to).build(), observer));
+    return outcome();
+  }
+
+  StackView view() {
+    return new StackView(swarm.view(), NAME);
+  }
+
+  StackRevision newest() {
+    return view().newest().orElseThrow();
+  }
+
+  StackRevision outcome() {
+    await(() -> !StackRecord.isActive(newest()));
+    advance(15);
+    return newest();
+  }
+
+  void await(BooleanSupplier condition) {
+    for (int waited = 0; !condition.getAsBoolean(); waited++) {
+      assertThat(waited)
+          .as(() -> running() + " " + view().newest().map(last -> last.getState() + " " + RevisionText.detail(last)))
+          .isLessThan(900);
+      advance(1);
+    }
+  }
+
+  void advance(int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      swarm.advance(1);
+      view().services().stream().filter(service -> service.getSpec().hasReplicated() && !works(service))
+          .forEach(service -> outages.merge(key(service.getSpec().getAnnotations()), 1, Integer::sum));
+      checkJobs();
+    }
+  }
+
+  private boolean works(Service service) {
+    List<Task> serving = new ServiceTasks(service, swarm.view()).serving();
+    return !serving.isEmpty() && serving.stream().allMatch(task -> Program.of(task.getSpec()) == Program.WORKER
+        || (served(task, task.getServiceAnnotations()).ports().contains(PORT) && Program.of(task.getSpec()) != Program.ERRORS));
+  }
+
+  private void checkJobs() {
+    List<Task> jobs = swarm.view().all(Table.TASK).stream().filter(task -> task.hasJobIteration() && runs(task))
+        .filter(task -> !NodeFitness.down(swarm.view().get(Table.NODE, task.getNodeId()).orElseThrow())).toList();
+    assertThat(jobs).as("interrupted jobs").noneMatch(task -> TaskStates.leaving(task) && runningJobs.contains(task.getId()));
+    runningJobs = jobs.stream().filter(TaskStates::wanted).map(Task::getId).collect(Collectors.toSet());
+  }
+
+  private static String key(Annotations service) {
+    return service.getName().substring(NAME.length() + 1);
+  }
+
+  /** Such as "web:2". */
+  static String version(Annotations service, TaskSpec task) {
+    return key(service) + task.getContainer().getImage().replaceAll(".*app|-.*", "");
+  }
+
+  /** What the machines run. */
+  List<String> running() {
+    return view().services().stream().flatMap(service -> swarm.running(service.getSpec().getAnnotations().getName()).stream())
+        .map(task -> version(task.getServiceAnnotations(), task.getSpec())).sorted().toList();
+  }
+
+  List<String> starts() {
+    return started.stream().filter(task -> Stack.of(task.getServiceAnnotations()).equals(NAME))
+        .map(task -> version(task.getServiceAnnotations(), task.getSpec())).toList();
+  }
+}

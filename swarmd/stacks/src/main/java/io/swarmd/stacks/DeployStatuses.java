@@ -1,0 +1,60 @@
+package io.swarmd.stacks;
+
+import com.google.protobuf.Timestamp;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.model.stack.RevisionText;
+import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusRules;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.visibility.VisibleFields;
+import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.stacks.revision.Specs;
+import io.swarmd.stacks.revision.StackView;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Reports a deploy while the stack is not what was last submitted, as nobody may be waiting for it. Pure. */
+final class DeployStatuses {
+
+  private DeployStatuses() {}
+
+  static Optional<ObjectStatus> of(StackView stack) {
+    // The services of a first deploy have statuses of their own.
+    return stack.newest().filter(revision -> revision.getBase() != 0).flatMap(revision -> of(stack, revision))
+        .map(ObjectStatus.Builder::build);
+  }
+
+  private static Optional<ObjectStatus.Builder> of(StackView stack, StackRevision revision) {
+    String text = "revision " + revision.getNumber() + ": " + VisibleFields.withoutOutput(RevisionText.detail(revision));
+    return switch (revision.getState()) {
+      case APPLYING -> Optional.of(about(stack, StateName.UPDATING.with(Level.PROGRESS, text), revision.getCreatedAt()));
+      case RESTORING -> Optional.of(about(stack, StateName.ROLLING_BACK.with(Level.PROGRESS, text), revision.getCreatedAt()));
+      case FAILED -> Optional.of(failed(stack, revision, text)).filter(_ -> !isHandled(stack, revision));
+      default -> Optional.empty();
+    };
+  }
+
+  private static ObjectStatus.Builder failed(StackView stack, StackRevision revision, String text) {
+    ObjectStatus.Builder status = about(stack, StateName.FAILED.with(Level.WARNING, text), revision.getEndedAt())
+        .setNextStep("deploy a version that works, or " + (revision.getRestored() ? "keep" : "return to")
+            + " the last good one: swarmctl stack rollback " + stack.name());
+    return status.addAlerts(StatusRules.alert(status, "failed in " + text));
+  }
+
+  /** Whether somebody has updated or rolled back the failed service since, or the revision has converged after all. */
+  private static boolean isHandled(StackView stack, StackRevision revision) {
+    Instant end = WireTime.instant(revision.getEndedAt());
+    return stack.service(revision.getFailure().getService())
+        .filter(service -> WireTime.instant(service.getUpdateStatus().getStartedAt()).isAfter(end)
+            || (new ServiceTasks(service, stack.store()).isConverged()
+                && Specs.isSameStack(stack.specs(revision.getNumber()), stack.currentSpecs()))).isPresent();
+  }
+
+  private static ObjectStatus.Builder about(StackView stack, ObjectStatus.Builder status, Timestamp since) {
+    return status.setKind(StatusRules.DEPLOY).setId(StackRecord.id(stack.name())).setName(stack.name()).setStack(stack.name())
+        .setSince(since);
+  }
+}

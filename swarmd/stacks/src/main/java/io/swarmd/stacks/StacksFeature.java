@@ -1,0 +1,57 @@
+package io.swarmd.stacks;
+
+import io.grpc.BindableService;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.controlapi.call.Author;
+import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.leader.LeaderLoop;
+import io.swarmd.leader.ManagerFeature;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.rollout.RequestCounts;
+import io.swarmd.model.rollout.TaskProbes;
+import io.swarmd.stacks.apply.DeployLoop;
+import io.swarmd.stacks.plan.Planner;
+import io.swarmd.stacks.revision.StackView;
+import io.swarmd.stacks.verify.Baselines;
+import io.swarmd.store.Store;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.stack.StoredStacks;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * The deploys and revisions of stacks.
+ *
+ * @param advice the scheduler's warnings about a service
+ * @param authors learns for whom a deploy writes
+ */
+public record StacksFeature(Store store, ImageLookup images, TaskProbes probes, RequestCounts counts,
+    BiFunction<Service, StoreView, List<String>> advice, Author.Listener authors) implements ManagerFeature {
+
+  @Override
+  public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
+    return List.of(
+        new LeaderLoop(DeployLoop.NAME, environment, () -> new DeployLoop(environment, store, probes, counts, authors)));
+  }
+
+  @Override
+  public List<BindableService> services(ManagerContext manager) {
+    return List.of(service(manager));
+  }
+
+  public StacksService service(ManagerContext manager) {
+    Baselines baselines = new Baselines(probes, counts, manager.environment().newLoop("stack-plans"));
+    return new StacksService(manager, new Planner.Parts(manager.environment(), images, baselines, advice));
+  }
+
+  @Override
+  public Stream<ObjectStatus> statuses(StoreView all, StoreView visible, Instant now) {
+    return StoredStacks.all(all).filter(history -> !StoredStacks.services(visible, history.getStack()).isEmpty())
+        .flatMap(history -> DeployStatuses.of(new StackView(all, history.getStack())).stream());
+  }
+}

@@ -1,0 +1,209 @@
+package io.swarmd.stacks.apply;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.DeployFailure;
+import io.swarmd.api.v1.DeployFailure.Reason;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.DeployStep.Action;
+import io.swarmd.api.v1.DeployStep.Progress;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.StackRevision.State;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.storage.VolumeWriter;
+import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.stacks.revision.Specs;
+import io.swarmd.stacks.revision.StackEditor;
+import io.swarmd.stacks.revision.StackView;
+import io.swarmd.stacks.verify.CheckContext;
+import io.swarmd.stacks.verify.ServiceCheck;
+import io.swarmd.stacks.verify.Verdict;
+import io.swarmd.store.Table;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+
+/** Applies a revision stage by stage, prunes, and then watches it. */
+final class Applying implements Phase {
+
+  private static final Duration WATCH = Duration.ofMinutes(1);
+  private static final int MAX_WRITES = 10;
+
+  private final Environment environment;
+  private final CheckContext context;
+  private final Map<String, ServiceCheck> checks = new HashMap<>();
+  private Optional<Instant> watchEnd = Optional.empty();
+  private List<DeployStep> lastWrites = List.of();
+  private Optional<DeployFailure> rejection = Optional.empty();
+
+  /** After a rejection, services are written one by one to find its cause. */
+  private int batchSize = MAX_WRITES;
+
+  Applying(Environment environment, CheckContext context) {
+    this.environment = environment;
+    this.context = context;
+  }
+
+  @Override
+  public void rejected(String why) {
+    batchSize = 1;
+    if (lastWrites.size() <= 1) {
+      String name = lastWrites.isEmpty() ? "" : lastWrites.getFirst().getName();
+      rejection = Optional.of(DeployFailure.newBuilder().setReason(Reason.REJECTED).setService(name)
+          .setMessage(name.isEmpty() ? why : "service " + name + " is rejected: " + why).build());
+    }
+  }
+
+  @Override
+  public Optional<Consumer<StackEditor>> next(StackView stack, StackRevision revision, Instant now) {
+    lastWrites = List.of();
+    if (revision.hasFailure() || rejection.isPresent()) {
+      return fail(revision, rejection.orElse(revision.getFailure()));
+    }
+    for (DeployStep step : revision.getStepsList()) {
+      Optional<Consumer<StackEditor>> reaction = monitor(stack, revision, step, now);
+      if (reaction.isPresent()) {
+        return reaction;
+      }
+    }
+    return revision.getState() == State.WATCHING ? watch(stack, revision, now) : advance(stack, revision, now);
+  }
+
+  /** Reacts to changes by others, and to failures of services that are done. */
+  private Optional<Consumer<StackEditor>> monitor(StackView stack, StackRevision revision, DeployStep step, Instant now) {
+    if (step.getAction() == Action.REMOVE || step.getServiceId().isEmpty() || step.getProgress() == Progress.OVERRIDDEN) {
+      return Optional.empty();
+    }
+    Optional<Service> service = stack.store().get(Table.SERVICE, step.getServiceId());
+    if (service.isEmpty()) {
+      return supersede(revision, step, "removed");
+    }
+    if (step.getProgress() == Progress.PENDING) {
+      return Optional.empty();
+    }
+    ServiceTasks tasks = new ServiceTasks(service.get(), stack.store());
+    if (Specs.taskDigest(service.get().getSpec()).equals(step.getTaskDigest())) {
+      return step.getProgress() != Progress.DONE ? Optional.empty()
+          : check(step).afterReady(revision, step, tasks, now).flatMap(failure -> fail(revision, failure));
+    }
+    // Only a rollback of an unfinished update leaves no previous spec.
+    if (!service.get().hasPreviousSpec()) {
+      return fail(revision, check(step).failure(Reason.ROLLED_BACK, step, tasks, "service " + step.getName()
+          + " was rolled back after its update failed: " + service.get().getUpdateStatus().getMessage()));
+    }
+    return Optional.of(editor -> editor.step(revision.getNumber(), step.getName()).setProgress(Progress.OVERRIDDEN));
+  }
+
+  private ServiceCheck check(DeployStep step) {
+    return checks.computeIfAbsent(step.getName(), _ -> new ServiceCheck(context));
+  }
+
+  private Optional<Consumer<StackEditor>> advance(StackView stack, StackRevision revision, Instant now) {
+    List<DeployStep> open = revision.getStepsList().stream()
+        .filter(step -> step.getProgress() == Progress.PENDING || step.getProgress() == Progress.WRITTEN).toList();
+    if (open.isEmpty()) {
+      return applied(stack, revision);
+    }
+    int first = open.stream().mapToInt(Applying::order).min().orElseThrow();
+    List<DeployStep> stage = open.stream().filter(step -> order(step) == first).toList();
+    List<DeployStep> writes = stage.stream().filter(step -> step.getProgress() == Progress.PENDING).limit(batchSize).toList();
+    if (writes.isEmpty()) {
+      return await(stack, revision, stage, now);
+    }
+    Optional<String> job = StepWriter.runningJob(stack, revision);
+    if (job.isPresent()) {
+      return Phase.waitFor(revision, job.get(), "waiting for job " + job.get() + ", which is still running; to abort it: "
+          + "swarmctl service stop " + job.get());
+    }
+    lastWrites = writes;
+    return Optional.of(editor -> new StepWriter(environment, editor, revision).write(writes));
+  }
+
+  /** Unchanged services come last, so that a broken one does not block the fix of another. */
+  private static int order(DeployStep step) {
+    return switch (step.getAction()) {
+      case REMOVE -> Integer.MAX_VALUE - 1;
+      case KEEP -> Integer.MAX_VALUE;
+      default -> step.getStage();
+    };
+  }
+
+  private Optional<Consumer<StackEditor>> await(StackView stack, StackRevision revision, List<DeployStep> stage, Instant now) {
+    SequencedMap<String, String> waiting = new LinkedHashMap<>();
+    for (DeployStep step : stage) {
+      ServiceTasks tasks = new ServiceTasks(stack.store().get(Table.SERVICE, step.getServiceId()).orElseThrow(), stack.store());
+      switch (check(step).untilReady(revision, step, tasks, now)) {
+        case Verdict.Failed(DeployFailure failure) -> {
+          return fail(revision, failure);
+        }
+        case Verdict.Waiting(String message) -> waiting.put(step.getName(), message);
+        case Verdict.Ready() -> { }
+      }
+    }
+    if (waiting.isEmpty()) {
+      long seenVersion = stack.store().version();
+      return Optional.of(editor -> new StepWriter(environment, editor, revision).complete(stage, seenVersion));
+    }
+    Map.Entry<String, String> first =
+        waiting.entrySet().stream().filter(entry -> !entry.getValue().isEmpty()).findFirst().orElse(waiting.firstEntry());
+    return Phase.waitFor(revision, first.getKey(), first.getValue());
+  }
+
+  private static Optional<Consumer<StackEditor>> applied(StackView stack, StackRevision revision) {
+    Optional<DeployStep> overridden =
+        revision.getStepsList().stream().filter(step -> step.getProgress() == Progress.OVERRIDDEN).findFirst();
+    if (overridden.isPresent()) {
+      return supersede(revision, overridden.get(), "changed");
+    }
+    boolean isWatched = isVerified(revision) || hasTimedTrial(stack);
+    return Optional.of(editor -> {
+      editor.snapshot(revision.getNumber());
+      editor.revision(revision.getNumber()).setState(State.WATCHING).clearWaitsFor()
+          .setWaitMessage("managers watch the new version for crashes and errors");
+      if (!isWatched) {
+        succeed(editor, revision);
+      }
+    });
+  }
+
+  private Optional<Consumer<StackEditor>> watch(StackView stack, StackRevision revision, Instant now) {
+    watchEnd = Optional.of(watchEnd.orElse(isVerified(revision) ? now.plus(WATCH) : now));
+    return now.isBefore(watchEnd.get()) || hasTimedTrial(stack) ? Optional.empty()
+        : Optional.of(editor -> succeed(editor, revision));
+  }
+
+  private static boolean isVerified(StackRevision revision) {
+    return revision.getStepsList().stream().anyMatch(DeployStep::getVerified);
+  }
+
+  /** Canaries that managers will promote or roll back decide the outcome too. */
+  private static boolean hasTimedTrial(StackView stack) {
+    return stack.services().stream().filter(service -> VolumeWriter.isActive(service.getSpec()))
+        .filter(service -> service.getRollout().hasTrial() && service.getRollout().getTrial().getFailure().isEmpty())
+        .anyMatch(service -> RolloutPolicy.of(service.getSpec()).flatMap(RolloutPolicy::promoteAfter).isPresent());
+  }
+
+  private static void succeed(StackEditor editor, StackRevision revision) {
+    editor.end(revision.getNumber(), State.SUCCEEDED);
+    editor.removeOldTasks();
+  }
+
+  private static Optional<Consumer<StackEditor>> supersede(StackRevision revision, DeployStep step, String verb) {
+    return Optional.of(editor -> {
+      editor.end(revision.getNumber(), State.SUPERSEDED).getFailureBuilder().setReason(Reason.OTHER_CLIENT)
+          .setService(step.getName()).setMessage("service " + step.getName() + " was " + verb + " by another command");
+      editor.discardTrials("another command");
+      editor.removeOldTasks();
+    });
+  }
+
+  private static Optional<Consumer<StackEditor>> fail(StackRevision revision, DeployFailure failure) {
+    return Optional.of(editor -> Restoring.begin(editor, revision.toBuilder().setFailure(failure).build()));
+  }
+}

@@ -1,0 +1,321 @@
+package io.swarmd.stacks.plan;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.BoolValue;
+import io.grpc.Status;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.ApplyStackResponse;
+import io.swarmd.api.v1.DeployFailure;
+import io.swarmd.api.v1.DeployFailure.Reason;
+import io.swarmd.api.v1.DeployOptions;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.DeployStep.Action;
+import io.swarmd.api.v1.DeployStep.Baseline;
+import io.swarmd.api.v1.DeployStep.Progress;
+import io.swarmd.api.v1.RevisionContent;
+import io.swarmd.api.v1.RevisionService;
+import io.swarmd.api.v1.StackHistory;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.StackRevision.State;
+import io.swarmd.controlapi.call.DryRun;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.service.TagResolution;
+import io.swarmd.model.access.Rights;
+import io.swarmd.model.label.AdviceRule;
+import io.swarmd.model.label.LabelWarnings;
+import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.resource.Amounts;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.storage.VolumeWriter;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.SpecChange;
+import io.swarmd.proto.CallingUser;
+import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.stacks.revision.ServiceWriter;
+import io.swarmd.stacks.revision.Specs;
+import io.swarmd.stacks.revision.StackEditor;
+import io.swarmd.stacks.revision.StackView;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Transaction;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The steps of one revision. They are found by writing it to a copy of the store, which also validates it. */
+final class DeployPlan {
+
+  /** A Raft entry must hold two revisions and the history. */
+  private static final int MAX_CONTENT_BYTES = 512 << 10;
+
+  private final Planner.Parts parts;
+  private final Target target;
+  private final String managerId;
+  private final StackView stored;
+  private final DryRun copy;
+
+  /** The stack once the deploy in progress has ended. */
+  private final StackView before;
+  private final StackRevision superseded;
+  private final Optional<Boolean> verify;
+  private final RevisionContent.Builder content;
+  private final StackRevision.Builder revision = StackRevision.newBuilder();
+  private final Map<String, DeployStep.Builder> steps = new LinkedHashMap<>();
+  private final Map<String, Service> after = new LinkedHashMap<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+
+  /** Blocks while tags are resolved. */
+  DeployPlan(Planner.Parts parts, StackView stored, Target target, RevisionContent author, String managerId) {
+    this.parts = parts;
+    this.target = target;
+    this.managerId = managerId;
+    this.stored = stored;
+    this.content = author.toBuilder();
+    this.superseded = stored.newest().filter(newest -> newest.getState() == State.APPLYING)
+        .orElse(StackRevision.getDefaultInstance());
+    this.verify = target.verify().or(this::verifiesByDefault);
+    this.copy = new DryRun(parts.environment(), stored.store(), CallingUser.UNKNOWN, Rights.EVERYTHING);
+    copy.write(tx -> {
+      StackEditor stack = editor(tx);
+      Succession.prepare(stack, target);
+      return stack.save();
+    });
+    this.before = new StackView(copy.unfiltered(), stored.name());
+    revision.setVerified(verify.orElse(false)).setRollbackTo(target.rollbackTo()).addAllNotes(target.notes())
+        .setAuthor(author.getAuthor().hasUser() ? author.getAuthor().getUser().getName() : "root");
+    addRemovals();
+    target.services().forEach(this::addService);
+    after.values().forEach(this::addAdvice);
+    checkSize();
+  }
+
+  private Optional<Boolean> verifiesByDefault() {
+    if (stored.history().hasVerify()) {
+      return Optional.of(stored.history().getVerify().getValue());
+    }
+    return stored.services().isEmpty() ? Optional.of(true) : Optional.empty();
+  }
+
+  private StackEditor editor(Transaction tx) {
+    return new StackEditor(tx, stored.name(), parts.environment().now());
+  }
+
+  private ServiceWriter writer(Transaction tx) {
+    return new ServiceWriter(parts.environment(), tx, stored.name(), content.build());
+  }
+
+  private void addRemovals() {
+    Set<String> listed = target.services().stream().map(service -> Specs.name(service.getSpec())).collect(Collectors.toSet());
+    for (Service service : before.services()) {
+      String name = Specs.name(service.getSpec());
+      if (!listed.contains(name) && target.prunes().test(name)) {
+        newStep(name).setAction(Action.REMOVE);
+        copy.write(tx -> {
+          writer(tx).remove(service);
+          return name;
+        });
+      }
+    }
+  }
+
+  private DeployStep.Builder newStep(String name) {
+    DeployStep.Builder step = DeployStep.newBuilder().setName(name);
+    before.service(name).ifPresent(service -> {
+      ServiceTasks tasks = new ServiceTasks(service, before.store());
+      step.setServiceId(service.getId()).setWasRunning(tasks.isConverged()).setWasPaused(tasks.isPaused())
+          .setReplicas(service.getSpec().getReplicated().getReplicas());
+    });
+    steps.put(name, step);
+    return step;
+  }
+
+  private void addService(RevisionService wanted) {
+    String name = Specs.name(wanted.getSpec());
+    warnings.addAll(copy.write(tx -> target.isRollback() ? writer(tx).revert(wanted.getSpec())
+        : writer(tx).resolveAndPut(wanted, parts.images(), managerId)));
+    Service next = new StackView(copy.unfiltered(), stored.name()).service(name).orElseThrow();
+    copy.freePorts(next.getId());
+    after.put(name, next);
+    // The tag is resolved once, however long the deploy waits.
+    ServiceSpec resolved = wanted.getSpec().toBuilder().setTask(next.getSpec().getTask()).build();
+    content.addServices(wanted.toBuilder().setSpec(resolved));
+    DeployStep.Builder step = newStep(name);
+    Optional<Service> old = before.service(name);
+    if (old.isEmpty()) {
+      step.setAction(Action.CREATE);
+    } else if (step.getWasPaused() || isChange(old.get(), next, wanted.getSpec())) {
+      step.setAction(Action.UPDATE);
+    } else {
+      step.setProgress(Progress.WRITTEN).setTaskDigest(Specs.taskDigest(next.getSpec())).setWrittenAt(stored.store().version());
+    }
+  }
+
+  private static boolean isChange(Service old, Service next, ServiceSpec wanted) {
+    return Specs.isJob(wanted) || RolloutPolicy.promotes(wanted) || !old.getSpec().equals(next.getSpec())
+        || !old.getScaling().equals(next.getScaling());
+  }
+
+  private void addAdvice(Service service) {
+    warnings.addAll(LabelWarnings.of(service.getSpec()));
+    if (AdviceRule.concerns(service.getSpec())) {
+      warnings.addAll(parts.advice().apply(service, copy.unfiltered()));
+    }
+  }
+
+  private void checkSize() {
+    for (StoreView state : List.of(stored.store(), copy.unfiltered())) {
+      int bytes = new StackView(state, stored.name()).currentSpecs().values().stream().mapToInt(ServiceSpec::getSerializedSize)
+          .sum();
+      if (bytes > MAX_CONTENT_BYTES) {
+        throw Refusal.of(Status.INVALID_ARGUMENT, ReasonCode.TOO_LARGE, "services: the specs of stack " + stored.name()
+            + " have " + Amounts.bytes(bytes) + ", and a revision holds " + Amounts.bytes(MAX_CONTENT_BYTES));
+      }
+    }
+  }
+
+  /** Asks nodes about the images and the running versions, all at once, and then decides how and when each service changes. */
+  CompletableFuture<DeployPlan> complete(Executor workers) {
+    Map<String, CompletableFuture<Optional<Baseline>>> baselines = new LinkedHashMap<>();
+    if (revision.getVerified()) {
+      after.keySet().stream().filter(this::needsVerification).forEach(name -> baselines.put(name, baseline(name)));
+    }
+    List<CompletableFuture<Optional<DeployFailure>>> images = after.keySet().stream().map(this::missingImage).toList();
+    return CompletableFuture.allOf(Stream.concat(baselines.values().stream(), images.stream()).toArray(CompletableFuture[]::new))
+        .thenApplyAsync(_ -> {
+          Map<String, ServiceSpec> specs = Maps.transformValues(after, Service::getSpec);
+          Overlap overlap = new Overlap(before.store(), specs.values());
+          baselines.forEach((name, baseline) -> chooseMethod(name, baseline.join(), overlap));
+          images.stream().flatMap(image -> image.join().stream()).findFirst().ifPresent(revision::setFailure);
+          if (!target.isRollback() && !before.services().isEmpty()) {
+            Stages.assign(specs, before.currentSpecs(), steps);
+          }
+          return this;
+        }, workers);
+  }
+
+  private boolean needsVerification(String name) {
+    ServiceSpec spec = after.get(name).getSpec();
+    return !Schedule.isJobOrScheduled(spec) && VolumeWriter.isActive(spec) && before.service(name).filter(old ->
+        SpecChange.replacesTasks(old, after.get(name)) || !Specs.declaredPorts(spec).containsAll(
+            Specs.declaredPorts(old.getSpec()))).isPresent();
+  }
+
+  /** The tasks of a superseded deploy may be broken, so its baseline still counts. */
+  private CompletableFuture<Optional<Baseline>> baseline(String name) {
+    Optional<Baseline> known = StackRecord.step(superseded, name).filter(DeployStep::hasBaseline).map(DeployStep::getBaseline);
+    if (known.isPresent() || Overlap.ownRules(after.get(name).getSpec()).isPresent()) {
+      return CompletableFuture.completedFuture(known);
+    }
+    return parts.baselines().of(new ServiceTasks(before.service(name).orElseThrow(), before.store()));
+  }
+
+  private void chooseMethod(String name, Optional<Baseline> baseline, Overlap overlap) {
+    DeployStep.Builder step = steps.get(name);
+    Service old = before.service(name).orElseThrow();
+    Optional<String> ownRules = Overlap.ownRules(after.get(name).getSpec());
+    if (ownRules.isPresent()) {
+      step.setNoOverlapReason(ownRules.get());
+      return;
+    }
+    step.setVerified(true);
+    baseline.ifPresent(step::setBaseline);
+    if (SpecChange.replacesTasks(old, after.get(name))) {
+      overlap.obstacle(old, after.get(name), baseline).ifPresentOrElse(step::setNoOverlapReason, () -> step.setOverlaps(true));
+    }
+  }
+
+  /** Where nothing runs yet, tasks wait for their image instead. */
+  private CompletableFuture<Optional<DeployFailure>> missingImage(String name) {
+    ServiceSpec spec = after.get(name).getSpec();
+    Optional<String> oldImage = before.service(name).map(old -> Specs.image(old.getSpec()));
+    boolean isNeeded = oldImage.isPresent() || (revision.getVerified() && !before.services().isEmpty());
+    boolean isKnown = oldImage.equals(Optional.of(Specs.image(spec))) && !steps.get(name).getWasPaused();
+    if (!isNeeded || isKnown || !TagResolution.hasImage(spec) || !VolumeWriter.isActive(spec)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return parts.images().findMissing(spec, managerId).thenApply(found -> found.map(missing -> DeployFailure.newBuilder()
+        .setReason(Reason.IMAGE_MISSING).setService(name).setMessage("service " + name + " has " + ReasonCode.IMAGE_MISSING
+            + ": No such image: " + spec.getTask().getContainer().getImage() + " (" + missing.reason() + ")").build()));
+  }
+
+  /** The steps are valid only for the state of the deploy that they were planned on. */
+  boolean isCurrent(StoreView view) {
+    return withoutWaits(new StackView(view, stored.name())).equals(withoutWaits(stored));
+  }
+
+  private static Optional<StackRevision> withoutWaits(StackView stack) {
+    return stack.newest().map(newest -> newest.toBuilder().clearWaitsFor().clearWaitMessage().build());
+  }
+
+  /** After a failure, a deploy without changes is recorded too: it says that the stack is as intended. */
+  boolean changesNothing() {
+    boolean isSettled = stored.newest().filter(newest -> newest.getGood() || newest.getState() == State.WATCHING).isPresent();
+    boolean isApplied = superseded.getNumber() != 0 && stored.currentSpecs().equals(before.currentSpecs())
+        && superseded.getStepsList().stream().noneMatch(step -> step.getProgress() == Progress.PENDING);
+    return (isSettled || isApplied) && verify.equals(verifiesByDefault())
+        && steps.values().stream().allMatch(step -> step.getAction() == Action.KEEP);
+  }
+
+  /** The response if nothing is stored. A client that waits follows the deploy in progress. */
+  ApplyStackResponse preview() {
+    return response(stored.newest().filter(StackRecord::isActive).map(StackRevision::getNumber).orElse(0L), stored.history());
+  }
+
+  ApplyStackResponse submit(Transaction tx, DeployOptions options) {
+    StackEditor stack = editor(tx);
+    long base = Succession.prepare(stack, target);
+    verify.ifPresent(isOn -> stack.history().setVerify(BoolValue.of(isOn)));
+    List<DeployStep> all = withSupersededSteps();
+    long number = stack.add(revision.clone().setBase(base).addAllSteps(all).setChanges(summary(all))
+        .setRequestId(options.getRequestId()).setStuckTimeout(options.getStuckTimeout()));
+    stack.setContent(number, content.build());
+    // The client may give up before these are written, and then roll them back.
+    all.stream().filter(step -> step.getProgress() == Progress.PENDING && step.getWasRunning() && step.getStage() > 0)
+        .flatMap(step -> stack.view().service(step.getName()).stream()).filter(service -> !SpecChange.isUpdating(service))
+        .forEach(stack::pinRollback);
+    return response(number, stack.save());
+  }
+
+  /** What a superseded deploy has written still has to be verified, and undone after a failure. */
+  private List<DeployStep> withSupersededSteps() {
+    Map<String, DeployStep> all = new LinkedHashMap<>(Maps.transformValues(steps, DeployStep.Builder::build));
+    for (DeployStep old : superseded.getStepsList()) {
+      DeployStep own = all.get(old.getName());
+      if (own == null && old.getAction() == Action.REMOVE && old.getProgress() == Progress.DONE) {
+        all.put(old.getName(), old);
+      } else if (own != null && own.getAction() == Action.KEEP && own.getTaskDigest().equals(old.getTaskDigest())) {
+        // It may wait for a job of this revision.
+        all.put(old.getName(), old.toBuilder().setStage(own.getStage()).build());
+      }
+    }
+    return List.copyOf(all.values());
+  }
+
+  private String summary(List<DeployStep> all) {
+    Map<Action, String> signs = Map.of(Action.CREATE, "+", Action.UPDATE, "", Action.REMOVE, "-");
+    return ProblemRules.line(all.stream().filter(step -> step.getAction() != Action.KEEP)
+        .map(step -> signs.get(step.getAction()) + step.getName().replaceFirst("^" + Pattern.quote(stored.name() + "_"), ""))
+        .collect(Collectors.joining(", ")));
+  }
+
+  private ApplyStackResponse response(long number, StackHistory history) {
+    StackRevision.Builder planned = revision.clone().setNumber(number);
+    steps.values().forEach(planned::addSteps);
+    boolean wouldVerify = after.keySet().stream().filter(this::needsVerification)
+        .anyMatch(name -> Overlap.ownRules(after.get(name).getSpec()).isEmpty());
+    return ApplyStackResponse.newBuilder().setRevision(planned).addAllWarnings(warnings)
+        .addAllNeededFiles(stored.fileNames(history)).setAt(WireTime.timestamp(parts.environment().now()))
+        .setSuggestsVerify(verify.isEmpty() && wouldVerify).build();
+  }
+}

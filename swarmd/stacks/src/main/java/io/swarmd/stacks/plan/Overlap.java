@@ -1,0 +1,105 @@
+package io.swarmd.stacks.plan;
+
+import com.google.protobuf.TextFormat;
+import io.swarmd.api.Node;
+import io.swarmd.api.PortConfig;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.DeployStep.Baseline;
+import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.network.HostNetwork;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.placement.NodeRules;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.resource.Available;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.service.NodeLoss;
+import io.swarmd.model.stack.DeployLabels;
+import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.storage.VolumeWriter;
+import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.stacks.revision.Specs;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.access.Teams;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides whether the old tasks of a service can serve while its new ones start. For one plan. */
+final class Overlap {
+
+  private final StoreView view;
+  private final Collection<ServiceSpec> revision;
+  private final Room room;
+
+  Overlap(StoreView view, Collection<ServiceSpec> revision) {
+    this.view = view;
+    this.revision = revision;
+    this.room = new Room(view);
+  }
+
+  /** Why the service is updated by its own settings, and is not verified. */
+  static Optional<String> ownRules(ServiceSpec spec) {
+    return when(DeployLabels.optsOut(spec), "it has the label " + DeployLabels.VERIFY + "=false")
+        .or(() -> when(RolloutPolicy.of(spec).isPresent(), "it has its own canary or blue-green settings"))
+        .or(() -> when(spec.hasUpdate(), "it has its own update_config"));
+  }
+
+  /** Empty if the versions can overlap. Their room is then claimed. */
+  Optional<String> obstacle(Service old, Service next, Optional<Baseline> baseline) {
+    List<Task> serving = new ServiceTasks(old, view).serving();
+    List<Node> nodes = view.all(Table.NODE).stream().filter(NodeFitness::takesTasks)
+        .filter(NodeRules.canRun(next, Teams.of(next, view))).toList();
+    List<Node> involved = Stream.concat(nodes.stream(),
+        serving.stream().flatMap(task -> view.get(Table.NODE, task.getNodeId()).stream())).toList();
+    boolean hasPort = baseline.map(known -> known.getPortsCount() > 0).orElse(!Specs.declaredPorts(old.getSpec()).isEmpty());
+    return ofSpec(old.getSpec()).or(() -> ofSpec(next.getSpec()))
+        .or(() -> when(serving.isEmpty(), "it has no running task"))
+        .or(() -> involved.stream().flatMap(node -> ofNode(node).stream()).findFirst())
+        .or(() -> when(!hasPort, baseline.isPresent() ? "it listens on no TCP port" : "no port of it is known"))
+        .or(() -> when(givesUpPort(old.getSpec()), "another service takes over its published port"))
+        .or(() -> when(!room.claim(next, nodes, serving), "there is no room for both versions"));
+  }
+
+  private boolean givesUpPort(ServiceSpec old) {
+    return revision.stream().anyMatch(other -> !Specs.name(other).equals(Specs.name(old)) && Specs.sharePort(old, other));
+  }
+
+  /** A stock Engine sends traffic to every running task, and processes without networks compete for their ports. */
+  private static Optional<String> ofNode(Node node) {
+    return when(NetworkCarrier.of(node) != NetworkCarrier.SWARMD || Release.THIRD.isUnknownTo(node.getDescription()),
+        "node " + NodeName.of(node) + " cannot switch traffic between tasks");
+  }
+
+  private Optional<String> ofSpec(ServiceSpec spec) {
+    return when(Specs.hasWritableMount(spec) || Sticky.isOn(spec), "it has a writable mount")
+        .or(() -> when(VolumeWriter.isDatabase(spec), "it is a database"))
+        .or(() -> when(!spec.hasReplicated(), "it is a global service"))
+        .or(() -> when(NodeLoss.of(spec.getAnnotations()) != NodeLoss.REPLACE, "it has the label " + NodeLoss.LABEL))
+        .or(() -> when(usesHostPorts(spec), "it uses ports of its node"))
+        .or(() -> when(usesDevices(spec), "it uses devices"))
+        // The second set has other slot numbers.
+        .or(() -> when(TextFormat.printer().printToString(spec.getTask()).contains(".Task.Slot"), "it uses its slot number"));
+  }
+
+  private boolean usesHostPorts(ServiceSpec spec) {
+    return spec.getEndpoint().getPortsList().stream().anyMatch(port -> port.getPublishMode() == PortConfig.PublishMode.HOST)
+        || spec.getTask().getNetworksList().stream()
+            .anyMatch(network -> view.get(Table.NETWORK, network.getTarget()).filter(HostNetwork::is).isPresent());
+  }
+
+  private static boolean usesDevices(ServiceSpec spec) {
+    return Available.reservedBy(spec.getTask()).getGenericCount() > 0
+        || Stream.of(ContainerSetting.GPUS, ContainerSetting.DEVICES).map(ContainerSetting::label)
+            .anyMatch(spec.getAnnotations()::containsLabels);
+  }
+
+  private static Optional<String> when(boolean applies, String reason) {
+    return applies ? Optional.of(reason) : Optional.empty();
+  }
+}

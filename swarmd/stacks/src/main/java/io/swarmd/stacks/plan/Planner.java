@@ -1,0 +1,86 @@
+package io.swarmd.stacks.plan;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.ApplyStackResponse;
+import io.swarmd.api.v1.DeployOptions;
+import io.swarmd.api.v1.RevisionContent;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.StackRevision.State;
+import io.swarmd.controlapi.call.Author;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.identity.Caller;
+import io.swarmd.loop.Environment;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.proto.CallingUser;
+import io.swarmd.stacks.revision.StackView;
+import io.swarmd.stacks.verify.Baselines;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.image.ImageLookup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Plans and stores the revision of one call. Create it in the context of that call. */
+public final class Planner {
+
+  private static final int MAX_REQUEST_ID_LENGTH = 64;
+  private static final Duration MAX_STUCK_TIMEOUT = Duration.ofDays(365);
+
+  /** @param advice the scheduler's warnings about a service */
+  public record Parts(Environment environment, ImageLookup images, Baselines baselines,
+      BiFunction<Service, StoreView, List<String>> advice) {}
+
+  private final Parts parts;
+  private final DeployOptions options;
+  private final RevisionContent.Builder author = RevisionContent.newBuilder().setAuthor(Author.of(Context.current()));
+  private final String managerId = Caller.current().forwardedBy().orElse(Caller.current().nodeId());
+
+  public Planner(Parts parts, DeployOptions options) {
+    if (options.getRequestId().length() > MAX_REQUEST_ID_LENGTH) {
+      throw Refusal.invalidArgument("request_id: may have " + MAX_REQUEST_ID_LENGTH + " characters at most");
+    }
+    this.parts = parts;
+    long seconds = Math.clamp(options.getStuckTimeout().getSeconds(), 0, MAX_STUCK_TIMEOUT.toSeconds());
+    this.options = options.toBuilder().setStuckTimeout(WireTime.span(Duration.ofSeconds(seconds))).build();
+    CallingUser.current().ifPresent(author::setUser);
+  }
+
+  /** Returns the transaction that stores it. That fails with Aborted if the stack's deploy has advanced meanwhile. */
+  public CompletableFuture<Function<Transaction, ApplyStackResponse>> plan(StackView stack, Function<StackView, Target> target,
+      Executor workers) {
+    Optional<StackRevision> repeated = stack.history().getRevisionsList().stream()
+        .filter(revision -> !options.getRequestId().isEmpty() && revision.getRequestId().equals(options.getRequestId()))
+        .findFirst();
+    if (repeated.isPresent()) {
+      return CompletableFuture.completedFuture(_ -> ApplyStackResponse.newBuilder().setRevision(repeated.get())
+          .addAllNeededFiles(stack.fileNames(stack.history())).build());
+    }
+    // A revision that is being undone first waits for a service once all its writes are reverted.
+    if (stack.newest().filter(newest -> newest.getState() == State.RESTORING && newest.getWaitsFor().isEmpty()).isPresent()) {
+      throw busy(stack);
+    }
+    return CompletableFuture.supplyAsync(() -> new DeployPlan(parts, stack, target.apply(stack), author.build(), managerId),
+        workers).thenCompose(plan -> plan.complete(workers)).thenApply(plan -> tx -> store(plan, stack, Calls.unfiltered(tx)));
+  }
+
+  private ApplyStackResponse store(DeployPlan plan, StackView stack, Transaction tx) {
+    if (!options.getDryRun() && !plan.isCurrent(tx)) {
+      throw busy(stack);
+    }
+    return options.getDryRun() || plan.changesNothing() ? plan.preview() : plan.submit(tx, options);
+  }
+
+  private static StatusRuntimeException busy(StackView stack) {
+    return Refusal.of(Status.ABORTED, ReasonCode.OUT_OF_SEQUENCE, "stack " + stack.name() + " is being changed: try again");
+  }
+}

@@ -1,0 +1,106 @@
+package io.swarmd.stacks.plan;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.ApplyStackRequest;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.DeployStep.Action;
+import io.swarmd.api.v1.DeployStep.Progress;
+import io.swarmd.api.v1.RevisionService;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.StackRevision.State;
+import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.service.Versions;
+import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.stack.StackRecord;
+import io.swarmd.stacks.revision.EarlierStack;
+import io.swarmd.stacks.revision.Specs;
+import io.swarmd.stacks.revision.StackView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a deploy or a rollback asks for. Pure.
+ *
+ * @param prunes takes the name of a service that is not listed
+ * @param rollbackTo 0 for a deploy
+ */
+public record Target(List<RevisionService> services, Predicate<String> prunes, long rollbackTo, Optional<Boolean> verify,
+    List<String> notes) {
+
+  /** Files may define only part of a stack, so what a superseded deploy has not finished is carried over. */
+  public static Target ofDeploy(ApplyStackRequest request, StackView stack) {
+    Set<String> names = new HashSet<>();
+    for (RevisionService service : request.getServicesList()) {
+      Annotations labels = service.getSpec().getAnnotations();
+      if (!Stack.of(labels).equals(stack.name()) || !names.add(labels.getName())) {
+        throw Refusal.invalidArgument("services: " + labels.getName() + " must be listed once, with the label " + Stack.LABEL
+            + "=" + stack.name());
+      }
+    }
+    StackRevision open = stack.newest().filter(newest -> newest.getState() == State.APPLYING)
+        .orElse(StackRevision.getDefaultInstance());
+    Predicate<String> prunes = name -> !request.getNotPrunedList().contains(name)
+        && (request.getPrune() || StackRecord.step(open, name).filter(step -> step.getAction() == Action.REMOVE).isPresent());
+    Stream<RevisionService> carried = stack.content(open.getNumber()).getServicesList().stream()
+        .filter(service -> !names.contains(Specs.name(service.getSpec())) && !prunes.test(Specs.name(service.getSpec())))
+        .filter(service -> isUnfinished(open, service.getSpec()));
+    return new Target(Stream.concat(carried, request.getServicesList().stream()).toList(), prunes, 0,
+        Optional.of(request.getVerify().getValue()).filter(_ -> request.hasVerify()), List.of());
+  }
+
+  private static boolean isUnfinished(StackRevision revision, ServiceSpec spec) {
+    DeployStep step = StackRecord.step(revision, Specs.name(spec)).orElseThrow();
+    return step.getProgress() == Progress.PENDING
+        || (!Specs.isJob(spec) && step.getAction() != Action.KEEP && step.getProgress() != Progress.OVERRIDDEN);
+  }
+
+  /** @param requested 0 for the last good revision */
+  public static Target ofRollback(long requested, StackView stack) {
+    long number = requested == 0 ? lastGood(stack) : kept(requested, stack);
+    EarlierStack earlier = EarlierStack.of(stack.specs(number), stack.currentSpecs());
+    List<RevisionService> services = earlier.specs().values().stream()
+        .map(spec -> RevisionService.newBuilder().setSpec(renewed(spec, stack)).build()).toList();
+    return new Target(services, name -> !earlier.untouched().contains(name), number, Optional.empty(), earlier.notes());
+  }
+
+  /** Replicas, logins and replaced passwords stay as they are. */
+  private static ServiceSpec renewed(ServiceSpec earlier, StackView stack) {
+    Optional<Service> current = stack.service(Specs.name(earlier));
+    ServiceSpec.Builder spec =
+        current.map(service -> ServiceHistory.rollbackSpec(service.getSpec(), earlier)).orElse(earlier).toBuilder();
+    Versions.renew(spec.getTaskBuilder().getContainerBuilder(), current.orElse(Service.getDefaultInstance()), stack.store());
+    return spec.build();
+  }
+
+  public static long kept(long number, StackView stack) {
+    List<Long> kept = stack.history().getRevisionsList().stream().filter(StackRevision::getKept).map(StackRevision::getNumber)
+        .toList();
+    if (!kept.contains(number)) {
+      throw Refusal.failedPrecondition("stack " + stack.name() + " keeps no revision " + Long.toUnsignedString(number)
+          + (kept.isEmpty() ? "" : ", only " + kept.stream().map(Object::toString).collect(Collectors.joining(", "))));
+    }
+    return number;
+  }
+
+  /** After a deploy that did not succeed it may be the one that runs, so {@code deploy || rollback} goes no further back. */
+  public static long lastGood(StackView stack) {
+    boolean undoesNewest = stack.newest().filter(newest -> !newest.getGood()).isPresent();
+    return stack.history().getRevisionsList().reversed().stream().filter(revision -> revision.getGood() && revision.getKept())
+        .map(StackRevision::getNumber)
+        .filter(number -> undoesNewest || !Specs.isSameStack(stack.specs(number), stack.currentSpecs())).findFirst()
+        .orElseThrow(() -> Refusal.failedPrecondition(
+            "stack " + stack.name() + " has no earlier good revision: see 'swarmctl stack history " + stack.name() + "'"));
+  }
+
+  boolean isRollback() {
+    return rollbackTo != 0;
+  }
+}

@@ -1,0 +1,108 @@
+package io.swarmd.stacks.revision;
+
+import io.swarmd.api.ListServiceStatusesRequest;
+import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.Rollout;
+import io.swarmd.controlapi.service.Services;
+import io.swarmd.model.drift.EffectiveService;
+import io.swarmd.model.drift.SlotVersions;
+import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.progress.ServiceProgress;
+import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.schedule.TimeLimit;
+import io.swarmd.model.task.Slot;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** The tasks of one service, as a deploy judges them. Pure. */
+public record ServiceTasks(Service service, StoreView view) {
+
+  private Collection<Task> all() {
+    return view.find(Index.TASK_BY_SERVICE, service.getId());
+  }
+
+  /** Those that run and get traffic, of any version. */
+  public List<Task> serving() {
+    return all().stream().filter(task -> isRunning(task) && TaskRole.of(service, task).getsTraffic()).toList();
+  }
+
+  /** Those of the current spec or job run, also ended ones. */
+  public List<Task> current() {
+    if (Specs.isJob(service.getSpec())) {
+      return all().stream().filter(task -> task.getJobIteration().equals(service.getJobStatus().getJobIteration())).toList();
+    }
+    TaskDrift drift = new TaskDrift(service, id -> view.get(Table.NODE, id));
+    return all().stream().filter(task -> TaskRole.of(service, task) != TaskRole.DROPPED)
+        .filter(task -> SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet()) && !drift.dirty(task)).toList();
+  }
+
+  public boolean isRunning(Task task) {
+    return TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING && isOnLiveNode(task);
+  }
+
+  private boolean isOnLiveNode(Task task) {
+    return view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent();
+  }
+
+  /** Whether it has no tasks on purpose. */
+  public boolean isIdle() {
+    return EffectiveService.isStopped(service.getSpec()) || EffectiveService.isScheduled(service);
+  }
+
+  public boolean isPaused() {
+    UpdateState state = service.getUpdateStatus().getState();
+    return (state == UpdateState.PAUSED || state == UpdateState.ROLLBACK_PAUSED) && !awaitsPromotion();
+  }
+
+  public boolean awaitsPromotion() {
+    Rollout.Trial trial = service.getRollout().getTrial();
+    return service.getRollout().hasTrial() && trial.getFailure().isEmpty() && !trial.getPromote()
+        && service.getUpdateStatus().getState() == UpdateState.PAUSED;
+  }
+
+  public boolean isConverged() {
+    return isIdle() || awaitsPromotion() || (!isPaused() && progress().reached());
+  }
+
+  public ServiceProgress progress() {
+    List<Task> current = current();
+    ServiceStatus.Builder status = new Services()
+        .statuses(ListServiceStatusesRequest.newBuilder().addServices(service.getId()).build()).apply(view).getStatuses(0)
+        .toBuilder();
+    if (service.getRollout().getOfDeploy()) {
+      status.setRunningTasks(current.stream().filter(this::isRunning).count());
+    }
+    return ServiceProgress.of(service, service, status.build(), current, _ -> Optional.empty());
+  }
+
+  /** Whether it is a job that a write would interrupt. One that only retries, or cannot start, is not. */
+  public boolean isRunningJob() {
+    if (!Specs.isJob(service.getSpec()) || isIdle()) {
+      return false;
+    }
+    List<Task> run = current();
+    boolean isBetweenTasks = service.getSpec().hasReplicatedJob() && !run.isEmpty() && !TimeLimit.isExceeded(service)
+        && run.stream().allMatch(task -> TaskStates.completed(task) || isAboutToStart(task)) && !progress().reached();
+    return isBetweenTasks || run.stream().anyMatch(this::isWorking);
+  }
+
+  private static boolean isAboutToStart(Task task) {
+    return TaskStates.wanted(task) && TaskStates.unassigned(task) && !task.getWaitsForOthers()
+        && task.getStatus().getErr().isEmpty();
+  }
+
+  private boolean isWorking(Task task) {
+    return task.getDesiredState() == TaskState.COMPLETE && TaskStates.onAgent(task) && isOnLiveNode(task)
+        && (TaskStates.mayHaveOutput(task) || task.getStatus().getErr().isEmpty());
+  }
+}

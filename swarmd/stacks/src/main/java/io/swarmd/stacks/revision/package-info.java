@@ -1,0 +1,2 @@
+/** Stores revisions, and writes their services. */
+package io.swarmd.stacks.revision;

@@ -1,0 +1,19 @@
+package io.swarmd.stacks.verify;
+
+import io.swarmd.model.rollout.RequestCounts;
+import io.swarmd.model.rollout.TaskProbes;
+import io.swarmd.model.rollout.TaskProbes.Served;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.CallPolicy;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * What checks need of the loop that runs them.
+ *
+ * @param wakeAt has them run again at that time
+ */
+public record CheckContext(TaskProbes probes, RequestCounts counts, Function<CallPolicy, AsyncCall<Optional<Served>>> newCall,
+    Consumer<Instant> wakeAt) {}

@@ -1,0 +1,2 @@
+/** Decides whether a new version works. */
+package io.swarmd.stacks.verify;
