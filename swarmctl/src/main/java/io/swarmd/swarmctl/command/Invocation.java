@@ -25,6 +25,7 @@ import io.swarmd.api.v1.ManagerNodeGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.StackMountsGrpc;
+import io.swarmd.api.v1.StacksGrpc;
 import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.api.v1.SwarmBackupsGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
@@ -197,6 +198,10 @@ public final class Invocation {
   /** Changes the homes of volumes; managers of earlier releases do not have this service. */
   public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
     return VolumeHomesGrpc.newBlockingStub(connect());
+  }
+
+  public StacksGrpc.StacksBlockingStub stacks() {
+    return StacksGrpc.newBlockingStub(connect());
   }
 
   public StackMountsGrpc.StackMountsBlockingStub stackMounts() {

@@ -188,7 +188,7 @@ final class LogReader {
   }
 
   /** Receives the lines of one subscription, and requests only one message in advance. */
-  private static final class LineFeed {
+  static final class LineFeed {
 
     /**
      * A message from the stream.

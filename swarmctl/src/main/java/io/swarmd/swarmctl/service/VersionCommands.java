@@ -79,8 +79,12 @@ public final class VersionCommands {
     }
     ServiceVersion before = typed.isEmpty() ? versions.get(versions.size() - 2) : find(versions, typed.getFirst());
     ServiceVersion after = typed.size() < 2 ? versions.getLast() : find(versions, typed.getLast());
-    return SpecDifference.between(before.getSpec(), after.getSpec(), new Names(in)::network).stream()
-        .flatMap(row -> withData(in, row, before.getSpec(), after.getSpec()).stream()).toList();
+    return differences(in, before.getSpec(), after.getSpec());
+  }
+
+  public static List<SpecDifference> differences(Invocation in, ServiceSpec before, ServiceSpec after) {
+    return SpecDifference.between(before, after, new Names(in)::network).stream()
+        .flatMap(row -> withData(in, row, before, after).stream()).toList();
   }
 
   /** Shows the lines that differ in place of the two ids of a config, if managers have both. */

@@ -70,6 +70,33 @@ record DeployPreview(StackSpecs wanted, StoredStack stored, Set<String> sameSecr
     return lines;
   }
 
+  /** The existing services for the managers' plan. They lack the objects and images that a deploy would first create. */
+  List<ServiceSpec> withStoredObjects() {
+    return wanted.services.entrySet().stream().filter(entry -> stored.services.containsKey(entry.getKey())).map(entry -> {
+      ServiceSpec old = stored.services.get(entry.getKey()).getSpec();
+      ServiceSpec next = next(entry.getValue(), stored.services.get(entry.getKey()));
+      ServiceSpec.Builder spec = next.toBuilder();
+      ContainerSpec.Builder container = spec.getTaskBuilder().clearNetworks().addAllNetworks(old.getTask().getNetworksList())
+          .getContainerBuilder().clearSecrets().addAllSecrets(old.getTask().getContainer().getSecretsList())
+          .clearConfigs().addAllConfigs(old.getTask().getContainer().getConfigsList());
+      if (!spec.build().equals(next) || unbuilt.contains(entry.getKey())) {
+        container.putLabels("preview", "replaced");
+      }
+      return spec.build();
+    }).toList();
+  }
+
+  /** A file without {@code replicas} resets a count that somebody has set. */
+  List<String> replicaResets() {
+    List<String> warnings = new ArrayList<>();
+    wanted.services.forEach((name, spec) -> Optional.ofNullable(stored.services.get(name))
+        .filter(_ -> wanted.source(name).deploy().replicas().isEmpty() && !Scaling.isSet(spec.getAnnotations()))
+        .map(service -> service.getSpec().getReplicated()).filter(count -> !count.equals(spec.getReplicated()))
+        .ifPresent(count -> warnings.add("service " + name + " is scaled from " + count.getReplicas() + " to "
+            + spec.getReplicated().getReplicas() + ", as the file sets no deploy.replicas")));
+    return warnings;
+  }
+
   /** Whether writing the spec would neither change the service, nor run it, nor resume its update. */
   boolean isUnchanged(ServiceSpec spec) {
     Service service = stored.services.get(spec.getAnnotations().getName());

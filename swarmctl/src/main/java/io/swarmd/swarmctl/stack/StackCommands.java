@@ -22,6 +22,7 @@ import io.swarmd.swarmctl.logs.LogCommands;
 import io.swarmd.swarmctl.lookup.Lookup;
 import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.Replicas;
+import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.service.progress.Statuses;
 import io.swarmd.swarmctl.status.ManagerStatuses;
 import io.swarmd.swarmctl.task.PortText;
@@ -51,6 +52,8 @@ public final class StackCommands {
       Flag.toggle("--send-files", "also upload the read-only files that running services mount from their nodes");
   static final Flag KEEP_DATA =
       Flag.toggle("--keep-data", "pin volumes already in use to the nodes where their services run");
+  static final Flag VERIFY = Flag.toggle("--verify",
+      "from now on, keep the old version until the new one works, and restore it after a failure; the default for new stacks");
   static final Flag LOGIN = Flag.toggle("--with-registry-auth", "send docker's registry credentials to nodes");
 
   static final Flag RESOLVE = Flag.text("--resolve-image", "always",
@@ -97,13 +100,14 @@ public final class StackCommands {
         // Lambdas, as method references would load the module that reads files at each start.
         Command.of("deploy", "Deploy or update a stack from Compose files", "<stack>",
             ArgumentRule.one("stack missing", "deploy command takes exactly 1 argument"),
-            Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, RESOLVE, LOGIN),
-                Progress.FLAGS, List.of(QUIET)),
+            Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, VERIFY, RESOLVE, LOGIN),
+                Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, QUIET)),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
         Command.of("config", "Print the merged Compose files in long form", "",
             ArgumentRule.none("config command takes no arguments"), List.of(FILES, PROFILES, ENV_FILES),
             in -> ComposeFiles.print(in)),
+        RevisionCommands.history(), RevisionCommands.diff(), RevisionCommands.rollback(),
         StackRemoval.command()));
   }
 
@@ -132,7 +136,7 @@ public final class StackCommands {
         .sorted(Comparator.comparing(service -> service.getSpec().getAnnotations().getName())).toList();
   }
 
-  private static List<Service> present(Invocation in, String stack) {
+  static List<Service> present(Invocation in, String stack) {
     List<Service> services = stack.isEmpty() ? List.of() : services(in, stack);
     if (services.isEmpty()) {
       throw Lookup.unknown("stack", stack, () -> stacks(in).stream().map(StackRow::name).toList());

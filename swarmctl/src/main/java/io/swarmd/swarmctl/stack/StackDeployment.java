@@ -6,6 +6,7 @@ import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.PlanMountsResponse;
@@ -25,6 +26,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
+import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,6 +87,7 @@ final class StackDeployment {
 
   private void deploy(ServiceImages images) {
     boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
+    StackSubmission submission = new StackSubmission(in, project);
     boolean isOnNode = onNode.get();
     Optional<Set<Path>> allowed = allowedPaths.get();
     ProjectBinds binds = translateBinds(path -> allowed.map(paths -> paths.contains(path)).orElse(isOnNode));
@@ -131,20 +134,40 @@ final class StackDeployment {
       lines.addAll(preview.objects());
       lines.addAll(volumes.plan());
       lines.addAll(preview.services());
+      List<String> needed =
+          submission.isSupported() && !stored.services.isEmpty() ? submission.preview(preview.withStoredObjects()) : List.of();
       removed.forEach(service -> stored.services.remove(StoredStack.name(service)));
-      UnusedFiles.find(in, stored, wanted.services.values()).names().forEach(name -> lines.add("Would remove " + name));
+      UnusedFiles.find(in, stored, wanted.services.values(), needed).names().forEach(name -> lines.add("Would remove " + name));
       (lines.isEmpty() ? List.of("Nothing would change") : lines).forEach(in.out()::println);
       return;
     }
     WriteOrder order = WriteOrder.of(wanted.services, stored.services, removed, other -> check.accepts(in, other));
     StackWriter writer = new StackWriter(in, wanted, stored, order, mounts.printedWarnings());
-    order.removedFirst().forEach(writer::remove);
+    in.warn(preview.replicaResets());
+    if (!submission.isSupported()) {
+      order.removedFirst().forEach(writer::remove);
+    }
     writer.putObjects(sameSecrets);
     volumes.storeHomes();
-    StackProgress.Deployed deployed = writer.putServices(preview::isUnchanged);
-    writer.removeUnusedFiles();
-    StackProgress.follow(in, project.name(), deployed);
+    Optional<ApplyStackResponse> submitted = submission.isSupported() ? submission.submit(writer.revision()) : Optional.empty();
+    submitted.ifPresentOrElse(response -> follow(response, writer), () -> writeServices(writer, preview));
     mounts.checkPulledImages();
+  }
+
+  private void follow(ApplyStackResponse response, StackWriter writer) {
+    response.getRevision().getStepsList().forEach(step -> StackSubmission.print(in, step));
+    in.warn(response.getWarningsList().stream().filter(warning -> !writer.printedWarnings().contains(warning)).toList());
+    StackSubmission.printMethods(in, response);
+    writer.removeUnusedFiles(response.getNeededFilesList());
+    new RevisionProgress(in, project.name(), response).follow(() -> wanted.services.keySet().stream()
+        .filter(stored.services::containsKey).map(stored.services::get).toList());
+  }
+
+  private void writeServices(StackWriter writer, DeployPreview preview) {
+    writer.order().removedFirst().stream().filter(stored.services::containsValue).forEach(writer::remove);
+    StackProgress.Deployed deployed = writer.putServices(preview::isUnchanged);
+    writer.removeUnusedFiles(List.of());
+    StackProgress.follow(in, project.name(), deployed);
   }
 
   private void failOnProblems() {

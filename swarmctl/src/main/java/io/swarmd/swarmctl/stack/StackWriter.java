@@ -24,6 +24,7 @@ import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.CountSource;
+import io.swarmd.api.v1.RevisionService;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.label.Label.Target;
@@ -46,6 +47,7 @@ import io.swarmd.swarmctl.service.ServiceCommands.ManagerWarnings;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +59,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes the calls of a deploy, and prints a line for each.
+ * Stores the objects of a deploy, and prints a line for each. It writes services only for managers that take no revision.
  *
  * @param printedWarnings those of the plan, which managers may repeat when a service is created
  * @param logins a cache, as a credential helper is a program that may prompt
@@ -252,6 +254,15 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
         () -> isAdvisedLast(service.getSpec()) ? List.of() : ManagerWarnings.ask(in, service));
   }
 
+  /** The services for a revision. Call this after {@link #putObjects}. */
+  List<RevisionService> revision() {
+    return order.written().stream().map(named -> {
+      Service old = stored.services.getOrDefault(named.getAnnotations().getName(), Service.getDefaultInstance());
+      return RevisionService.newBuilder().setSpec(withLogin(StoredStack.kept(stored.withIds(named), old.getSpec())))
+          .setCountSource(countSource(named)).build();
+    }).toList();
+  }
+
   private CountSource countSource(ServiceSpec spec) {
     if (!Scaling.isSet(spec.getAnnotations())) {
       return CountSource.COUNT_BY_HAND;
@@ -270,9 +281,10 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
     return with.build();
   }
 
-  void removeUnusedFiles() {
+  /** @param needed the names of those that revisions refer to */
+  void removeUnusedFiles(Collection<String> needed) {
     try {
-      UnusedFiles unused = UnusedFiles.find(in, stored, List.of());
+      UnusedFiles unused = UnusedFiles.find(in, stored, wanted.services.values(), needed);
       unused.secrets().forEach((name, secret) -> {
         print("Removing secret " + name);
         in.control().removeSecret(RemoveSecretRequest.newBuilder().setSecretId(secret.getId()).build());

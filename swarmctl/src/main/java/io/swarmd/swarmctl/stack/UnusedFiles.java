@@ -16,11 +16,16 @@ import java.util.stream.Stream;
 /** The secrets and configs of mounts, by name, that no service of a stack uses in any version a rollback can reach. */
 record UnusedFiles(Map<String, Secret> secrets, Map<String, Config> configs) {
 
-  /** @param pending specs that are not stored yet */
-  static UnusedFiles find(Invocation in, StoredStack stored, Collection<ServiceSpec> pending) {
+  /**
+   * @param pending specs that are not stored yet
+   * @param needed the names of those that kept revisions refer to
+   */
+  static UnusedFiles find(Invocation in, StoredStack stored, Collection<ServiceSpec> pending, Collection<String> needed) {
     UnusedFiles unused = new UnusedFiles(new TreeMap<>(stored.secrets), new TreeMap<>(stored.configs));
     unused.secrets.values().removeIf(secret -> !UploadedFileName.isUploadedFile(secret.getSpec().getAnnotations()));
     unused.configs.values().removeIf(config -> !UploadedFileName.isUploadedFile(config.getSpec().getAnnotations()));
+    unused.secrets.keySet().removeAll(needed);
+    unused.configs.keySet().removeAll(needed);
     pending.forEach(unused::excludeUsedBy);
     stored.services.values().forEach(service -> List.of(service.getSpec(), service.getPreviousSpec())
         .forEach(unused::excludeUsedBy));

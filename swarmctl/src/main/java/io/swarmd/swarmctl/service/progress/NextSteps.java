@@ -10,6 +10,9 @@ public final class NextSteps {
 
   public static List<String> of(Service service) {
     String name = service.getSpec().getAnnotations().getName();
+    if (service.getRollout().getOfDeploy()) {
+      return List.of();
+    }
     if (service.getRollout().hasTrial()) {
       return List.of("To promote the new version:  swarmctl service promote " + name,
           "To roll it back:             swarmctl service rollback " + name);

@@ -9,11 +9,13 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.drift.EffectiveService;
+import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.history.LastGoodVersion;
 import io.swarmd.model.progress.ServiceProgress;
 import io.swarmd.model.progress.SlotTasks;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
@@ -63,9 +65,9 @@ public final class Progress {
   /** How long tasks must run before the service counts as converged, unless its update configuration sets a time. */
   private static final Duration STEADY = Duration.ofSeconds(5);
   /** How long managers may fail to answer, for example during an election. */
-  private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
+  static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
   /** Codes after which trying again is pointless. */
-  private static final Set<Status.Code> FINAL = Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT,
+  static final Set<Status.Code> FINAL = Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT,
       Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED, Status.Code.UNIMPLEMENTED);
 
   private final Invocation in;
@@ -120,7 +122,7 @@ public final class Progress {
 
   static boolean isWanted(Invocation in) {
     boolean detached = in.given(DETACH.name()) ? in.on(DETACH.name()) : !in.given(TIMEOUT.name());
-    return !detached || in.on(WAIT.name());
+    return !detached || in.on(WAIT.name()) || RevisionProgress.waitsUntilStable(in);
   }
 
   static Display display(Invocation in) {
@@ -247,7 +249,9 @@ public final class Progress {
     Service service = EffectiveService.of(stored);
     List<Task> current = snapshot.tasks().get().stream()
         .filter(task -> !scheduled || task.getJobIteration().equals(service.getJobStatus().getJobIteration()))
-        .filter(task -> TaskRole.of(stored, task) != TaskRole.KEPT && TaskRole.of(stored, task) != TaskRole.DROPPED).toList();
+        .filter(task -> TaskRole.of(stored, task) != TaskRole.KEPT && TaskRole.of(stored, task) != TaskRole.DROPPED)
+        .filter(task -> !stored.getRollout().getOfDeploy() || SlotVersions.isNewest(stored, Slot.of(task), task.getTaskSet()))
+        .toList();
     reasons.ask(current);
     ServiceProgress standing = ServiceProgress.of(asked, service, status, current, reasons::of);
     lastLine = standing.summary();
@@ -310,9 +314,18 @@ public final class Progress {
     if (in.nanos() - pausedSince.orElseThrow() < steady(service).toNanos()) {
       return false;
     }
-    display.printLine("service " + name + " is waiting: " + VisibleText.value(service.getUpdateStatus().getMessage()));
-    NextSteps.of(service).forEach(display::printLine);
+    printResult(service);
     return true;
+  }
+
+  /** Prints the last lines for a service that has come as far as it should. */
+  void printResult(Service service) {
+    if (waitsForPromotion(service)) {
+      display.printLine("service " + name + " is waiting: " + VisibleText.value(service.getUpdateStatus().getMessage()));
+      NextSteps.of(service).forEach(display::printLine);
+    } else if (!EffectiveService.isStopped(service.getSpec()) && !EffectiveService.isScheduled(service)) {
+      display.finish(service.hasJobStatus() ? "job " + name + " complete" : "verify: service " + name + " converged");
+    }
   }
 
   /** A job is final when it is complete; a service when its tasks have run for a while and no update is in progress. */

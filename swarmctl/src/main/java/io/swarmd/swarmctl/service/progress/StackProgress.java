@@ -1,8 +1,13 @@
 package io.swarmd.swarmctl.service.progress;
 
+import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Service;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
@@ -12,9 +17,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Waits for all services of a stack together, so that one that fails ends the waiting for those that depend on it. Without a
@@ -34,8 +41,12 @@ public final class StackProgress {
   private final List<WatchedService> services = new ArrayList<>();
   /** When a service that waits for no other was last seen in progress. */
   private long lastWork;
+  private String waitMessage = "";
 
-  private StackProgress(Invocation in, String stack) {
+  /** How many services a deploy has yet to write. */
+  private long unwritten;
+
+  StackProgress(Invocation in, String stack) {
     this.in = in;
     this.stack = stack;
     this.isDrawn = isDrawn(in);
@@ -89,6 +100,46 @@ public final class StackProgress {
     }
   }
 
+  /** Shows the services of a deploy that managers run. Only they decide when one is ready, or has failed. */
+  void show(StackRevision revision, Instant leaderTime) {
+    Map<Boolean, List<DeployStep>> isPending = revision.getStepsList().stream()
+        .filter(step -> step.getAction() != DeployStep.Action.REMOVE)
+        .collect(Collectors.partitioningBy(step -> step.getProgress() == DeployStep.Progress.PENDING));
+    unwritten = isPending.get(true).size();
+    List<DeployStep> written = revision.hasFailure() ? List.of() : isPending.get(false);
+    if (!written.isEmpty()) {
+      Function<String, Snapshot> snapshots = Snapshot.readAll(in, written.stream().map(DeployStep::getServiceId).toList());
+      written.forEach(step -> show(step, snapshots, leaderTime));
+      if (isDrawn) {
+        draw();
+      }
+    }
+    if (!revision.getWaitMessage().equals(waitMessage) && !revision.getWaitMessage().isEmpty()) {
+      waitMessage = revision.getWaitMessage();
+      display.printLine("stack " + stack + ": " + VisibleText.value(waitMessage));
+    }
+  }
+
+  private void show(DeployStep step, Function<String, Snapshot> snapshots, Instant leaderTime) {
+    try {
+      Service stored = snapshots.apply(step.getServiceId()).service();
+      if (named(step.getName()).isEmpty()) {
+        services.add(new WatchedService(stored, leaderTime));
+      }
+      named(step.getName()).orElseThrow().show(step, stored, snapshots);
+    } catch (StatusRuntimeException | CommandException notFinal) {
+      // The revision has the outcome.
+    }
+  }
+
+  private Optional<WatchedService> named(String name) {
+    return services.stream().filter(service -> service.name.equals(name)).findFirst();
+  }
+
+  Optional<String> late(String service, Duration limit) {
+    return named(service).map(watched -> watched.progress.late(limit).getMessage());
+  }
+
   /** A service may fail until another one is ready, which this deploy may have fixed. */
   private static void failIfRetryFailed(List<WatchedService> open) {
     List<Progress> active = open.stream().map(service -> service.progress).filter(one -> !one.waitsForOthers()).toList();
@@ -98,7 +149,7 @@ public final class StackProgress {
   }
 
   /** Polls take CPU time from containers that start, so they are frequent only when the end may be near. */
-  private Duration nextInterval() {
+  Duration nextInterval() {
     Duration longest = unfinished().stream().map(service -> service.progress.remaining().orElse(Progress.LOOK_AGAIN))
         .max(Duration::compareTo).filter(Duration::isPositive).orElse(SHORT_INTERVAL);
     return Collections.min(List.of(longest, MAX_INTERVAL));
@@ -128,7 +179,7 @@ public final class StackProgress {
   private void draw() {
     int width = services.stream().mapToInt(service -> service.name.length()).max().orElse(0);
     List<WatchedService> listed = services.size() <= Progress.TaskLines.MAX ? services : unfinished();
-    display.show("stack " + stack + ": " + (services.size() - unfinished().size()) + " out of " + services.size()
+    display.show("stack " + stack + ": " + (services.size() - unfinished().size()) + " out of " + (services.size() + unwritten)
         + " services ready", listed.stream().limit(Progress.TaskLines.MAX).map(service -> service.line(width)).toList());
   }
 
@@ -141,6 +192,7 @@ public final class StackProgress {
     boolean done;
     String shown = "";
     private boolean isVerifying;
+    private boolean mayFinish = true;
     private final Duration grace;
     private final Set<String> printed = new HashSet<>();
     /** The output of the current poll. A service that is ready at once has no progress to report. */
@@ -186,6 +238,18 @@ public final class StackProgress {
       }
     }
 
+    void show(DeployStep step, Service stored, Function<String, Snapshot> snapshots) {
+      boolean isDone = step.getProgress() == DeployStep.Progress.DONE;
+      mayFinish = isDone || !step.getVerified();
+      poll(snapshots);
+      done = isDone || (done && mayFinish);
+      if (isDone) {
+        progress.printResult(stored);
+        lines.forEach(display::printLine);
+        lines.clear();
+      }
+    }
+
     void failIfStuck() {
       if (progress.isTroubled() && in.nanos() - stuckSince.orElseThrow() > STUCK_TIMEOUT.plus(grace).toNanos()) {
         throw progress.late(STUCK_TIMEOUT.plus(grace));
@@ -203,7 +267,7 @@ public final class StackProgress {
 
     @Override
     public void finish(String line) {
-      if (!isDrawn) {
+      if (!isDrawn && mayFinish) {
         printLine(line);
       }
     }

@@ -1,0 +1,48 @@
+package io.swarmd.swarmctl.logs;
+
+import io.grpc.Status;
+import io.swarmd.api.SubscribeLogsRequest;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.FailureReason;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.logs.LogReader.LineFeed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The last log lines of a failed task, for an error message. */
+public final class LogTail {
+
+  private static final int MAX_LINES = 15;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private LogTail() {}
+
+  /** The task may have been removed already; its node then has saved them. */
+  public static List<String> of(Invocation in, String service, String taskId) {
+    SubscribeLogsRequest.Builder request = SubscribeLogsRequest.newBuilder();
+    request.getSelectorBuilder().addTaskIds(taskId);
+    request.getOptionsBuilder().setTail(-MAX_LINES - 1);
+    request.getPastBuilder().addServiceNames(service).getSearchBuilder().setTaskId(taskId).setLimit(MAX_LINES);
+    List<String> lines = new ArrayList<>();
+    LineFeed feed = LineFeed.open(in.logs().withDeadlineAfter(TIMEOUT), request.build());
+    Optional<Status> end = Optional.empty();
+    try {
+      while (end.isEmpty()) {
+        Optional<LineFeed.Piece> piece = feed.next(TIMEOUT);
+        piece.stream().flatMap(received -> received.lines().stream()).filter(line -> line.getContext().getTaskId().equals(taskId))
+            .forEach(line -> lines.add("  " + VisibleText.value(line.getData().toStringUtf8().stripTrailing())));
+        end = piece.flatMap(LineFeed.Piece::end);
+      }
+    } catch (InterruptedException interrupted) {
+      throw CommandException.interrupted();
+    }
+    if (lines.isEmpty()) {
+      return end.get().isOk() ? List.of() : List.of("Its log is unavailable: " + FailureReason.of(end.get()));
+    }
+    lines.addFirst("Last log lines of " + service + ":");
+    return lines;
+  }
+}

@@ -1,0 +1,180 @@
+package io.swarmd.swarmctl.service.progress;
+
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.ApplyStackResponse;
+import io.swarmd.api.v1.DeployFailure;
+import io.swarmd.api.v1.DeployOptions;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.GetStackHistoryRequest;
+import io.swarmd.api.v1.StackHistory;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.StackRevision.State;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.stack.RevisionText;
+import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.Durations;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.proto.ReasonTrailer;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Deadline;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.InterruptNotice;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.logs.LogTail;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+
+/** Shows a deploy that managers run, and exits with their outcome. */
+public final class RevisionProgress {
+
+  public static final Flag WAIT_STABLE =
+      Flag.toggle("--wait-stable", "like --wait, and also wait until managers stop watching the new version");
+  private static final Duration SHORT_INTERVAL = Duration.ofMillis(20);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+
+  private final Invocation in;
+  private final String stack;
+  private final ApplyStackResponse submitted;
+  private final long number;
+
+  public RevisionProgress(Invocation in, String stack, ApplyStackResponse submitted) {
+    this.in = in;
+    this.stack = stack;
+    this.submitted = submitted;
+    this.number = submitted.getRevision().getNumber();
+  }
+
+  /** Commands for single services do not have the flag. */
+  static boolean waitsUntilStable(Invocation in) {
+    return in.given(WAIT_STABLE.name()) && in.on(WAIT_STABLE.name());
+  }
+
+  /** The options of a new request. */
+  public static DeployOptions options(Invocation in) {
+    DeployOptions.Builder options =
+        DeployOptions.newBuilder().setRequestId(Long.toHexString(ThreadLocalRandom.current().nextLong()));
+    if (in.given(Progress.TIMEOUT.name())) {
+      options.setStuckTimeout(WireTime.span(in.span(Progress.TIMEOUT.name())));
+    }
+    return options.build();
+  }
+
+  /** Repeats a call that is safe to repeat while managers elect a leader, or the connection is down. */
+  public static <R> R retry(Invocation in, String stack, Supplier<R> call) {
+    for (long began = in.nanos();; in.sleep(Progress.LOOK_AGAIN)) {
+      try {
+        return call.get();
+      } catch (StatusRuntimeException failed) {
+        if (Progress.FINAL.contains(failed.getStatus().getCode()) || isRejection(failed)) {
+          throw failed;
+        }
+        if (in.nanos() - began > Progress.RECONNECT_TIMEOUT.toNanos()) {
+          in.err().println("the result of the deploy is unknown; see 'stack history " + stack + "'");
+          throw failed;
+        }
+      }
+    }
+  }
+
+  private static boolean isRejection(StatusRuntimeException failed) {
+    return switch (failed.getStatus().getCode()) {
+      case FAILED_PRECONDITION, ALREADY_EXISTS, RESOURCE_EXHAUSTED -> true;
+      default -> ReasonCode.TOO_LARGE.name().equals(ReasonTrailer.read(failed));
+    };
+  }
+
+  /**
+   * Without a flag for waiting, it returns once managers have written what need not wait.
+   *
+   * @param unchanged the stack's services, for a deploy that changes nothing
+   */
+  public void follow(Supplier<List<Service>> unchanged) {
+    if (number == 0) {
+      StackProgress.follow(in, stack, new StackProgress.Deployed(unchanged.get(), WireTime.instant(submitted.getAt())));
+      return;
+    }
+    try (InterruptNotice _ = new InterruptNotice(in,
+        "No longer waiting: managers continue the deploy of stack " + stack + "; see 'stack history " + stack + "'")) {
+      StackRevision revision = Progress.isWanted(in) ? awaitOutcome() : awaitFirstWrites();
+      if (revision.hasFailure()) {
+        throw failure(revision);
+      }
+    }
+  }
+
+  private StackRevision read() {
+    StackHistory history = retry(in, stack, () -> in.stacks().withDeadlineAfter(REQUEST_TIMEOUT)
+        .getStackHistory(GetStackHistoryRequest.newBuilder().setStack(stack).build()));
+    return StackRecord.find(history, number)
+        .orElseThrow(() -> new CommandException("revision " + number + " of stack " + stack + " no longer exists"));
+  }
+
+  private StackRevision awaitFirstWrites() {
+    StackRevision revision = read();
+    while (isOpen(revision) && revision.getWaitsFor().isEmpty()) {
+      in.sleep(SHORT_INTERVAL);
+      revision = read();
+    }
+    boolean continues = revision.getStepsList().stream()
+        .anyMatch(step -> step.getVerified() || step.getProgress() == DeployStep.Progress.PENDING);
+    if (revision.getState() == State.APPLYING && continues) {
+      Progress.display(in).printLine("Managers continue the deploy; for its result, use --wait or 'stack history " + stack + "'");
+    }
+    return revision;
+  }
+
+  private static boolean isOpen(StackRevision revision) {
+    return revision.getState() == State.APPLYING || revision.getState() == State.RESTORING;
+  }
+
+  private StackRevision awaitOutcome() {
+    StackProgress services = new StackProgress(in, stack);
+    Deadline deadline = in.deadline(Progress.TIMEOUT.name());
+    Instant submittedAt = WireTime.instant(submitted.getAt());
+    for (long began = in.nanos();; in.sleep(services.nextInterval())) {
+      StackRevision revision = read();
+      services.show(revision, submittedAt.plusNanos(in.nanos() - began));
+      if (waitsUntilStable(in) ? !StackRecord.isActive(revision) : !isOpen(revision)) {
+        return revision;
+      }
+      if (deadline.isExpired()) {
+        Duration limit = in.span(Progress.TIMEOUT.name());
+        throw revision.hasFailure() ? failure(revision) : new CommandException(services.late(revision.getWaitsFor(), limit)
+            .orElse("stack " + stack + " did not converge within " + Durations.format(limit))
+            + "\nManagers continue the deploy (" + VisibleText.value(RevisionText.detail(revision)) + ")");
+      }
+    }
+  }
+
+  private CommandException failure(StackRevision revision) {
+    DeployFailure failure = revision.getFailure();
+    String message = VisibleText.value(failure.getMessage());
+    if (revision.getState() == State.SUPERSEDED) {
+      return new CommandException("revision " + number + " of stack " + stack + " was superseded: " + message);
+    }
+    List<String> lines = new ArrayList<>(List.of(message));
+    if (!failure.getTaskId().isEmpty()) {
+      lines.addAll(LogTail.of(in, failure.getService(), failure.getTaskId()));
+    }
+    revision.getNotesList().forEach(note -> lines.add("Note: " + VisibleText.value(note)));
+    if (revision.getRestored()) {
+      lines.add("Stack " + stack + " runs revision " + revision.getBase() + ", as before this deploy.");
+    } else if (revision.getState() == State.RESTORING) {
+      lines.add("Managers are restoring revision " + revision.getBase() + ".");
+    } else {
+      if (!failure.getService().isEmpty()) {
+        lines.add("To see the tasks:  swarmctl service ps " + failure.getService());
+      }
+      if (revision.getBase() != 0 && revision.getNotesCount() == 0) {
+        lines.add("To roll back:      swarmctl stack rollback " + stack);
+      }
+    }
+    return new CommandException(String.join("\n", lines));
+  }
+}
