@@ -24,6 +24,8 @@ final class NewFeatures {
 
   /** Managers of every release accept these. Some make a current leader write fields that older ones lack. */
   private static final List<String> ALWAYS = List.of(
+      "network create --name plainROUND --driver overlay",
+      "stack deploy --resolve-image never -c WORKDIR/stack.yml shopROUND",
       "config create settingROUND --file WORKDIR/old",
       "secret create wordROUND --file WORKDIR/old",
       "service create --name usedROUND --config settingROUND --secret wordROUND --label swarmd.shared-volumes=true" + TASK,
@@ -59,7 +61,7 @@ final class NewFeatures {
       Stream.of("volume home --force localROUND m1", "cluster backup-keys",
           "cluster update default --acme-email rROUND@example.com",
           "webhook set --url-file WORKDIR/url", "webhook rm",
-          "service create --name routedROUND --replicas 0 --network safeROUND --label swarmd.route=rROUND.test" + TASK,
+          "service create --name routedROUND --replicas 0 --network plainROUND --label swarmd.route=rROUND.test" + TASK,
           "service create --name zonedROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
               + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,
           "service create --name limitedROUND --mode replicated-job --label swarmd.timeout=1s" + TASK,
@@ -71,7 +73,8 @@ final class NewFeatures {
           .map(command -> new Feature(Release.FOURTH, command)),
       Stream.of("service create --name singleROUND --replicas 0 --label swarmd.on-node-loss=at-most-one" + TASK,
           "service create --name strictROUND --replicas 0 --label swarmd.route=sROUND.test\thsts\tredirect=a.test" + TASK,
-          "cluster update default --route-health-path /upROUND").map(command -> new Feature(Release.FIFTH, command)))
+          "cluster update default --route-health-path /upROUND").map(command -> new Feature(Release.FIFTH, command)),
+      Stream.of(new Feature(Release.SIXTH, "stack history shopROUND")))
       .flatMap(features -> features).toList();
 
   private final Path directory;
@@ -87,6 +90,7 @@ final class NewFeatures {
     Files.writeString(directory.resolve("url"), "http://127.0.0.1:1/");
     // No task uses the secret, so the driver is never called.
     Files.writeString(directory.resolve("vault.sock"), "");
+    Files.writeString(directory.resolve("stack.yml"), "services: {idle: {image: host, deploy: {replicas: 0}}}\n");
     Files.writeString(directory.resolve("old"), "old");
     Files.writeString(directory.resolve("new"), "new");
     Files.writeString(directory.resolve("login"), "{\"username\":\"ci\",\"password\":\"hush\"}");
