@@ -45,6 +45,16 @@ public abstract class ForwardingController implements TaskController {
   }
 
   @Override
+  public boolean canCheckRunning() {
+    return controller.canCheckRunning();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> checkRunning() {
+    return controller.checkRunning();
+  }
+
+  @Override
   public Optional<PortStatus> portStatus() {
     return controller.portStatus();
   }

@@ -49,6 +49,16 @@ public interface TaskController {
   /** Completes when the task has ended with exit code 0; fails when it ended otherwise. */
   CompletableFuture<Void> awaitEnd();
 
+  /** Whether {@link #checkRunning} is supported. */
+  default boolean canCheckRunning() {
+    return false;
+  }
+
+  /** Looks whether the task runs now. It is called while {@link #awaitEnd} waits, which may learn of an exit much later. */
+  default CompletableFuture<Boolean> checkRunning() {
+    return CompletableFuture.completedFuture(true);
+  }
+
   /** Whether {@link #restart} is supported. */
   default boolean canRestart() {
     return false;

@@ -13,6 +13,7 @@ import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartHistory;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -50,6 +51,7 @@ final class TaskRunner {
 
   private final WorkerContext context;
   private final TaskController controller;
+  private final SurvivalCheck survival;
   private Task task;
   private Optional<CompletableFuture<Void>> call = Optional.empty();
   private Timer retry = () -> {};
@@ -61,6 +63,7 @@ final class TaskRunner {
     this.task = task;
     this.controller = controller;
     this.context = context;
+    this.survival = new SurvivalCheck(controller, context, this::confirmSurvival);
     this.restarts = LocalRestarts.history(task);
     controller.onProgress((reason, text) -> context.loop().execute(() -> progress(reason, text)));
     controller.onServing(serving -> context.loop().execute(() -> setServing(serving)));
@@ -114,6 +117,15 @@ final class TaskRunner {
             begin(operation == Operation.AWAIT_END && isIn(Phase.RESTARTING) ? Operation.RESTART : operation);
       };
     }
+    if (!closed && task.getStatus().getMonitored()) {
+      survival.start(WireTime.duration(task.getMonitor()));
+    }
+  }
+
+  /** Keeps the timestamp, which says since when the task runs. */
+  private void confirmSurvival() {
+    task = task.toBuilder().setStatus(task.getStatus().toBuilder().clearMonitored()).build();
+    context.statuses().changed(task.getId(), task.getStatus());
   }
 
   /** Whether this node would restart a task of this kind without managers. */
@@ -196,6 +208,8 @@ final class TaskRunner {
     settle(switch (operation) {
       case AWAIT_END -> LocalRestarts.exited(task.getStatus(), TaskReason.NONE);
       case RESTART -> LocalRestarts.in(Phase.SERVING, task.getStatus()).toBuilder().clearErr().clearReason().build();
+      case START -> StatusRules.moved(task.getStatus(), operation.success(), operation.message()).toBuilder()
+          .setMonitored(task.hasMonitor() && controller.canCheckRunning()).build();
       default -> StatusRules.moved(task.getStatus(), operation.success(), operation.message());
     }, Optional.empty());
     return true;
@@ -219,6 +233,10 @@ final class TaskRunner {
   private void setStatus(TaskStatus full) {
     TaskStatus before = task.getStatus();
     TaskStatus stamped = StatusRules.stamped(before, full, context.clock().get());
+    if (stamped.getMonitored() && stamped.getState() != TaskState.RUNNING) {
+      survival.cancel();
+      stamped = stamped.toBuilder().clearMonitored().build();
+    }
     if (!stamped.equals(before)) {
       task = task.toBuilder().setStatus(stamped).build();
       context.statuses().changed(task.getId(), stamped);
@@ -256,6 +274,7 @@ final class TaskRunner {
   /** Stops controlling the task, which keeps running. */
   void close() {
     closed = true;
+    survival.cancel();
     cancelCall();
     controller.close();
   }
@@ -266,6 +285,7 @@ final class TaskRunner {
    */
   CompletableFuture<Void> remove(Optional<Worker.LogSaver> saver) {
     closed = true;
+    survival.cancel();
     cancelCall();
     Optional<TaskLogs> logs = saver.isPresent() && TaskStates.mayHaveOutput(task) ? controller.logs() : Optional.empty();
     if (logs.isEmpty()) {
@@ -313,6 +333,7 @@ final class TaskRunner {
   CompletableFuture<Void> stopWithNode() {
     cancelCall();
     closed = true;
+    survival.cancel();
     if (task.getStatus().getState().getNumber() > TaskState.RUNNING.getNumber()) {
       return CompletableFuture.completedFuture(null);
     }

@@ -148,6 +148,16 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
     }
 
     @Override
+    public boolean canCheckRunning() {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> checkRunning() {
+      return called("checkRunning").thenApply(_ -> true);
+    }
+
+    @Override
     public boolean canRestart() {
       return canRestart;
     }

@@ -65,6 +65,10 @@ public final class TaskReports implements WriteRule<TaskStatus> {
     if (reported.getStateValue() < stored.getStateValue() || !found && says(stored).equals(says(reported))) {
       return Optional.empty();
     }
+    if (!found && stored.getMonitored() && says(stored.toBuilder().clearMonitored().build()).equals(says(reported))) {
+      // Only a confirmation. The stored time must remain that of the task's start.
+      return Optional.of(stored.toBuilder().clearMonitored().build());
+    }
     return Optional.of(applied(reported.toBuilder().setLoss(found ? TaskLoss.FOUND : stored.getLoss())
         .setNodeWasAway(reported.getNodeWasAway() || stored.getNodeWasAway()).build(), leaderNodeId, now));
   }

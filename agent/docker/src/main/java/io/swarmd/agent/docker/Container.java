@@ -10,6 +10,7 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskLabels;
 import io.swarmd.agent.exec.ExitFailure;
 import io.swarmd.api.ContainerStatus;
+import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -81,8 +82,12 @@ record Container(InspectContainerResponse inspected) {
   }
 
   Optional<Instant> startedAt() {
+    return time(inspected.getState().getStartedAt());
+  }
+
+  private static Optional<Instant> time(String text) {
     try {
-      return Optional.ofNullable(inspected.getState().getStartedAt()).map(Instant::parse);
+      return Optional.ofNullable(text).map(Instant::parse);
     } catch (DateTimeParseException unknown) {
       return Optional.empty();
     }
@@ -115,11 +120,14 @@ record Container(InspectContainerResponse inspected) {
   ContainerStatus status() {
     Long code = inspected.getState().getExitCodeLong();
     Long pid = inspected.getState().getPidLong();
-    return ContainerStatus.newBuilder()
+    ContainerStatus.Builder status = ContainerStatus.newBuilder()
         .setContainerId(id())
         .setPid(pid == null ? 0 : pid.intValue())
-        .setExitCode(wasReset() ? LOST_WITH_MACHINE : code == null ? 0 : code.intValue())
-        .build();
+        .setExitCode(wasReset() ? LOST_WITH_MACHINE : code == null ? 0 : code.intValue());
+    // A container that runs again still has the time of its previous exit.
+    time(inspected.getState().getFinishedAt()).filter(exit -> hasEnded() && exit.isAfter(Instant.EPOCH))
+        .map(WireTime::timestamp).ifPresent(status::setExitedAt);
+    return status.build();
   }
 
   /**

@@ -390,6 +390,16 @@ final class DockerController implements TaskController {
     });
   }
 
+  @Override
+  public boolean canCheckRunning() {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> checkRunning() {
+    return CompletableFuture.supplyAsync(this::require, context.threads()).thenApply(now -> !now.hasEnded() && !isUnhealthy(now));
+  }
+
   /** Jobs and one-off tasks are expected to exit, so an early report would only add a write. */
   private void watchExit(Container running) {
     if (!over && !wanted.task().hasJobIteration() && !OneOff.is(wanted.task())) {

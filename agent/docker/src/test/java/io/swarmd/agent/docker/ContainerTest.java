@@ -33,4 +33,11 @@ class ContainerTest {
     assertThat(fresh.isNew()).isTrue();
     assertThat(fresh.hasEnded()).isFalse();
   }
+
+  @Test
+  void onlyAnEndedContainerHasAnExitTime() throws Exception {
+    assertThat(inspected("{'Status':'exited','FinishedAt':'1970-01-01T00:01:00Z'}").status().getExitedAt().getSeconds())
+        .isEqualTo(60);
+    assertThat(inspected("{'Status':'running','FinishedAt':'1970-01-01T00:01:00Z'}").status().hasExitedAt()).isFalse();
+  }
 }

@@ -363,6 +363,8 @@ class DockerExecutorTest extends RealEngine {
       assertThat(ours.getReceivedBytes()).isCloseTo(stats.at("/networks/eth0/rx_bytes").asLong(), close);
     });
     assertThat(node.controller(task).startedAt()).contains(Instant.parse(inspect(task, "{{.State.StartedAt}}")));
+    assertThat(node.controller(task).canCheckRunning()).isTrue();
+    assertThat(node.controller(task).checkRunning().join()).isTrue();
 
     node.shutDown(task);
     node.await(task, TaskState.SHUTDOWN);

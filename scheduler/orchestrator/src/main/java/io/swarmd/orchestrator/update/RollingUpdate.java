@@ -2,6 +2,7 @@ package io.swarmd.orchestrator.update;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
@@ -9,6 +10,7 @@ import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateRule;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,6 +127,11 @@ final class RollingUpdate {
 
   FailureTally tally() {
     return tally;
+  }
+
+  /** Asks the node of a new task to confirm that it survives the monitor period. */
+  Task monitored(Task task) {
+    return rule.watch().isPositive() ? task.toBuilder().setMonitor(WireTime.span(rule.watch())).build() : task;
   }
 
   void failedIn(Slot slot) {

@@ -167,7 +167,7 @@ public final class SlotUpdate {
     // If it need not wait, it is created with the desired state RUNNING. A Docker Engine restarts the preparation when the task
     // changes meanwhile.
     TaskState desired = update.startsFirst() ? TaskState.RUNNING : TaskState.READY;
-    Task task = maker.make(maker.template(version, view, decided), slot, desired);
+    Task task = update.monitored(maker.make(maker.template(version, view, decided), slot, desired));
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(Writes.asksTheSame(service));
     writes.add(Writes.heldBy(slot, old));

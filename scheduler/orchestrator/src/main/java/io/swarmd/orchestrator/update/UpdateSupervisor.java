@@ -47,6 +47,9 @@ public final class UpdateSupervisor {
 
   /** Long enough for a machine to restart. */
   private static final Duration LONGEST_STALL = Duration.ofMinutes(10);
+  /** A node that is down, or runs an older release again, never confirms its tasks. */
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
 
   /** A task that an update waits for, and that reports an obstacle: no node, address, network, image or volume. */
   private record Stall(Task task, Instant until) {}
@@ -169,6 +172,7 @@ public final class UpdateSupervisor {
     for (Task task : earlier) {
       boolean spare = TaskStates.observed(task) == TaskState.RUNNING_VALUE || !needed.test(task);
       made(update, Slot.of(task), new Stage.Awaiting(task.getId(), spare));
+      update.tally().observe(task);
       if (TaskStates.observed(task) == TaskState.RUNNING_VALUE) {
         update.tally().startedEarlier(task.getId(), TaskTime.of(task).orElse(now), now);
       }
@@ -320,18 +324,14 @@ public final class UpdateSupervisor {
       giveUp(update, slot, task, next, now);
       return next;
     }
+    update.tally().observe(task);
     boolean ended = TaskStates.terminal(task);
     if (ended && !atFault) {
       // It is about to be shut down and replaced.
       return Optional.empty();
     }
     if (ended) {
-      tasks.remove(task.getId());
-      if (TaskEnd.completedWithoutRestart(task)) {
-        update.tally().forget(task.getId());
-      } else {
-        countEnd(update, task, now);
-      }
+      countEnd(update, task, now);
     }
     boolean up = TaskStates.observed(task) >= TaskState.RUNNING_VALUE;
     if (up) {
@@ -403,6 +403,9 @@ public final class UpdateSupervisor {
   public void taskDeleted(Task task, Instant now) {
     heldTaskEnded(task);
     Slot slot = tasks.remove(task.getId());
+    if (slot != null) {
+      updates.get(slot.serviceId()).tally().forget(task.getId());
+    }
     if (slot != null && awaiting(updates.get(slot.serviceId()), slot, task.getId()).isPresent()) {
       delayNext(updates.get(slot.serviceId()), slot, now);
     }
@@ -432,8 +435,19 @@ public final class UpdateSupervisor {
   }
 
   private void countEnd(RollingUpdate update, Task task, Instant now) {
+    if (TaskEnd.completedWithoutRestart(task)) {
+      tasks.remove(task.getId());
+      update.tally().forget(task.getId());
+      return;
+    }
     update.failedIn(Slot.of(task));
-    if (update.tally().ended(task.getId(), now) && !update.stopped()) {
+    Instant end = update.tally().endOf(task, now);
+    if (update.tally().hasOutlivedMonitor(task.getId(), end)) {
+      // Its slot has not been counted, so its replacement is monitored once this task is shut down.
+      return;
+    }
+    tasks.remove(task.getId());
+    if (update.tally().ended(task.getId(), end) && !update.stopped()) {
       fail(update, task);
     }
   }
@@ -455,14 +469,22 @@ public final class UpdateSupervisor {
         continue;
       }
       if (update.watchedUntil().filter(end -> !end.isAfter(now)).isPresent()) {
-        end(slot.serviceId());
-        statuses.want(slot.serviceId(), update, new StatusChange.Complete(now));
+        completeIfConfirmed(slot.serviceId(), update, now);
       } else if (update.stage(slot).filter(stage -> over(stage, now)).isPresent()) {
         finish(update, slot);
       } else {
         failIfStalled(update, slot, now);
       }
     }
+  }
+
+  private void completeIfConfirmed(String serviceId, RollingUpdate update, Instant now) {
+    if (update.tally().awaitsNodes() && now.isBefore(update.watchedUntil().orElseThrow().plus(CONFIRMATION_TIMEOUT))) {
+      ends.add(Worklist.whole(serviceId), now.plus(CONFIRMATION_INTERVAL));
+      return;
+    }
+    end(serviceId);
+    statuses.want(serviceId, update, new StatusChange.Complete(now));
   }
 
   private static boolean over(Stage stage, Instant now) {
