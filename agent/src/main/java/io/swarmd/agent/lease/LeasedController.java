@@ -9,6 +9,7 @@ import io.swarmd.loop.FailureCause;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.task.TaskName;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,8 +26,7 @@ final class LeasedController extends ForwardingController {
   private final TaskLease lease;
   private final boolean mayStart;
   private boolean mayBeRunning;
-  private boolean expired;
-  private String reason = REASON;
+  private Optional<String> expiry = Optional.empty();
   private CompletableFuture<Void> call = CompletableFuture.completedFuture(null);
 
   /** @param mayStart false for a task from the node's database: nobody knows for how long no agent ran */
@@ -51,7 +51,7 @@ final class LeasedController extends ForwardingController {
   }
 
   void expire() {
-    expired = true;
+    expiry = Optional.of(expiry.orElse(REASON));
     if (mayBeRunning) {
       log.warn("task {} is stopped because this node lost contact with the managers", TaskName.of(task));
     }
@@ -62,8 +62,7 @@ final class LeasedController extends ForwardingController {
   void watchdogFailed(Throwable cause) {
     String problem = cause instanceof IOException failure ? FileFailure.of(failure) : cause.getMessage();
     log.warn("the watchdog of task {} cannot be set: {}", TaskName.of(task), problem);
-    expired = true;
-    reason = "its watchdog cannot be set" + SETTING + ": " + problem;
+    expiry = Optional.of("its watchdog cannot be set" + SETTING + ": " + problem);
     call.cancel(false);
   }
 
@@ -75,7 +74,7 @@ final class LeasedController extends ForwardingController {
   @Override
   public CompletableFuture<Void> start() {
     lease.expireIfDue();
-    if (expired || !mayStart) {
+    if (expiry.isPresent() || !mayStart) {
       return stopAndFail();
     }
     mayBeRunning = true;
@@ -103,7 +102,7 @@ final class LeasedController extends ForwardingController {
 
   @Override
   public CompletableFuture<Void> awaitEnd() {
-    if (expired) {
+    if (expiry.isPresent()) {
       return stopAndFail();
     }
     mayBeRunning = true;
@@ -131,6 +130,7 @@ final class LeasedController extends ForwardingController {
   }
 
   private CompletableFuture<Void> stopAndFail() {
-    return controller.shutdown().thenCompose(_ -> CompletableFuture.failedFuture(new IllegalStateException(reason)));
+    return controller.shutdown()
+        .thenCompose(_ -> CompletableFuture.failedFuture(new IllegalStateException(expiry.orElse(REASON))));
   }
 }
