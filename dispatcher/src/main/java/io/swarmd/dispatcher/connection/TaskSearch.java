@@ -5,13 +5,17 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Finds a task by the names that users may give it (docs/reference/dispatch/connections.md, 12.1). */
 record TaskSearch(StoreView view) {
@@ -55,14 +59,29 @@ record TaskSearch(StoreView view) {
   private List<Task> bySlot(String reference) {
     List<Task> ofService = running(reference);
     int dot = reference.lastIndexOf('.');
-    return ofService.isEmpty() && dot > 0 ? running(reference.substring(0, dot)).stream()
-        .filter(task -> isAt(task, reference.substring(dot + 1))).toList() : ofService;
+    if (!ofService.isEmpty() || dot <= 0) {
+      return ofService;
+    }
+    String service = reference.substring(0, dot);
+    String place = reference.substring(dot + 1);
+    List<Task> tasks = running(service);
+    List<Task> inSlot = tasks.stream().filter(task -> isAt(task, place)).toList();
+    if (inSlot.isEmpty() && view.byName(Table.SERVICE, service).stream().anyMatch(TaskSearch::hasSetsOfDeploys)) {
+      return IntStream.range(0, tasks.size()).filter(at -> Integer.toString(at + 1).equals(place)).mapToObj(tasks::get).toList();
+    }
+    return inSlot;
   }
 
-  private List<Task> running(String service) {
-    return view.byName(Table.SERVICE, service).stream().map(Service::getId)
-        .flatMap(id -> view.find(Index.TASK_BY_SERVICE, id).stream())
-        .filter(task -> TaskStates.onAgent(task) && TaskStates.wanted(task)).toList();
+  /** Nobody has asked for the second set that a deploy starts in other slots, so "web" and "web.1" must keep working. */
+  private static boolean hasSetsOfDeploys(Service service) {
+    return service.getRollout().getLastSet() != 0 && RolloutPolicy.of(service.getSpec()).isEmpty();
+  }
+
+  private List<Task> running(String name) {
+    return view.byName(Table.SERVICE, name).stream().flatMap(service -> view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+            .filter(task -> !hasSetsOfDeploys(service) || TaskRole.of(service, task).getsTraffic()))
+        .filter(task -> TaskStates.onAgent(task) && TaskStates.wanted(task)).sorted(Comparator.comparingLong(Task::getSlot))
+        .toList();
   }
 
   /** Whether a task has this slot. For tasks of global services, the node replaces the slot. */

@@ -13,6 +13,7 @@ import io.swarmd.dispatcher.connection.ConnectionRequester.Reachability;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.store.simulated.StoreFixture;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** By which names a task is found, and the errors for tasks that cannot be reached. */
@@ -99,5 +100,16 @@ class TaskSearchTest {
     assertThat(obstacle(task("t1", 1, "", TaskState.PENDING, ""))).contains("is not assigned to a node yet",
         "swarmctl service ps web");
     assertThat(obstacle(task("t1", 1, "gone", TaskState.ORPHANED, ""))).contains("was removed");
+  }
+
+  @Test
+  void firstSlotMeansTheServingTaskAfterADeploy() {
+    Service.Builder web = service("s1", "web").toBuilder();
+    web.getRolloutBuilder().setOfDeploy(true).setServingSet(1).setLastSet(1).getKeptBuilder().setSet(0);
+    store.commit(web.build(), task("old", 1, "n1", TaskState.RUNNING, ""),
+        task("new", 2, "n1", TaskState.RUNNING, "").toBuilder().setTaskSet(1).build());
+
+    assertThat(List.of(placed("web"), placed("web.1"), placed("web.2"))).containsOnly("new");
+    assertThatThrownBy(() -> placed("web.3")).hasMessageContaining("not found");
   }
 }
