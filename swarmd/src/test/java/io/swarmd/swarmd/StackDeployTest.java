@@ -176,6 +176,7 @@ class StackDeployTest {
     write("pw", "two");
     assertThat(deploy("dry", file.replace("replicas: 1", "replicas: 2").replace("old:", "new:"), "--dry-run", "--prune"))
         .isEqualTo("""
+        Service dry_db stops before its new version starts: it is a database
         Would remove service dry_old
         Would update secret dry_pw
         Would update service dry_db and replace its tasks: secret dry_pw
@@ -207,8 +208,34 @@ class StackDeployTest {
     deploy("back", file);
     assertThat(configs("back_web")).containsExactly("listen 80\nsite 4\n", "mounted 4");
     assertThat(deploy("back", "services: {web: {image: img}}")).as("its versions need them").doesNotContain("Removing");
-    assertThat(deploy("back", "services: {other: {image: img}}", "--prune", "--dry-run")).contains("Would remove config back_");
-    assertThat(deploy("back", "services: {other: {image: img}}", "--prune")).contains("Removing config back_mount.mounted.");
+  }
+
+  @Test
+  void filesStayAsLongAsARevisionNeedsThem() throws IOException {
+    String other = "services: {other%d: {image: img, deploy: {replicas: 0}}}";
+    for (String content : List.of("one", "two")) {
+      write("mounted", content);
+      deploy("kept", "services: {web: {image: img, volumes: ['./mounted:/mounted:ro'], deploy: {replicas: 0}}}", "--wait");
+    }
+    assertThat(deploy("kept", other.formatted(0), "--prune", "--wait")).contains("Removing service").doesNotContain("config");
+    assertThat(swarmctl("stack", "diff", "kept", "1", "2")).containsPattern("kept_web .* line 1 +one +two");
+
+    assertThat(swarmctl("stack", "rollback", "--wait", "--to", "1", "kept")).contains("Creating service kept_web");
+    assertThat(configs("kept_web")).containsExactly("one");
+
+    for (int version = 1; version <= 5; version++) {
+      assertThat(deploy("kept", other.formatted(version), "--prune", "--wait")).doesNotContain("config");
+    }
+    assertThat(deploy("kept", other.formatted(5), "--dry-run")).contains("Would remove config kept_");
+    assertThat(deploy("kept", other.formatted(5))).contains("Removing config kept_mount.mounted.");
+  }
+
+  @Test
+  void resetOfAManualScaleIsPrinted() throws IOException {
+    deploy("scaled", "services: {web: {image: img}}");
+    swarmctl("service", "scale", "scaled_web=0");
+
+    assertThat(deploy("scaled", "services: {web: {image: img}}")).contains("Warning: service scaled_web is scaled from 0 to 1");
   }
 
   @Test

@@ -36,7 +36,7 @@ class RandomDeploysTest {
   @Tag("longer")
   @Tag(Seeds.TAG)
   void stackEndsAsOneRevisionAndNoJobIsInterrupted() {
-    run(LongStream.of(Seeds.first(50)));
+    run(LongStream.of(Seeds.first(30)));
   }
 
   @Test

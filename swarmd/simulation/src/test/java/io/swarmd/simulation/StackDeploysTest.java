@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.BoolValue;
+import io.grpc.Context;
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.RemoveServiceRequest;
@@ -13,26 +14,39 @@ import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.ApplyPolicyRequest;
+import io.swarmd.api.v1.ApplyPolicyResponse;
 import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.GetStackHistoryRequest;
+import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
+import io.swarmd.api.v1.Team;
+import io.swarmd.api.v1.User;
+import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.model.image.ImageName;
+import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.StackRecord;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.simulation.DeployedStack.Program;
+import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.store.Table;
 import io.swarmd.store.image.UnneededImages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deploys on managers (docs/reference/orchestration/stack-revisions.md). */
+@Tag("longer")
 class StackDeploysTest {
 
   private final DeployedStack shop = new DeployedStack(1, 1);
@@ -268,17 +282,16 @@ class StackDeploysTest {
   }
 
   @Test
-  void unchangedAndRepeatedRequestsStoreNothing() {
+  void unchangedAndRepeatedRequestsAddNoRevision() {
     ApplyStackRequest.Builder first = shop.request(migrate(1, Program.JOB), web(1, Program.GOOD));
     shop.submit(first);
     StackRevision revision = shop.outcome();
-    Service web = shop.swarm.service("shop_web");
 
     assertThat(shop.submit(first).getRevision().getNumber()).isEqualTo(1);
     assertThat(shop.submit(shop.request(web(1, Program.GOOD)).setPrune(false)).getRevision().getNumber()).isZero();
 
     assertThat(shop.newest()).isEqualTo(revision);
-    assertThat(shop.swarm.service("shop_web")).isEqualTo(web);
+    assertThat(shop.starts()).hasSize(2);
   }
 
   @Test
@@ -312,5 +325,63 @@ class StackDeploysTest {
 
     assertThat(shop.view().services()).isEmpty();
     assertThat(shop.view().newest()).isEmpty();
+  }
+
+  @Test
+  void serviceRollbackUndoesTheLastDeployThatChangedSomething() {
+    given(web(1, Program.GOOD), worker(1));
+    given(web(2, Program.GOOD), worker(1));
+    given(web(2, Program.GOOD), worker(2));
+    rollBackWeb();
+    assertThat(shop.running()).contains("web:2");
+
+    given(web(3, Program.GOOD), worker(2));
+    given(web(3, Program.GOOD), worker(2));
+    rollBackWeb();
+    assertThat(shop.running()).contains("web:2");
+  }
+
+  @Test
+  void timedBlueGreenDecidesTheOutcome() {
+    ServiceSpec.Builder timed = web(2, Program.CRASHES_LATE);
+    timed.getAnnotationsBuilder().putLabels(RolloutPolicy.UPDATE, RolloutPolicy.BLUE_GREEN).putLabels(RolloutPolicy.FOR, "30s");
+    given(web(1, Program.GOOD));
+
+    shop.submit(shop.request(timed));
+    shop.await(() -> shop.newest().getState() == State.WATCHING);
+
+    assertThat(shop.outcome().getFailure().getReason()).isEqualTo(Reason.ROLLED_BACK);
+    assertThat(shop.running()).containsExactly("web:1");
+  }
+
+  @Test
+  void eachWriteNeedsTheRightsOfTheAuthor() throws Exception {
+    Context ann = Context.ROOT.withValue(CallingUser.KEY, User.newBuilder().setName("ann").setWay(User.Way.CERTIFICATE).build());
+    Team.Builder team = Team.newBuilder().setName("shop").addStacks("shop").addMembers("ann");
+    team.getAllowBuilder().addNetworks("app");
+    given(worker(1));
+    applyPolicy(team);
+    ServiceSpec.Builder mountsHost = shop.spec("db", 1, Program.GOOD);
+
+    assertThatThrownBy(() -> ann.call(() -> shop.deploy(worker(2), mountsHost))).hasMessageContaining("PERMISSION_DENIED");
+    ann.call(() -> shop.submit(shop.request(migrate(2, Program.LONG_JOB), worker(2))));
+    applyPolicy(team.setMembers(0, "bob"));
+
+    assertThat(shop.outcome().getFailure().getReason()).isEqualTo(Reason.REJECTED);
+    assertThat(shop.newest().getAuthor()).isEqualTo("ann");
+    assertThat(shop.running()).containsExactly("worker:1");
+    assertThatThrownBy(() -> ann.call(() -> shop.rollBack(1))).hasMessageContaining("PERMISSION_DENIED");
+    assertThatThrownBy(() -> ann.call(() -> shop.<StackHistory>call((api, observer) ->
+        api.getStackHistory(GetStackHistoryRequest.newBuilder().setStack("shop").build(), observer))))
+        .hasMessageContaining("NOT_FOUND");
+  }
+
+  private void applyPolicy(Team.Builder team) {
+    SimulatedManager leader = shop.swarm.cluster.leader().orElseThrow();
+    List<ApplyPolicyResponse> responses = new ArrayList<>();
+    new AccessService(shop.swarm.environment, leader.store().orElseThrow(), leader.members(), Runnable::run).applyPolicy(
+        ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder().addAdmins("root").addTeams(team)).build(),
+        new Answers().then(responses::add));
+    shop.await(() -> !responses.isEmpty());
   }
 }

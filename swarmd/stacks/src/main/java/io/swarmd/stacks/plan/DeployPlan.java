@@ -280,11 +280,29 @@ final class DeployPlan {
     long number = stack.add(revision.clone().setBase(base).addAllSteps(all).setChanges(summary(all))
         .setRequestId(options.getRequestId()).setStuckTimeout(options.getStuckTimeout()));
     stack.setContent(number, content.build());
-    // The client may give up before these are written, and then roll them back.
-    all.stream().filter(step -> step.getProgress() == Progress.PENDING && step.getWasRunning() && step.getStage() > 0)
-        .flatMap(step -> stack.view().service(step.getName()).stream()).filter(service -> !SpecChange.isUpdating(service))
-        .forEach(stack::pinRollback);
+    pinRollbacks(stack, all);
     return response(number, stack.save());
+  }
+
+  /** For a deploy that changes nothing. */
+  ApplyStackResponse confirm(Transaction tx) {
+    StackEditor stack = editor(tx);
+    pinRollbacks(stack, steps.values().stream().map(DeployStep.Builder::build).toList());
+    stack.save();
+    return preview();
+  }
+
+  /**
+   * As with Docker, a rollback of a service undoes no more than the last deploy, also if that has not written it. A repeated
+   * deploy does not count, so that a bad version does not become its own target.
+   */
+  private void pinRollbacks(StackEditor stack, List<DeployStep> all) {
+    boolean isRepeated = after.values().stream().map(Service::getSpec)
+        .allMatch(spec -> Specs.isJob(spec) || steps.get(Specs.name(spec)).getAction() == Action.KEEP);
+    all.stream().filter(step -> step.getAction() == Action.KEEP || step.getProgress() == Progress.PENDING)
+        .forEach(step -> stack.view().service(step.getName()).filter(service -> !SpecChange.isUpdating(service))
+            .filter(service -> !service.hasPreviousSpec() || (step.getWasRunning() && !isRepeated))
+            .ifPresent(stack::pinRollback));
   }
 
   /** What a superseded deploy has written still has to be verified, and undone after a failure. */

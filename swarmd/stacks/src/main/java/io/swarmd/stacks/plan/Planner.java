@@ -74,10 +74,13 @@ public final class Planner {
   }
 
   private ApplyStackResponse store(DeployPlan plan, StackView stack, Transaction tx) {
-    if (!options.getDryRun() && !plan.isCurrent(tx)) {
+    if (options.getDryRun()) {
+      return plan.preview();
+    }
+    if (!plan.isCurrent(tx)) {
       throw busy(stack);
     }
-    return options.getDryRun() || plan.changesNothing() ? plan.preview() : plan.submit(tx, options);
+    return plan.changesNothing() ? plan.confirm(tx) : plan.submit(tx, options);
   }
 
   private static StatusRuntimeException busy(StackView stack) {

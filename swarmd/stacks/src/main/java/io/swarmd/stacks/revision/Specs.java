@@ -86,7 +86,7 @@ public final class Specs {
   public static boolean downgradesDatabase(ServiceSpec current, ServiceSpec earlier) {
     boolean hasSameFiles = shareData(current, earlier) || (name(current).equals(name(earlier)) && hasWritableMount(current)
         && VolumeWriter.mounts(current).equals(VolumeWriter.mounts(earlier)));
-    return hasSameFiles && VolumeWriter.isDatabase(current) && VolumeWriter.isDatabase(earlier)
+    return hasSameFiles && (VolumeWriter.isDatabase(current) || VolumeWriter.isDatabase(earlier))
         && !image(current).equals(image(earlier));
   }
 }

@@ -1,0 +1,33 @@
+package io.swarmd.stacks.revision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Mount;
+import io.swarmd.api.ServiceSpec;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EarlierStackTest {
+
+  private static Map<String, ServiceSpec> stack(String name, String image) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder().setAnnotations(Annotations.newBuilder().setName(name));
+    spec.getReplicatedBuilder().setReplicas(1);
+    spec.getTaskBuilder().getContainerBuilder().setImage(image).addMountsBuilder().setType(Mount.Type.VOLUME).setSource("data")
+        .setTarget("/data");
+    return Map.of(name, spec.build());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"postgres:15, store, postgres:16, false", "postgres:15, renamed, postgres:16, false",
+      "postgres:15, renamed, postgres:15, true", "influxdb:1, store, influxdb:2, false", "app:1, store, app:2, true",
+      "postgres:15, store, custom-build:16, false", "custom-build:15, store, postgres:16, false"})
+  void onlyADatabaseWithAnotherImageStays(String oldImage, String name, String image, boolean returns) {
+    EarlierStack earlier = EarlierStack.of(stack("store", oldImage), stack(name, image));
+
+    assertThat(earlier.specs().containsKey("store")).isEqualTo(returns);
+    assertThat(earlier.untouched()).isEqualTo(returns ? Set.of() : Set.of(name));
+  }
+}
