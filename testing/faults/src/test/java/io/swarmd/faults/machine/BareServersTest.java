@@ -166,6 +166,32 @@ class BareServersTest {
 
   @Test
   @Order(6)
+  void theShopSurvivesAFailedMigrationAndARollback() {
+    String site = PAGE.block("curl").lines().toList().getLast();
+    String sql = "swarmctl task exec shop_db.1 sh -c 'psql -At -U $POSTGRES_USER $POSTGRES_DB -c \"%s\"'";
+    String appTask = "docker service ps -q -f desired-state=running shop_app";
+    type(sql.formatted("create table kept as select 42 as answer"));
+    String before = type(appTask);
+
+    String failure = fails("""
+        cd shop; sed -i 's/^VERSION = .*/VERSION = "3"/' app/shop.py
+        echo 'import os, psycopg2; psycopg2.connect(os.environ["DATABASE_URL"]).cursor().execute("drop table lost")' \\
+          > app/migrate.py
+        SHOP_HOST=shop.example.com swarmctl stack deploy --wait shop
+        """);
+
+    assertThat(failure).contains("table \"lost\" does not exist", "Stack shop runs revision 2");
+    assertThat(type(appTask)).isEqualTo(before);
+    assertThat(type(site)).contains("\"version\":\"2\"");
+
+    type("swarmctl stack rollback --wait --to 1 shop");
+
+    assertThat(type(site)).contains("\"version\":\"1\"");
+    assertThat(type(sql.formatted("select answer from kept"))).isEqualTo("42");
+  }
+
+  @Test
+  @Order(7)
   @Tag("on-change")
   void aRepetitionChangesNothingAndAnotherSwarmIsRefused() {
     assertThat(type("swarmctl cluster create root@m3 one root@m2")).contains("for ssh://root@m1", "The swarm is ready");
@@ -173,7 +199,7 @@ class BareServersTest {
   }
 
   @Test
-  @Order(7)
+  @Order(8)
   @Tag("on-change")
   void aSudoUserAddsANodeBehindUfwAfterDpkgWasKilled() {
     SPARE.run("""
@@ -205,7 +231,7 @@ class BareServersTest {
   }
 
   @Test
-  @Order(8)
+  @Order(9)
   @Tag("on-change")
   void theManualReplacesReinstalledManager() throws IOException {
     FIRST.run("systemctl kill -s KILL swarmd; dpkg --purge swarmd; rm -rf /var/lib/swarmd /etc/swarmd");
