@@ -24,7 +24,6 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.update.RolloutTransitions;
-import io.swarmd.network.tunnel.NodePath.Missing;
 import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
