@@ -1,7 +1,5 @@
 package io.swarmd.model.reason;
 
-import io.swarmd.model.visibility.VisibleFields;
-
 /** Ties fields to the text that they describe. An older release replaces the text, and copies the fields without knowing them. */
 final class TextHash {
 
@@ -9,6 +7,6 @@ final class TextHash {
 
   /** Covers only what viewers may read: the hash is visible to them, and must match the text that they get. */
   static int of(String text) {
-    return VisibleFields.withoutOutput(text).hashCode();
+    return QuotedOutput.removeFrom(text).hashCode();
   }
 }

@@ -8,7 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.swarmd.api.WatchMessage;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.QuotedOutput;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,9 +159,6 @@ public final class VisibleFields {
       TaskStatus message err
       UpdateStatus message
       """);
-  private static final Pattern CONTENT = Pattern.compile(
-      "(?s)(?<=unhealthy container|not healthy yet).*|(?<=\\bexec): \".*|(?<=executable file) `.*|(?<=\\bcommand) \".*"
-          + "|(?<=" + ReasonCode.DUMP_FAILED + "-?\\d{1,10}): .*");
 
   private static final Filter FOR_USERS = new Filter(VisibleFields::isForUsers, false);
   private static final Filter FOR_VIEWERS = new Filter(
@@ -199,7 +196,7 @@ public final class VisibleFields {
 
   /** Cuts an error off where it begins to repeat a command or what that has printed. Both may hold passwords. */
   public static String withoutOutput(String error) {
-    return CONTENT.matcher(error).replaceFirst("");
+    return QuotedOutput.removeFrom(error);
   }
 
   /** Returns all listed fields, as {@code Message.field}. */
