@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -47,13 +48,19 @@ class UpgradeSoakTest {
       List<ManagerProcess> old = new ArrayList<>(run.managers().all());
       while (!old.isEmpty()) {
         injectFault(run, upgradeOf(next(run, old)), old, excused);
-        for (Fault fault : old.isEmpty() ? List.<Fault>of() : BETWEEN) {
+        for (Fault fault : old.isEmpty() ? List.<Fault>of() : faults(2 * release.number() + old.size())) {
           injectFault(run, fault, old, excused);
         }
       }
       History history = run.check(violation -> excused.contains(violation.text()));
       System.out.println(run.summary(history));
     }
+  }
+
+  /** A short run has other faults in each round, so that all releases together still get each. */
+  private static List<Fault> faults(int round) {
+    int count = Integer.getInteger("upgrade.faults", BETWEEN.size());
+    return IntStream.range(0, count).mapToObj(at -> BETWEEN.get((round * count + at) % BETWEEN.size())).toList();
   }
 
   /** A leader of an earlier release that was replaced, and does not know it yet, says that new objects are not found. */
