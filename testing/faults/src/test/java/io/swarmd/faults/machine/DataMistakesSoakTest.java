@@ -205,10 +205,10 @@ class DataMistakesSoakTest {
     stack.insert(4);
 
     MANAGER.run("""
-        systemctl stop swarmd; mv /var/lib/swarmd /var/lib/swarmd.lost
+        systemctl stop swarmd swarmd.socket; mv /var/lib/swarmd /var/lib/swarmd.lost
         systemd-run -u restored swarmd --restore $PWD/swarm.backup --restore-key $(cat restore.key) -d /var/lib/swarmd""");
     MANAGER.awaitSuccess("swarmctl node ls");
-    MANAGER.run("systemctl stop restored; systemctl start swarmd");
+    MANAGER.run("systemctl stop restored; systemctl start swarmd.socket swarmd");
 
     stack.awaitError(other + " may have newer data in volume moved_db .* than its home " + old);
     MANAGER.run("swarmctl volume home moved_db " + other);
