@@ -275,4 +275,12 @@ class StackDeployTest {
     assertThat(deploy("nowhere", "services: {web: {image: img, deploy: {placement: {constraints: [node.hostname == m9]}}}}"))
         .containsPattern("Warning: .*no node meets node.hostname==m9");
   }
+
+  @Test
+  void stackThatExceedsARevisionIsWrittenByTheClient() throws IOException {
+    String service = "{image: img, deploy: {replicas: 0}, environment: {A: " + "a".repeat(100_000) + "}}";
+
+    assertThat(deploy("large", "services: {a: &a " + service + ", b: *a, c: *a, d: *a, e: *a, f: *a}"))
+        .contains("Warning: this deploy is neither verified nor recorded", "512 KiB", "Creating service large_f");
+  }
 }

@@ -67,7 +67,7 @@ final class StackSubmission {
       return Optional.of(
           RevisionProgress.retry(in, project.name(), () -> in.stacks().withDeadlineAfter(TIMEOUT).applyStack(request)));
     } catch (StatusRuntimeException failed) {
-      if (!ReasonCode.TOO_LARGE.name().equals(ReasonTrailer.read(failed))
+      if (!ReasonCode.TOO_LARGE.matches(ReasonTrailer.read(failed), failed.getMessage())
           && failed.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
         throw failed;
       }

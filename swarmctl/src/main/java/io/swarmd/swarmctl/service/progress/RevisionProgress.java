@@ -85,7 +85,7 @@ public final class RevisionProgress {
   private static boolean isRejection(StatusRuntimeException failed) {
     return switch (failed.getStatus().getCode()) {
       case FAILED_PRECONDITION, ALREADY_EXISTS, RESOURCE_EXHAUSTED -> true;
-      default -> ReasonCode.TOO_LARGE.name().equals(ReasonTrailer.read(failed));
+      default -> ReasonCode.TOO_LARGE.matches(ReasonTrailer.read(failed), failed.getMessage());
     };
   }
 

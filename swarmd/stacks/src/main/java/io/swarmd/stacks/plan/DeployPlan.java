@@ -178,7 +178,7 @@ final class DeployPlan {
       int bytes = new StackView(state, stored.name()).currentSpecs().values().stream().mapToInt(ServiceSpec::getSerializedSize)
           .sum();
       if (bytes > MAX_CONTENT_BYTES) {
-        throw Refusal.of(Status.INVALID_ARGUMENT, ReasonCode.TOO_LARGE, "services: the specs of stack " + stored.name()
+        throw Refusal.of(Status.RESOURCE_EXHAUSTED, ReasonCode.TOO_LARGE, "services: the specs of stack " + stored.name()
             + " have " + Amounts.bytes(bytes) + ", and a revision holds " + Amounts.bytes(MAX_CONTENT_BYTES));
       }
     }
