@@ -1,2 +1,2 @@
-/** The stored revisions of stacks, and the labels that configure their deploys. */
+/** The stored revisions of stacks. */
 package io.swarmd.model.stack;

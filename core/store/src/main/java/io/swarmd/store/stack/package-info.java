@@ -1,2 +1,2 @@
-/** Finds the services and the history of a stack. */
+/** What the deploys of stacks share with other parts of a manager. */
 package io.swarmd.store.stack;

@@ -1,10 +1,10 @@
 package io.swarmd.stacks.verify;
 
 import io.swarmd.model.rollout.RequestCounts;
-import io.swarmd.model.rollout.TaskProbes;
-import io.swarmd.model.rollout.TaskProbes.Served;
 import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
+import io.swarmd.store.stack.TaskProbes;
+import io.swarmd.store.stack.TaskProbes.Served;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;

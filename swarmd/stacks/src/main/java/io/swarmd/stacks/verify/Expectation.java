@@ -2,9 +2,9 @@ package io.swarmd.stacks.verify;
 
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DeployStep.Baseline;
-import io.swarmd.model.rollout.TaskProbes.Served;
 import io.swarmd.model.route.Route;
 import io.swarmd.stacks.revision.Specs;
+import io.swarmd.store.stack.TaskProbes.Served;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

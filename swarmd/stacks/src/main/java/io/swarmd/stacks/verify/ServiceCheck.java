@@ -11,7 +11,7 @@ import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.progress.ServiceProgress;
-import io.swarmd.model.stack.DeployLabels;
+import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.Durations;

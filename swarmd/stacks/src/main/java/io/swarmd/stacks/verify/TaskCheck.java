@@ -1,9 +1,9 @@
 package io.swarmd.stacks.verify;
 
-import io.swarmd.model.rollout.TaskProbes.Served;
 import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
+import io.swarmd.store.stack.TaskProbes.Served;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

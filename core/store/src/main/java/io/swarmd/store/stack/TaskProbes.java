@@ -1,4 +1,4 @@
-package io.swarmd.model.rollout;
+package io.swarmd.store.stack;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Task;

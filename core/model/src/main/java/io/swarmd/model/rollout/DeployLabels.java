@@ -1,4 +1,4 @@
-package io.swarmd.model.stack;
+package io.swarmd.model.rollout;
 
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.time.Durations;
