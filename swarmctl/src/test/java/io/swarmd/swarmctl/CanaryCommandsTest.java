@@ -96,6 +96,14 @@ class CanaryCommandsTest {
   }
 
   @Test
+  void trialOfADeployIsNotPromoted() {
+    web.getRolloutBuilder().setOfDeploy(true);
+    store();
+    line.fails("service web is being deployed with its stack: managers promote the new version once it works",
+        "service", "promote", "web");
+  }
+
+  @Test
   void onlyAVersionThatWaitsIsPromoted() {
     line.shows("service", "promote", "web");
     assertThat(labels()).containsEntry("swarmd.promote", "true");

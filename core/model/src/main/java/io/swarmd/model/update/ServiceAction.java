@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import java.util.Optional;
@@ -16,6 +17,9 @@ public enum ServiceAction {
   /** Why the command does not apply to the service; empty if it does. */
   public Optional<String> rejection(Service service) {
     String name = service.getSpec().getAnnotations().getName();
+    if (this == PROMOTE && ServingVersion.isPrevious(service)) {
+      return Optional.of("service " + name + " is being deployed with its stack: managers promote the new version once it works");
+    }
     if (this == PROMOTE) {
       return service.getRollout().hasTrial() ? Optional.empty()
           : Optional.of("no version of service " + name + " is awaiting promotion");

@@ -115,6 +115,9 @@ public record ChangeRoutes(Managers managers) {
     if (!service.getRollout().hasTrial()) {
       throw Failure.invalid("no version of the service waits for its promotion");
     }
+    ServiceAction.PROMOTE.rejection(service).ifPresent(why -> {
+      throw Failure.invalid(why);
+    });
     ServiceSpec.Builder spec = service.getSpec().toBuilder();
     ServiceAction.PROMOTE.applyTo(spec);
     return update(updateOf(service).setSpec(spec));
