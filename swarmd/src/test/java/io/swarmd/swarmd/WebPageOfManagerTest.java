@@ -290,6 +290,7 @@ class WebPageOfManagerTest {
         assertThat(get(alice, "/api/nodes/" + readyNodes(swarm).getFirst().getId() + "/drain").statusCode()).isEqualTo(403);
 
         membersReadOnlyTheirOwn(swarm, alice, pay);
+        membersUseOnlyTheirRevisions(swarm, alice, bob);
         membersChangeOnlyTheirOwn(alice, shop, pay, readyNodes(swarm).getFirst().getId());
         apply(swarm, provider, "carol");
         assertThat(ofAlice.until("event: again")).doesNotContain("pay_", pay);
@@ -328,6 +329,19 @@ class WebPageOfManagerTest {
       assertThat(get(alice, "/api/" + path).statusCode()).as(path).isEqualTo(404);
     }
     assertThat(get(alice, "/api/volumes/backups?volume=pay_db").statusCode()).isEqualTo(403);
+  }
+
+  private void membersUseOnlyTheirRevisions(LocalSwarm swarm, HttpClient alice, HttpClient bob) throws Exception {
+    ServiceSpec.Builder spec = twoTasks().toBuilder();
+    spec.getAnnotationsBuilder().setName("pay_api").putLabels("com.docker.stack.namespace", "pay");
+    spec.getTaskBuilder().getContainerBuilder().setImage("web:1");
+    swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
+
+    assertThat(get(bob, "/api/stacks/pay/revisions").body().strip()).isEqualTo("{\"revisions\":[]}");
+    assertThat(post(bob, "/api/plans/rollback-stack", "{'stack':'pay'}").body()).contains("refusal", "no earlier good revision");
+    assertThat(get(alice, "/api/stacks/pay/revisions").statusCode()).isEqualTo(404);
+    assertThat(get(alice, "/api/stacks/pay/diff").statusCode()).isEqualTo(403);
+    assertThat(post(alice, "/api/actions/rollback-stack", "{'stack':'pay'}").statusCode()).isEqualTo(404);
   }
 
   private void membersChangeOnlyTheirOwn(HttpClient alice, String shop, String pay, String node) throws Exception {

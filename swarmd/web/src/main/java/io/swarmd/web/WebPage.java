@@ -21,6 +21,7 @@ import io.swarmd.web.detail.HistoryRoutes;
 import io.swarmd.web.detail.HostRoutes;
 import io.swarmd.web.detail.LogRoute;
 import io.swarmd.web.detail.LogSearchRoute;
+import io.swarmd.web.detail.RevisionRoutes;
 import io.swarmd.web.detail.SlotRoutes;
 import io.swarmd.web.detail.TaskRoute;
 import io.swarmd.web.detail.TimelineRoutes;
@@ -110,6 +111,7 @@ public final class WebPage implements AutoCloseable {
     new WaitingRoutes(managers).routes(routes);
     new UsageRoute(managers).routes(routes);
     new VersionRoutes(managers).routes(routes);
+    new RevisionRoutes(managers).routes(routes);
     new SlotRoutes(managers).routes(routes);
     new VolumeRoute(managers).routes(routes);
     new HostRoutes(managers).routes(routes);

@@ -5,9 +5,13 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.AuditReportsGrpc;
 import io.swarmd.api.v1.ChangePlan;
+import io.swarmd.api.v1.DiffStackRequest;
+import io.swarmd.api.v1.DiffStackResponse;
+import io.swarmd.api.v1.GetStackHistoryRequest;
 import io.swarmd.api.v1.HistoryGrpc;
 import io.swarmd.api.v1.ListEventsRequest;
 import io.swarmd.api.v1.ListEventsResponse;
@@ -21,7 +25,10 @@ import io.swarmd.api.v1.ListVolumeBackupsResponse;
 import io.swarmd.api.v1.PlanAvailabilityRequest;
 import io.swarmd.api.v1.PlansGrpc;
 import io.swarmd.api.v1.ReportEventResponse;
+import io.swarmd.api.v1.RollBackStackRequest;
 import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.api.v1.StackHistory;
+import io.swarmd.api.v1.StacksGrpc;
 import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupsGrpc;
@@ -47,7 +54,7 @@ final class FakeResponses {
 
   List<ServerServiceDefinition> services() {
     return Stream.<BindableService>of(new StatusesService(), new HistoryService(), new RoutesService(), new PlansService(),
-        new VolumeBackupsService(), new AuditReportsService()).map(BindableService::bindService).toList();
+        new VolumeBackupsService(), new AuditReportsService(), new StacksService()).map(BindableService::bindService).toList();
   }
 
   @SuppressWarnings("unchecked")
@@ -104,6 +111,28 @@ final class FakeResponses {
     @Override
     public void planVolumeRun(VolumeBackupRequest request, StreamObserver<ChangePlan> client) {
       respond(request, ChangePlan.getDefaultInstance(), client);
+    }
+  }
+
+  private final class StacksService extends StacksGrpc.StacksImplBase {
+    /** Until a test sets a history, it responds like a manager before 0.6. */
+    @Override
+    public void getStackHistory(GetStackHistoryRequest request, StreamObserver<StackHistory> client) {
+      if (responses.containsKey(StackHistory.class)) {
+        respond(request, StackHistory.getDefaultInstance(), client);
+      } else {
+        super.getStackHistory(request, client);
+      }
+    }
+
+    @Override
+    public void diffStack(DiffStackRequest request, StreamObserver<DiffStackResponse> client) {
+      respond(request, DiffStackResponse.getDefaultInstance(), client);
+    }
+
+    @Override
+    public void rollBackStack(RollBackStackRequest request, StreamObserver<ApplyStackResponse> client) {
+      respond(request, ApplyStackResponse.getDefaultInstance(), client);
     }
   }
 

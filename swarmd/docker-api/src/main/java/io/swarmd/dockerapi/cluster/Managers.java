@@ -13,6 +13,7 @@ import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.PlansGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.api.v1.StacksGrpc;
 import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.api.v1.TaskConnectionsGrpc;
 import io.swarmd.api.v1.UsageGrpc;
@@ -121,6 +122,11 @@ public record Managers(Supplier<Channel> channel) {
 
   public PlansGrpc.PlansBlockingStub plans() {
     return PlansGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** A plan waits for nodes to report images and ports, so the deadline is longer. */
+  public StacksGrpc.StacksBlockingStub stacks() {
+    return StacksGrpc.newBlockingStub(channel.get()).withDeadlineAfter(2 * SECONDS, TimeUnit.SECONDS);
   }
 
   /** These calls wait for a backup target, so the deadline is longer. */

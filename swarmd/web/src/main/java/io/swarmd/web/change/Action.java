@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.v1.ChangePlan;
+import io.swarmd.dockerapi.http.Failure;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -28,6 +29,10 @@ record Action(String kind, Annotations object, OptionalLong seen, List<String> a
 
   static ChangePlan refusal(String why) {
     return ChangePlan.newBuilder().setRefusal(why).build();
+  }
+
+  static Failure changedMeanwhile(String kind) {
+    return new Failure(409, "The " + kind + " was changed meanwhile. Review the plan again.");
   }
 
   /** For changes that must stay possible during an upgrade, and that the leader checks when they are made. */

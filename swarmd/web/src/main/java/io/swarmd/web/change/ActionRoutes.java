@@ -21,7 +21,8 @@ import java.util.function.Function;
 /** Shows the managers' plan for a change, and makes it if they still have no objection (docs/reference/web-api.md). */
 public record ActionRoutes(Managers managers, Permissions permissions) {
 
-  private static final Set<String> NEED_CHANGE = Set.of("scale", "autoscale", "rollback", "promote", "unpin", "activate");
+  private static final Set<String> NEED_CHANGE =
+      Set.of("scale", "autoscale", "rollback", "rollback-stack", "promote", "unpin", "activate");
   private static final Set<Status.Code> REFUSALS = Set.of(Status.Code.FAILED_PRECONDITION, Status.Code.UNIMPLEMENTED);
 
   public void routes(Routes routes) {
@@ -32,7 +33,8 @@ public record ActionRoutes(Managers managers, Permissions permissions) {
         "unpin", ServiceActions::unpin, "restart", ServiceActions::restart, "run", ServiceActions::run,
         "edit", ServiceActions::edit);
     Map<String, Function<Fields, Action>> others =
-        Map.of("drain", nodes::drain, "activate", nodes::activate, "backup", volumes::backup, "restore", volumes::restore);
+        Map.of("drain", nodes::drain, "activate", nodes::activate, "backup", volumes::backup, "restore", volumes::restore,
+            "rollback-stack", fields -> new StackRollback(managers, fields).action());
     ofServices.forEach((name, action) -> add(routes, name, action.compose(this::ofService)));
     others.forEach((name, action) -> add(routes, name, call -> action.apply(new Fields(call.body()))));
   }
@@ -86,7 +88,7 @@ public record ActionRoutes(Managers managers, Permissions permissions) {
 
   private ObjectNode apply(Action action, Permissions.Level level, Call call) {
     if (action.seen().isPresent() && action.seen().getAsLong() != new Fields(call.body()).number("seen", 0, Long.MAX_VALUE)) {
-      throw ServiceActions.changedMeanwhile();
+      throw Action.changedMeanwhile(action.kind());
     }
     String refusal = plan(action).getRefusal();
     if (!refusal.isEmpty()) {

@@ -6,7 +6,6 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.dockerapi.cluster.Managers;
-import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.update.ServiceAction;
 import io.swarmd.web.detail.SlotRoutes;
@@ -118,13 +117,9 @@ final class ServiceActions {
   private List<String> send() {
     Service current = ChangeRoutes.service(managers, service.getId());
     if (!current.getSpecVersion().equals(service.getSpecVersion()) || !current.getSpec().equals(service.getSpec())) {
-      throw changedMeanwhile();
+      throw Action.changedMeanwhile("service");
     }
     request.setServiceVersion(current.getMeta().getVersion());
     return ChangeRoutes.warnings(managers.control().updateService(request.build()));
-  }
-
-  static Failure changedMeanwhile() {
-    return new Failure(409, "The service was changed meanwhile. Review the plan again.");
   }
 }

@@ -24,6 +24,18 @@ record Query(Call call) {
     return Integer.parseInt(text);
   }
 
+  /** Returns 0 if the parameter is absent. */
+  long revision(String name) {
+    String text = call.text(name);
+    if (text.isEmpty()) {
+      return 0;
+    }
+    if (!text.matches("[1-9]\\d{0,17}")) {
+      throw Failure.invalid(name + ": the number of a revision is expected");
+    }
+    return Long.parseLong(text);
+  }
+
   Optional<Timestamp> isoTime(String name) {
     try {
       return Optional.of(call.text(name)).filter(text -> !text.isEmpty()).map(Instant::parse).map(WireTime::timestamp);

@@ -74,7 +74,7 @@ public final class ServiceEntry {
     Rollout.Trial trial = rollout.getTrial();
     return entry.number("servingSet", rollout.getServingSet()).number("nextSet", rollout.getNextSet())
         .flag("keeps", rollout.hasKept()).flag("trial", rollout.hasTrial()).number("trialVersion", trial.getVersion())
-        .text("trialFailure", trial.getFailure()).texts("canaries", Stream.concat(
+        .flag("ofDeploy", rollout.getOfDeploy()).text("trialFailure", trial.getFailure()).texts("canaries", Stream.concat(
             trial.getCanarySlotsList().stream().map(String::valueOf), trial.getCanaryNodesList().stream()).toList());
   }
 

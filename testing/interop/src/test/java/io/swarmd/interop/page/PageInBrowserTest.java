@@ -6,16 +6,19 @@ import io.swarmd.api.Service;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.ChangePlan;
+import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.HistoryEvent;
 import io.swarmd.api.v1.ListEventsResponse;
 import io.swarmd.api.v1.ListStatusesResponse;
 import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.StackRevision;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.testtools.Needs;
 import io.swarmd.web.Browser;
 import io.swarmd.web.FakeManager;
 import io.swarmd.web.TestObjects;
+import io.swarmd.web.TestRevisions;
 import io.swarmd.web.WebPage;
 import io.swarmd.web.access.Access;
 import java.io.IOException;
@@ -149,6 +152,34 @@ class PageInBrowserTest {
 
     assertThat(manager.serviceUpdates()).singleElement()
         .matches(update -> update.getSpec().getAnnotations().containsLabels("swarmd.promote"));
+  }
+
+  @Test
+  void trialOfADeployHasNoPromoteButton() {
+    Service.Builder verified = harmful.toBuilder();
+    verified.getRolloutBuilder().setOfDeploy(true).getTrialBuilder().setVersion(1);
+    manager.put(verified.build());
+    user.opens("service/harmful").sees("Managers verify the new version");
+    assertThat(user.texts(".heading button")).contains("Scale").doesNotContain("Promote");
+  }
+
+  @Test
+  void failedDeployLeadsToItsDiffAndARollback() {
+    manager.respond(TestRevisions.history(HARMFUL).build());
+    manager.respond(TestRevisions.diff());
+    manager.respond(TestRevisions.rollback(DeployStep.Action.UPDATE).build());
+    report(Stream.of(ObjectStatus.newBuilder().setKind("deploy").setName("shop").setState("Failed")
+        .setLevel(ObjectStatus.Level.WARNING)));
+
+    user.usesPhone();
+    user.opens("").clicks("Deploy of shop").sees(HARMFUL + "; restored revision 1").clicks("Diff")
+        .sees("image shop:1 shop:2", "env KEY (hidden) (hidden)").audits("phone-revisions");
+    assertThat(user.texts("main img")).isEmpty();
+    assertThat(user.texts("td button")).as("the failed revision is no target").containsExactly("Diff", "Diff", "Roll back");
+    user.clicks("Roll back").sees("swarmctl stack rollback shop --to 1").clicks("Roll back").sees("Rolling back shop");
+
+    manager.respond(TestRevisions.history("").addRevisions(StackRevision.newBuilder().setNumber(3).setWaitsFor("web")).build());
+    user.sees("Revision 3, applying: waiting for web");
   }
 
   @Test

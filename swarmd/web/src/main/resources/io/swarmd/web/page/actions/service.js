@@ -71,7 +71,8 @@ function availableActions(service, status) {
   const running = tasksOf(service).find(isRunning);
   const [change, manage] = [mayChange(service), mayManage(service)];
   return [
-    {name: 'promote', label: 'Promote', on: change && service.trial, open: () => confirmFor(service, 'promote', 'Promote')},
+    {name: 'promote', label: 'Promote', on: change && service.trial && !service.ofDeploy,
+      open: () => confirmFor(service, 'promote', 'Promote')},
     {name: 'run', label: 'Run now', on: manage && status.schedule, open: () => confirmFor(service, 'run', 'Run')},
     {name: 'restart', label: 'Restart', on: manage && !status.schedule, open: () => confirmFor(service, 'restart', 'Restart')},
     {name: 'scale', label: 'Scale', on: change && service.mode === 'replicated', open: () => scale(service)},

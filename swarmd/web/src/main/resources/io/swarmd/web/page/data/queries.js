@@ -5,7 +5,8 @@ import {resource} from './resource.js';
 
 /** @import {TimeRange} from './location.js' */
 /** @import {Resource} from './resource.js' */
-/** @import {LocalVolume, Route, Scope, Service, SwarmEvent, Usage, UsageHistory, Version} from './types.js' */
+/** @import {Difference, LocalVolume, Revision, Route, Scope, Service} from './types.js' */
+/** @import {SwarmEvent, Usage, UsageHistory, Version} from './types.js' */
 
 /**
  * @param {{service?: string, node?: string}} of an id adds its tasks and its last 15 minutes
@@ -42,6 +43,24 @@ export function volumeNamesOf(service) {
  */
 export function versionsOf(service) {
   return resource(`services/${service.id}/versions`, 3);
+}
+
+/**
+ * @param {string} stack
+ * @returns {Resource<{revisions: Revision[], unavailable?: string}>} oldest first
+ */
+export function revisionsOf(stack) {
+  return resource(`stacks/${encodeURIComponent(stack)}/revisions`, 2);
+}
+
+/**
+ * @param {string} stack
+ * @param {string} from a revision
+ * @param {string} to empty for the current services
+ * @returns {Resource<{differences: Difference[]}>}
+ */
+export function differencesOf(stack, from, to) {
+  return resource(withParams(`stacks/${encodeURIComponent(stack)}/diff`, {from, to}));
 }
 
 /**

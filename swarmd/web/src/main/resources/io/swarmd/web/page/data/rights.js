@@ -1,6 +1,7 @@
 // Decides which buttons a user gets. The server checks each request anyway.
 
 import {connection} from './connection.js';
+import {index} from './state.js';
 
 /** @import {Service} from './types.js' */
 
@@ -12,6 +13,16 @@ export function mayChange(service) {
 /** @param {Service} [service] */
 export function mayManage(service) {
   return Boolean(connection.rights?.manage) && !service?.foreign;
+}
+
+/** @param {string} stack */
+export function ownsStack(stack) {
+  return Boolean(index().stacks.get(stack)?.every(service => !service.foreign));
+}
+
+/** @param {string} stack */
+export function mayChangeStack(stack) {
+  return Boolean(connection.rights?.change) && ownsStack(stack);
 }
 
 export function seesAll() {

@@ -36,7 +36,7 @@
 
 /**
  * @typedef {{update?: string, updateMessage?: string, servingSet?: number, nextSet?: number, keeps?: boolean, trial?: boolean,
- *   trialVersion?: number, canaries?: string[], countsErrors?: boolean}} Rollout
+ *   trialVersion?: number, canaries?: string[], countsErrors?: boolean, ofDeploy?: boolean}} Rollout
  * @typedef {{scaleReason?: string, scaleRule?: string, scaleMin?: number, scaleMax?: number, scaleCpu?: number,
  *   scaleMemory?: number, scaleRequests?: number, scaleChange?: string, scaleChanged?: number}} Autoscaling
  * @typedef {Named & Rollout & Autoscaling & {mode: string, image?: string, replicas?: number, version?: number,
@@ -86,6 +86,12 @@
 /**
  * @typedef {{at: string, task: string, name: string, error: boolean, text: string}} LogLine its time sorts as text
  * @typedef {{lines: LogLine[], more: boolean, warnings: string[]}} LogPage
+ */
+
+/**
+ * @typedef {{number: number, state: string, level: Level, created?: number, author?: string, changes?: string, detail?: string,
+ *   notes?: string[], base?: number, kept?: boolean, service?: string, task?: string}} Revision with the task that failed
+ * @typedef {{service: string, field: string, before?: string, after?: string}} Difference
  */
 
 /**

@@ -19,6 +19,9 @@ export function objectLink(kind, name) {
   if (['service', 'stack', 'node', 'volume'].includes(kind)) {
     return html`<a href=${href(kind, name)}>${name}</a>`;
   }
+  if (kind === 'deploy') {
+    return html`<a href=${href('stack', name, 'revisions')}>Deploy of ${name}</a>`;
+  }
   const page = LIST_PAGES[kind];
   return page ? html`<a href=${withParams(href(page), {q: kind === 'route' ? name : ''})}>${name}</a>` : name;
 }

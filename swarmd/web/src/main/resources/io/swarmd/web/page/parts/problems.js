@@ -1,6 +1,7 @@
 // Problems with their cause, last output and fix.
 
 import {suggestedAction} from '../actions/service.js';
+import {stackRollbackButton} from '../actions/stack.js';
 import {request, withParams} from '../data/api.js';
 import {href} from '../data/location.js';
 import {resource} from '../data/resource.js';
@@ -82,6 +83,9 @@ function lastOutput(service, task) {
 
 /** @param {Status} status */
 function problemActions(status) {
+  if (status.kind === 'deploy') {
+    return stackRollbackButton(status.name, 'primary');
+  }
   const service = ownService(status);
   return service && html`
     ${when(status.task, () => html`<a class="button" href=${href('service', service.name, 'logs')}>Logs</a>`)}

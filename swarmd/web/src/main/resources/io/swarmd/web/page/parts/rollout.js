@@ -4,7 +4,8 @@ import {compare, percent, plural, total} from '../data/format.js';
 import {usage, versionsOf} from '../data/queries.js';
 import {isRunning, taskRole, tasksOf} from '../data/tasks.js';
 import {html} from '../lib/lit-html.js';
-import {card} from './basics.js';
+import {card, when} from './basics.js';
+import {objectLink} from './links.js';
 import {dataTable} from './table.js';
 
 /** @import {Service, Task, Usage} from '../data/types.js' */
@@ -35,5 +36,7 @@ export function rolloutCard(service) {
     {title: 'Running', cell: ([, tasks]) => `${tasks.filter(isRunning).length}/${tasks.length}`},
     {title: 'Traffic', cell: ([role]) => traffic[role] ?? 'yes', style: 'text'},
     {title: 'Errors', cell: ([, tasks]) => (isCounted ? errorRate(tasks, usage({service: service.id})) : 'not counted')},
-  ])}<footer>Changes: ${versionsOf(service).data?.versions.at(-1)?.changes}</footer>`);
+  ])}<footer>Changes: ${versionsOf(service).data?.versions.at(-1)?.changes}</footer>
+    ${when(service.ofDeploy, () => html`<footer>${objectLink('deploy', service.stack ?? '')}
+      <span>Managers verify the new version and switch the traffic.</span></footer>`)}`);
 }
