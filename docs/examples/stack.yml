@@ -1,11 +1,11 @@
 # The stack that bin/quickstart deploys: a page on every machine's port 8080 that asks a counter by its name. Its tasks are
-# processes (image host): JAVA and CLASSES are where quickstart found Java and put the compiled example.
+# processes (image host): JAVA and CLASSES are where quickstart found Java and put the compiled example. Its bad deploy sets MAIN.
 version: "3.8"
 
 services:
   page:
     image: host
-    command: ["${JAVA}", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx32m", "-cp", "${CLASSES}", "Page"]
+    command: ["${JAVA}", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx32m", "-cp", "${CLASSES}", "${MAIN:-Page}"]
     environment:
       TASK: "{{.Task.Name}}"
       COUNTER: counter:7000
@@ -17,12 +17,13 @@ services:
       # Java needs more than three checks to start on a busy machine.
       start_period: 2m
     deploy:
-      replicas: 2
+      replicas: ${REPLICAS:-2}
       placement:
         constraints: [node.role == worker]
-      update_config:
-        order: start-first
 
   counter:
     image: host
     command: ["${JAVA}", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx32m", "-cp", "${CLASSES}", "Counter"]
+    deploy:
+      placement:
+        constraints: [node.role == worker]

@@ -59,6 +59,8 @@ class QuickstartTest {
     String page = "http://localhost:24281/";
     String output = quickstart().orFail();
     assertThat(output).endsWith(WEB_UI + page);
+    assertThat(output).containsSubsequence("stack deploy --wait", "ClassNotFoundException: NoSuchPage", "exit code 255",
+        "on worker2: hits_page", "stack history hits", "restored revision").doesNotContain("stops before its new version starts");
     assertThat(output.substring(output.indexOf("The swarm has healed"))).containsPattern("on worker2: hits_page\\S+ answers");
     assertThat(machine.run("curl", "-sf", page).orFail()).contains("<title>");
     String docker = output.lines().filter(line -> line.startsWith("   docker ")).findFirst().orElseThrow();
