@@ -1,4 +1,4 @@
-"""Measures what clients see during failures: with swarmd, then with Docker's swarm mode. Needs root and a build of swarmd."""
+"""Measures what clients see during failures and deploys, with swarmd and with Docker. Needs root and a build of swarmd."""
 import argparse
 import os
 import shutil
@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import client
+from deploys import VERSIONS, Site
 from faults import PREPARATIONS, all_faults
 from machine import ROOT
 from swarm import Swarm, processes
@@ -17,8 +18,10 @@ def parse_options():
     names = list(all_faults(0))
     parser = argparse.ArgumentParser(prog="outages", description=__doc__)
     parser.add_argument("faults", nargs="*", metavar="FAULT", help=f"{', '.join(names)} (default: all but load and loss)")
+    parser.add_argument("--deploys", nargs="*", choices=list(VERSIONS), metavar="VERSION",
+                        help=f"measure deploys instead of faults: {', '.join(VERSIONS)} (default: all)")
     parser.add_argument("--minutes", type=int, default=10, help="duration of load and loss (default: 10)")
-    parser.add_argument("--only", choices=("swarmd", "docker"), help="measure one side")
+    parser.add_argument("--only", choices=("swarmd", "docker", "compose"), help="measure one side")
     parser.add_argument("--engine", type=Path, metavar="DIR", help="use the Docker Engine whose packages are unpacked in DIR")
     parser.add_argument("--swarmd", type=Path, metavar="DIR", default=ROOT, help="use another built checkout")
     parser.add_argument("--logs", type=Path, metavar="DIR", help="save the daemons' logs there, and print each failed request")
@@ -26,6 +29,10 @@ def parse_options():
     options = parser.parse_args()
     for name in set(options.faults) - set(names):
         parser.error(f"FAULT: {name} is not one of {', '.join(names)}")
+    if options.deploys is None and options.only == "compose":
+        parser.error("--only compose needs --deploys")
+    if options.deploys is not None and options.only in (None, "compose") and not shutil.which("docker-compose"):
+        parser.error("docker-compose is missing: install it, or choose a side with --only")
     options.faults = options.faults or [name for name in names if name not in ("load", "loss")]
     return options
 
@@ -72,11 +79,30 @@ def measure_side(side, managers, options):
         for name in names:
             print("|", " | ".join([faults[name].text, side, *measure(swarm, name, faults[name], options.logs)]), "|")
     finally:
-        if options.logs:
-            options.logs.mkdir(parents=True, exist_ok=True)
-            for log in directory.glob("*/*.log"):
-                shutil.copy(log, options.logs / f"{directory.name}-{log.parent.name}-{log.name}")
+        save_logs(directory, options)
         swarm.close()
+
+
+def measure_deploys(options):
+    print("| The new version | Orchestrator | Failed requests: port | Route | Exit code | Version that serves | Load |")
+    print("|---" * 7 + "|")
+    for side in [options.only] if options.only else ("swarmd", "docker", "compose"):
+        directory = Path(os.environ["OUTAGES_DIR"], side)
+        site = Site(side, directory, options.swarmd.resolve())
+        try:
+            site.create()
+            for name in options.deploys or VERSIONS:
+                print("|", " | ".join([VERSIONS[name].text, side, *site.measure(name), f"{os.getloadavg()[0]:.0f}"]), "|")
+        finally:
+            save_logs(directory, options)
+            site.machine.power_off()
+
+
+def save_logs(directory, options):
+    if options.logs:
+        options.logs.mkdir(parents=True, exist_ok=True)
+        for log in directory.glob("*/*.log"):
+            shutil.copy(log, options.logs / f"{directory.name}-{log.parent.name}-{log.name}")
 
 
 def main():
@@ -86,6 +112,9 @@ def main():
     if options.engine:
         engine = options.engine.resolve()
         os.environ["PATH"] = f"{engine}/usr/sbin:{engine}/usr/bin:{os.environ['PATH']}"
+    if options.deploys is not None:
+        measure_deploys(options)
+        return
     print("| Fault | Orchestrator | Failed requests: port | Route | Tasks stopped on surviving nodes | Paths judged broken |")
     print("|---" * 6 + "|")
     for side in [options.only] if options.only else ("swarmd", "docker"):

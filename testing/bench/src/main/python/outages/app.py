@@ -1,10 +1,14 @@
-"""Answers at once, or after a call of the service in its argument, with a new look-up and connection each time."""
+"""Answers at once, or after a call of the service in its argument, with a new look-up and connection each time.
+
+Variables turn it into the versions of deploys.py.
+"""
 import os
 import random
 import signal
 import socket
 import socketserver
 import sys
+import time
 import urllib.request
 from http.server import BaseHTTPRequestHandler
 
@@ -13,7 +17,8 @@ TIMEOUT_SECONDS = 1
 
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
-        status, body = 200, b"ok"
+        time.sleep(int(self.headers.get("Delay", 0)))
+        status, body = int(os.getenv("STATUS", "200")), os.getenv("VERSION", "ok").encode()
         try:
             for name in sys.argv[1:]:
                 # One attempt at any address, so that DNS round robin and a virtual IP are comparable.
@@ -35,4 +40,9 @@ class Server(socketserver.ThreadingTCPServer):
 
 
 signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
-Server(("", 80), Handler).serve_forever()
+if os.getenv("CRASH_AFTER") == "0":
+    sys.exit("crashed")
+signal.signal(signal.SIGALRM, lambda *_: os._exit(1))
+signal.alarm(int(os.getenv("CRASH_AFTER", "0")))
+time.sleep(int(os.getenv("LISTEN_AFTER", "0")))
+Server(("", int(os.getenv("PORT", "80"))), Handler).serve_forever()

@@ -15,13 +15,15 @@ class Request(NamedTuple):
     sent: float
     address: str
     error: str
+    body: bytes
 
 
-def request(address, port):
-    sent = time.monotonic()
-    connection = http.client.HTTPConnection(address, port, timeout=TIMEOUT_SECONDS)
+def request(address, port, delay=0):
+    """The application waits `delay` seconds before it answers."""
+    sent, body = time.monotonic(), b""
+    connection = http.client.HTTPConnection(address, port, timeout=TIMEOUT_SECONDS + delay)
     try:
-        connection.request("GET", "/", headers={"Host": HOST})
+        connection.request("GET", "/", headers={"Host": HOST, "Delay": delay})
         response = connection.getresponse()
         body = response.read()
         error = "" if response.status == 200 else f"{response.status} {body[:80]!r}"
@@ -29,23 +31,23 @@ def request(address, port):
         error = repr(failure)
     finally:
         connection.close()
-    late = time.monotonic() - sent > TIMEOUT_SECONDS
-    return Request(sent, address, error or ("answered too late" if late else ""))
+    late = time.monotonic() - sent > TIMEOUT_SECONDS + delay
+    return Request(sent, address, error or ("answered too late" if late else ""), body)
 
 
 class Client:
-    def __init__(self, addresses, port):
+    def __init__(self, addresses, port, delay=0):
         self._stopped = threading.Event()
         self._requests = []
-        self._thread = threading.Thread(target=self._send, args=(addresses, port), daemon=True)
+        self._thread = threading.Thread(target=self._send, args=(addresses, port, delay), daemon=True)
         self._thread.start()
 
-    def _send(self, addresses, port):
-        with ThreadPoolExecutor(64) as pool:
+    def _send(self, addresses, port, delay):
+        with ThreadPoolExecutor(64 + int(delay / INTERVAL_SECONDS)) as pool:
             for address in itertools.cycle(addresses):
                 if self._stopped.wait(INTERVAL_SECONDS):
                     return
-                self._requests.append(pool.submit(request, address, port))
+                self._requests.append(pool.submit(request, address, port, delay))
 
     def stop(self):
         self._stopped.set()
