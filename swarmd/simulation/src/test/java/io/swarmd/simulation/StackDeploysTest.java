@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.BoolValue;
 import io.grpc.Context;
+import io.swarmd.alerts.StatusBoard;
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.RemoveServiceRequest;
@@ -31,13 +32,19 @@ import io.swarmd.model.image.ImageName;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.simulation.DeployedStack.Program;
 import io.swarmd.simulation.cluster.SimulatedManager;
+import io.swarmd.stacks.StacksFeature;
+import io.swarmd.store.Store;
 import io.swarmd.store.Table;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.image.UnneededImages;
+import io.swarmd.store.stack.TaskProbes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -383,5 +390,25 @@ class StackDeploysTest {
         ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder().addAdmins("root").addTeams(team)).build(),
         new Answers().then(responses::add));
     shop.await(() -> !responses.isEmpty());
+  }
+
+  @Test
+  void failedDeployIsAProblemUntilSomebodyKeepsTheOldVersion() {
+    given(worker(1));
+    shop.deploy(shop.spec("worker", 2, Program.CRASHES));
+
+    assertThat(problems()).containsExactly("deploy Failed", "stack Running");
+    assertThat(shop.rollBack(2).getNotesList()).containsExactly("revision 2 failed when it was deployed");
+    assertThat(shop.rollBack(0).getRollbackTo()).isEqualTo(1);
+    assertThat(problems()).isEmpty();
+  }
+
+  private List<String> problems() {
+    SimulatedManager leader = shop.swarm.cluster.leader().orElseThrow();
+    Store store = leader.store().orElseThrow();
+    StacksFeature stacks =
+        new StacksFeature(store, ImageLookup.NONE, TaskProbes.NONE, _ -> Optional.empty(), (_, _) -> List.of(), (_, _, _) -> { });
+    return new StatusBoard(List.of(stacks)).source(shop.swarm.environment, store, leader.members()).current().stream()
+        .filter(StatusRules::isProblem).map(status -> status.getKind() + " " + status.getState()).toList();
   }
 }

@@ -87,7 +87,8 @@ public final class StatusList {
       return runs ? StateName.RUNNING.with(Level.OK, "") : status;
     }
     if (StatusRules.isProblem(worst) && runs && !StateName.AWAITING_PROMOTION.isStateOf(worst)) {
-      status.setState(StateName.DEGRADED.toString());
+      // A failed deploy is the worst only if all services work.
+      status.setState((worst.getKind().equals(StatusRules.DEPLOY) ? StateName.RUNNING : StateName.DEGRADED).toString());
     }
     status.setNextStep(worst.getNextStep())
         .setReason(worst.getKind() + " " + worst.getName() + ": " + worst.getState().toLowerCase(Locale.ROOT));

@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.StackRevision;
+import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
@@ -123,6 +124,10 @@ public final class StackProgress {
   private void show(DeployStep step, Function<String, Snapshot> snapshots, Instant leaderTime) {
     try {
       Service stored = snapshots.apply(step.getServiceId()).service();
+      // The deploy has failed since its revision was read, and these are the old tasks.
+      if (step.getVerified() && UpdateReason.of(stored.getUpdateStatus()).isFailure()) {
+        return;
+      }
       if (named(step.getName()).isEmpty()) {
         services.add(new WatchedService(stored, leaderTime));
       }

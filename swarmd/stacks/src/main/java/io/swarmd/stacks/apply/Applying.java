@@ -1,6 +1,7 @@
 package io.swarmd.stacks.apply;
 
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.DeployStep;
@@ -38,6 +39,7 @@ final class Applying implements Phase {
   private final Environment environment;
   private final CheckContext context;
   private final Map<String, ServiceCheck> checks = new HashMap<>();
+  private final Map<ServiceSpec, String> digests = new HashMap<>();
   private Optional<Instant> watchEnd = Optional.empty();
   private List<DeployStep> lastWrites = List.of();
   private Optional<DeployFailure> rejection = Optional.empty();
@@ -88,7 +90,7 @@ final class Applying implements Phase {
       return Optional.empty();
     }
     ServiceTasks tasks = new ServiceTasks(service.get(), stack.store());
-    if (Specs.taskDigest(service.get().getSpec()).equals(step.getTaskDigest())) {
+    if (digests.computeIfAbsent(service.get().getSpec(), Specs::taskDigest).equals(step.getTaskDigest())) {
       return step.getProgress() != Progress.DONE ? Optional.empty()
           : check(step).afterReady(revision, step, tasks, now).flatMap(failure -> fail(revision, failure));
     }
@@ -164,12 +166,25 @@ final class Applying implements Phase {
     boolean isWatched = isVerified(revision) || hasTimedTrial(stack);
     return Optional.of(editor -> {
       editor.snapshot(revision.getNumber());
+      if (revision.getRollbackTo() != 0) {
+        markBaseAsBad(editor, revision);
+      }
       editor.revision(revision.getNumber()).setState(State.WATCHING).clearWaitsFor()
           .setWaitMessage("managers watch the new version for crashes and errors");
       if (!isWatched) {
         succeed(editor, revision);
       }
     });
+  }
+
+  /** Otherwise a second rollback would return to the version that this one has left. */
+  private static void markBaseAsBad(StackEditor editor, StackRevision rollback) {
+    Map<String, ServiceSpec> left = editor.view().specs(rollback.getBase());
+    if (!Specs.isSameStack(left, editor.view().currentSpecs())) {
+      editor.history().getRevisionsBuilderList().stream()
+          .filter(revision -> Specs.isSameStack(editor.view().specs(revision.getNumber()), left))
+          .forEach(StackRevision.Builder::clearGood);
+    }
   }
 
   private Optional<Consumer<StackEditor>> watch(StackView stack, StackRevision revision, Instant now) {

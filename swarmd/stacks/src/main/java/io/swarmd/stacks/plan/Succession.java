@@ -24,19 +24,7 @@ final class Succession {
     Optional<StackRevision> open = stack.view().newest().filter(StackRecord::isActive);
     open.ifPresent(revision -> end(stack, revision, target));
     long base = open.filter(revision -> revision.getState() == State.APPLYING).map(StackRevision::getBase).orElse(0L);
-    if (base == 0) {
-      base = recordCurrent(stack);
-    }
-    if (target.isRollback()) {
-      // Otherwise a second rollback would return to the version that this one leaves.
-      Map<String, ServiceSpec> current = stack.view().currentSpecs();
-      if (!Specs.isSameStack(stack.view().specs(target.rollbackTo()), current)) {
-        stack.history().getRevisionsBuilderList().stream()
-            .filter(revision -> Specs.isSameStack(stack.view().specs(revision.getNumber()), current))
-            .forEach(StackRevision.Builder::clearGood);
-      }
-    }
-    return base;
+    return base == 0 ? recordCurrent(stack) : base;
   }
 
   private static void end(StackEditor stack, StackRevision open, Target target) {

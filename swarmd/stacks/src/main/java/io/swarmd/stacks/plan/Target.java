@@ -18,6 +18,7 @@ import io.swarmd.model.stack.StackRecord;
 import io.swarmd.stacks.revision.EarlierStack;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackView;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,10 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
     EarlierStack earlier = EarlierStack.of(stack.specs(number), stack.currentSpecs());
     List<RevisionService> services = earlier.specs().values().stream()
         .map(spec -> RevisionService.newBuilder().setSpec(renewed(spec, stack)).build()).toList();
-    return new Target(services, name -> !earlier.untouched().contains(name), number, Optional.empty(), earlier.notes());
+    List<String> notes = new ArrayList<>(earlier.notes());
+    StackRecord.find(stack.history(), number).filter(revision -> revision.getState() == State.FAILED)
+        .ifPresent(_ -> notes.add("revision " + number + " failed when it was deployed"));
+    return new Target(services, name -> !earlier.untouched().contains(name), number, Optional.empty(), notes);
   }
 
   /** Replicas, logins and replaced passwords stay as they are. */
@@ -90,9 +94,20 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
     return number;
   }
 
-  /** After a deploy that did not succeed it may be the one that runs, so {@code deploy || rollback} goes no further back. */
+  /**
+   * After a deploy that did not succeed it may be the one that runs, so {@code deploy || rollback} goes no further back. Neither
+   * does a rollback that is repeated before it has switched.
+   */
   public static long lastGood(StackView stack) {
-    boolean undoesNewest = stack.newest().filter(newest -> !newest.getGood()).isPresent();
+    StackRevision newest = stack.newest().orElse(StackRevision.getDefaultInstance());
+    boolean isRollback = newest.getRollbackTo() != 0;
+    if (isRollback && newest.getState() == State.APPLYING) {
+      return kept(newest.getRollbackTo(), stack);
+    }
+    if (isRollback && newest.getRestored()) {
+      return newest.getBase();
+    }
+    boolean undoesNewest = !newest.getGood() && !(isRollback && newest.getState() == State.WATCHING);
     return stack.history().getRevisionsList().reversed().stream().filter(revision -> revision.getGood() && revision.getKept())
         .map(StackRevision::getNumber)
         .filter(number -> undoesNewest || !Specs.isSameStack(stack.specs(number), stack.currentSpecs())).findFirst()
