@@ -29,6 +29,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.model.image.ImageName;
+import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.StackRecord;
@@ -267,7 +268,9 @@ class StackDeploysTest {
         EndpointSpec.newBuilder().addPorts(PortConfig.newBuilder().setPublishedPort(81).setTargetPort(8080)).build();
     given(shop.spec("one", 1, Program.GOOD).setEndpoint(port));
 
-    assertThat(shop.deploy(shop.spec("two", 2, Program.CRASHES).setEndpoint(port)).getRestored()).isTrue();
+    assertThat(shop.deploy(shop.spec("two", 2, Program.CRASHES).setEndpoint(port)).getFailure().getReason())
+        .isEqualTo(Reason.TASK_EXITED);
+    assertThat(shop.deploy(shop.spec("two", 3, Program.WRONG_PORT).setEndpoint(port)).getRestored()).isTrue();
 
     assertThat(shop.running()).containsExactly("one:1");
   }
@@ -410,5 +413,37 @@ class StackDeploysTest {
         new StacksFeature(store, ImageLookup.NONE, TaskProbes.NONE, _ -> Optional.empty(), (_, _) -> List.of(), (_, _, _) -> { });
     return new StatusBoard(List.of(stacks)).source(shop.swarm.environment, store, leader.members()).current().stream()
         .filter(StatusRules::isProblem).map(status -> status.getKind() + " " + status.getState()).toList();
+  }
+
+  @Test
+  void fixOfAWrongPortPasses() {
+    given(web(1, Program.WRONG_PORT));
+
+    assertThat(shop.deploy(web(2, Program.GOOD)).getGood()).isTrue();
+  }
+
+  @Test
+  void editOfAnUnverifiedVersionIsVerifiedToo() {
+    given(web(1, Program.GOOD));
+    ServiceSpec.Builder bad = web(2, Program.WRONG_PORT);
+    bad.getAnnotationsBuilder().putLabels(DeployLabels.TIMEOUT, "20s");
+
+    shop.submit(shop.request(bad));
+    shop.swarm.update("shop_web", spec -> spec.getTaskBuilder().getContainerBuilder().addEnv("A=1"));
+
+    assertThat(shop.outcome().getFailure().getMessage()).endsWith("(waited 20s)");
+    assertThat(shop.swarm.service("shop_web").getSpec()).isEqualTo(web(1, Program.GOOD).build());
+    assertThat(shop.outages).isEmpty();
+  }
+
+  @Test
+  void rollbackSkipsARevisionThatCrashedAfterItsWatchWasCutShort() {
+    given(web(1, Program.GOOD));
+    shop.submit(shop.request(web(2, Program.CRASHES_LATE)));
+    shop.await(() -> shop.newest().getState() == State.WATCHING);
+    shop.deploy(web(3, Program.CRASHES));
+    shop.advance(30);
+
+    assertThat(shop.rollBack(0).getRollbackTo()).isEqualTo(1);
   }
 }

@@ -153,10 +153,10 @@ public final class KnownLabels {
       rollout(RolloutPolicy.PROMOTE, "`true`", "promotes the waiting version; is not stored"),
 
       service(DeployLabels.VERIFY, "`false`", "excludes it from the [verification of deploys](../services/deploys.md)")
-          .members(FREE).since(Release.SIXTH, NOBODY).unversioned()
+          .members(FREE).since(Release.SIXTH, NOBODY)
           .rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
       service(DeployLabels.TIMEOUT, "`10m`", "how long a new version may take to serve; the default is 3 minutes")
-          .members(FREE).since(Release.SIXTH, NOBODY).unversioned()
+          .members(FREE).since(Release.SIXTH, NOBODY)
           .rejectedUnless(value -> DeployLabels.parseTimeout(value).isPresent(), "is not a duration such as 90s or 10m"),
       option(ServiceOption.SHARED_VOLUMES, SWITCH,
           "allows a [second writer](../services/local-volumes.md#second-writers) on its volumes")

@@ -12,7 +12,7 @@ public final class RolloutText {
   /** What the user who has changed the service can do next; empty unless a version waits for a promotion. */
   public static Optional<String> advice(Service service) {
     Rollout rollout = service.getRollout();
-    if (!rollout.hasTrial() || rollout.getTrial().getPromote()) {
+    if (!rollout.hasTrial() || rollout.getTrial().getPromote() || rollout.getOfDeploy()) {
       return Optional.empty();
     }
     String after = service.getSpec().getAnnotations().getLabelsOrDefault(RolloutPolicy.FOR, "").strip();

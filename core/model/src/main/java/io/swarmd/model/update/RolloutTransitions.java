@@ -1,5 +1,6 @@
 package io.swarmd.model.update;
 
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateStatus.UpdateState;
@@ -37,6 +38,9 @@ public final class RolloutTransitions {
     if (before.getRollout().getOfDeploy() && !SpecChange.replacesTasks(before, changed.build())) {
       return withPrevious(changed, atPrevious(before)).setUpdateStatus(before.getUpdateStatus());
     }
+    if (before.getRollout().getOfDeploy() && tried && editsSameVersion(before.getSpec(), changed.getSpec())) {
+      return beginForDeploy(before, changed).setUpdateStatus(before.getUpdateStatus());
+    }
     if (before.getRollout().getOfDeploy()) {
       changed.getRolloutBuilder().clearOfDeploy();
     }
@@ -64,6 +68,15 @@ public final class RolloutTransitions {
       continueTrial(before, changed, policy.get());
     }
     return promotes ? promotionRequested(changed, policy.get()) : changed;
+  }
+
+  /** An edit such as a new variable must not put the version live that a deploy has not verified yet. */
+  private static boolean editsSameVersion(ServiceSpec tried, ServiceSpec edited) {
+    ContainerSpec before = tried.getTask().getContainer();
+    ContainerSpec after = edited.getTask().getContainer();
+    return before.getImage().equals(after.getImage()) && before.getMountsList().equals(after.getMountsList())
+        && tried.getEndpoint().getPortsList().equals(edited.getEndpoint().getPortsList())
+        && tried.getAnnotations().equals(edited.getAnnotations());
   }
 
   /** Turns a change that a stack's deploy has just written into a blue-green trial. */

@@ -50,7 +50,9 @@ final class VersionRules {
     }
     for (int at = 0; at < versions.size(); at++) {
       ServiceVersion version = versions.get(at);
-      if (version.getNumber() != present - versions.size() + 1 + at) {
+      long expected = present - versions.size() + 1 + at;
+      // The last good version outlives newer ones.
+      if (at == 0 && versions.size() > RETAINED_VERSIONS ? version.getNumber() > expected : version.getNumber() != expected) {
         violations.add("versions of service " + service.getId() + " are not in order: " + version.getNumber());
       }
       if (at > 0 && version.getSpec().equals(versions.get(at - 1).getSpec())) {

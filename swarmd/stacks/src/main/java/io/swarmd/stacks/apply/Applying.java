@@ -90,9 +90,13 @@ final class Applying implements Phase {
       return Optional.empty();
     }
     ServiceTasks tasks = new ServiceTasks(service.get(), stack.store());
-    if (digests.computeIfAbsent(service.get().getSpec(), Specs::taskDigest).equals(step.getTaskDigest())) {
+    String digest = digests.computeIfAbsent(service.get().getSpec(), Specs::taskDigest);
+    if (digest.equals(step.getTaskDigest())) {
       return step.getProgress() != Progress.DONE ? Optional.empty()
           : check(step).afterReady(revision, step, tasks, now).flatMap(failure -> fail(revision, failure));
+    }
+    if (service.get().getRollout().getOfDeploy() && service.get().getRollout().hasTrial()) {
+      return Optional.of(editor -> editor.step(revision.getNumber(), step.getName()).setTaskDigest(digest));
     }
     // Only a rollback of an unfinished update leaves no previous spec.
     if (!service.get().hasPreviousSpec()) {
@@ -149,8 +153,7 @@ final class Applying implements Phase {
       }
     }
     if (waiting.isEmpty()) {
-      long seenVersion = stack.store().version();
-      return Optional.of(editor -> new StepWriter(environment, editor, revision).complete(stage, seenVersion));
+      return Optional.of(editor -> new StepWriter(environment, editor, revision).complete(stage, stack));
     }
     Map.Entry<String, String> first =
         waiting.entrySet().stream().filter(entry -> !entry.getValue().isEmpty()).findFirst().orElse(waiting.firstEntry());

@@ -78,7 +78,7 @@ public final class DeployLoop extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.RESOURCE, Table.SERVICE, Table.TASK).lookingUp(Table.NODE, Table.SECRET);
+    return Interest.in(Table.RESOURCE, Table.SERVICE, Table.TASK).lookingUp(Table.NODE, Table.SECRET, Table.NETWORK);
   }
 
   @Override

@@ -125,7 +125,7 @@ final class Restoring implements Phase {
       return Optional.empty();
     }
     if (earlier.isEmpty()) {
-      return current.map(service -> editor -> writer(editor, revision).remove(service));
+      return current.map(_ -> editor -> editor.view().service(step.getName()).ifPresent(writer(editor, revision)::remove));
     }
     return earlier.filter(_ -> current.isPresent() || step.getAction() != Action.UPDATE)
         .map(spec -> editor -> revert(editor, revision, spec));

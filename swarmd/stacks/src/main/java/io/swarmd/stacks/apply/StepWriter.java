@@ -106,13 +106,21 @@ final class StepWriter {
     return !Specs.isJob(next) && Specs.shareData(pruned, next) && old.filter(spec -> Specs.shareData(pruned, spec)).isEmpty();
   }
 
-  /** Switches the traffic of all these services together. Exits before that version of the store no longer count. */
-  void complete(List<DeployStep> steps, long seenVersion) {
+  /**
+   * Switches the traffic of all these services together.
+   *
+   * @param verified the state in which they were ready; earlier exits no longer count
+   */
+  void complete(List<DeployStep> steps, StackView verified) {
+    if (!steps.stream().map(DeployStep::getName).allMatch(name ->
+        verified.service(name).map(Service::getSpec).equals(stack.view().service(name).map(Service::getSpec)))) {
+      return;
+    }
     for (DeployStep step : steps) {
       stack.view().service(step.getName()).filter(service -> service.getRollout().getOfDeploy())
           .filter(service -> service.getRollout().hasTrial()).ifPresent(service ->
               stack.tx().update(Table.SERVICE, RolloutTransitions.promotedByDeploy(service.toBuilder()).build()));
-      stack.step(revision.getNumber(), step.getName()).setProgress(Progress.DONE).setWrittenAt(seenVersion);
+      stack.step(revision.getNumber(), step.getName()).setProgress(Progress.DONE).setWrittenAt(verified.store().version());
     }
   }
 }

@@ -206,9 +206,21 @@ final class DeployPlan {
 
   private boolean needsVerification(String name) {
     ServiceSpec spec = after.get(name).getSpec();
-    return !Schedule.isJobOrScheduled(spec) && VolumeWriter.isActive(spec) && before.service(name).filter(old ->
-        SpecChange.replacesTasks(old, after.get(name)) || !Specs.declaredPorts(spec).containsAll(
-            Specs.declaredPorts(old.getSpec()))).isPresent();
+    return !Schedule.isJobOrScheduled(spec) && VolumeWriter.isActive(spec) && predecessor(name)
+        .filter(old -> isRenamed(name) || SpecChange.replacesTasks(old, after.get(name))
+            || !Specs.declaredPorts(spec).containsAll(Specs.declaredPorts(old.getSpec()))).isPresent();
+  }
+
+  private boolean isRenamed(String name) {
+    return before.service(name).isEmpty() && predecessor(name).isPresent();
+  }
+
+  /** The service itself, or the pruned one whose published port or route it takes over. */
+  private Optional<Service> predecessor(String name) {
+    ServiceSpec spec = after.get(name).getSpec();
+    return before.service(name).or(() -> steps.values().stream().filter(step -> step.getAction() == Action.REMOVE)
+        .flatMap(step -> before.service(step.getName()).stream())
+        .filter(old -> Specs.sharePort(old.getSpec(), spec) || Specs.shareRoute(old.getSpec(), spec)).findFirst());
   }
 
   /** The tasks of a superseded deploy may be broken, so its baseline still counts. */
@@ -217,12 +229,12 @@ final class DeployPlan {
     if (known.isPresent() || Overlap.ownRules(after.get(name).getSpec()).isPresent()) {
       return CompletableFuture.completedFuture(known);
     }
-    return parts.baselines().of(new ServiceTasks(before.service(name).orElseThrow(), before.store()));
+    return parts.baselines().of(new ServiceTasks(predecessor(name).orElseThrow(), before.store()));
   }
 
   private void chooseMethod(String name, Optional<Baseline> baseline, Overlap overlap) {
     DeployStep.Builder step = steps.get(name);
-    Service old = before.service(name).orElseThrow();
+    Service old = predecessor(name).orElseThrow();
     Optional<String> ownRules = Overlap.ownRules(after.get(name).getSpec());
     if (ownRules.isPresent()) {
       step.setNoOverlapReason(ownRules.get());
@@ -230,7 +242,15 @@ final class DeployPlan {
     }
     step.setVerified(true);
     baseline.ifPresent(step::setBaseline);
-    if (SpecChange.replacesTasks(old, after.get(name))) {
+    if (isRenamed(name)) {
+      // It may be another program, so only what the files declare counts.
+      baseline.ifPresent(known -> step.getBaselineBuilder().clearPorts()
+          .addAllPorts(known.getPortsList().stream().filter(known.getDeclaredPortsList()::contains).toList()));
+      ServiceSpec spec = after.get(name).getSpec();
+      if (Specs.sharePort(old.getSpec(), spec) || Specs.shareData(old.getSpec(), spec)) {
+        step.setNoOverlapReason("it takes over the published port or the data of " + Specs.name(old.getSpec()));
+      }
+    } else if (SpecChange.replacesTasks(old, after.get(name))) {
       overlap.obstacle(old, after.get(name), baseline).ifPresentOrElse(step::setNoOverlapReason, () -> step.setOverlaps(true));
     }
   }

@@ -4,10 +4,8 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
-import io.swarmd.model.route.Route;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.stacks.revision.Specs;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -88,7 +86,7 @@ final class Stages {
     specs.forEach((other, spec) -> {
       if (Specs.sharePort(old, spec)) {
         step.setStage(Math.min(step.getStage(), steps.get(other).getStage()));
-      } else if (!Collections.disjoint(Route.names(old.getAnnotations()), Route.names(spec.getAnnotations()))) {
+      } else if (Specs.shareRoute(old, spec)) {
         step.setStage(Math.max(step.getStage(), steps.get(other).getStage()));
       }
     });

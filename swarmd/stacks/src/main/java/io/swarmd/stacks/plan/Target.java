@@ -15,9 +15,12 @@ import io.swarmd.controlapi.service.Versions;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.stacks.revision.EarlierStack;
+import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackView;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -109,10 +112,21 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
     }
     boolean undoesNewest = !newest.getGood() && !(isRollback && newest.getState() == State.WATCHING);
     return stack.history().getRevisionsList().reversed().stream().filter(revision -> revision.getGood() && revision.getKept())
-        .map(StackRevision::getNumber)
+        .filter(revision -> !crashedUnwatched(revision, stack)).map(StackRevision::getNumber)
         .filter(number -> undoesNewest || !Specs.isSameStack(stack.specs(number), stack.currentSpecs())).findFirst()
         .orElseThrow(() -> Refusal.failedPrecondition(
             "stack " + stack.name() + " has no earlier good revision: see 'swarmctl stack history " + stack.name() + "'"));
+  }
+
+  /** The next deploy ends the watch of a revision early, so the running one may count as good although it crashes. */
+  private static boolean crashedUnwatched(StackRevision revision, StackView stack) {
+    Instant end = WireTime.instant(revision.getEndedAt());
+    boolean wasCutShort = StackRecord.find(stack.history(), revision.getNumber() + 1)
+        .filter(next -> next.getCreatedAt().equals(revision.getEndedAt())).isPresent();
+    return wasCutShort && revision.getStepsList().stream().filter(DeployStep::getVerified)
+        .anyMatch(step -> stack.service(step.getName())
+            .filter(service -> Specs.taskDigest(service.getSpec()).equals(step.getTaskDigest()))
+            .filter(service -> new ServiceTasks(service, stack.store()).keepsFailingSince(end)).isPresent());
   }
 
   boolean isRollback() {

@@ -13,13 +13,20 @@ import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.progress.ServiceProgress;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.route.RouteTable;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +34,28 @@ import java.util.Optional;
 /** The tasks of one service, as a deploy judges them. Pure. */
 public record ServiceTasks(Service service, StoreView view) {
 
+  private static final Duration EARLY_EXIT = Duration.ofMinutes(2);
+
   private Collection<Task> all() {
     return view.find(Index.TASK_BY_SERVICE, service.getId());
+  }
+
+  /** The routes to these tasks, also those in Traefik's labels. */
+  public List<Route> routes() {
+    Service version = service.toBuilder().clearRollout().build();
+    return UnreadableRecordException.skipping(() -> RouteTable.requestedBy(version, view)).orElse(List.of()).stream()
+        .filter(route -> route.redirect().isEmpty()).toList();
+  }
+
+  /** Whether tasks of the current spec have failed since then, and all of them early. */
+  public boolean keepsFailingSince(Instant since) {
+    List<Task> failed = current().stream().filter(task -> task.getStatus().getState() == TaskState.FAILED)
+        .filter(task -> !task.getStatus().getNodeWasAway() && endOf(task).isAfter(since)).toList();
+    return !failed.isEmpty() && failed.stream().allMatch(task -> endOf(task).isBefore(TaskTime.made(task).plus(EARLY_EXIT)));
+  }
+
+  private static Instant endOf(Task task) {
+    return WireTime.instant(task.getStatus().getAppliedAt());
   }
 
   /** Those that run and get traffic, of any version. */

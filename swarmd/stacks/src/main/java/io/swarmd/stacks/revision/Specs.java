@@ -14,6 +14,7 @@ import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.storage.VolumeWriter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,15 +64,24 @@ public final class Specs {
 
   /** The TCP ports in the container that published ports and routes lead to. */
   public static Set<Integer> declaredPorts(ServiceSpec spec) {
+    return declaredPorts(spec, Route.of(spec.getAnnotations()));
+  }
+
+  public static Set<Integer> declaredPorts(ServiceSpec spec, List<Route> routes) {
     Stream<Integer> published = spec.getEndpoint().getPortsList().stream()
         .filter(port -> port.getProtocol() == PortConfig.Protocol.TCP).map(PortConfig::getTargetPort);
-    return Stream.concat(published, Route.of(spec.getAnnotations()).stream().map(Route::port)).filter(port -> port > 0)
+    return Stream.concat(published,
+            routes.stream().filter(route -> route.redirect().isEmpty()).map(route -> route.portIn(spec.getEndpoint())))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
   public static boolean sharePort(ServiceSpec one, ServiceSpec other) {
     return PortConflict.withOthers(one.getEndpoint(), "", List.of(Service.newBuilder().setId(name(other)).setSpec(other).build()))
         .isPresent();
+  }
+
+  public static boolean shareRoute(ServiceSpec one, ServiceSpec other) {
+    return !Collections.disjoint(Route.names(one.getAnnotations()), Route.names(other.getAnnotations()));
   }
 
   public static boolean shareData(ServiceSpec one, ServiceSpec other) {

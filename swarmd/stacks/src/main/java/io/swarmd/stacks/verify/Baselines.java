@@ -42,7 +42,7 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
     // A node that is too busy to respond is no reason to check less.
     CompletableFuture<Optional<Served>> probe = probes.probe(oldest, spec.getAnnotations()).exceptionally(_ -> assumed(spec));
     loop.schedule(TIMEOUT, () -> probe.complete(assumed(spec)));
-    return probe.thenApply(served -> served.map(known -> baseline(known, spec, total)));
+    return probe.thenApply(served -> served.map(known -> baseline(known, tasks, total)));
   }
 
   private static Optional<Served> assumed(ServiceSpec spec) {
@@ -51,8 +51,8 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
     return Optional.of(new Served(Specs.declaredPorts(spec), routes)).filter(served -> !served.ports().isEmpty());
   }
 
-  private static Baseline baseline(Served served, ServiceSpec spec, Counts total) {
-    Set<Integer> declared = Specs.declaredPorts(spec);
+  private static Baseline baseline(Served served, ServiceTasks tasks, Counts total) {
+    Set<Integer> declared = Specs.declaredPorts(tasks.service().getSpec(), tasks.routes());
     return Baseline.newBuilder().addAllDeclaredPorts(declared).setErrorRatio((double) total.bad() / Math.max(1, total.all()))
         .addAllPorts(served.ports().stream().filter(port -> port < FIRST_EPHEMERAL_PORT || declared.contains(port)).sorted()
             .limit(MAX_PORTS).toList())

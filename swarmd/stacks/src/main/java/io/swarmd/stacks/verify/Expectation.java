@@ -15,18 +15,19 @@ import java.util.stream.Collectors;
  * What the tasks of a new version must serve, because the old ones did. Pure.
  *
  * @param needsAnyPort whether they must listen at all
+ * @param fixedPorts all declared ports, if the old tasks lacked some; a version that listens on these needs no others
  */
-record Expectation(Set<Integer> ports, Set<String> routes, boolean needsAnyPort) {
+record Expectation(Set<Integer> ports, Set<String> routes, boolean needsAnyPort, Set<Integer> fixedPorts) {
 
   static final int SERVER_ERROR = 500;
-  static final Expectation NOTHING = new Expectation(Set.of(), Set.of(), false);
+  static final Expectation NOTHING = new Expectation(Set.of(), Set.of(), false, Set.of());
 
   /** @param isRollback then the baseline is of a version that may listen on wrong ports */
-  static Expectation of(Baseline old, ServiceSpec next, boolean isRollback) {
+  static Expectation of(Baseline old, ServiceSpec next, List<Route> nextRoutes, boolean isRollback) {
     if (hasHealthCheck(next)) {
       return NOTHING;
     }
-    Set<Integer> declared = Specs.declaredPorts(next);
+    Set<Integer> declared = Specs.declaredPorts(next, nextRoutes);
     Set<Integer> ports = new TreeSet<>(old.getPortsList());
     boolean hasMoved = ports.removeIf(port -> old.getDeclaredPortsList().contains(port) && !declared.contains(port));
     if (hasMoved) {
@@ -36,8 +37,9 @@ record Expectation(Set<Integer> ports, Set<String> routes, boolean needsAnyPort)
       ports.retainAll(declared);
     }
     Set<String> routes = new TreeSet<>(old.getRoutesList());
-    routes.retainAll(Route.names(next.getAnnotations()));
-    return new Expectation(ports, routes, isRollback && old.getPortsCount() > 0);
+    routes.retainAll(nextRoutes.stream().map(Route::name).toList());
+    boolean wasBroken = !old.getPortsList().containsAll(old.getDeclaredPortsList());
+    return new Expectation(ports, routes, isRollback && old.getPortsCount() > 0, wasBroken ? declared : Set.of());
   }
 
   private static boolean hasHealthCheck(ServiceSpec spec) {
@@ -49,7 +51,8 @@ record Expectation(Set<Integer> ports, Set<String> routes, boolean needsAnyPort)
   Optional<String> fault(Served served) {
     String actual = served.ports().isEmpty() ? ""
         : ", only on " + served.ports().stream().sorted().map(Object::toString).collect(Collectors.joining(", "));
-    return ports.stream().filter(port -> !served.ports().contains(port)).findFirst()
+    boolean isFixed = !fixedPorts.isEmpty() && served.ports().containsAll(fixedPorts);
+    return ports.stream().filter(port -> !isFixed && !served.ports().contains(port)).findFirst()
         .map(port -> "does not listen on port " + port + actual)
         .or(() -> Optional.of("listens on no port").filter(_ -> needsAnyPort && served.ports().isEmpty()))
         .or(() -> routes.stream().filter(route -> served.statuses().getOrDefault(route, 0) >= SERVER_ERROR).findFirst()

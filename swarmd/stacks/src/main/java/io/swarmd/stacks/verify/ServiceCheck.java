@@ -99,7 +99,7 @@ public final class ServiceCheck {
     boolean othersStart = revision.getStepsList().stream().anyMatch(other -> other.getStage() == step.getStage()
         && !other.getName().equals(step.getName()) && !other.getOverlaps()
         && (other.getAction() == Action.CREATE || other.getAction() == Action.UPDATE));
-    if (step.getOverlaps() || step.getWasPaused()) {
+    if (step.getOverlaps() || step.getWasPaused() || (step.getVerified() && step.getAction() == Action.CREATE)) {
       return othersStart ? Math.clamp(2 * step.getReplicas(), 2, Integer.MAX_VALUE) : 0;
     }
     return step.getVerified() ? 0 : Integer.MAX_VALUE;
@@ -132,7 +132,7 @@ public final class ServiceCheck {
 
   private Optional<DeployFailure> probe(StackRevision revision, DeployStep step, ServiceTasks tasks, Instant now) {
     ServiceSpec spec = tasks.service().getSpec();
-    Expectation expected = Expectation.of(step.getBaseline(), spec, revision.getRollbackTo() != 0);
+    Expectation expected = Expectation.of(step.getBaseline(), spec, tasks.routes(), revision.getRollbackTo() != 0);
     List<Task> running =
         expected.equals(Expectation.NOTHING) ? List.of() : tasks.current().stream().filter(tasks::isRunning).toList();
     checks.keySet().retainAll(running.stream().map(Task::getId).collect(Collectors.toSet()));

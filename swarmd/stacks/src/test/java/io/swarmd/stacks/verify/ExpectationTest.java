@@ -22,30 +22,34 @@ class ExpectationTest {
     return ServiceSpec.newBuilder().setAnnotations(Annotations.newBuilder().putLabels(Route.LABEL, routes));
   }
 
+  private static Expectation expectation(Baseline old, ServiceSpec next, boolean isRollback) {
+    return Expectation.of(old, next, Route.of(next.getAnnotations()), isRollback);
+  }
+
   @Test
   void changedDeclaredPortReplacesTheOldOne() {
-    assertThat(Expectation.of(OLD, routed("a.test:8080").build(), false).ports()).containsExactly(8080, 9090);
+    assertThat(expectation(OLD, routed("a.test:8080").build(), false).ports()).containsExactly(8080, 9090);
   }
 
   @Test
   void whatTheOldVersionDidNotServeIsNotExpected() {
-    assertThat(Expectation.of(OLD, routed("a.test:80, b.test:81").build(), false))
-        .isEqualTo(new Expectation(Set.of(80, 9090), Set.of("a.test"), false));
+    assertThat(expectation(OLD, routed("a.test:80, b.test:81").build(), false))
+        .isEqualTo(new Expectation(Set.of(80, 9090), Set.of("a.test"), false, Set.of()));
   }
 
   @Test
   void healthCheckDecidesUnlessItIsDisabled() {
     ServiceSpec.Builder spec = routed("a.test:80");
     HealthConfig.Builder check = spec.getTaskBuilder().getContainerBuilder().getHealthcheckBuilder().addTest("CMD");
-    assertThat(Expectation.of(OLD, spec.build(), false)).isEqualTo(Expectation.NOTHING);
+    assertThat(expectation(OLD, spec.build(), false)).isEqualTo(Expectation.NOTHING);
 
     check.setTest(0, "NONE");
-    assertThat(Expectation.of(OLD, spec.build(), false).ports()).containsExactly(80, 9090);
+    assertThat(expectation(OLD, spec.build(), false).ports()).containsExactly(80, 9090);
   }
 
   @Test
   void rollbackNeedsNoPortThatOnlyTheBadVersionHas() {
-    Expectation expected = Expectation.of(Baseline.newBuilder().addPorts(81).build(), routed("a.test:80").build(), true);
+    Expectation expected = expectation(Baseline.newBuilder().addPorts(81).build(), routed("a.test:80").build(), true);
 
     assertThat(expected.unmet(new Served(Set.of(80), Map.of()))).isEmpty();
     assertThat(expected.unmet(new Served(Set.of(), Map.of()))).contains("listens on no port");
@@ -53,7 +57,7 @@ class ExpectationTest {
 
   @Test
   void timeoutIsNeitherSuccessNorFault() {
-    Expectation expected = Expectation.of(OLD, routed("a.test:80").build(), false);
+    Expectation expected = expectation(OLD, routed("a.test:80").build(), false);
     Served silent = new Served(Set.of(80, 9090), Map.of());
 
     assertThat(expected.fault(silent)).isEmpty();
