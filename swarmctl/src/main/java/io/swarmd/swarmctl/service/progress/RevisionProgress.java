@@ -162,6 +162,12 @@ public final class RevisionProgress {
     if (!failure.getTaskId().isEmpty()) {
       lines.addAll(LogTail.of(in, failure.getService(), failure.getTaskId()));
     }
+    // Their lines were printed when the revision was submitted.
+    List<String> skipped = revision.getStepsList().stream().filter(step -> step.getProgress() == DeployStep.Progress.PENDING)
+        .map(DeployStep::getName).toList();
+    if (!skipped.isEmpty()) {
+      lines.add("Not created, updated or removed: " + String.join(", ", skipped));
+    }
     revision.getNotesList().forEach(note -> lines.add("Note: " + VisibleText.value(note)));
     if (revision.getRestored()) {
       lines.add("Stack " + stack + " runs revision " + revision.getBase() + ", as before this deploy.");
