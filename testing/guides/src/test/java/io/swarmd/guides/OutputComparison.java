@@ -21,6 +21,7 @@ final class OutputComparison {
       Map.entry(Pattern.compile("\\b[0-9a-z]{12}\\b"), "ID"),
       Map.entry(Pattern.compile("\\w{3} \\w{3} [ \\d]\\d \\d\\d:\\d\\d:\\d\\d UTC \\d{4}"), "TIME"),
       Map.entry(Pattern.compile("\\b\\d+\\.\\d+\\.(\\d{8}\\.\\d{6}|0-SNAPSHOT)\\b"), "VERSION"),
+      Map.entry(Pattern.compile("\\b\\d+\\.\\d+\\.\\d+\\+dfsg\\d+\\b"), "ENGINE"),
       Map.entry(Pattern.compile("\\b10\\.0\\.\\d+\\.\\d+\\b"), "ADDRESS"),
       Map.entry(Pattern.compile("\\bUp ((\\d+|About an?|Less than a) \\w+)"), "UP"),
       Map.entry(Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[0-9:.]+Z"), "TIME"),
