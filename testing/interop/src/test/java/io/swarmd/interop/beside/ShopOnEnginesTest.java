@@ -106,7 +106,8 @@ class ShopOnEnginesTest {
       await("nothing on " + node.machine().name()).atMost(Swarm.PATIENCE).untilAsserted(() -> {
         assertThat(engines.of(node).docker("ps", "-aq").orFail()).isEmpty();
         assertThat(engines.of(node).docker("network", "ls", "-q", "--filter", "driver=swarmd").orFail()).isEmpty();
-        assertThat(node.machine().run("ls", "/run/netns").orFail().lines()).as("that of published ports").hasSize(1);
+        assertThat(node.machine().run("ls", "/run/netns").orFail().lines()).filteredOn(name -> !name.contains("-w-"))
+            .as("that of published ports, apart from its WireGuard tunnel").hasSize(1);
         assertThat(node.machine().run("ip", "-o", "link").orFail().lines())
             .noneMatch(line -> line.matches("\\d+: sw[0-9a-f]{12}.*"));
       });
