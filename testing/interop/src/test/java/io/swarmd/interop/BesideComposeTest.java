@@ -92,6 +92,8 @@ class BesideComposeTest {
     }
 
     sides.parallelStream().forEach(side -> side.up("2"));
+    await("the old version has stopped").atMost(Swarm.PATIENCE)
+        .until(() -> sides.getLast().containers().get("with-dots").size() == 1);
     compare(sides, "store 1\nmigrate 1\napp 1\nstore 2\nmigrate 2\napp 2");
 
     sides.parallelStream().forEach(Side::down);
