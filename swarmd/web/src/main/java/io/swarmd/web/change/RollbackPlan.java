@@ -56,7 +56,8 @@ record RollbackPlan(ApplyStackResponse dryRun, StackRevision newest, Map<String,
 
   private String revertedFields(String service) {
     String fields = differences.getOrDefault(service, List.of()).stream().filter(one -> !NOT_REVERTED.contains(one.field()))
-        .map(one -> new SpecDifference(one.field(), one.after(), one.before(), one.open()).summary())
+        .map(one -> new SpecDifference(one.field(), /* before= */ one.after(), /* after= */ one.before(), one.open())
+            .summary())
         .collect(Collectors.joining(", "));
     return fields.isEmpty() ? "" : ": " + fields;
   }
