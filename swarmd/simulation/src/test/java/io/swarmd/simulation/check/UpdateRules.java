@@ -157,9 +157,9 @@ final class UpdateRules {
             || now.getUpdateStatus().getMessage().startsWith(ASKED + " to version "));
   }
 
-  /** Whether a user sent the spec of a paused update again, which keeps the rollback target. */
+  /** Whether a user sent the same spec again. An unfinished or crashing version keeps its rollback target then. */
   private static boolean retried(Service before, Service now) {
-    return state(before) == UpdateState.PAUSED && !now.hasUpdateStatus() && now.getSpec().equals(before.getSpec())
+    return !now.hasUpdateStatus() && now.getSpec().equals(before.getSpec())
         && now.getSpecVersion().equals(before.getMeta().getVersion()) && now.getPreviousSpec().equals(before.getPreviousSpec());
   }
 
