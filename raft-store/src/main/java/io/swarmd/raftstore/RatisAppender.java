@@ -1,6 +1,7 @@
 package io.swarmd.raftstore;
 
 import io.swarmd.raftstore.sealing.Sealer;
+import io.swarmd.store.EntryRejectedException;
 import io.swarmd.store.ReplicatedLog;
 import io.swarmd.store.ReplicatedLog.Entry;
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class RatisAppender {
     }
     RunningNode running = node.running().orElse(null);
     if (running == null || !running.leadsIn(entry.term())) {
-      return refused("this manager does not lead in term " + entry.term());
+      return rejected("this manager does not lead in term " + entry.term());
     }
     SealedEntry sealed =
         SealedEntry.seal(sealer, clusterId, entry.term(), entry.baseVersion(), entry.bytes());
@@ -70,6 +71,9 @@ final class RatisAppender {
   }
 
   private static CompletableFuture<Void> outcome(RaftClientReply reply) {
+    if (reply.getLeaderSteppingDownException() != null) {
+      return rejected("this manager hands over its leadership");
+    }
     if (!reply.isSuccess()) {
       return CompletableFuture.failedFuture(reply.getException());
     }
@@ -78,6 +82,10 @@ final class RatisAppender {
       return refused("the entry was appended in another term and skipped");
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  private static CompletableFuture<Void> rejected(String why) {
+    return CompletableFuture.failedFuture(new EntryRejectedException(why));
   }
 
   private static CompletableFuture<Void> refused(String why) {

@@ -11,10 +11,12 @@ import io.swarmd.faults.cluster.Polling;
 import io.swarmd.faults.fault.Fault;
 import io.swarmd.faults.fault.Outages;
 import io.swarmd.faults.history.History;
+import io.swarmd.faults.history.HistoryFile;
 import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -33,8 +35,11 @@ final class FaultRun implements AutoCloseable {
   private final Managers managers;
   private final Workload workload;
   private final Outages outages = new Outages();
+  private final Optional<HistoryFile> historyFile;
 
-  private FaultRun(RandomGenerator.SplittableGenerator random, Managers managers, int clients) {
+  private FaultRun(String name, RandomGenerator.SplittableGenerator random, Managers managers, int clients) {
+    this.historyFile = Optional.ofNullable(System.getProperty("faults.histories"))
+        .map(directory -> new HistoryFile(Path.of(directory, name + "-" + System.currentTimeMillis() + ".tsv")));
     this.random = random;
     this.managers = managers;
     this.workload = Workload.start(managers.all(), clients, random.split());
@@ -52,12 +57,13 @@ final class FaultRun implements AutoCloseable {
    * @param ownClocks whether the managers' clocks can be changed
    */
   static FaultRun start(String name, int managers, int clients, long seed, boolean ownClocks) throws IOException {
-    return new FaultRun(random(seed), Managers.start(directory(name), managers, ownClocks), clients);
+    return new FaultRun(name, random(seed), Managers.start(directory(name), managers, ownClocks), clients);
   }
 
   /** Starts a cluster of another version of swarmd, with a few clients for each manager. */
   static FaultRun start(String name, int managers, long seed, BuiltProgram program) throws IOException {
-    return new FaultRun(random(seed), Managers.start(directory(name), managers, false, program), managers * CLIENTS_OF_A_MANAGER);
+    return new FaultRun(name, random(seed), Managers.start(directory(name), managers, false, program),
+        managers * CLIENTS_OF_A_MANAGER);
   }
 
   private static RandomGenerator.SplittableGenerator random(long seed) {
@@ -123,7 +129,9 @@ final class FaultRun implements AutoCloseable {
   /** Pauses the clients and returns the history so far, with the managers' copies. */
   History settled() {
     workload.pause();
-    return workload.history();
+    History history = workload.history();
+    historyFile.ifPresent(file -> file.save(history));
+    return history;
   }
 
   /** Summarizes the outages and the number of checked operations. */

@@ -24,7 +24,7 @@ class FaultsSoakTest {
       ProcessFaults.LEADER_KILLED, ProcessFaults.FOLLOWER_KILLED, ProcessFaults.ALL_KILLED,
       ProcessFaults.LEADER_KILLED_TWICE, ProcessFaults.LEADER_PAUSED, ProcessFaults.FOLLOWER_PAUSED,
       NetworkFaults.LEADER_UNPLUGGED, NetworkFaults.FOLLOWER_UNPLUGGED, NetworkFaults.LEADER_DEAF,
-      NetworkFaults.LEADER_MUTE, NetworkFaults.FOLLOWER_DEAF, NetworkFaults.LINK_CUT,
+      NetworkFaults.LEADER_MUTE, NetworkFaults.FOLLOWER_DEAF, NetworkFaults.LINK_CUT, ForwardedWritesSoakTest.ANSWERS_LOST,
       DiskFaults.LEADER_DISK_FULL, DiskFaults.FOLLOWER_DISK_FULL, DiskFaults.FILE_DAMAGED,
       DiskFaults.ALL_KILLED_FILE_DAMAGED,
       ClockFaults.LEADER_FORWARD_MINUTES, ClockFaults.LEADER_FORWARD_HOURS,

@@ -20,6 +20,9 @@ public enum ReasonCode {
   NODE_REMOVED(" was removed from swarm", String::contains),
   NODE_UNAUTHORIZED("Permission denied", String::startsWith),
   DEPENDENCY_MISSING("not found", String::startsWith),
+  /** Nothing was written. SwarmKit has the same text for an unknown outcome, so only the code counts. */
+  NOT_LEADER("", (_, _) -> false),
+  OUTCOME_UNKNOWN("outcome unknown: ", String::startsWith),
   SOURCE_NODE_FAILED("node ", String::startsWith),
   // Only read in errors of earlier releases.
   OVER_QUOTA("quota", String::contains),

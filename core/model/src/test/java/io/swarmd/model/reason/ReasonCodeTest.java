@@ -18,6 +18,8 @@ class ReasonCodeTest {
         NODE_REMOVED [ was removed from swarm]
         NODE_UNAUTHORIZED [Permission denied]
         DEPENDENCY_MISSING [not found]
+        NOT_LEADER []
+        OUTCOME_UNKNOWN [outcome unknown: ]
         SOURCE_NODE_FAILED [node ]
         OVER_QUOTA [quota]
         LOCAL_VOLUMES_UNKNOWN [ListLocalVolumes: that is for admins]

@@ -1,5 +1,7 @@
 package io.swarmd.store.local;
 
+import io.swarmd.loop.FailureCause;
+import io.swarmd.store.EntryRejectedException;
 import io.swarmd.store.ReplicatedLog;
 import io.swarmd.store.StateDigest;
 import io.swarmd.store.entry.EntryWriter;
@@ -41,7 +43,13 @@ final class EntryAppender {
       return;
     }
     append(entry.leaderTerm().term(), entry.parent().version(), bytes, new SentEntry(entry, parent, digestChain.tip()))
-        .whenComplete((nothing, failure) -> settle.accept(entry, EntryOutcome.UNKNOWN));
+        .whenComplete((nothing, failure) -> {
+          // Only callers learn of a rejection. Loops would propose again at once, for as long as a handover takes.
+          if (failure != null && FailureCause.of(failure) instanceof EntryRejectedException) {
+            entry.writers().forEach(HeadEntry.Completion::rejected);
+          }
+          settle.accept(entry, EntryOutcome.UNKNOWN);
+        });
   }
 
   /**

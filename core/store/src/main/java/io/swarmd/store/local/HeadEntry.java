@@ -36,6 +36,9 @@ record HeadEntry(LeaderTerm leaderTerm, DigestChain digestChain, StoreState pare
 
     /** The entry is committed and readable; called on the log's thread, before {@link #settled}. */
     default void committed() {}
+
+    /** The log did not take the entry; called on any thread, before {@link #settled}. */
+    default void rejected() {}
   }
 
   void report(EntryOutcome outcome) {

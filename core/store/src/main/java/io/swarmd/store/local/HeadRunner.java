@@ -126,7 +126,7 @@ final class HeadRunner {
 
   /**
    * Reports a commit as soon as the log does. Waiting for the store's loop would take longer, as it may be busy and has to be
-   * woken first. All other outcomes are reported by that loop.
+   * woken first. A rejection is reported at once too, all other outcomes by that loop.
    */
   private static final class EarlyCompletion implements HeadEntry.Completion {
 
@@ -144,6 +144,12 @@ final class HeadRunner {
     public void committed() {
       reported = true;
       committed.run();
+    }
+
+    @Override
+    public void rejected() {
+      reported = true;
+      otherwise.accept(EntryOutcome.NOT_WRITTEN);
     }
 
     @Override

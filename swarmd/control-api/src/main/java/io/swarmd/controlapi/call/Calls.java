@@ -9,6 +9,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.store.Store;
@@ -67,7 +68,7 @@ public final class Calls {
       Optional<User> user = CallingUser.current();
       Function<StoreView, R> rule = prepare.get();
       CompletableFuture<Void> visible = new CompletableFuture<>();
-      waiting.add(visible);
+      waiting.add(visible, ReasonCode.OTHER);
       awaitBarrier(visible, BARRIER_TRIES);
       return visible.thenApplyAsync(reached -> rule.apply(policy.visibleTo(user, store.view())), workers);
     });
@@ -137,7 +138,7 @@ public final class Calls {
 
   /**
    * A refusal is a read: a leader that was replaced and does not know it yet would miss objects that exist. So it is sent only
-   * once this manager is known to lead still.
+   * once this manager is known to lead still, and the writes that it saw are committed.
    */
   private <R> CompletableFuture<R> confirmed(Throwable failure, Optional<Long> term) {
     Throwable cause = FailureCause.of(failure);
@@ -145,20 +146,21 @@ public final class Calls {
         : !CODES_OF_STATE.contains(Status.fromThrowable(cause).getCode())) {
       return CompletableFuture.failedFuture(cause);
     }
-    return stillLeads(term).thenCompose(_ -> CompletableFuture.failedFuture(cause));
+    return written(_ -> term).thenCompose(_ -> stillLeads(term, StoreException.Reason.NOT_LEADER))
+        .thenCompose(_ -> CompletableFuture.failedFuture(cause));
   }
 
-  /** For the response to a write that stored nothing, which is a read too. */
+  /** For the response to a write that may have stored nothing, which is a read too. */
   public <R> CompletableFuture<R> ifStillLeading(R response) {
-    return stillLeads(store.leading()).thenApply(_ -> response);
+    return stillLeads(store.leading(), StoreException.Reason.OUTCOME_UNKNOWN).thenApply(_ -> response);
   }
 
-  private CompletableFuture<Void> stillLeads(Optional<Long> term) {
+  private CompletableFuture<Void> stillLeads(Optional<Long> term, StoreException.Reason otherwise) {
     CompletableFuture<Void> leads = new CompletableFuture<>();
-    waiting.add(leads);
+    waiting.add(leads, ReasonCode.OUTCOME_UNKNOWN);
     store.readBarrier().whenCompleteAsync((_, unconfirmed) -> {
       boolean isLeader = unconfirmed == null && term.isPresent() && store.leading().equals(term);
-      complete(leads, null, isLeader ? null : new StoreException(StoreException.Reason.NOT_LEADER));
+      complete(leads, null, isLeader ? null : new StoreException(otherwise));
     }, workers);
     return leads;
   }
@@ -175,7 +177,7 @@ public final class Calls {
 
   private <R> CompletableFuture<R> written(Function<Transaction, R> closure) {
     CompletableFuture<R> written = new CompletableFuture<>();
-    waiting.add(written);
+    waiting.add(written, ReasonCode.OUTCOME_UNKNOWN);
     if (!written.isDone()) {
       store.update(closure, Runnable::run).whenComplete((result, failure) -> complete(written, result, failure));
     }
@@ -237,7 +239,12 @@ public final class Calls {
     /** The timeout of calls. The requested change may still happen afterwards. */
     static final Duration LONGEST = Duration.ofSeconds(60);
 
-    private record Call(CompletableFuture<?> answer, long sinceNanos) {}
+    private record Call(CompletableFuture<?> answer, long sinceNanos, ReasonCode ifOverdue) {
+
+      void fail(Status status) {
+        answer.completeExceptionally(Refusal.of(status, ifOverdue, status.getDescription()));
+      }
+    }
 
     private final Environment environment;
     private final EventLoop loop;
@@ -252,12 +259,12 @@ public final class Calls {
     }
 
     /** Watches a call until it has a response. */
-    void add(CompletableFuture<?> answer) {
+    void add(CompletableFuture<?> answer, ReasonCode ifOverdue) {
       if (absence.isLong()) {
         answer.completeExceptionally(absence.explainedRefusal());
         return;
       }
-      Call call = new Call(answer, environment.monotonicNanos());
+      Call call = new Call(answer, environment.monotonicNanos(), ifOverdue);
       calls.add(call);
       answer.whenComplete((result, failure) -> calls.remove(call));
       scheduleCheck();
@@ -272,11 +279,11 @@ public final class Calls {
     private void endOverdue() {
       looking.set(false);
       if (absence.isLong()) {
-        calls.forEach(call -> call.answer.completeExceptionally(absence.explainedRefusal()));
+        calls.forEach(call -> call.fail(absence.explainedRefusal().getStatus()));
       }
       long oldest = environment.monotonicNanos() - LONGEST.toNanos();
-      calls.stream().filter(call -> call.sinceNanos < oldest).forEach(call -> call.answer.completeExceptionally(
-          Refusal.of(Status.DEADLINE_EXCEEDED, "not answered within " + LONGEST.toSeconds()
+      calls.stream().filter(call -> call.sinceNanos < oldest).forEach(call -> call.fail(
+          Status.DEADLINE_EXCEEDED.withDescription("not answered within " + LONGEST.toSeconds()
               + " s; the request may still complete, check before retrying")));
       scheduleCheck();
     }

@@ -36,6 +36,8 @@ public final class Failure {
       return switch (refused.reason()) {
         case OUT_OF_SEQUENCE -> ReasonCode.OUT_OF_SEQUENCE.name();
         case TOO_LARGE -> ReasonCode.TOO_LARGE.name();
+        case NOT_LEADER, STOPPED -> ReasonCode.NOT_LEADER.name();
+        case OUTCOME_UNKNOWN -> ReasonCode.OUTCOME_UNKNOWN.name();
         default -> ReasonCode.OTHER.name();
       };
     }

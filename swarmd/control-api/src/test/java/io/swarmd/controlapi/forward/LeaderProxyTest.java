@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -31,6 +32,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.SessionRequest;
@@ -44,7 +46,6 @@ import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.controlapi.ControlService;
-import io.swarmd.controlapi.forward.LeaderProxy.UnaryRelay;
 import io.swarmd.controlapi.health.HealthService;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
@@ -66,10 +67,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls on a follower that are forwarded to the leader, with two or three managers in one process and simulated time. */
 class LeaderProxyTest {
@@ -450,6 +454,79 @@ class LeaderProxyTest {
 
     assertThat(answer.isDone()).isTrue();
     assertThat(heartbeats).containsExactly("next:4242");
+  }
+
+  /** Sends a write to a leader that behaves as given, and then lets the next one take over. */
+  private Future<?> acrossFailover(ServerInterceptor leader, Function<ControlGrpc.ControlFutureStub, Future<?>> write) {
+    serve(LEADER.address(), leaderStore.store(), leader);
+    serve("next:4242", leaderStore.store(), listening());
+    serve("follower", followerStore.store(), calledBy(SELF), proxy(Port.CONTROL_SOCKET));
+    Future<?> answer = write.apply(ControlGrpc.newFutureStub(channel("follower")));
+    electNext();
+    return answer;
+  }
+
+  private void electNext() {
+    environment.runFor(Duration.ofMillis(500));
+    managers.put(new Member(2, "leader", "leader:4242", false, false)).put(new Member(3, "next", "next:4242", true, true));
+    environment.runFor(UnaryRelay.LAST_ANSWER.multipliedBy(2));
+  }
+
+  private UpdateServiceRequest scaling() {
+    leaderStore.commit(Service.newBuilder().setId("web").setSpec(request().getSpec()).build());
+    UpdateServiceRequest.Builder update = UpdateServiceRequest.newBuilder().setServiceId("web").setSpec(request().getSpec())
+        .setServiceVersion(leaderStore.get(Table.SERVICE, "web").getMeta().getVersion());
+    update.getSpecBuilder().getReplicatedBuilder().setReplicas(2);
+    return update.build();
+  }
+
+  @Test
+  void appliedUpdateWhoseAnswerIsLostIsNotOutOfSequence() {
+    Future<?> answer = acrossFailover(losingAnswers(), control -> control.updateService(scaling()));
+
+    assertThat(leaderStore.get(Table.SERVICE, "web").getSpec().getReplicated().getReplicas()).isEqualTo(2);
+    assertThat(answer.exceptionNow()).hasMessageStartingWith("UNKNOWN: outcome unknown: ");
+    assertThat(ReasonTrailer.read(answer.exceptionNow())).isEqualTo("OUTCOME_UNKNOWN");
+  }
+
+  @Test
+  void updateThatTheOldLeaderNeverAppliedSucceeds() {
+    assertThat(acrossFailover(silent(), control -> control.updateService(scaling()))).succeedsWithin(Duration.ZERO);
+  }
+
+  @Test
+  void unansweredCreateIsNotRepeated() {
+    Future<?> answer = acrossFailover(losingAnswers(), control -> control.createService(request()));
+
+    assertThat(ReasonTrailer.read(answer.exceptionNow())).isEqualTo("OUTCOME_UNKNOWN");
+    assertThat(atLeader).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void createThatWasRejectedOrNeverSentIsRepeated(boolean oldLeaderRuns) {
+    if (oldLeaderRuns) {
+      serve(LEADER.address(), followerStore.store());
+    }
+    serve("next:4242", leaderStore.store());
+    serve("follower", followerStore.store(), calledBy(SELF), proxy(Port.CONTROL_SOCKET));
+    Future<?> answer = create(new Metadata());
+    electNext();
+
+    assertThat(answer).succeedsWithin(Duration.ZERO);
+  }
+
+  private static ServerInterceptor losingAnswers() {
+    return new ServerInterceptor() {
+      @Override
+      public <Q, R> ServerCall.Listener<Q> interceptCall(
+          ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        return next.startCall(new SimpleForwardingServerCall<>(call) {
+          @Override
+          public void close(Status status, Metadata trailers) {}
+        }, headers);
+      }
+    };
   }
 
   private static ServerInterceptor silent() {

@@ -5,6 +5,7 @@ import static io.swarmd.faults.check.Violation.Kind.NEVER_WRITTEN;
 import static io.swarmd.faults.check.Violation.Kind.RESURRECTED;
 import static io.swarmd.faults.check.Violation.Kind.WRITTEN_OVER;
 
+import io.swarmd.faults.history.Answer;
 import io.swarmd.faults.history.ObjectChange;
 import io.swarmd.faults.history.Operation;
 import io.swarmd.faults.history.Request;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Each committed change was requested before, and each request was executed at most once. */
+/** Each committed change was requested before, and each request was executed at most once, and not if it was refused. */
 final class CommittedRule implements Rule {
 
   @Override
@@ -32,6 +33,7 @@ final class CommittedRule implements Rule {
     private final BiConsumer<Violation.Kind, String> breach;
     private final Map<String, Operation> writers = new HashMap<>();
     private final Map<String, Long> earliestRemoval = new HashMap<>();
+    private final Set<String> possiblyRemoved = new HashSet<>();
     private final Set<String> carriedOut = new HashSet<>();
 
     Reading(Evidence evidence, BiConsumer<Violation.Kind, String> breach) {
@@ -42,8 +44,15 @@ final class CommittedRule implements Rule {
         operation.request().writes().ifPresent(value -> writers.put(value, operation));
         if (operation.request() instanceof Request.Remove(_, String id)) {
           earliestRemoval.merge(id, operation.start(), Math::min);
+          if (!isRefused(operation)) {
+            possiblyRemoved.add(id);
+          }
         }
       }
+    }
+
+    private static boolean isRefused(Operation operation) {
+      return operation.answer() instanceof Answer.Refused refused && refused.isDefinite();
     }
 
     void readAll() {
@@ -79,6 +88,8 @@ final class CommittedRule implements Rule {
       Long asked = earliestRemoval.get(change.object().id());
       if (asked == null || timeline.firstReceived(version).filter(received -> received < asked).isPresent()) {
         breach.accept(NEVER_WRITTEN, change.object() + " was removed at version " + version + " before anybody asked");
+      } else if (!possiblyRemoved.contains(change.object().id())) {
+        breach.accept(Violation.Kind.APPLIED_BUT_REFUSED, change.object() + " was removed, but every removal was refused");
       }
     }
 
@@ -89,6 +100,9 @@ final class CommittedRule implements Rule {
           || timeline.firstReceived(now.getKey()).filter(received -> received < writer.start()).isPresent()) {
         breach.accept(NEVER_WRITTEN, what + " before anybody asked");
         return;
+      }
+      if (isRefused(writer)) {
+        breach.accept(Violation.Kind.APPLIED_BUT_REFUSED, what + ", but " + writer.client() + " was told " + writer.answer());
       }
       if (!carriedOut.add(value(now))) {
         breach.accept(APPLIED_TWICE, what + ", a second time");

@@ -84,6 +84,8 @@ class HistoryCheckerTest {
       row("a read beside a write may show either", plain().reads(26, 40, A).reads(26, 40, B).lists(26, 40, A)),
       row("a failed write that was done", plain(created("y", 5, "c"))
           .rejected(40, 90, create("c"), "DEADLINE_EXCEEDED", "late").watches(3, created("y", 5, "c"))),
+      row("an applied update with an unknown outcome", plain(updated("x", 4, "c"))
+          .addRequest(32, 50, update("x", 3, "c"), new Answer.Refused("UNKNOWN", "any text", "OUTCOME_UNKNOWN"))),
       row("a failed write that was not done",
           plain().rejected(40, 90, create("c"), "UNAVAILABLE", "io exception")),
       row("a removal", removal().rejected(60, 61, read("x"), "NOT_FOUND", "service x not found")
@@ -133,6 +135,12 @@ class HistoryCheckerTest {
           APPLIED_TWICE),
       row("updated twice", plain(updated("x", 4, "c"), updated("x", 5, "b"))
           .updates(32, 41, 3, seen("x", 4, "c")), APPLIED_TWICE, WRITTEN_OVER),
+      row("an applied update that is out of sequence", plain(updated("x", 4, "c"))
+          .rejected(32, 50, update("x", 3, "c"), "UNKNOWN", OUT_OF_SEQUENCE), Violation.Kind.APPLIED_BUT_REFUSED),
+      row("a create that collides with itself", plain(created("y", 4, "c"))
+          .rejected(32, 50, create("c"), "ALREADY_EXISTS", "exists"), Violation.Kind.APPLIED_BUT_REFUSED),
+      row("an applied removal that finds nothing", plain(removed("x", 4, B))
+          .rejected(32, 50, remove("x"), "NOT_FOUND", "service x not found"), Violation.Kind.APPLIED_BUT_REFUSED),
       row("removed for two", removal().removes(52, 53, "x"), APPLIED_TWICE),
       row("a value nobody wrote", plain(updated("x", 4, "c")), NEVER_WRITTEN),
       row("a value before it was written", alone().watches(0, created("x", 2, "a")).creates(25, 31, A), NEVER_WRITTEN),

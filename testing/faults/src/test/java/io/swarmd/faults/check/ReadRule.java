@@ -36,7 +36,7 @@ final class ReadRule implements Rule {
             shown(evidence, operation, object, breach);
         case Answer.Listed(List<ObjectState> objects) ->
             objects.forEach(object -> shown(evidence, operation, object, breach));
-        case Answer.Refused(String code, String text) when operation.request() instanceof Request.Read(_, String id)
+        case Answer.Refused(String code, _, _) when operation.request() instanceof Request.Read(_, String id)
             && code.equals("NOT_FOUND") -> absent(evidence, operation, id, removals, breach);
         default -> { }
       }

@@ -7,6 +7,7 @@ import io.swarmd.faults.history.ObjectKind;
 import io.swarmd.faults.history.Operation;
 import io.swarmd.faults.history.Request;
 import io.swarmd.faults.history.WatchRecord;
+import io.swarmd.model.reason.ReasonCode;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,8 +16,8 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
- * Errors have the codes and texts that clients rely on (control sheet, 1.9 and 1.11), and a valid reason. A leader may refuse a
- * request because of a change that is not committed yet, so a request for that change is reason enough.
+ * Errors have the codes and texts that clients rely on (control sheet, 1.9 and 1.11), and a valid reason. Before 0.6 a leader
+ * may refuse a request because of a change that is not committed yet, so a request for that change is reason enough.
  */
 final class RefusalRule implements Rule {
 
@@ -65,13 +66,14 @@ final class RefusalRule implements Rule {
     Set<Request> rivals = operation.request().about().map(id -> changes.getOrDefault(id, Set.of())).orElse(Set.of());
     return switch (refused.code()) {
       case "UNKNOWN" -> refused.text().startsWith(NO_LEADER) || LEADERSHIP_LOST.contains(refused.text())
+          || ReasonCode.OUTCOME_UNKNOWN.name().equals(refused.reason()) && operation.request().changesSomething()
           || NOT_WRITTEN.matcher(refused.text()).matches()
           || refused.text().equals(OUT_OF_SEQUENCE) && outOfSequence(timeline, operation.request(), rivals)
           || refused.text().equals(NAME_TAKEN) && operation.request() instanceof Request.Create(ObjectKind kind, _)
               && kind == ObjectKind.NETWORK;
       case "NOT_FOUND" -> rivals.stream().anyMatch(Request.Remove.class::isInstance)
           && refused.text().equals(notFound(operation.request()));
-      // Each name is requested once, so here the request was sent again and collided with itself.
+      // Each name is requested once, so the request collided with itself. CommittedRule reports that.
       case "ALREADY_EXISTS" -> operation.request() instanceof Request.Create;
       default -> false;
     };

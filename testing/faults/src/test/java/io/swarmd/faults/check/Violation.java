@@ -11,6 +11,8 @@ public record Violation(Kind kind, String text) {
     LOST,
     /** A request was executed twice. */
     APPLIED_TWICE,
+    /** A write was applied, although its error says that it was not. */
+    APPLIED_BUT_REFUSED,
     /** A state without a request, or from before its request. */
     NEVER_WRITTEN,
     /** An update replaced a state other than the one it named. */

@@ -20,7 +20,7 @@ final class Client implements Runnable {
   /** With fewer objects of a kind than this, clients create more. */
   private static final int FEW_OBJECTS = 2;
   private static final int MANY_OBJECTS = 8;
-  private static final Duration PAUSE = Duration.ofMillis(30);
+  private static final Duration PAUSE = Duration.ofMillis(Long.getLong("faults.pause-millis", 30));
 
   private final String name;
   private final String manager;

@@ -18,6 +18,7 @@ import io.swarmd.faults.history.ObjectState;
 import io.swarmd.faults.history.Request;
 import io.swarmd.faults.history.Selection;
 import io.swarmd.faults.history.Selection.Half;
+import io.swarmd.proto.ReasonTrailer;
 import java.nio.channels.ClosedChannelException;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +66,7 @@ final class Register {
   static Answer.Refused refused(StatusRuntimeException refusal) {
     Status status = refusal.getStatus();
     Status.Code code = status.getCause() instanceof ClosedChannelException ? Status.Code.UNAVAILABLE : status.getCode();
-    return new Answer.Refused(code.name(), Optional.ofNullable(status.getDescription()).orElse(""));
+    return new Answer.Refused(code.name(), Optional.ofNullable(status.getDescription()).orElse(""), ReasonTrailer.read(refusal));
   }
 
   private Answer asked(Request request) {

@@ -1,5 +1,6 @@
 package io.swarmd.faults.history;
 
+import io.swarmd.model.reason.ReasonCode;
 import java.util.List;
 
 /** The answer to a client's request. */
@@ -13,11 +14,23 @@ public sealed interface Answer {
   record Listed(List<ObjectState> objects) implements Answer {}
 
   /**
-   * An error or a timeout. A write may have been executed nevertheless, unless the text excludes it.
+   * An error or a timeout. A write may have been executed nevertheless, unless the error is definite.
    *
    * @param code the name of a gRPC status
+   * @param reason the reason code; empty if there was none
    */
-  record Refused(String code, String text) implements Answer {}
+  record Refused(String code, String text, String reason) implements Answer {
+
+    public Refused(String code, String text) {
+      this(code, text, "");
+    }
+
+    /** Whether a client may conclude that its write was not applied. */
+    public boolean isDefinite() {
+      return code.equals("NOT_FOUND") || code.equals("ALREADY_EXISTS") || reason.equals(ReasonCode.NOT_LEADER.name())
+          || ReasonCode.OUT_OF_SEQUENCE.matches(reason, text) || text.equals("name conflicts with an existing object");
+    }
+  }
 
   default boolean isRefusal() {
     return this instanceof Refused;
