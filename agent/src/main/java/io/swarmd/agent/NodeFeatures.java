@@ -11,6 +11,7 @@ import io.swarmd.agent.usage.KernelFiles;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.v1.OpenConnection.ToCase;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +94,12 @@ public final class NodeFeatures {
 
   /** Adds engine labels to each description of the node. The executor's own labels take precedence. */
   public void reportLabels(Supplier<Map<String, String>> source) {
-    labels = source;
+    Supplier<Map<String, String>> earlier = labels;
+    labels = () -> {
+      Map<String, String> all = new HashMap<>(earlier.get());
+      all.putAll(source.get());
+      return all;
+    };
   }
 
   /** Sets the test for {@link #keepsVolume}. */

@@ -49,6 +49,8 @@ public final class Membership implements AutoCloseable {
   /** The most waiting calls; further ones are refused. */
   static final int MAX_WAITING = 100;
   private static final Duration STEP_LIMIT = Duration.ofSeconds(20);
+  /** A node that does not return must not block the repair of others. */
+  private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(2);
 
   private final Environment environment;
   private final Store store;
@@ -59,6 +61,9 @@ public final class Membership implements AutoCloseable {
   private final Deque<Turn<?>> turns = new ArrayDeque<>();
   /** Raft ids of nodes whose join may still be in progress: a retry must not create a second member. */
   private final Map<String, Long> pendingIds = new HashMap<>();
+  /** The node that has left to join with a new store; empty if there is none. */
+  private String repairing = "";
+  private long repairBeganNanos;
 
   /** A call that waits, or is running if it is the first. */
   private record Turn<T>(Supplier<CompletableFuture<T>> work, CompletableFuture<T> answer) {}
@@ -160,13 +165,29 @@ public final class Membership implements AutoCloseable {
 
   /** Removes a manager if the quorum allows it. */
   public CompletableFuture<Void> leave(long raftId) {
+    return leave(raftId, "");
+  }
+
+  /** The same for a calling node. One that removes its own unreachable member is repairing its store, and will join again. */
+  public CompletableFuture<Void> leave(long raftId, String callerId) {
     return inTurn(() -> {
       requireLeader();
       if (group.members().stream().noneMatch(member -> member.raftId() == raftId)) {
         throw MembershipException.notFound(raftId);
       }
+      group.members().stream().filter(member -> member.raftId() == raftId && member.nodeId().equals(callerId)).findFirst()
+          .filter(member -> !member.reachable()).ifPresent(this::beginRepair);
       return TimeLimit.on(MemberRemoval.remove(group, raftId), loop, STEP_LIMIT, "removing the member");
     });
+  }
+
+  private void beginRepair(Member member) {
+    long now = environment.monotonicNanos();
+    if (!repairing.isEmpty() && !repairing.equals(member.nodeId()) && now - repairBeganNanos < REPAIR_TIMEOUT.toNanos()) {
+      throw new MembershipException(Reason.BUSY, "manager " + repairing + " is being repaired, try again later");
+    }
+    repairing = member.nodeId();
+    repairBeganNanos = now;
   }
 
   /** All members. */
@@ -185,6 +206,9 @@ public final class Membership implements AutoCloseable {
     return TimeLimit.on(group.add(member), loop, STEP_LIMIT, "bringing the new manager up to date")
         .thenApplyAsync(done -> {
           pendingIds.remove(nodeId);
+          if (repairing.equals(nodeId)) {
+            repairing = "";
+          }
           return raftId;
         }, loop);
   }

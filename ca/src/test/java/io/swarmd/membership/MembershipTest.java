@@ -176,4 +176,24 @@ class MembershipTest {
     assertThat(refusal(leave(1))).isEqualTo(Reason.NOT_LEADER);
     assertThat(group.calls).last().isEqualTo("transfer " + raftId);
   }
+
+  @Test
+  void oneManagerIsRepairedAtATime() {
+    List.of(2, 3, 4, 5).forEach(number -> join("n" + number, "10.0.0." + number + ":4242"));
+    group.unreachable("n2");
+    group.unreachable("n3");
+    long second = group.members().get(1).raftId();
+    long third = group.members().get(2).raftId();
+
+    CompletableFuture<Void> first = membership.leave(second, "n2");
+    CompletableFuture<Void> early = membership.leave(third, "n3");
+    environment.runDue();
+    assertThat(first).isCompleted();
+    assertThat(refusal(early)).isEqualTo(Reason.BUSY);
+
+    assertThat(join("n2", "10.0.0.2:4242").join()).isNotEqualTo(second);
+    CompletableFuture<Void> next = membership.leave(third, "n3");
+    environment.runDue();
+    assertThat(next).isCompleted();
+  }
 }

@@ -184,8 +184,14 @@ final class LogStateMachine extends BaseStateMachine {
     return snapshots.getLatestSnapshot();
   }
 
+  /** Ratis calls this just before a received snapshot replaces the others, and rejects the snapshot if it throws. */
   @Override
   public void pause() {
+    try {
+      snapshots.verifyReceived(sealer);
+    } catch (IOException rejected) {
+      throw new UncheckedIOException(rejected);
+    }
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     keeper.suspend();
     getLifeCycle().transition(LifeCycle.State.PAUSED);

@@ -1,5 +1,6 @@
 package io.swarmd.raftstore;
 
+import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.raftstore.state.FileTrees;
 import io.swarmd.raftstore.transport.PeerId;
 import java.io.ByteArrayOutputStream;
@@ -35,8 +36,7 @@ record MemberFile(String clusterId, PeerId peer, boolean founder) {
       }
       return Optional.of(member);
     } catch (IllegalArgumentException | CharacterCodingException damaged) {
-      throw new IOException("the file " + file + " is damaged: " + damaged.getMessage()
-          + "; restore it from a backup, or empty the state directory and join again", damaged);
+      throw new DamagedState(file, damaged.getMessage(), damaged);
     }
   }
 

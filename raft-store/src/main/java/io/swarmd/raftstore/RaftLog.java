@@ -3,6 +3,7 @@ package io.swarmd.raftstore;
 import io.grpc.ServerServiceDefinition;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.raftstore.consistency.SupersededFile;
 import io.swarmd.raftstore.sealing.KeyCalls;
 import io.swarmd.raftstore.sealing.KeyRingService;
 import io.swarmd.raftstore.sealing.KeyRotation;
@@ -76,6 +77,9 @@ public final class RaftLog implements AutoCloseable {
       Environment environment) throws IOException {
     StateDirectory directory = StateDirectory.open(path);
     try {
+      if (!(settings.start() instanceof RaftSettings.Start.Alone)) {
+        new SupersededFile(path).throwIfPresent();
+      }
       return assemble(settings, directory, channels, keys, environment);
     } catch (IOException | RuntimeException failure) {
       directory.close();
@@ -87,7 +91,7 @@ public final class RaftLog implements AutoCloseable {
       LiveKeyRing keys, Environment environment) throws IOException {
     Sealer sealer = new Sealer(keys);
     AtomicReference<RaftLog> self = new AtomicReference<>();
-    Snapshots snapshots = new Snapshots(RaftNode.snapshotDirectory(directory, settings.clusterId()));
+    Snapshots snapshots = new Snapshots(RaftNode.snapshotDirectory(directory.root(), settings.clusterId()));
     StateKeeper keeper = new StateKeeper(directory.state(), sealer, snapshots,
         new StateKeeper.SnapshotRule(settings.snapshotBytes(), settings.snapshotInterval()),
         failure -> self.get().replicated.failed(failure));
@@ -111,8 +115,9 @@ public final class RaftLog implements AutoCloseable {
   /** Ratis does not report when a follower lost its leader, so this polls. */
   private void lookEveryTick(EventLoop watch) {
     watch.schedule(RaftSettings.TICK, () -> {
-      look();
       lookEveryTick(watch);
+      replicated.node().watchDisk();
+      look();
     });
   }
 
@@ -137,6 +142,21 @@ public final class RaftLog implements AutoCloseable {
   /** The consumer receives the duration of each snapshot. */
   public void timeSnapshots(Consumer<Duration> took) {
     snapshots.time(took);
+  }
+
+  /** Whether writes to the directory have not completed for several seconds. */
+  public boolean diskHangs() {
+    return replicated.node().diskHangs();
+  }
+
+  /** The last damage that needed no other manager. */
+  public Optional<StateKeeper.LocalRepair> lastRepair() {
+    return replicated.keeper().lastRepair();
+  }
+
+  /** Runs the daily check of the files now. */
+  CompletableFuture<Void> verifyFiles() {
+    return replicated.node().verifyFiles();
   }
 
   /** Gives up leadership, so that the managers elect a leader; for a leader that cannot do its work. */

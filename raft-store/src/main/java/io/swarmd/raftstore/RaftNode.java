@@ -2,12 +2,20 @@ package io.swarmd.raftstore;
 
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.swarmd.api.v1.StateReport;
+import io.swarmd.raftstore.consistency.Epochs;
+import io.swarmd.raftstore.consistency.StateComparison;
+import io.swarmd.raftstore.consistency.SupersededException;
+import io.swarmd.raftstore.consistency.SupersededFile;
 import io.swarmd.raftstore.election.EarlyElection;
 import io.swarmd.raftstore.inspection.DurableMark;
+import io.swarmd.raftstore.inspection.LogEntries;
 import io.swarmd.raftstore.inspection.LogInspection;
 import io.swarmd.raftstore.inspection.MetadataInspection;
 import io.swarmd.raftstore.recovery.GroupRecord;
+import io.swarmd.raftstore.recovery.TermFile;
 import io.swarmd.raftstore.sealing.Sealer;
+import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.raftstore.state.Snapshots;
 import io.swarmd.raftstore.state.StateDirectory;
 import io.swarmd.raftstore.state.StateKeeper;
@@ -19,6 +27,7 @@ import io.swarmd.raftstore.transport.PeerChannels;
 import io.swarmd.raftstore.transport.PeerId;
 import io.swarmd.raftstore.transport.TransportType;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +38,9 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroup;
@@ -43,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * This manager's Ratis server: creates the group, continues from disk, or waits until a leader adds this node and assigns its
  * raft id. The id is written to disk before the node answers under it.
  */
-final class RaftNode implements Incoming.Host {
+final class RaftNode implements Incoming.Host, Outgoing.Host {
 
   private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
 
@@ -59,6 +71,7 @@ final class RaftNode implements Incoming.Host {
   private DurableMark mark;
   private volatile RunningNode running;
   private final EndWatch end = new EndWatch();
+  private final DiskWatch disk;
 
   RaftNode(RaftSettings settings, StateDirectory directory, PeerChannels channels, Sealer sealer, StateKeeper keeper,
       Snapshots snapshots, Runnable hint) {
@@ -69,6 +82,7 @@ final class RaftNode implements Incoming.Host {
     this.keeper = keeper;
     this.snapshots = snapshots;
     this.hint = hint;
+    this.disk = new DiskWatch(directory.root(), DiskWatch::writeFile);
   }
 
   static RaftGroupId groupId(String clusterId) {
@@ -76,8 +90,8 @@ final class RaftNode implements Incoming.Host {
   }
 
   /** The directory in which Ratis keeps this cluster's snapshots. */
-  static Path snapshotDirectory(StateDirectory directory, String clusterId) {
-    return directory.log().resolve(groupId(clusterId).getUuid().toString()).resolve("sm");
+  static Path snapshotDirectory(Path root, String clusterId) {
+    return root.resolve("log").resolve(groupId(clusterId).getUuid().toString()).resolve("sm");
   }
 
   Optional<RunningNode> running() {
@@ -94,8 +108,7 @@ final class RaftNode implements Incoming.Host {
           ? new ForceNewCluster(directory, currentDirectory(), settings.address()).as(known.get(), start.raftId(), keeper)
           : known.get());
     } else if (Files.exists(directory.log())) {
-      throw new IOException("the file " + directory.memberFile()
-          + " is missing beside a Raft log: restore it from a backup, or empty the state directory and join again");
+      throw new DamagedState(directory.memberFile(), "it is missing beside a Raft log");
     } else if (settings.start() instanceof RaftSettings.Start.Found found) {
       beginAs(new PeerId(found.raftId(), settings.nodeId()), true);
     } else if (settings.start() instanceof RaftSettings.Start.Alone) {
@@ -120,7 +133,7 @@ final class RaftNode implements Incoming.Host {
   private void begin(MemberFile member) throws IOException {
     mark = DurableMark.open(directory.durableMark());
     boolean used = inspect();
-    Outgoing outgoing = new Outgoing(channels, member.peer(), settings.address(), settings.electionTimeout());
+    Outgoing outgoing = new Outgoing(channels, member.peer(), settings.address(), settings.electionTimeout(), this);
     RaftProperties properties = RatisSettings.of(settings, directory.log());
     Parameters parameters = TransportType.install(properties, outgoing);
     LogStateMachine machine =
@@ -134,7 +147,7 @@ final class RaftNode implements Incoming.Host {
       machine.setDivision(division);
       server.start();
       running = new RunningNode(server, division, groupId(settings.clusterId()), member.peer(), outgoing,
-          new EarlyElection(division, outgoing));
+          new EarlyElection(division, outgoing), new StateComparison(division, outgoing, keeper, this::outvoted, hint));
     } catch (IOException | RuntimeException failure) {
       closeQuietly(server);
       mark.close();
@@ -156,6 +169,11 @@ final class RaftNode implements Incoming.Host {
     try {
       LogInspection.Contents contents =
           new LogInspection(current, mark.mark(), keeper.snapshotIndex()).inspect();
+      // Ratis would use these indexes again, and the new entries would be skipped.
+      long reached = Math.max(keeper.applied().index(), snapshots.highestIndex());
+      if (contents.last() < reached) {
+        throw new DamagedState(current, "the Raft log ends at entry " + contents.last() + ", but the state at " + reached);
+      }
       keeper.coverUpTo(contents.first());
       return new MetadataInspection(current, mark.mark(), contents).inspect();
     } catch (IOException | RuntimeException damaged) {
@@ -165,7 +183,7 @@ final class RaftNode implements Incoming.Host {
   }
 
   private Path currentDirectory() {
-    return snapshotDirectory(directory, settings.clusterId()).resolveSibling("current");
+    return snapshotDirectory(directory.root(), settings.clusterId()).resolveSibling("current");
   }
 
   /**
@@ -233,6 +251,92 @@ final class RaftNode implements Incoming.Host {
     }
   }
 
+  private void outvoted(IOException cause) {
+    if (cause instanceof SupersededException superseded) {
+      try {
+        new SupersededFile(directory.root()).write(superseded);
+      } catch (IOException unwritten) {
+        cause.addSuppressed(unwritten);
+      }
+    }
+    receiver.failed(cause);
+  }
+
+  @Override
+  public void admit(PeerId peer) throws StatusException {
+    RunningNode now = running;
+    if (disk.hangs()) {
+      throw Status.UNAVAILABLE.withDescription("this manager's disk does not complete writes").asException();
+    }
+    if (now != null && !now.comparison().accepts(peer)) {
+      throw Status.FAILED_PRECONDITION.withDescription("the states of these managers differ").asException();
+    }
+  }
+
+  @Override
+  public void appending(PeerId leader, AppendEntriesRequestProto request, long acknowledged) {
+    running().ifPresent(now -> now.comparison().check(leader, request, acknowledged));
+  }
+
+  @Override
+  public StateReport compare(StateReport report) throws StatusException {
+    return running().orElseThrow(Status.UNAVAILABLE::asException).comparison().respond(report);
+  }
+
+  @Override
+  public InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException {
+    synchronized (snapshots) {
+      if (chunk.getSnapshotChunk().getRequestIndex() == 0) {
+        snapshots.beginTransfer();
+      }
+      try {
+        return server.installSnapshot(chunk);
+      } catch (UncheckedIOException rejected) {
+        log.warn("the snapshot of manager {} is rejected: check the disks of both managers: {}",
+            PeerId.parse(chunk.getServerRequest().getRequestorId().toStringUtf8()).nodeId(), WriteFailure.rootText(rejected));
+        throw rejected.getCause();
+      }
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> verifySnapshots() {
+    return keeper.verify();
+  }
+
+  /** Reads all files that a restart or another manager would need. The log's newest segment is in memory. */
+  CompletableFuture<Void> verifyFiles() {
+    return keeper.verify().thenRunAsync(() -> {
+      try {
+        LogEntries.verify(currentDirectory(), keeper.applied().index());
+      } catch (IOException damaged) {
+        receiver.failed(damaged);
+      }
+    }, Thread::startVirtualThread);
+  }
+
+  @Override
+  public void logUnreadable(IOException cause) {
+    receiver.failed(new DamagedState(currentDirectory(), "the Raft log cannot be read: " + WriteFailure.rootText(cause), cause));
+  }
+
+  @Override
+  public void streamFailed() {
+    running().ifPresent(now -> now.comparison().compareSoon());
+  }
+
+  /** A leader whose disk hangs could not even record a handover, so it falls silent. */
+  void watchDisk() {
+    running().filter(now -> now.info().isAlive()).ifPresent(now -> {
+      disk.tick(keeper.applied().index(), now.lastLoggedIndex());
+      now.outgoing().suspend(disk.hangs());
+    });
+  }
+
+  boolean diskHangs() {
+    return disk.hangs();
+  }
+
   @Override
   public void acknowledging(AppendEntriesReplyProto reply) throws IOException {
     RunningNode now = running;
@@ -252,6 +356,10 @@ final class RaftNode implements Incoming.Host {
     RequestVoteReplyProto reply = now == null ? ratis : now.elections().respond(request, ratis);
     if (now != null && reply.getServerReply().getSuccess()) {
       updateMark(() -> mark.answering(reply.getTerm()));
+    }
+    if (now != null && reply.getShouldShutdown() && now.hasMemberOnNodeOf(request.getServerRequest())) {
+      // The node was rolled back to an earlier member. Told that it was removed, it would delete its files.
+      return reply.toBuilder().setShouldShutdown(false).build();
     }
     return reply;
   }
@@ -336,7 +444,12 @@ final class RaftNode implements Incoming.Host {
       MemberFile alone = new MemberFile(member.clusterId(), self, member.founder());
       try (DurableMark answered = DurableMark.open(directory.durableMark())) {
         LogInspection.Contents contents = new LogInspection(current, answered.mark(), state.snapshotIndex()).inspect();
+        new MetadataInspection(current, answered.mark(), contents).inspect();
+        TermFile term = new TermFile(current);
+        SupersededFile superseded = new SupersededFile(directory.root());
         List<PeerId> before = new GroupRecord(current).leaveOnly(self, address, contents);
+        term.write(Epochs.nextTerm(Math.max(term.read(), superseded.term())));
+        superseded.delete();
         log.warn("continuing without the other managers; the members were {}, the only one is {} now", before, self);
       }
       alone.save(directory.memberFile());

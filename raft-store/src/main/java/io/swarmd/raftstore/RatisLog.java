@@ -7,6 +7,7 @@ import io.swarmd.raftstore.state.StateKeeper;
 import io.swarmd.store.ReplicatedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +18,8 @@ import org.apache.ratis.server.DivisionInfo;
 
 /** The store's replicated log, implemented with Ratis. */
 final class RatisLog implements ReplicatedLog {
+
+  private static final Duration VERIFY_PERIOD = Duration.ofDays(1);
 
   private final RaftNode node;
   private final StateKeeper keeper;
@@ -48,9 +51,26 @@ final class RatisLog implements ReplicatedLog {
       keeper.start();
       leadership = new Leadership(node, receiver);
       node.start(receiver);
+      keeper.verify();
+      verifyPeriodically();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure.getMessage(), failure);
     }
+  }
+
+  private void verifyPeriodically() {
+    watch.schedule(VERIFY_PERIOD, () -> {
+      node.verifyFiles();
+      verifyPeriodically();
+    });
+  }
+
+  RaftNode node() {
+    return node;
+  }
+
+  StateKeeper keeper() {
+    return keeper;
   }
 
   void beforeStoring(Runnable task) {
@@ -61,6 +81,7 @@ final class RatisLog implements ReplicatedLog {
   void look() {
     Leadership started = leadership;
     if (started != null) {
+      node.running().ifPresent(running -> running.comparison().compareIfDue());
       started.look();
       node.look();
     }
@@ -89,7 +110,7 @@ final class RatisLog implements ReplicatedLog {
       // A group of one would answer with the state committed before its restart.
       return CompletableFuture.failedFuture(new IOException("this manager has only just become the leader"));
     }
-    return running.stillLeads().thenCompose(sure -> read(running));
+    return running.comparison().mayServe().thenCompose(_ -> running.stillLeads()).thenCompose(sure -> read(running));
   }
 
   private CompletableFuture<Void> read(RunningNode running) {
@@ -133,7 +154,7 @@ final class RatisLog implements ReplicatedLog {
     }
 
     void look() {
-      OptionalLong now = node.running().map(running -> leading(running.info())).orElse(OptionalLong.empty());
+      OptionalLong now = node.running().map(Leadership::leading).orElse(OptionalLong.empty());
       if (now.equals(reported)) {
         return;
       }
@@ -149,9 +170,10 @@ final class RatisLog implements ReplicatedLog {
      * The term in which this member leads, with that term's first entry and so all earlier ones applied. The term is read twice:
      * role and readiness belong to it only if it did not change in between.
      */
-    private static OptionalLong leading(DivisionInfo info) {
+    private static OptionalLong leading(RunningNode running) {
+      DivisionInfo info = running.info();
       long before = info.getCurrentTerm();
-      boolean leads = info.isLeader() && info.isLeaderReady();
+      boolean leads = info.isLeader() && info.isLeaderReady() && running.comparison().mayLead(before);
       return leads && info.getCurrentTerm() == before ? OptionalLong.of(before) : OptionalLong.empty();
     }
   }

@@ -2,6 +2,7 @@ package io.swarmd.raftstore;
 
 import io.swarmd.raftstore.inspection.DurableMark;
 import io.swarmd.raftstore.recovery.GroupRecord;
+import io.swarmd.raftstore.recovery.TermFile;
 import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.sealing.Sealer;
 import io.swarmd.raftstore.state.FileTrees;
@@ -12,7 +13,6 @@ import io.swarmd.raftstore.transport.PeerId;
 import io.swarmd.store.ReplicatedLog.Stored;
 import io.swarmd.store.StateDigest;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,28 +39,25 @@ public record RestoredLog(RaftSettings settings, PeerId self, KeyRing keys) {
    * @throws IOException when it cannot be written
    */
   public void create(Path path, long version, byte[] origin, List<Stored> objects) throws IOException {
+    create(path, new Position(TERM, INDEX, version, StateDigest.FOUNDING.after(origin)), objects);
+  }
+
+  void create(Path path, Position position, List<Stored> objects) throws IOException {
     if (Files.exists(path)) {
       throw new IOException(path + " exists already");
     }
     try (StateDirectory directory = StateDirectory.open(path)) {
       new MemberFile(settings.clusterId(), self, true).save(directory.memberFile());
       DurableMark.create(directory.durableMark());
-      Path snapshots = RaftNode.snapshotDirectory(directory, settings.clusterId());
-      SeededState.write(directory, snapshots, new Sealer(keys), objects,
-          new Position(TERM, INDEX, version, StateDigest.FOUNDING.after(origin)));
+      Path snapshots = RaftNode.snapshotDirectory(path, settings.clusterId());
+      SeededState.write(directory, snapshots, new Sealer(keys), objects, position);
       Path current = Files.createDirectories(snapshots.resolveSibling("current"));
-      FileTrees.replace(current.resolve("raft-meta"), metadata());
-      new GroupRecord(current).found(self, settings.address(), TERM, INDEX);
+      new TermFile(current).write(position.term());
+      new GroupRecord(current).found(self, settings.address(), position.term(), position.index());
       FileTrees.sync(path);
     } catch (IOException | RuntimeException failed) {
       FileTrees.delete(path);
       throw failed;
     }
-  }
-
-  /** Ratis' metadata file: the group's term, and no vote. */
-  private static byte[] metadata() {
-    String text = "term=" + TERM + "\nvotedFor=\n";
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

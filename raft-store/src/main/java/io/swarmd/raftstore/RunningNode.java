@@ -1,10 +1,12 @@
 package io.swarmd.raftstore;
 
+import io.swarmd.raftstore.consistency.StateComparison;
 import io.swarmd.raftstore.election.EarlyElection;
 import io.swarmd.raftstore.transport.Outgoing;
 import io.swarmd.raftstore.transport.PeerId;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -14,10 +16,24 @@ import org.apache.ratis.server.RaftServer;
 
 /** This manager's Ratis server while it runs. */
 record RunningNode(RaftServer server, RaftServer.Division division, RaftGroupId groupId, PeerId self, Outgoing outgoing,
-    EarlyElection elections) {
+    EarlyElection elections, StateComparison comparison) {
 
   DivisionInfo info() {
     return division.getInfo();
+  }
+
+  long lastLoggedIndex() {
+    try {
+      return division.getRaftLog().getNextIndex() - 1;
+    } catch (IllegalArgumentException | IllegalStateException closed) {
+      return -1;
+    }
+  }
+
+  /** Whether the caller's node is a member, under any raft id. */
+  boolean hasMemberOnNodeOf(RaftRpcRequestProto call) {
+    String nodeId = PeerId.parse(call.getRequestorId().toStringUtf8()).nodeId();
+    return division.getRaftConf().getAllPeers().stream().anyMatch(peer -> PeerId.of(peer.getId()).nodeId().equals(nodeId));
   }
 
   boolean leadsIn(long term) {

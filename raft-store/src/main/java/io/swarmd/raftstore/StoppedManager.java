@@ -1,22 +1,17 @@
 package io.swarmd.raftstore;
 
-import io.swarmd.raftstore.LoggedEntry.Kind;
 import io.swarmd.raftstore.inspection.LogEntries;
 import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.sealing.Sealer;
 import io.swarmd.raftstore.state.Position;
 import io.swarmd.raftstore.state.Snapshots;
 import io.swarmd.raftstore.state.StoredState;
-import io.swarmd.store.entry.Interner;
-import io.swarmd.store.entry.ReplicatedState;
-import io.swarmd.store.state.StateBuilder;
 import io.swarmd.store.state.StoreState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * Reads the data of a stopped manager, or a copy of it, without changing anything. Includes the end of the log, which may never
@@ -64,9 +59,9 @@ public final class StoppedManager {
 
   /** The objects after the whole log is applied. */
   public StoreState objects() throws IOException {
-    Replay replay = new Replay(latest());
+    LogReplay replay = new LogReplay(latest(), sealer, clusterId);
     LogEntries.read(group().resolve("current"), replay::read);
-    return replay.state.objects();
+    return replay.state().objects();
   }
 
   /** The live state, or the newest snapshot when that is ahead: it was installed just before the process ended. */
@@ -81,7 +76,7 @@ public final class StoppedManager {
 
   /** Passes the entries of the log to the reader, in order. */
   public void log(Consumer<LoggedEntry> reader) throws IOException {
-    Replay replay = new Replay(beginning());
+    LogReplay replay = new LogReplay(beginning(), sealer, clusterId);
     LogEntries.read(group().resolve("current"), entry -> reader.accept(replay.read(entry)));
   }
 
@@ -91,46 +86,5 @@ public final class StoppedManager {
     List<Path> snapshots = snapshots();
     return first.orElse(0) == 0 || snapshots.isEmpty()
         ? new StoredState(Position.START, List.of()) : StoredState.read(snapshots.getLast(), sealer);
-  }
-
-  /** Applies entries as a running manager does. */
-  private final class Replay {
-
-    private final Interner interner = new Interner();
-    private final long from;
-    private ReplicatedState state;
-
-    Replay(StoredState stored) {
-      StateBuilder builder = new StateBuilder(StoreState.EMPTY);
-      stored.objects().forEach(object -> builder.put(object.object()));
-      from = stored.position().index();
-      state = new ReplicatedState(builder.build(stored.position().version()), stored.position().digest());
-    }
-
-    LoggedEntry read(LogEntryProto entry) {
-      if (entry.hasConfigurationEntry()) {
-        return entry(entry, Kind.MEMBERS, entry.getConfigurationEntry().getPeersList().stream()
-            .map(peer -> peer.getId().toStringUtf8() + "@" + peer.getAddress()).toList());
-      }
-      if (!entry.hasStateMachineLogEntry()) {
-        return entry(entry, Kind.OTHER, List.of());
-      }
-      return entry.getIndex() <= from ? entry(entry, Kind.EARLIER, List.of()) : applied(entry);
-    }
-
-    private LoggedEntry applied(LogEntryProto entry) {
-      SealedEntry sealed = SealedEntry.of(entry.getStateMachineLogEntry().getLogData());
-      if (sealed.term() != entry.getTerm()) {
-        return entry(entry, Kind.SKIPPED, List.of());
-      }
-      ReplicatedState.Step step = state.apply(sealed.open(sealer, clusterId), interner);
-      state = step.after();
-      return step.skipped() ? entry(entry, Kind.SKIPPED, List.of())
-          : new LoggedEntry(entry.getIndex(), entry.getTerm(), Kind.CHANGES, step.transactions(), List.of());
-    }
-
-    private static LoggedEntry entry(LogEntryProto entry, Kind kind, List<String> members) {
-      return new LoggedEntry(entry.getIndex(), entry.getTerm(), kind, List.of(), members);
-    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.raftstore.consistency.SupersededException;
 import io.swarmd.store.group.ManagerGroup.Member;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,9 +118,9 @@ class AloneTest {
     }
   }
 
-  /** They still have a majority among themselves, and their leader would truncate the survivor's log. */
+  /** They still have a majority among themselves. */
   @Test
-  void formerMembersThatComeBackDoNotReachTheSurvivor() throws Exception {
+  void formerMembersThatComeBackStopForGood() throws Exception {
     try (TestCluster cluster = new TestCluster(root).start(3); TestCluster former = new TestCluster(root)) {
       cluster.put("a", "1");
       cluster.awaitEqual();
@@ -135,8 +136,11 @@ class AloneTest {
       for (TestNode node : former.nodes) {
         node.start();
       }
-      former.leader();
-      former.put("c", "3");
+      await().atMost(WAIT_TIMEOUT)
+          .until(() -> former.nodes.stream().allMatch(node -> node.store.failure instanceof SupersededException));
+      TestNode.closeAll(former.nodes);
+      assertThatThrownBy(former.nodes.getFirst()::start).isInstanceOf(SupersededException.class)
+          .hasMessageContaining(alone.address());
       cluster.put("d", "4");
       assertThat(alone.store.values()).isEqualTo(Map.of("a", "1", "b", "2", "d", "4"));
       assertThat(alone.store.leadsIn).isEqualTo(term);

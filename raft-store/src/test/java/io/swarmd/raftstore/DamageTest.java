@@ -8,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.swarmd.raftstore.inspection.DurableMark;
 import io.swarmd.raftstore.sealing.KeyRing;
+import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.raftstore.state.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,8 +128,8 @@ class DamageTest {
   @MethodSource
   void refused(String what, Damage damage, String line) {
     Throwable failure = catchThrowable(() -> startOn(damage));
-    assertThat(failure).isNotNull();
-    assertThat(failure.getMessage()).contains(line, root.toString(), "empty the state directory and join again")
+    assertThat(failure).hasCauseInstanceOf(DamagedState.class);
+    assertThat(failure.getMessage()).contains(line, root.toString())
         .doesNotContain("\n");
   }
 

@@ -32,7 +32,7 @@ class MemberFileTest {
     String id = MEMBER.peer().toString();
     Files.writeString(file, Files.readString(file).replace(id, new PeerId(18, "node").toString()));
     assertThatThrownBy(() -> MemberFile.load(file)).isInstanceOf(IOException.class)
-        .hasMessageStartingWith("the file " + file + " is damaged: its checksum is wrong");
+        .hasMessageStartingWith(file + " is damaged: its checksum is wrong");
   }
 
   @Test

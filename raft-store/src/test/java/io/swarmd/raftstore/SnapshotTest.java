@@ -5,8 +5,10 @@ import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.store.StateDigest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +104,72 @@ class SnapshotTest {
       assertThat(added.store.installs).isEqualTo(2);
       cluster.put("b", "1");
       cluster.awaitEqual();
+    }
+  }
+
+  @Test
+  void aDamagedSnapshotIsWrittenAgainBeforeItIsSent() throws Exception {
+    try (TestCluster cluster = snapshotting().start(1)) {
+      cluster.put("a", "x".repeat(3_000));
+      awaitSnapshot(cluster);
+      flip(cluster.leader(), ".*/sm/.*\\.sst");
+
+      TestNode added = cluster.join(1);
+
+      cluster.awaitEqual();
+      assertThat(added.store.installs).isEqualTo(2);
+      assertThat(cluster.leader().raft.lastRepair().orElseThrow().description()).contains("the snapshot ", "was damaged");
+    }
+  }
+
+  @Test
+  void theBackgroundCheckFindsADamagedSegment() throws Exception {
+    try (TestCluster cluster = new TestCluster(root).start(1)) {
+      TestNode node = cluster.leader();
+      node.close();
+      node.start();
+      cluster.leader().raft.verifyFiles().get();
+      assertThat(node.store.failure).isNull();
+
+      flip(node, ".*/log_0-\\d+");
+      node.raft.verifyFiles().get();
+
+      assertThat(node.store.failure).isInstanceOf(DamagedState.class).hasMessageContaining("log_0-");
+    }
+  }
+
+  /** Leaders before 0.6 send their files unchecked. */
+  @Test
+  void aSnapshotThatArrivesDamagedIsRejectedAndSentAgain() throws Exception {
+    try (TestCluster cluster = snapshotting().start(1)) {
+      cluster.put("a", "x".repeat(3_000));
+      awaitSnapshot(cluster);
+      TestNode added = cluster.node(1, new RaftSettings.Start.Join()).start();
+      cluster.nodes.add(added);
+      AtomicInteger damaged = new AtomicInteger();
+      added.beforeMessage = message -> {
+        if (message instanceof InstallSnapshotRequestProto chunk && chunk.getSnapshotChunk().getDone()
+            && damaged.getAndIncrement() == 0) {
+          flip(added, ".*/tmp/.*\\.sst");
+        }
+      };
+
+      cluster.add(added, 0xa1);
+
+      cluster.awaitEqual();
+      assertThat(damaged).as("transfers").hasValue(2);
+      assertThat(added.store.failure).isNull();
+    }
+  }
+
+  private static void flip(TestNode node, String pattern) {
+    try {
+      Path file = files(node.directory).stream().filter(path -> path.toString().matches(pattern)).findFirst().orElseThrow();
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[20] ^= 1;
+      Files.write(file, bytes);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
   }
 

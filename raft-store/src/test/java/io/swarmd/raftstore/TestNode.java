@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -60,6 +61,7 @@ final class TestNode implements AutoCloseable {
   UnaryOperator<ManagedChannel> wrap = UnaryOperator.identity();
   /** The other managers' keys. */
   Supplier<Optional<List<KeyRing>>> others = Optional::empty;
+  volatile Consumer<Object> beforeMessage = _ -> { };
   /** Received messages, by method. */
   final Map<String, LongAdder> received = new ConcurrentHashMap<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
@@ -135,10 +137,16 @@ final class TestNode implements AutoCloseable {
    */
   void crash() throws IOException {
     disconnect();
-    Path copy = directory.resolveSibling(nodeId + "-after-crash-" + lives++);
-    copy(directory, copy);
+    Path copy = copyDisk();
     close();
     directory = copy;
+  }
+
+  /** Copies its disk, as the snapshot of a virtual machine does. */
+  Path copyDisk() throws IOException {
+    Path copy = directory.resolveSibling(nodeId + "-copy-" + lives++);
+    copy(directory, copy);
+    return copy;
   }
 
   /** Copies again until nothing changed during the copy: a crash leaves the files as of one moment. */
@@ -209,6 +217,7 @@ final class TestNode implements AutoCloseable {
         @Override
         public void onMessage(Q message) {
           count.increment();
+          beforeMessage.accept(message);
           super.onMessage(message);
         }
       };

@@ -299,8 +299,6 @@ class LockedClusterTest {
     awaitLocked("m1");
     awaitLocked("m2");
     byte[] third = awaitDataKeyOtherThan(second, "m1", "m2");
-    // A manager fetches a key that it missed when it gets the first entry sealed with it.
-    swarm.updateNode("m1", nodes("m1").get("m1").getId(), spec -> spec.getAnnotationsBuilder().putLabels("sealed", "true"));
     restart("m3", key);
     awaitLocked("m3");
     assertThat(awaitDataKeyOtherThan(second, "m1", "m2", "m3")).isEqualTo(third);

@@ -45,7 +45,7 @@ public final class RaftMembershipService extends RaftMembershipGrpc.RaftMembersh
           MembershipException.Reason.NO_NODE_INFORMATION, "no node information provided")));
       return;
     }
-    Answers.answer(membership.leave(request.getNode().getRaftId()), observer,
+    Answers.answer(membership.leave(request.getNode().getRaftId(), Caller.current().nodeId()), observer,
         done -> LeaveResponse.getDefaultInstance());
   }
 

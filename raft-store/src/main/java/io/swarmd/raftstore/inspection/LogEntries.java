@@ -2,6 +2,7 @@ package io.swarmd.raftstore.inspection;
 
 import io.swarmd.raftstore.state.DamagedState;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
@@ -32,6 +33,42 @@ public final class LogEntries {
       if (scan.fault().isPresent() && !scan.fault().get().unfinished()) {
         throw new DamagedState(segment.file(), scan.fault().get().what());
       }
+    }
+  }
+
+  /**
+   * How far a log reached before it was damaged.
+   *
+   * @param lastIndex the highest index in an intact entry or in the name of a segment
+   * @param endsIntact whether the segment that was being written exists, and shows no damage
+   */
+  public record Extent(long lastIndex, boolean endsIntact) {}
+
+  /** Passes all intact entries to the reader, also those behind damaged ones. */
+  public static Extent readIntact(Path current, Consumer<LogEntryProto> reader) throws IOException {
+    Extent extent = new Extent(-1, false);
+    for (Segment segment : Segment.in(current)) {
+      SegmentScan scan = SegmentScan.skippingDamage(segment, reader);
+      extent = new Extent(Math.max(extent.lastIndex(), segment.last().orElse(scan.last())),
+          segment.open() && scan.fault().isEmpty());
+    }
+    return extent;
+  }
+
+  /** Checks the closed segments of a running manager, up to an applied entry: later ones may be truncated meanwhile. */
+  public static void verify(Path current, long applied) throws IOException {
+    for (Segment segment : Segment.in(current)) {
+      if (segment.last().orElse(Long.MAX_VALUE) <= applied && endsEarly(segment)) {
+        throw new DamagedState(segment.file(), "some of its entries cannot be read");
+      }
+    }
+  }
+
+  private static boolean endsEarly(Segment segment) throws IOException {
+    try {
+      return SegmentScan.of(segment).last() != segment.last().orElseThrow();
+    } catch (NoSuchFileException purged) {
+      return false;
     }
   }
 }

@@ -32,6 +32,8 @@ record SegmentScan(long last, long lastTerm, Optional<LogEntryProto> members, in
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
   private static final int CHECKSUM_BYTES = Integer.BYTES;
   private static final int MAX_LENGTH_BYTES = 5;
+  /** The first byte of every entry. It saves most checksums in the search for a record. */
+  private static final byte TERM_TAG = LogEntryProto.TERM_FIELD_NUMBER << 3;
 
   static SegmentScan of(Segment segment) throws IOException {
     return of(segment, entry -> { });
@@ -40,6 +42,13 @@ record SegmentScan(long last, long lastTerm, Optional<LogEntryProto> members, in
   /** As above; also passes on each valid entry. */
   static SegmentScan of(Segment segment, Consumer<LogEntryProto> entries) throws IOException {
     return new Reader(segment, Files.readAllBytes(segment.file()), entries).read();
+  }
+
+  /** As above, but continues at the next intact record after a fault. The result has the first fault. */
+  static SegmentScan skippingDamage(Segment segment, Consumer<LogEntryProto> entries) throws IOException {
+    Reader reader = new Reader(segment, Files.readAllBytes(segment.file()), entries);
+    SegmentScan scan = reader.read();
+    return scan.fault().map(reader::readAfter).orElse(scan);
   }
 
   private static final class Reader {
@@ -51,6 +60,7 @@ record SegmentScan(long last, long lastTerm, Optional<LogEntryProto> members, in
     private long lastTerm;
     private Optional<LogEntryProto> members = Optional.empty();
     private int position;
+    private boolean skipping;
 
     Reader(Segment segment, byte[] bytes, Consumer<LogEntryProto> entries) {
       this.entries = entries;
@@ -84,6 +94,16 @@ record SegmentScan(long last, long lastTerm, Optional<LogEntryProto> members, in
       return new SegmentScan(last, lastTerm, members, position, Optional.empty());
     }
 
+    SegmentScan readAfter(Fault fault) {
+      skipping = true;
+      while (position < written) {
+        if (record().isPresent()) {
+          position++;
+        }
+      }
+      return result(fault);
+    }
+
     private SegmentScan result(Fault fault) {
       return new SegmentScan(last, lastTerm, members, position, Optional.of(fault));
     }
@@ -110,6 +130,9 @@ record SegmentScan(long last, long lastTerm, Optional<LogEntryProto> members, in
     }
 
     private Optional<Fault> entry(int bodyAt, int length, int end) {
+      if (skipping && bytes[bodyAt] != TERM_TAG) {
+        return fault("has no term", false);
+      }
       CRC32C checksum = new CRC32C();
       checksum.update(bytes, position, bodyAt + length - position);
       if ((int) checksum.getValue() != ByteBuffer.wrap(bytes).getInt(bodyAt + length)) {
@@ -117,7 +140,7 @@ record SegmentScan(long last, long lastTerm, Optional<LogEntryProto> members, in
       }
       try {
         LogEntryProto entry = LogEntryProto.parser().parseFrom(bytes, bodyAt, length);
-        if (entry.getIndex() != last + 1) {
+        if (skipping ? entry.getIndex() <= last : entry.getIndex() != last + 1) {
           return fault("is not there, but entry " + entry.getIndex(), false);
         }
         last = entry.getIndex();

@@ -61,6 +61,22 @@ public final class GroupRecord {
     FileTrees.replace(file, entry.toByteArray());
   }
 
+  /** Empty if the file is missing or cannot be parsed. */
+  public Optional<LogEntryProto> readIfIntact() {
+    try {
+      return read();
+    } catch (IOException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether the node is the only member in this entry. */
+  public static boolean namesOnly(LogEntryProto entry, String nodeId) {
+    RaftConfigurationProto members = entry.getConfigurationEntry();
+    return members.getPeersCount() == 1 && members.getOldPeersCount() == 0
+        && members.getPeers(0).getId().toStringUtf8().endsWith("." + nodeId);
+  }
+
   private Optional<LogEntryProto> read() throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();

@@ -52,8 +52,7 @@ public final class StoredKeyRing implements RingStorage {
   }
 
   private static IdentityException damaged(Exception cause) {
-    return new IdentityException("the data keys in swarm-node.key are damaged: restore the file from a backup, or empty the "
-        + "state directory and join again", cause);
+    return new IdentityException("the data keys in swarm-node.key are damaged", cause);
   }
 
   private static int checksum(byte[] contents) {

@@ -3,6 +3,7 @@ package io.swarmd.raftstore.state;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -22,6 +23,15 @@ public final class FileTrees {
     }
     for (Path path : list(directory)) {
       Files.delete(path);
+    }
+  }
+
+  /** The entries of a directory, ordered by name; none if it does not exist. */
+  public static List<Path> children(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.sorted().toList();
+    } catch (NoSuchFileException missing) {
+      return List.of();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.swarmd.raftstore.state;
 
+import io.swarmd.raftstore.sealing.Sealer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,6 +9,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,7 +23,7 @@ import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 
 /**
- * The snapshots: checkpoints of the database, each in a directory named by term and index. Ratis replaces the whole directory
+ * The snapshots: verified copies of the database, each in a directory named by term and index. Ratis replaces the whole directory
  * when a snapshot is installed.
  */
 public final class Snapshots implements StateMachineStorage {
@@ -48,6 +51,8 @@ public final class Snapshots implements StateMachineStorage {
   }
 
   private final Path directory;
+  /** They are not used, but stay until they are replaced: their names show how far the log must reach. */
+  private final Set<Snapshot> damaged = ConcurrentHashMap.newKeySet();
   private volatile Optional<Snapshot> latest;
   private volatile Consumer<Duration> took = span -> { };
 
@@ -58,7 +63,7 @@ public final class Snapshots implements StateMachineStorage {
   }
 
   private Optional<Snapshot> newest() throws IOException {
-    return all().stream().findFirst();
+    return all().stream().filter(snapshot -> !damaged.contains(snapshot)).findFirst();
   }
 
   /** The directories of all snapshots, newest first. */
@@ -80,9 +85,57 @@ public final class Snapshots implements StateMachineStorage {
     }
   }
 
-  /** The directory of the newest snapshot if it is ahead of this index. */
-  Optional<Path> newerThan(long index) {
+  /** The directory of the newest intact snapshot if it is ahead of this index. */
+  Optional<Path> newerThan(long index, Sealer sealer) throws IOException {
+    while (latestIndex() > index && !isIntact(latest.orElseThrow(), sealer)) {
+      latest = newest();
+    }
     return latest.filter(snapshot -> snapshot.at().getIndex() > index).map(Snapshot::directory);
+  }
+
+  /** Reads all snapshots, and returns one that is damaged or missing. The next snapshot replaces all of those. */
+  Optional<Path> findDamaged(Sealer sealer) throws IOException {
+    for (Snapshot snapshot : Stream.concat(latest.stream(), all().stream()).distinct().toList()) {
+      if (isIntact(snapshot, sealer)) {
+        SnapshotFiles.unlink(snapshot.directory());
+      }
+    }
+    return damaged.stream().map(Snapshot::directory).findAny();
+  }
+
+  private boolean isIntact(Snapshot snapshot, Sealer sealer) throws IOException {
+    try {
+      SnapshotFiles.verify(snapshot.directory(), snapshot.at().getIndex(), sealer);
+      return true;
+    } catch (DamagedState failure) {
+      damaged.add(snapshot);
+      return false;
+    }
+  }
+
+  /** The index of the newest snapshot, even if it is damaged; -1 when there is none. */
+  public long highestIndex() throws IOException {
+    return all().stream().mapToLong(snapshot -> snapshot.at().getIndex()).findFirst().orElse(-1);
+  }
+
+  /** Where Ratis collects the chunks of snapshots, in a directory for each transfer. */
+  private Path received() {
+    return directory.resolveSibling("tmp");
+  }
+
+  /** Deletes what interrupted and rejected transfers have left. */
+  public void beginTransfer() throws IOException {
+    FileTrees.delete(received());
+  }
+
+  /** Checks and syncs a received snapshot, before it replaces the others. */
+  public void verifyReceived(Sealer sealer) throws IOException {
+    for (Path transfer : FileTrees.children(received())) {
+      for (Snapshot snapshot : new Snapshots(transfer).all()) {
+        SnapshotFiles.verify(snapshot.directory(), snapshot.at().getIndex(), sealer);
+      }
+      FileTrees.sync(transfer);
+    }
   }
 
   long latestIndex() {
@@ -91,6 +144,7 @@ public final class Snapshots implements StateMachineStorage {
 
   /** Reads the directory again after a snapshot was installed. */
   void refresh() throws IOException {
+    damaged.clear();
     latest = newest();
   }
 
@@ -118,10 +172,20 @@ public final class Snapshots implements StateMachineStorage {
     Path unfinished = directory.resolve(".unfinished");
     FileTrees.delete(unfinished);
     Files.createDirectories(directory);
-    database.checkpoint(unfinished);
+    try {
+      database.checkpoint(unfinished);
+    } catch (IOException failure) {
+      FileTrees.delete(unfinished);
+      throw failure;
+    }
     FileTrees.sync(unfinished);
     FileTrees.delete(place(position));
     Files.move(unfinished, place(position));
+    for (Snapshot replaced : damaged) {
+      if (!replaced.directory().equals(place(position))) {
+        FileTrees.delete(replaced.directory());
+      }
+    }
     refresh();
     for (Snapshot old : all().stream().skip(kept).toList()) {
       FileTrees.delete(old.directory());

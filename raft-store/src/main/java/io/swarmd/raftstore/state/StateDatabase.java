@@ -29,6 +29,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -47,14 +48,16 @@ final class StateDatabase implements AutoCloseable {
   private static final int MAX_OPEN_FILES = 256;
 
   private final Path directory;
+  private final Sealer sealer;
   private final StorageFormat form;
   private final Options options;
   private final WriteOptions writeOptions;
   private final RocksDB db;
 
-  private StateDatabase(Path directory, StorageFormat form, Options options, RocksDB db) {
+  private StateDatabase(Path directory, Sealer sealer, Options options, RocksDB db) {
     this.directory = directory;
-    this.form = form;
+    this.sealer = sealer;
+    this.form = new StorageFormat(sealer);
     this.options = options;
     this.db = db;
     this.writeOptions = new WriteOptions().setDisableWAL(true);
@@ -73,7 +76,7 @@ final class StateDatabase implements AutoCloseable {
       boolean made = isEmpty(directory);
       opened = RocksDB.open(options.setCreateIfMissing(made), directory.toString());
       opened.verifyChecksum();
-      return new StateDatabase(directory, new StorageFormat(sealer), options, opened);
+      return new StateDatabase(directory, sealer, options, opened);
     } catch (RocksDBException refused) {
       if (opened != null) {
         opened.close();
@@ -96,7 +99,7 @@ final class StateDatabase implements AutoCloseable {
   static StateDatabase openToRead(Path directory, Sealer sealer) throws IOException {
     Options options = options();
     try {
-      return new StateDatabase(directory, new StorageFormat(sealer), options,
+      return new StateDatabase(directory, sealer, options,
           RocksDB.openReadOnly(options, directory.toString()));
     } catch (RocksDBException refused) {
       options.close();
@@ -108,7 +111,7 @@ final class StateDatabase implements AutoCloseable {
    * Opens the database. A damaged one is set aside and a new one created, as the state can be restored from snapshot and log.
    * Before the log is used, a later check verifies that these reach back far enough, so nothing is lost.
    */
-  static StateDatabase openOrSetAside(Path directory, Sealer sealer) throws IOException {
+  static StateDatabase openOrSetAside(Path directory, Sealer sealer, Consumer<String> onRepair) throws IOException {
     try {
       return open(directory, sealer);
     } catch (DamagedState damaged) {
@@ -117,6 +120,7 @@ final class StateDatabase implements AutoCloseable {
       Files.move(directory, aside);
       log.warn("{} is damaged, and restored from snapshot and log: {}; it was moved to {}", directory,
           WriteFailure.rootText(damaged), aside);
+      onRepair.accept(directory + " was damaged, and restored from snapshot and log");
       return open(directory, sealer);
     }
   }
@@ -134,19 +138,14 @@ final class StateDatabase implements AutoCloseable {
         : new DamagedState(directory, "the state cannot be read: " + oneLine(cause), cause);
   }
 
-  /** Replaces the database in a directory by a snapshot; hard-links its table files and copies the rest. */
+  /** Replaces the database in a directory by a copy of a snapshot. */
   static void restore(Path snapshot, Path directory) throws IOException {
     FileTrees.sync(snapshot);
     FileTrees.delete(directory);
     Files.createDirectories(directory);
     try (Stream<Path> files = Files.list(snapshot)) {
       for (Path file : files.filter(path -> !path.toString().endsWith(".md5")).toList()) {
-        Path target = directory.resolve(file.getFileName());
-        if (file.toString().endsWith(".sst")) {
-          Files.createLink(target, file);
-        } else {
-          Files.copy(file, target);
-        }
+        SnapshotFiles.copy(file, directory.resolve(file.getFileName()));
       }
     }
     FileTrees.sync(directory);
@@ -246,12 +245,27 @@ final class StateDatabase implements AutoCloseable {
     }
   }
 
-  /** Creates a copy of the current database that shares its table files. The target must not exist. */
+  /** Checks the tables on disk against their checksums. */
+  void verify() throws IOException {
+    try {
+      db.verifyChecksum();
+    } catch (RocksDBException damaged) {
+      throw unreadable(directory, damaged);
+    }
+  }
+
+  /** Creates a verified copy of the current database that shares no file with it. The target must not exist. */
   void checkpoint(Path target) throws IOException {
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
       checkpoint.createCheckpoint(target.toString());
     } catch (RocksDBException refused) {
       throw failed("copied", refused);
+    }
+    SnapshotFiles.unlink(target);
+    try {
+      SnapshotFiles.verify(target, position().index(), sealer);
+    } catch (DamagedState damaged) {
+      throw new DamagedState(directory, "its copy cannot be read: " + WriteFailure.rootText(damaged), damaged);
     }
   }
 
@@ -265,6 +279,9 @@ final class StateDatabase implements AutoCloseable {
   }
 
   private IOException failed(String what, RocksDBException cause) {
+    if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
+      return unreadable(directory, cause);
+    }
     return WriteFailure.isNoSpace(cause) ? WriteFailure.of(directory, "the state", cause)
         : new IOException("the state in " + directory + " cannot be " + what + ": " + oneLine(cause), cause);
   }

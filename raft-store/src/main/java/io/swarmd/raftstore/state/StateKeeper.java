@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -22,6 +25,13 @@ public final class StateKeeper implements AutoCloseable {
 
   /** When a snapshot is taken. */
   public record SnapshotRule(long logBytes, Duration interval) {}
+
+  /** A damaged file was replaced from this manager's other files, at this {@link System#nanoTime}. */
+  public record LocalRepair(String description, long nanos) {
+    public Duration age() {
+      return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+  }
 
   private static final Logger log = LoggerFactory.getLogger(StateKeeper.class);
 
@@ -40,12 +50,16 @@ public final class StateKeeper implements AutoCloseable {
   private boolean writing;
   private boolean closed;
   private StateDatabase database;
-  private Position applied;
+  private volatile Position applied;
+  private volatile RecentPositions recent;
   private Position written;
   private Thread thread;
   /** Used by the writing thread only, except for the flag that starts it. */
   private final Reencryption reencryption = new Reencryption();
   private boolean reencryptAll;
+  /** Requests to check the files, for the writing thread. */
+  private final Queue<CompletableFuture<Void>> checks = new ConcurrentLinkedQueue<>();
+  private volatile Optional<LocalRepair> lastRepair = Optional.empty();
   private volatile Runnable beforeWriting = () -> {};
 
   /**
@@ -63,30 +77,56 @@ public final class StateKeeper implements AutoCloseable {
     this.queue = new WriteQueue(rule.logBytes());
     this.schedule = new SnapshotSchedule(snapshots, rule.logBytes(), rule.interval());
     this.onFailure = onFailure;
-    open();
+    try {
+      open();
+    } catch (IOException | RuntimeException failure) {
+      close();
+      throw failure;
+    }
   }
 
   private void open() throws IOException {
-    use(StateDatabase.openOrSetAside(directory, sealer));
-    Optional<Path> newer = snapshots.newerThan(applied.index());
+    use(StateDatabase.openOrSetAside(directory, sealer, this::repaired));
+    Optional<Path> newer = snapshots.newerThan(applied.index(), sealer);
     if (newer.isPresent()) {
       database.close();
       database = null;
-      takeOver(newer.get());
+      // Raft continues after its newest snapshot; a state that is behind it would lack the entries in between.
+      StateDatabase.restore(newer.get(), directory);
+      use(StateDatabase.open(directory, sealer));
     }
     written = applied;
+    recent = new RecentPositions();
+    recent.add(applied);
   }
 
-  /** Raft continues after its newest snapshot; a state that is behind it would lack the entries in between. */
-  private void takeOver(Path snapshot) throws IOException {
-    StateDatabase.restore(snapshot, directory);
-    try {
-      use(StateDatabase.open(directory, sealer));
-    } catch (DamagedState damaged) {
-      throw new DamagedState(snapshot, "the snapshot cannot be read: " + WriteFailure.rootText(damaged), damaged);
-    }
-    if (applied.index() < snapshots.latestIndex()) {
-      throw new DamagedState(snapshot, "the snapshot ends at entry " + applied.index());
+  private void repaired(String description) {
+    lastRepair = Optional.of(new LocalRepair(description, System.nanoTime()));
+  }
+
+  public Optional<LocalRepair> lastRepair() {
+    return lastRepair;
+  }
+
+  /** Reads the snapshots and the database in the background, and replaces damaged snapshots. */
+  public synchronized CompletableFuture<Void> verify() {
+    CompletableFuture<Void> check = new CompletableFuture<>();
+    checks.add(check);
+    LockSupport.unpark(thread);
+    notifyAll();
+    return check;
+  }
+
+  private void verifyIfRequested() throws IOException {
+    for (CompletableFuture<Void> check = checks.poll(); check != null; check = checks.poll()) {
+      database.verify();
+      Optional<Path> damaged = snapshots.findDamaged(sealer);
+      if (damaged.isPresent() && written.index() >= 0) {
+        snapshots.take(database, written);
+        log.warn("the snapshot {} was damaged, and is written again: check the disk", damaged.get());
+        repaired("the snapshot " + damaged.get() + " was damaged, and written again");
+      }
+      check.complete(null);
     }
   }
 
@@ -134,8 +174,13 @@ public final class StateKeeper implements AutoCloseable {
   }
 
   /** The position of the applied state, written or not. */
-  public synchronized Position applied() {
+  public Position applied() {
     return applied;
+  }
+
+  /** The position after an entry that was applied recently. */
+  public Optional<Position> recentPosition(long index) {
+    return recent.at(index);
   }
 
   /** Passes the objects on disk to the reader. Call it only before the first entry is applied, or just after a restore. */
@@ -154,6 +199,7 @@ public final class StateKeeper implements AutoCloseable {
 
   /** Queues the changes of an entry. Blocks while too much is queued. */
   public synchronized void apply(Position position, List<Change<?>> changes, int bytes) {
+    recent.add(position);
     applied = position;
     while (queue.isFull() && !closed && database != null) {
       pauseQuietly();
@@ -190,6 +236,7 @@ public final class StateKeeper implements AutoCloseable {
           schedule.takeIfDue(database, written);
         }
         reencryptSome();
+        verifyIfRequested();
         if (done() && !steps.get().isEmpty()) {
           LockSupport.parkNanos(GATHERING.toNanos());
         }
@@ -206,7 +253,7 @@ public final class StateKeeper implements AutoCloseable {
 
   /** The next batch to write; empty once closed. Changes queued before closing are still returned. */
   private synchronized Optional<List<AppliedEntry>> next() {
-    while (queue.isEmpty() && (closed || database == null || !reencryptAll && !reencryption.underWay())) {
+    while (queue.isEmpty() && (closed || database == null || !reencryptAll && !reencryption.underWay() && checks.isEmpty())) {
       if (closed) {
         return Optional.empty();
       }
@@ -269,6 +316,9 @@ public final class StateKeeper implements AutoCloseable {
   public synchronized void restore() throws IOException {
     snapshots.refresh();
     open();
+    if (applied.index() < snapshots.highestIndex()) {
+      throw new DamagedState(directory, "the received snapshot cannot be read");
+    }
     schedule.restart();
     notifyAll();
   }

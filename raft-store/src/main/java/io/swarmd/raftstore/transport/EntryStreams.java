@@ -2,10 +2,13 @@ package io.swarmd.raftstore.transport;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
+import io.grpc.stub.MetadataUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 
@@ -40,9 +43,13 @@ final class EntryStreams {
   }
 
   /** Opens both streams; {@link #alive} then shows whether that has worked so far. */
-  void open(PeerConnection connection) {
+  void open(PeerConnection connection, long acknowledged) {
+    Metadata headers = new Metadata();
+    headers.put(Sender.ACKNOWLEDGED, Long.toString(acknowledged));
+    // Entries follow only after a heartbeat was answered.
+    Channel urgent = ClientInterceptors.intercept(connection.urgent(), MetadataUtils.newAttachHeadersInterceptor(headers));
     start(connection.bulk(), Frames.APPEND_ENTRIES, new Replies(true));
-    start(connection.urgent(), Frames.HEARTBEATS, new Replies(false));
+    start(urgent, Frames.HEARTBEATS, new Replies(false));
     if (dead) {
       end(cause);
     }

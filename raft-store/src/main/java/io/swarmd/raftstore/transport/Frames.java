@@ -63,6 +63,7 @@ final class Frames {
       .setSchemaDescriptor(RaftTransportGrpc.getServiceDescriptor().getSchemaDescriptor())
       .addMethod(APPEND_ENTRIES).addMethod(HEARTBEATS).addMethod(REQUEST_VOTE)
       .addMethod(AGREE_TO_ELECTION).addMethod(START_ELECTION).addMethod(READ_INDEX).addMethod(INSTALL_SNAPSHOT)
+      .addMethod(RaftTransportGrpc.getCompareStatesMethod())
       .build();
 
   private Frames() {}

@@ -6,12 +6,16 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.v1.RaftTransportGrpc;
+import io.swarmd.api.v1.StateReport;
 import io.swarmd.loop.FailureCause;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
@@ -62,6 +66,24 @@ public final class Incoming {
       return CompletableFuture.completedFuture(null);
     }
 
+    /** Rejects a peer whose requests Ratis must not see. */
+    default void admit(PeerId peer) throws StatusException {}
+
+    /**
+     * Called before Ratis sees a leader's entries or heartbeat.
+     *
+     * @param acknowledged the last index that the leader knows this manager to have had, or -1
+     */
+    default void appending(PeerId leader, AppendEntriesRequestProto request, long acknowledged) {}
+
+    default InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException {
+      return server.installSnapshot(chunk);
+    }
+
+    default StateReport compare(StateReport report) throws StatusException {
+      throw Status.UNIMPLEMENTED.asException();
+    }
+
     /** A peer has called from this address. */
     void heardFrom(PeerId peer, String address);
 
@@ -95,9 +117,19 @@ public final class Incoming {
         .addMethod(Frames.READ_INDEX, ServerCalls.asyncUnaryCall((request, reply) -> answer(reply,
             request.getServerRequest(), server -> host.stillLeads().thenCompose(sure -> readIndex(server, request)))))
         .addMethod(Frames.INSTALL_SNAPSHOT, ServerCalls.asyncUnaryCall((request, reply) -> answer(reply,
-            request.getServerRequest(), server -> CompletableFuture.completedFuture(server.installSnapshot(request)))))
+            request.getServerRequest(), server -> CompletableFuture.completedFuture(host.install(server, request)))))
+        .addMethod(RaftTransportGrpc.getCompareStatesMethod(), ServerCalls.asyncUnaryCall(this::compare))
         .build();
     return ServerInterceptors.intercept(methods, new Sender.Check());
+  }
+
+  private void compare(StateReport request, StreamObserver<StateReport> reply) {
+    try {
+      reply.onNext(host.compare(request.toBuilder().setPeer(Sender.KEY.get().peer().toString()).build()));
+      reply.onCompleted();
+    } catch (StatusException | RuntimeException failure) {
+      reply.onError(status(failure));
+    }
   }
 
   private void vote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> reply) {
@@ -120,6 +152,7 @@ public final class Incoming {
 
   private <A> void answer(StreamObserver<A> reply, RaftRpcRequestProto request, Method<A> method) {
     try {
+      host.admit(Sender.KEY.get().peer());
       method.run(serverFor(request, Sender.KEY.get(), false)).whenComplete((answer, failure) -> {
         if (failure != null) {
           reply.onError(status(failure));
@@ -174,6 +207,8 @@ public final class Incoming {
     public void onNext(AppendEntriesRequestProto request) {
       try {
         RaftServer server = serverFor(request.getServerRequest(), sender, request.getInitializing());
+        host.appending(sender.peer(), request, sender.acknowledged());
+        host.admit(sender.peer());
         opened();
         server.appendEntriesAsync(request)
             .whenComplete((reply, failure) -> {

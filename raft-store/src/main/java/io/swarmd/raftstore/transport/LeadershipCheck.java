@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -51,11 +52,25 @@ public final class LeadershipCheck {
     return pending.confirmed();
   }
 
+  /** Whether a majority has answered within the lease. */
+  public boolean hasLease(RaftServer.Division division) {
+    return hasLease(division, _ -> true);
+  }
+
+  /** As above, counting only some followers. */
+  boolean hasLease(RaftServer.Division division, Predicate<RaftPeerId> counts) {
+    return majorityResponded(division, Timestamp.currentTime().addTimeMs(-lease.duration().toMillis()), counts);
+  }
+
   private boolean majorityResponded(RaftServer.Division division, Timestamp since) {
+    return majorityResponded(division, since, _ -> true);
+  }
+
+  private boolean majorityResponded(RaftServer.Division division, Timestamp since, Predicate<RaftPeerId> counts) {
     Set<RaftPeerId> answered = appenders.stream()
         .filter(appender -> appender.isRunning()
             && appender.getFollower().getLastRespondedAppendEntriesSendTime().compareTo(since) >= 0)
-        .map(StreamAppender::getFollowerId).collect(Collectors.toSet());
+        .map(StreamAppender::getFollowerId).filter(counts).collect(Collectors.toSet());
     answered.add(division.getId());
     RaftConfiguration members = division.getRaftConf();
     return isMajority(answered, members.getCurrentPeers())

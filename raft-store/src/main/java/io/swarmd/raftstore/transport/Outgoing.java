@@ -4,13 +4,17 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
+import io.swarmd.api.v1.RaftTransportGrpc;
+import io.swarmd.api.v1.StateReport;
 import io.swarmd.identity.transport.CallAnswer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -35,6 +39,19 @@ import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
  */
 public final class Outgoing implements RaftServerRpc {
 
+  /** What the sending of entries and snapshots needs from this manager. */
+  public interface Host {
+    /** Completes once the newest snapshot is known to be intact. */
+    CompletableFuture<Void> verifySnapshots();
+
+    void logUnreadable(IOException cause);
+
+    /** A follower has rejected entries, or is unreachable. */
+    void streamFailed();
+  }
+
+  private final Host host;
+  private final Map<RaftPeerId, Long> durableIndexes = new ConcurrentHashMap<>();
   private final Peers peers;
   private final Duration timeout;
   private final Lease lease;
@@ -46,8 +63,9 @@ public final class Outgoing implements RaftServerRpc {
    * @param address host:port at which peers reach this manager; sent with every call
    * @param timeout after which a call without a reply fails: the election timeout
    */
-  public Outgoing(PeerChannels channels, PeerId self, String address, Duration timeout) {
-    this.peers = new Peers(channels, new Sender(self, address, Optional.of(Lease.of(timeout))));
+  public Outgoing(PeerChannels channels, PeerId self, String address, Duration timeout, Host host) {
+    this.host = host;
+    this.peers = new Peers(channels, new Sender(self, address, Optional.of(Lease.of(timeout)), -1));
     this.timeout = timeout;
     this.lease = Lease.of(timeout);
     this.stillLeading = new LeadershipCheck(lease);
@@ -55,6 +73,38 @@ public final class Outgoing implements RaftServerRpc {
 
   Peers peers() {
     return peers;
+  }
+
+  Host host() {
+    return host;
+  }
+
+  public String ownAddress() {
+    return peers.self().address();
+  }
+
+  /** While suspended, this manager sends nothing, so the others elect a leader without it. */
+  public void suspend(boolean suspended) {
+    peers.suspend(suspended);
+  }
+
+  /** Remembers how far a peer's log reaches. Ratis forgets that with each election. */
+  public void recordDurableIndex(RaftPeerId peer, long index) {
+    durableIndexes.merge(peer, index, Math::max);
+  }
+
+  long durableIndex(RaftPeerId peer) {
+    return durableIndexes.getOrDefault(peer, -1L);
+  }
+
+  public CompletableFuture<StateReport> compareStates(RaftPeerId peer, StateReport own, Duration limit) {
+    try {
+      PeerConnection to = peers.connection(peer);
+      to.reconnectNow();
+      return async(to.urgent(), RaftTransportGrpc.getCompareStatesMethod(), own, limit);
+    } catch (IOException failure) {
+      return CompletableFuture.failedFuture(failure);
+    }
   }
 
   Duration timeout() {

@@ -30,6 +30,7 @@ final class Peers implements AutoCloseable {
   /** Peers that did not answer the last vote request and have not called since. */
   private final Set<RaftPeerId> silent = new HashSet<>();
   private boolean closed;
+  private boolean suspended;
 
   Peers(PeerChannels channels, Sender self) {
     this.channels = channels;
@@ -83,6 +84,14 @@ final class Peers implements AutoCloseable {
     }
   }
 
+  synchronized void suspend(boolean wanted) {
+    suspended = wanted;
+    if (wanted) {
+      connections.values().forEach(PeerConnection::close);
+      connections.clear();
+    }
+  }
+
   synchronized Optional<String> address(RaftPeerId id) {
     return Optional.ofNullable(addresses.get(id));
   }
@@ -93,7 +102,7 @@ final class Peers implements AutoCloseable {
    * @throws IOException when its address is not known, or this manager stops
    */
   synchronized PeerConnection connection(RaftPeerId id) throws IOException {
-    if (closed) {
+    if (closed || suspended) {
       throw new IOException("this manager's Raft transport is closed");
     }
     PeerConnection connection = connections.get(id);
@@ -108,7 +117,6 @@ final class Peers implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    connections.values().forEach(PeerConnection::close);
-    connections.clear();
+    suspend(true);
   }
 }

@@ -16,8 +16,11 @@ import java.util.Optional;
  * the same node id.
  *
  * @param lease the peer's lease as a leader; empty for managers of the first release, which do not send it
+ * @param acknowledged the last index that the peer, as a leader, knows the receiver to have had; -1 if it names none
  */
-record Sender(PeerId peer, String address, Optional<Lease> lease) {
+record Sender(PeerId peer, String address, Optional<Lease> lease, long acknowledged) {
+  static final Metadata.Key<String> ACKNOWLEDGED =
+      Metadata.Key.of("swarmd-raft-acknowledged-index", Metadata.ASCII_STRING_MARSHALLER);
 
   private static final Metadata.Key<String> PEER = Metadata.Key.of("swarmd-raft-peer", Metadata.ASCII_STRING_MARSHALLER);
   private static final Metadata.Key<String> LEASE =
@@ -31,7 +34,8 @@ record Sender(PeerId peer, String address, Optional<Lease> lease) {
       throw new IllegalArgumentException("not a Raft peer: " + text);
     }
     return new Sender(PeerId.parse(text.substring(0, at)), text.substring(at + 1),
-        Optional.ofNullable(headers.get(LEASE)).map(millis -> new Lease(Duration.ofMillis(Long.parseLong(millis)))));
+        Optional.ofNullable(headers.get(LEASE)).map(millis -> new Lease(Duration.ofMillis(Long.parseLong(millis)))),
+        Optional.ofNullable(headers.get(ACKNOWLEDGED)).map(Long::parseLong).orElse(-1L));
   }
 
   Metadata headers() {

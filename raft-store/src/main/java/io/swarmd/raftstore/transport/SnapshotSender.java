@@ -2,6 +2,7 @@ package io.swarmd.raftstore.transport;
 
 import io.swarmd.loop.FailureCause;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -26,9 +27,11 @@ final class SnapshotSender {
   }
 
   /** Returns whether the follower has the whole snapshot; if not, try again later. */
-  boolean send(SnapshotInfo snapshot) throws InterruptedException, IOException {
-    log.info("{}: sends snapshot {}", appender, snapshot.getTermIndex());
+  boolean send() throws InterruptedException {
     try {
+      await(outgoing.host().verifySnapshots());
+      SnapshotInfo snapshot = appender.getServer().getStateMachine().getLatestSnapshot();
+      log.info("{}: sends snapshot {}", appender, snapshot.getTermIndex());
       for (InstallSnapshotRequestProto chunk
           : appender.newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
         InstallSnapshotReplyProto reply = deliver(chunk);
@@ -50,7 +53,7 @@ final class SnapshotSender {
         }
       }
       return installed(snapshot);
-    } catch (ExecutionException | IllegalStateException failed) {
+    } catch (ExecutionException | IllegalStateException | IOException | UncheckedIOException failed) {
       log.warn("cannot send the snapshot to manager {}, retrying: {}", follower(),
           FailureCause.of(failed).getMessage());
       return false;
@@ -65,7 +68,10 @@ final class SnapshotSender {
   private InstallSnapshotReplyProto deliver(InstallSnapshotRequestProto chunk)
       throws InterruptedException, IOException, ExecutionException {
     appender.getFollower().updateLastRpcSendTime(false);
-    CompletableFuture<InstallSnapshotReplyProto> reply = outgoing.installSnapshotAsync(chunk);
+    return await(outgoing.installSnapshotAsync(chunk));
+  }
+
+  private <T> T await(CompletableFuture<T> reply) throws InterruptedException, IOException, ExecutionException {
     reply.whenComplete((done, failure) -> appender.changed());
     while (!reply.isDone()) {
       if (!appender.isRunning()) {

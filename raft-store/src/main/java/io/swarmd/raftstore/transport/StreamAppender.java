@@ -16,7 +16,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +31,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
   private static final Logger log = LoggerFactory.getLogger(StreamAppender.class);
 
   private static final long MAX_RETRY_PAUSE_MILLIS = 500;
+  private static final int MAX_READ_FAILURES = 3;
   private static final long MAX_DISAGREEMENT_PAUSE_MILLIS = 100;
   /** How soon a follower learns the new commit index when nothing else is sent to it. */
   private static final long COMMIT_NEWS_MILLIS = 25;
@@ -47,6 +48,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
   /** The latest term in which the follower refused. */
   private volatile long followerTerm;
   private int failures;
+  private int readFailures;
   private int disagreements;
   /** The pause before reconnecting; heartbeats continue while only entries are held back. */
   private final Delay reconnecting = new Delay();
@@ -64,7 +66,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
     outgoing.stillLeading().onStarted(this);
     try {
       while (isRunning()) {
-        long pause = step();
+        long pause = stepOrWait();
         getLeaderState().checkHealth(getFollower());
         if (pause > 0) {
           wakeUp.await(pause);
@@ -75,6 +77,20 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
       if (streams != null) {
         streams.end(new IllegalStateException("the appender has stopped"));
       }
+    }
+  }
+
+  /** Ratis would restart a failed appender, and then count a joining peer as caught up. */
+  private long stepOrWait() throws InterruptedException, IOException {
+    try {
+      return step();
+    } catch (RaftLogIOException unreadable) {
+      // A segment that was just purged fails once.
+      if (isRunning() && ++readFailures >= MAX_READ_FAILURES) {
+        outgoing.host().logUnreadable(unreadable);
+      }
+      sendingEntries.set(MAX_RETRY_PAUSE_MILLIS);
+      return 1;
     }
   }
 
@@ -92,9 +108,8 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
       return Math.min(held, untilHeartbeat());
     }
     failures = 0;
-    SnapshotInfo snapshot = shouldInstallSnapshot();
-    if (snapshot != null) {
-      if (!snapshots.send(snapshot)) {
+    if (shouldInstallSnapshot() != null) {
+      if (!snapshots.send()) {
         sendingEntries.set(MAX_RETRY_PAUSE_MILLIS);
       }
       return 0;
@@ -120,13 +135,19 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
       PeerConnection connection = outgoing.peers().connection(getFollowerId());
       connection.reconnectNow();
       streams = new EntryStreams(this);
-      streams.open(connection);
+      streams.open(connection, acknowledged());
       return streams.alive();
     } catch (IOException unknown) {
       log.debug("{}: {}", this, unknown.getMessage());
       reconnecting.set(MAX_RETRY_PAUSE_MILLIS);
       return false;
     }
+  }
+
+  /** A follower that has less stops to be repaired. While the quorum depends on it, it catches up instead. */
+  private long acknowledged() {
+    boolean dispensable = outgoing.stillLeading().hasLease(getServer(), peer -> !peer.equals(getFollowerId()));
+    return dispensable ? Math.max(getFollower().getMatchIndex(), outgoing.durableIndex(getFollowerId())) : -1;
   }
 
   private boolean overdue() {
@@ -146,6 +167,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
       window.clear();
     }
     failures++;
+    outgoing.host().streamFailed();
     getFollower().getErrorState().updateErrorCount(true);
     log.debug("{}: streams ended: {}", this, String.valueOf(over.cause()));
     reconnecting.set(Math.min(MAX_RETRY_PAUSE_MILLIS, 20L << Math.min(failures, 6)));
@@ -207,6 +229,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
       window.sent(request);
       int count = request.getEntriesCount();
       if (count > 0) {
+        readFailures = 0;
         getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
       }
     }

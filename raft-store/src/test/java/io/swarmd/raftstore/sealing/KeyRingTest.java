@@ -118,7 +118,7 @@ class KeyRingTest {
   private void assertDamaged(byte[] secret) {
     files.updateKey(file -> file.withSecret(KeyFile.DATA_KEYS, secret));
     assertThatThrownBy(() -> stored.load())
-        .hasMessageStartingWith("the data keys in swarm-node.key are damaged: restore the file from a backup");
+        .hasMessageStartingWith("the data keys in swarm-node.key are damaged");
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
@@ -218,8 +219,8 @@ class StateKeeperTest {
     }
   }
 
-  private void changeTables() throws IOException {
-    try (Stream<Path> files = Files.list(root.resolve("state"))) {
+  private void changeTables(String directory) throws IOException {
+    try (Stream<Path> files = Files.list(root.resolve(directory))) {
       for (Path table : files.filter(file -> file.toString().endsWith(".sst")).toList()) {
         byte[] bytes = Files.readAllBytes(table);
         bytes[20] ^= 0x55;
@@ -232,7 +233,7 @@ class StateKeeperTest {
   @Test
   void aDamagedTableIsSetAsideAndTheLogMustReachBackToTheBeginning() throws IOException {
     write();
-    changeTables();
+    changeTables("state");
     try (StateKeeper keeper = keeper(root.resolve("sm"))) {
       assertThat(keeper.applied()).isEqualTo(Position.START);
       keeper.coverUpTo(0);
@@ -242,19 +243,50 @@ class StateKeeperTest {
     assertThat(root.resolve("state-damaged")).isDirectory();
   }
 
-  /**
-   * The snapshot shares the state's table files, so damage affects both: Raft would continue after a snapshot that no longer
-   * exists.
-   */
   @Test
-  void aStateThatIsDamagedWithItsSnapshotIsRefused() throws IOException {
+  void aDamagedStateIsRestoredFromItsSnapshot() throws IOException {
     write();
     try (StateKeeper keeper = keeper(root.resolve("sm"))) {
       keeper.coverUpTo(5);
     }
-    changeTables();
-    assertThatThrownBy(() -> keeper(root.resolve("sm"))).isInstanceOf(DamagedState.class)
-        .hasMessageStartingWith(root.resolve("sm").resolve("2_7") + " is damaged: the snapshot cannot be read: ");
+    changeTables("state");
+    try (StateKeeper keeper = keeper(root.resolve("sm"))) {
+      assertThat(keeper.applied().index()).isEqualTo(7);
+      assertThat(keeper.lastRepair()).isPresent();
+    }
+  }
+
+  @Test
+  void theOlderSnapshotIsUsedIfTheNewerIsDamagedToo() throws IOException {
+    Snapshots snapshots = new Snapshots(root.resolve("sm"));
+    try (StateDatabase database = database(root.resolve("state"))) {
+      for (int index : List.of(7, 9)) {
+        Position position = new Position(2, index, index, digest(index));
+        database.write(List.of(set("id", index, "v")), position);
+        snapshots.take(database, position);
+      }
+    }
+    changeTables("state");
+    changeTables("sm/2_9");
+    try (StateKeeper keeper = keeper(root.resolve("sm"))) {
+      assertThat(keeper.applied().index()).isEqualTo(7);
+      assertThat(keeper.snapshotIndex()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void hardLinksOfEarlierReleasesAreReplacedByCopies() throws Exception {
+    write();
+    Path snapshot = Files.createDirectories(root.resolve("sm")).resolve("2_7");
+    try (RocksDB db = RocksDB.open(root.resolve("state").toString()); Checkpoint checkpoint = Checkpoint.create(db)) {
+      checkpoint.createCheckpoint(snapshot.toString());
+    }
+    try (StateKeeper keeper = keeper(root.resolve("sm"))) {
+      keeper.start();
+      keeper.verify().get();
+    }
+    changeTables("state");
+    assertThat(StoredState.read(snapshot, new Sealer(keys)).objects()).hasSize(1);
   }
 
   @Test

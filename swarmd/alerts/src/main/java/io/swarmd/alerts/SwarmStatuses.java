@@ -11,6 +11,7 @@ import io.swarmd.model.problem.PathProblems;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.status.ClusterVolumeStatuses;
+import io.swarmd.model.status.ManagerStatuses;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.store.Index;
@@ -48,6 +49,7 @@ final class SwarmStatuses {
   static Stream<ObjectStatus> betweenNodes(StoreView view, List<ManagerGroup.Member> managers) {
     Collection<Node> nodes = view.all(Table.NODE);
     return Stream.of(ofManagers(view, managers).stream(),
+            nodes.stream().flatMap(node -> ManagerStatuses.of(node).stream()),
         ProblemRules.ofUpgrade(nodes).map(problem -> StateName.INCOMPLETE.of(problem, "upgrade swarmd on these nodes")).stream(),
         PathProblems.of(nodes).stream()
             .map(problem -> StateName.UNREACHABLE.of(problem, "test it: swarmctl network check NETWORK")))
@@ -57,9 +59,11 @@ final class SwarmStatuses {
   private static Optional<ObjectStatus> ofManagers(StoreView view, List<ManagerGroup.Member> managers) {
     List<Node> unreachable = managers.stream().filter(member -> !member.reachable())
         .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList();
+    String next = unreachable.stream().flatMap(node -> ManagerStatuses.nextStep(node).stream()).findFirst()
+        .orElse("start the manager, or demote it and promote another node");
     // It is not grouped under a node that is down, where the risk to the quorum would be hidden.
     return ProblemRules.ofManagers(managers.size(), unreachable)
-        .map(problem -> StateName.UNREACHABLE.of(problem, "start the manager, or demote it and promote another node"));
+        .map(problem -> StateName.UNREACHABLE.of(problem, next));
   }
 
   /** A manager cannot tell whether the others are down or have a leader without it. */

@@ -47,6 +47,7 @@ import io.swarmd.identity.transport.RemoteApi;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
+import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.raftstore.RaftLog;
@@ -71,6 +72,7 @@ import io.swarmd.swarmd.keys.LockWatch;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import io.swarmd.swarmd.metrics.SwarmTally;
 import io.swarmd.swarmd.remote.ManagerNodeService;
+import io.swarmd.swarmd.repair.StoreRecovery;
 import io.swarmd.swarmd.replica.ReplicaService;
 import io.swarmd.swarmd.stuck.ProgressWatch;
 import java.io.IOException;
@@ -140,6 +142,8 @@ public final class Manager implements AutoCloseable {
       raft.beforeStoring(audit::sync);
       store = undo.keep(
           LocalStore.start(environment, new WatchedLog(raft.log(), settings.failed()), metrics, StoreLimits.DEFAULT, audit));
+      // A manager that missed a new key fetches it for the first entry that is encrypted with it.
+      settings.keys().onNewKey(store::appendEmptyEntry);
       raft.timeSnapshots(took -> metrics.time("swarm_raft_snapshot_latency_seconds", took));
       raft.group().onChange(() -> links.keepOnly(raft.group().members()));
       connections = undo.keep(
@@ -256,6 +260,15 @@ public final class Manager implements AutoCloseable {
   boolean hasRecentLeader() {
     return raft.group().leaderlessSinceNanos()
         .map(since -> environment.monotonicNanos() - since < ISOLATION_TIMEOUT.toNanos()).orElse(true);
+  }
+
+  Optional<ManagerCondition> condition() {
+    if (raft.diskHangs()) {
+      return Optional.of(new ManagerCondition(ManagerCondition.Kind.DISK_FAILURE,
+          "the manager is suspended: the disk of its state directory does not complete writes"));
+    }
+    return raft.lastRepair().filter(repair -> repair.age().compareTo(StoreRecovery.REPORT_PERIOD) < 0)
+        .map(repair -> new ManagerCondition(ManagerCondition.Kind.REPAIRED, repair.description()));
   }
 
   /** Its current view of the cluster. */

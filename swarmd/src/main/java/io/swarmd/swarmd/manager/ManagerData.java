@@ -37,7 +37,7 @@ public record ManagerData(Path directory, StoredKeyRing keyRing) {
 
   /** Whether there is data of a Raft member; the files of a joining node that was never added do not count. */
   public boolean holdsMember() {
-    return Files.exists(raft().resolve("member"));
+    return Files.exists(raft().resolve("member")) || Files.exists(raft().resolve("log"));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.swarmd.agent.exec.MachineDescription;
 import io.swarmd.api.HealthCheckRequest;
 import io.swarmd.api.HealthGrpc;
 import io.swarmd.ca.bootstrap.ClusterSettings;
+import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.remote.KnownManager;
@@ -19,17 +20,21 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
 import io.swarmd.membership.join.ChannelJoinCall;
 import io.swarmd.membership.join.ManagerJoin;
+import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.KnownAddress;
 import io.swarmd.swarmd.flags.ListenAddress;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
+import io.swarmd.swarmd.repair.RaftDirectories;
+import io.swarmd.swarmd.repair.Repairs;
+import io.swarmd.swarmd.repair.StoreRepairs;
 import io.swarmd.swarmd.secret.SecretDrivers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import io.swarmd.dockerapi.local.LocalEngine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +60,7 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
 
   @Override
   public RunningManager launch(Consumer<Throwable> failed) {
+    finishRebuild();
     HostAndPort advertised = advertised();
     ClusterSettings cluster = new ClusterSettings(options.heartbeatTick, options.electionTick,
         options.pools.addressPool, options.pools.maskLength, options.pools.dataPathPort,
@@ -70,6 +76,19 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
     forceNew.set(false);
     AdvertisedAddress address = AdvertisedAddress.keep(environment, identity, manager.group(), advertised.toString());
     return new Launched(manager, start.joinGroup(manager.group(), advertised.toString(), environment), address);
+  }
+
+  public Repairs repairs() {
+    return new StoreRepairs(environment, new RaftDirectories(directory.path()), ManagerData.in(directory).keyRing(), identity,
+        managers, () -> advertised().toString(), forceNew::get);
+  }
+
+  private void finishRebuild() {
+    try {
+      new RaftDirectories(directory.path()).finishRebuild();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   /**
@@ -96,6 +115,11 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
     @Override
     public boolean hasRecentLeader() {
       return manager.hasRecentLeader();
+    }
+
+    @Override
+    public Optional<ManagerCondition> condition() {
+      return manager.condition();
     }
 
     @Override

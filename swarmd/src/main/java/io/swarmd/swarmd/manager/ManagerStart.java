@@ -1,7 +1,6 @@
 package io.swarmd.swarmd.manager;
 
 import io.grpc.ManagedChannel;
-import io.swarmd.api.JoinResponse;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.file.StateDirectory;
@@ -17,8 +16,10 @@ import io.swarmd.raftstore.RaftSettings;
 import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.sealing.KeyRingService;
 import io.swarmd.raftstore.sealing.LiveKeyRing;
+import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.swarmd.failure.FailureMessage;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class ManagerStart {
     this.managers = managers;
     NodeCredentials self = identity.current();
     // The CA's key is on disk only until the new cluster's object has it.
-    this.founder = directory.certificates().readAuthority(self.roots()).isPresent()
+    this.founder = directory.certificates().readAuthority(self.roots()).isPresent() && others().isEmpty()
         || external && !data.holdsMember() && managers.all().isEmpty();
   }
 
@@ -72,25 +73,42 @@ public final class ManagerStart {
 
   /** The keys that decrypt this manager's data: its own, or the current ones of the cluster it joins. */
   public LiveKeyRing keys() {
-    if (!founder && !data.holdsMember() || data.keyRing().load().isEmpty()) {
-      refuseWithoutRing();
+    if (data.holdsMember()) {
+      requireRing();
+    } else if (!founder && others().isEmpty() && !managers.all().isEmpty()) {
+      throw missingStore();
+    } else if (!founder || data.keyRing().load().isEmpty()) {
       data.keyRing().save(founder ? KeyRing.create() : fetch(otherManager()));
     }
     return new LiveKeyRing(data.keyRing(), this::otherRings);
   }
 
   /** A new ring could not decrypt data that was encrypted with the lost one. */
-  private void refuseWithoutRing() {
-    if (data.holdsMember()) {
-      throw new IdentityException("the data keys are missing in swarm-node.key, and the data in " + data.raft()
-          + " cannot be read without them: restore the file from a copy, or empty the state directory and join again");
+  private void requireRing() {
+    try {
+      if (data.keyRing().load().isEmpty()) {
+        throw new IdentityException("the data keys are missing in swarm-node.key");
+      }
+    } catch (IdentityException lost) {
+      throw damaged("it cannot be decrypted, as " + lost.getMessage());
     }
+  }
+
+  private UncheckedIOException missingStore() {
+    return damaged("its files are missing");
+  }
+
+  private UncheckedIOException damaged(String what) {
+    return new UncheckedIOException(new DamagedState(data.raft(), what));
+  }
+
+  private List<KnownManager> others() {
+    return managers.all().stream().filter(manager -> !manager.nodeId().equals(identity.current().nodeId())).toList();
   }
 
   /** The key rings of all managers that this one knows. */
   private Optional<List<KeyRing>> otherRings() {
-    List<KnownManager> others = managers.all().stream()
-        .filter(manager -> !manager.nodeId().equals(identity.current().nodeId())).toList();
+    List<KnownManager> others = others();
     return others.isEmpty() ? Optional.empty()
         : Optional.of(others.stream().map(this::fetched).flatMap(Optional::stream).toList());
   }
@@ -122,12 +140,17 @@ public final class ManagerStart {
    * answer in time. Cancelling the future stops the requests.
    */
   CompletableFuture<?> joinGroup(ManagerGroup group, String address, Environment environment) {
-    return founder ? CompletableFuture.completedFuture(null) : Admission.of(group, () -> ask(address, environment));
+    return founder ? CompletableFuture.completedFuture(null) : Admission.of(group, () -> ask(group, address, environment));
   }
 
-  private CompletableFuture<JoinResponse> ask(String address, Environment environment) {
+  private CompletableFuture<?> ask(ManagerGroup group, String address, Environment environment) {
     ManagerJoin join = new ManagerJoin(environment, new ChannelJoinCall(this::anyOtherManager));
-    CompletableFuture<JoinResponse> answer = join.join(address, JOIN_TIMEOUT);
+    CompletableFuture<?> answer = join.join(address, JOIN_TIMEOUT).thenAccept(response -> {
+      // The leader has added nobody: it knows this node as a member whose files are not here.
+      if (response.getRaftId() != group.ownRaftId()) {
+        throw missingStore();
+      }
+    });
     answer.whenComplete((joined, failure) -> join.close());
     return answer;
   }

@@ -2,21 +2,31 @@ package io.swarmd.swarmd.manager;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.FailureCause;
 import io.swarmd.loop.Timer;
+import io.swarmd.model.node.ManagerCondition;
+import io.swarmd.model.node.ManagerCondition.Kind;
+import io.swarmd.raftstore.consistency.SupersededException;
 import io.swarmd.raftstore.state.WriteFailure;
 import io.swarmd.store.group.MemberRemovedException;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
+import io.swarmd.swarmd.repair.Repairs;
+import io.swarmd.swarmd.repair.StoreRecovery;
+import io.swarmd.swarmd.repair.UnrepairableStoreException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -27,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * Runs a node's manager while the node has a manager certificate. A manager that was removed from the members does not run again
  * before the node has a new certificate. When starting or joining fails, it retries after a pause
  * (docs/reference/identity/members.md, 15.7 to 15.9).
- * A manager whose store fails is stopped, and restarted once its disk has room. Any thread may call.
+ * A manager whose store fails is stopped, and restarted once its disk has room or its store is repaired.
+ * Any thread may call.
  */
 public final class ManagerSupervisor implements AutoCloseable {
 
@@ -38,6 +49,9 @@ public final class ManagerSupervisor implements AutoCloseable {
   /** The log is replayed in the background, so damage may show only after the manager has started. */
   private static final Duration START_PERIOD = Duration.ofSeconds(30);
   private static final int CLOSE_SECONDS = 60;
+  private static final Duration REPAIR_RETRY_DELAY = Duration.ofSeconds(1);
+  /** Then the store is opened again: the operator may have fixed it, or the others may need it for their quorum. */
+  private static final int MAX_REPAIR_ATTEMPTS = 30;
 
   /**
    * The node's reactions to its manager.
@@ -56,7 +70,7 @@ public final class ManagerSupervisor implements AutoCloseable {
   private final RunningManager.Launch launch;
   private final Callbacks callbacks;
   private final BooleanSupplier hasRoom;
-  private volatile Optional<String> storeFailure = Optional.empty();
+  private final StoreRecovery recovery;
   private volatile Optional<Running> running = Optional.empty();
   /** The certificate of a manager that was removed. */
   private volatile Optional<X509Certificate> removedCertificate = Optional.empty();
@@ -69,13 +83,14 @@ public final class ManagerSupervisor implements AutoCloseable {
 
   /** @param hasRoom whether the disk has enough space to open a failed store again */
   public ManagerSupervisor(Environment environment, NodeIdentity identity, ManagerData data, RunningManager.Launch launch,
-      Callbacks callbacks, BooleanSupplier hasRoom) {
+      Callbacks callbacks, BooleanSupplier hasRoom, Repairs repairs) {
     this.loop = environment.newLoop("manager-supervisor");
     this.identity = identity;
     this.data = data;
     this.launch = launch;
     this.callbacks = callbacks;
     this.hasRoom = hasRoom;
+    this.recovery = new StoreRecovery(loop, repairs);
   }
 
   /**
@@ -124,11 +139,20 @@ public final class ManagerSupervisor implements AutoCloseable {
 
   /** Why the manager was stopped, until it runs again. */
   public Optional<String> storeFailure() {
-    return storeFailure.filter(_ -> isWanted());
+    return condition().filter(condition -> condition.kind() != Kind.REPAIRED).map(ManagerCondition::reason);
+  }
+
+  /** What the node reports about its manager's store. */
+  public Optional<ManagerCondition> condition() {
+    return running.flatMap(now -> now.manager().condition()).or(recovery::condition).filter(_ -> isWanted());
+  }
+
+  public void onConditionChange(Runnable listener) {
+    recovery.onChange(listener);
   }
 
   private Optional<Running> member() {
-    return running.filter(now -> now.manager().joined().isDone());
+    return running.filter(now -> now.manager().joined().state() == Future.State.SUCCESS);
   }
 
   private Optional<Running> serving() {
@@ -138,7 +162,7 @@ public final class ManagerSupervisor implements AutoCloseable {
   /** Starts or stops the manager according to the certificate. */
   private void follow() {
     if (identity.current().role() == Role.WORKER) {
-      storeFailure = Optional.empty();
+      recovery.clear();
       stop();
       data.erase();
     } else if (running.isEmpty() && isWanted()) {
@@ -159,6 +183,9 @@ public final class ManagerSupervisor implements AutoCloseable {
       running = Optional.of(new Running(manager, ControlSocket.ownChannel(manager.controlSocket()).build()));
       manager.joined().whenComplete((done, failure) -> loop.execute(() -> joined(number, endsNode, failure)));
     } catch (RuntimeException failure) {
+      if (recover(failure)) {
+        return;
+      }
       if (endsNode) {
         throw failure;
       }
@@ -172,8 +199,10 @@ public final class ManagerSupervisor implements AutoCloseable {
     }
     if (failure == null) {
       pause = FIRST_PAUSE;
-      storeFailure = Optional.empty();
+      recovery.joined();
       log.info("this node is a manager");
+    } else if (recover(failure)) {
+      log.debug("the manager cannot join with this store");
     } else if (endsNode) {
       callbacks.failed().accept("can't initialize raft node: " + FailureMessage.of(failure));
     } else {
@@ -205,14 +234,54 @@ public final class ManagerSupervisor implements AutoCloseable {
       stop();
       data.erase();
       callbacks.removed().run();
-    } else if (nodeIsStarting && !WriteFailure.isNoSpace(cause)) {
+    } else if (!recover(cause)) {
+      diskFailed(cause);
+    }
+  }
+
+  private void diskFailed(Throwable cause) {
+    if (nodeIsStarting && !WriteFailure.isNoSpace(cause)) {
       callbacks.failed().accept("the replicated log failed: " + FailureMessage.of(cause));
     } else {
-      log.error("the manager stops until its store works again, and tasks keep running: {}", FailureMessage.of(cause));
-      storeFailure = Optional.of("the manager is stopped until its store works again: " + FailureMessage.of(cause));
+      recovery.stopped(Kind.DISK_FAILURE, "the manager is stopped until its store works again: " + FailureMessage.of(cause));
       stop();
       restartWhenDiskHasRoom();
     }
+  }
+
+  /** Handles a failure that a restart with the same store would not fix. Returns false for any other. */
+  private boolean recover(Throwable failure) {
+    Optional<Throwable> superseded = FailureCause.chain(failure).filter(SupersededException.class::isInstance).findFirst();
+    superseded.ifPresent(cause -> {
+      recovery.stopped(Kind.SUPERSEDED, cause.getMessage());
+      stop();
+    });
+    Optional<IOException> fault = Repairs.faultOf(failure);
+    fault.ifPresent(cause -> {
+      stop();
+      repair(cause, 0);
+    });
+    return superseded.isPresent() || fault.isPresent();
+  }
+
+  /** The first attempt calls no other manager, so it does not delay the start of the agent's session. */
+  private void repair(IOException fault, int attempt) {
+    try {
+      if (attempt == MAX_REPAIR_ATTEMPTS || (attempt == 0 ? recovery.rebuild(fault) : recovery.rejoin(fault))) {
+        follow();
+        return;
+      }
+    } catch (UnrepairableStoreException unrepairable) {
+      if (vital) {
+        throw new IdentityException("can't initialize raft node: " + unrepairable.getMessage(), unrepairable);
+      }
+      recovery.stopped(Kind.DAMAGED, "the manager is stopped: " + unrepairable.getMessage());
+      retry = Optional.of(loop.schedule(MAX_PAUSE, this::follow));
+      return;
+    } catch (IOException failure) {
+      recovery.stopped(Kind.DISK_FAILURE, "the manager is stopped, as its repair failed: " + FailureMessage.of(failure));
+    }
+    retry = Optional.of(loop.schedule(REPAIR_RETRY_DELAY, () -> repair(fault, attempt + 1)));
   }
 
   private void restartWhenDiskHasRoom() {

@@ -1,7 +1,9 @@
 package io.swarmd.swarmd.manager;
 
+import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -28,6 +30,11 @@ interface RunningManager extends AutoCloseable {
 
   /** Its current view of the cluster. */
   ManagerState state();
+
+  /** A problem of its store with which it keeps running. */
+  default Optional<ManagerCondition> condition() {
+    return Optional.empty();
+  }
 
   /** The socket that serves its own machine. */
   Path controlSocket();

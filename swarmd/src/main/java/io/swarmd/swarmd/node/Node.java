@@ -37,6 +37,7 @@ import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.RealEnvironment;
+import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.swarmd.executor.CsiPlugins;
 import io.swarmd.swarmd.executor.ExecutorChoice;
 import io.swarmd.swarmd.executor.LocalEngine;
@@ -61,6 +62,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -143,10 +145,10 @@ public final class Node implements AutoCloseable {
       ListenAddress.claim(remote, isWorker(directory));
     }
     ManagerData data = ManagerData.in(directory);
-    manager = resources.keep(new ManagerSupervisor(environment, identity, data,
-        new ManagerLauncher(environment, measuring.metrics(), options, remote, directory, identity, managers, this::renew,
-            new AtomicBoolean(alone)),
-        new ManagerSupervisor.Callbacks(this::renew, this::failed), disk::hasRoom));
+    ManagerLauncher launcher = new ManagerLauncher(environment, measuring.metrics(), options, remote, directory, identity,
+        managers, this::renew, new AtomicBoolean(alone));
+    manager = resources.keep(new ManagerSupervisor(environment, identity, data, launcher,
+        new ManagerSupervisor.Callbacks(this::renew, this::failed), disk::hasRoom, launcher.repairs()));
     measuring.exportSwarm(identity::current, manager::state);
     renewer = resources.keep(
         new Renewer(environment, loop, identity, directory.certificates(), managers, manager::controlSocket));
@@ -170,6 +172,7 @@ public final class Node implements AutoCloseable {
       renewer.start();
       identity.onChange(renewed -> agent.describeAgain());
       networks.onDescriptionChange(agent::describeAgain);
+      manager.onConditionChange(agent::describeAgain);
       leaveCoordinator = new LeaveCoordinator(
           new NodeLeave(identity, manager, agent, this::beginLeave, this::erase, this::ended),
           new LeaveNotifier(managers, address -> NodeChannels.toManager(identity, address).build()));
@@ -229,6 +232,7 @@ public final class Node implements AutoCloseable {
     features.useWatchdog(new ShellWatchdog(directory.path().resolve("worker").resolve("watchdog")));
     features.measureHost(directory.path());
     features.reportLabels(disk::labels);
+    features.reportLabels(() -> manager.condition().map(ManagerCondition::labels).orElse(Map.of()));
     TaskDatabase tasks = new BufferedTaskDatabase(loop, directory.path().resolve("worker").resolve("tasks-current"),
         () -> RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks")), disk::hasRoom);
     try {

@@ -12,11 +12,15 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.ManagerCondition;
+import io.swarmd.raftstore.consistency.SupersededException;
 import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.sealing.StoredKeyRing;
+import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.store.group.MemberRemovedException;
 import io.swarmd.store.state.StoreState;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
+import io.swarmd.swarmd.repair.Repairs;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -29,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +57,19 @@ class ManagerSupervisorTest {
   private ManagerSupervisor supervisor;
   private boolean running;
   private boolean hasRoom;
+
+  private boolean hasMajority;
+  private final Repairs repairs = new Repairs() {
+    @Override
+    public Optional<String> rebuild(IOException fault) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> rejoin(IOException fault) {
+      return Optional.of("replaced").filter(_ -> hasMajority);
+    }
+  };
 
   /** A manager that does nothing. */
   private final class Fake implements RunningManager {
@@ -98,7 +116,7 @@ class ManagerSupervisorTest {
     files.writeNode(identity.current());
     keyRing = new StoredKeyRing(files);
     supervisor = new ManagerSupervisor(environment, identity, new ManagerData(directory, keyRing), this::launch,
-        new ManagerSupervisor.Callbacks(() -> seen.add("removed"), seen::add), () -> hasRoom);
+        new ManagerSupervisor.Callbacks(() -> seen.add("removed"), seen::add), () -> hasRoom, repairs);
   }
 
   @AfterEach
@@ -207,6 +225,59 @@ class ManagerSupervisorTest {
     assertThat(supervisor.storeFailure()).isEmpty();
   }
 
+  private void damageStore() {
+    launched.getLast().failed.accept(new DamagedState(Path.of("durable"), "it is missing"));
+    environment.runFor(Duration.ofSeconds(10));
+  }
+
+  private Optional<ManagerCondition.Kind> condition() {
+    return supervisor.condition().map(ManagerCondition::kind);
+  }
+
+  @Test
+  void aDamagedStoreWaitsForAMajorityAndItsRepairIsReportedForAnHour() {
+    renewed(Role.MANAGER);
+    begun(true);
+    damageStore();
+    assertThat(seen).containsExactly("start", "stop");
+    assertThat(condition()).contains(ManagerCondition.Kind.DAMAGED);
+
+    hasMajority = true;
+    environment.runFor(Duration.ofSeconds(2));
+    assertThat(condition()).contains(ManagerCondition.Kind.REPAIRING);
+    launched.getLast().joined.complete(null);
+    environment.runFor(Duration.ofMinutes(59));
+    assertThat(supervisor.condition()).contains(new ManagerCondition(ManagerCondition.Kind.REPAIRED,
+        "the manager's store was replaced: durable is damaged: it is missing"));
+    assertThat(supervisor.storeFailure()).isEmpty();
+
+    environment.runFor(Duration.ofMinutes(2));
+    assertThat(condition()).isEmpty();
+  }
+
+  @Test
+  void aStoreThatKeepsFailingIsRepairedThreeTimesAnHour() {
+    hasMajority = true;
+    renewed(Role.MANAGER);
+    begun(true);
+    IntStream.range(0, 4).forEach(_ -> damageStore());
+    assertThat(launched).hasSize(4);
+    assertThat(condition()).contains(ManagerCondition.Kind.DISK_FAILURE);
+  }
+
+  @Test
+  void aSupersededManagerStaysStoppedAndKeepsItsData() throws IOException {
+    hasMajority = true;
+    renewed(Role.MANAGER);
+    begun(true);
+    giveMembersData();
+    launched.getLast().failed.accept(new SupersededException(1, "192.0.2.1:2377"));
+    environment.runFor(Duration.ofHours(2));
+    assertThat(seen).containsExactly("start", "stop");
+    assertThat(condition()).contains(ManagerCondition.Kind.SUPERSEDED);
+    assertThat(directory.resolve("raft")).isNotEmptyDirectory();
+  }
+
   @Test
   void logThatIsDamagedAtTheStartEndsTheNode() {
     renewed(Role.MANAGER);
@@ -274,7 +345,7 @@ class ManagerSupervisorTest {
   @Test
   void aCertificateThatIsRenewedWhileTheNodeEndsStartsNoOtherManager() {
     supervisor = new ManagerSupervisor(new AtOnce(), identity, new ManagerData(directory, keyRing), this::launch,
-        new ManagerSupervisor.Callbacks(() -> seen.add("removed"), seen::add), () -> hasRoom);
+        new ManagerSupervisor.Callbacks(() -> seen.add("removed"), seen::add), () -> hasRoom, repairs);
     renewed(Role.MANAGER);
     supervisor.begin(true);
     launched.getFirst().whileItStops = () -> identity.replace(credentials(Role.MANAGER));

@@ -26,6 +26,7 @@ import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.loss.NodeLossLabel;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.ExecutorFailure;
+import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.port.HostAddresses;
@@ -200,6 +201,8 @@ public final class KnownLabels {
       reported(DiskLabels.FREE, "its free disk space"),
       reported(DiskLabels.USED, "its disk usage, if 85% or more"),
       reported(DiskLabels.STATE_USED, "the disk usage of its state directory, if 85% or more"),
+      reported(ManagerCondition.KIND_LABEL, "the kind of problem that its manager's store has, or had in the last hour"),
+      reported(ManagerCondition.REASON_LABEL, "the description of that problem"),
       reported(ExecutorFailure.LABEL, "why it cannot run tasks and closed its session"),
       reported(DiskLabels.FULL, "why it has no disk space for new tasks"),
       reported(EngineApi.LABEL, "the API version of its Engine"),

@@ -53,6 +53,7 @@ public final class LocalStore implements Store, AutoCloseable {
   private final Feed feed;
   private final Applier applier;
   private final Head head;
+  private final EntryAppender proposer;
   private final LeadershipActivation activation;
   private final LeadershipState leadership = new LeadershipState();
   private final AtomicBoolean pumpScheduled = new AtomicBoolean();
@@ -70,7 +71,7 @@ public final class LocalStore implements Store, AutoCloseable {
     this.replies = environment.newLoop("store-replies");
     this.feed = new Feed(StoreState.EMPTY, limits.watcherChanges(), limits.historyBytes());
     this.applier = new Applier(feed, new Interner(), new FromLog(), commits);
-    EntryAppender proposer = new EntryAppender(replicated, this::settleLater);
+    this.proposer = new EntryAppender(replicated, this::settleLater);
     this.activation = new LeadershipActivation(new Barrier(loop, proposer::barrier), this::lead);
     HeadRunner runner = new HeadRunner(environment, queue, limits, metrics);
     Barrier barrier = new Barrier(loop, proposer::barrier);
@@ -98,6 +99,11 @@ public final class LocalStore implements Store, AutoCloseable {
   @Override
   public StoreView view() {
     return feed.view();
+  }
+
+  /** If this manager leads, it appends an entry that changes nothing, but that every manager has to read. */
+  public void appendEmptyEntry() {
+    loop.execute(() -> leadership.leading().ifPresent(proposer::barrier));
   }
 
   /** The committed state with its digest, by which managers are compared. */

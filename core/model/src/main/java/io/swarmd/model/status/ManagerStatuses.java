@@ -1,0 +1,46 @@
+package io.swarmd.model.status;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.model.node.ManagerCondition;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.problem.ProblemRules;
+import java.util.Optional;
+
+/** The status of a manager's store, while its node reports something about it. Pure. */
+public final class ManagerStatuses {
+  private ManagerStatuses() {}
+
+  public static Optional<ObjectStatus> of(Node node) {
+    return condition(node).map(condition -> of(node, condition));
+  }
+
+  private static ObjectStatus of(Node node, ManagerCondition condition) {
+    Problem problem = ProblemRules.of(ProblemRules.MANAGERS, "store " + node.getId(), NodeName.of(node), condition.reason())
+        .setGrave(condition.kind() != ManagerCondition.Kind.REPAIRED).build();
+    String checkDisk = "check the disk of " + NodeName.of(node);
+    return switch (condition.kind()) {
+      case DISK_FAILURE -> StateName.DISK_FAILURE.of(problem, checkDisk);
+      case DAMAGED -> StateName.DAMAGED.of(problem, "see docs/operate/recovery.md#corrupt-manager-data");
+      case REPAIRING -> StateName.REPAIRING.of(problem, "wait, and keep the other managers running");
+      case REPAIRED -> StateName.REPAIRED.of(problem, "unless a snapshot was restored, " + checkDisk + "; shown for an hour");
+      case SUPERSEDED -> StateName.SUPERSEDED.of(problem,
+          "to rejoin, rename raft/ in its state directory and restart it; or: swarmctl node rm --force " + NodeName.of(node));
+    };
+  }
+
+  /** The next step for an unreachable manager whose node knows why. */
+  public static Optional<String> nextStep(Node node) {
+    return condition(node).filter(condition -> condition.kind() != ManagerCondition.Kind.REPAIRED)
+        .map(condition -> of(node, condition).getNextStep());
+  }
+
+  /** The report of a node that is down is outdated. */
+  private static Optional<ManagerCondition> condition(Node node) {
+    boolean reports = node.getRole() == NodeRole.MANAGER && !NodeFitness.down(node);
+    return reports ? ManagerCondition.of(node.getDescription()) : Optional.empty();
+  }
+}
