@@ -5,6 +5,7 @@ import io.swarmd.faults.fault.DiskFaults;
 import io.swarmd.faults.fault.Fault;
 import io.swarmd.faults.fault.NetworkFaults;
 import io.swarmd.faults.fault.ProcessFaults;
+import io.swarmd.faults.fault.StoreFaults;
 import io.swarmd.faults.history.History;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,8 +26,8 @@ class FaultsSoakTest {
       ProcessFaults.LEADER_KILLED_TWICE, ProcessFaults.LEADER_PAUSED, ProcessFaults.FOLLOWER_PAUSED,
       NetworkFaults.LEADER_UNPLUGGED, NetworkFaults.FOLLOWER_UNPLUGGED, NetworkFaults.LEADER_DEAF,
       NetworkFaults.LEADER_MUTE, NetworkFaults.FOLLOWER_DEAF, NetworkFaults.LINK_CUT, ForwardedWritesSoakTest.ANSWERS_LOST,
-      DiskFaults.LEADER_DISK_FULL, DiskFaults.FOLLOWER_DISK_FULL, DiskFaults.FILE_DAMAGED,
-      DiskFaults.ALL_KILLED_FILE_DAMAGED,
+      DiskFaults.LEADER_DISK_FULL, DiskFaults.FOLLOWER_DISK_FULL, StoreFaults.FILE_DAMAGED,
+      StoreFaults.ALL_KILLED_FILE_DAMAGED,
       ClockFaults.LEADER_FORWARD_MINUTES, ClockFaults.LEADER_FORWARD_HOURS,
       ClockFaults.LEADER_BACK_MINUTES, ClockFaults.LEADER_BACK_HOURS);
 

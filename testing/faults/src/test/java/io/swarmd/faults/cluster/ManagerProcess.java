@@ -7,6 +7,7 @@ import io.swarmd.api.v1.DescribeReplicaResponse;
 import io.swarmd.api.v1.ReplicaGrpc;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.testtools.program.BuiltProgram;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,13 +79,14 @@ public final class ManagerProcess implements AutoCloseable {
   }
 
   /** Starts the process without waiting until it is ready. */
-  public void launch() {
+  public void launch(String... flags) {
     List<String> command = new ArrayList<>(network.inside(number));
     command.addAll(program.command());
     command.addAll(List.of(
         "--state-dir", stateDirectory().toString(), "--listen-control-api", socket.toString(),
         "--listen-remote-api", network.address(number), "--hostname", name(), "--executor", "hollow"));
     command.addAll(joining);
+    command.addAll(List.of(flags));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
     clock.ifPresent(own -> builder.environment().putAll(own.environment()));
@@ -114,15 +116,6 @@ public final class ManagerProcess implements AutoCloseable {
     awaitServing();
   }
 
-  /** Waits until it is ready or has ended. Returns whether it is ready. */
-  public boolean servesOrEnds() {
-    Polling.until(name() + " serving or ending", () -> {
-      channel.resetConnectBackoff();
-      return !process.isAlive() || Files.exists(socket) && describe(false).isPresent();
-    });
-    return process.isAlive();
-  }
-
   public boolean isRunning() {
     return process.isAlive();
   }
@@ -133,10 +126,48 @@ public final class ManagerProcess implements AutoCloseable {
     ended();
   }
 
-  /** Stops it like an administrator, and starts the current version instead. */
-  public void upgrade() {
+  /** Sends SIGTERM, and waits for its end. */
+  public void stop() {
     process.destroy();
     ended();
+  }
+
+  public Path savedState() {
+    return stateDirectory().resolveSibling("saved");
+  }
+
+  /** Copies the state directory of the running manager, as the snapshot of a virtual machine does. */
+  public void saveState() {
+    Commands.run("rm", "-rf", savedState().toString());
+    pause();
+    try {
+      Commands.run("cp", "-a", stateDirectory().toString(), savedState().toString());
+    } finally {
+      resume();
+    }
+  }
+
+  public void restoreState() {
+    Commands.run("find", stateDirectory().toString(), "-mindepth", "1", "-delete");
+    Commands.run("cp", "-aT", savedState().toString(), stateDirectory().toString());
+  }
+
+  /** The stores that repairs have set aside. */
+  public List<File> damagedStores() {
+    return List.of(stateDirectory().toFile().listFiles((_, name) -> name.startsWith("raft-damaged-")));
+  }
+
+  public void deleteDamagedStores() {
+    damagedStores().forEach(store -> Commands.run("rm", "-r", store.toString()));
+  }
+
+  public boolean isLocked() {
+    return Commands.succeeds("grep", "-q", "ENCRYPTED", stateDirectory().resolve("certificates/swarm-node.key").toString());
+  }
+
+  /** Stops it like an administrator, and starts the current version instead. */
+  public void upgrade() {
+    stop();
     program = new BuiltProgram("swarmd");
     start();
   }

@@ -98,7 +98,8 @@ public final class Managers implements AutoCloseable {
     manager.launch();
   }
 
-  private void awaitMembers() {
+  /** Waits until all managers are reachable members. */
+  public void awaitMembers() {
     all.forEach(ManagerProcess::awaitServing);
     Polling.until(all.size() + " managers in the cluster", () -> reachable(all.getFirst()) == all.size());
   }
@@ -114,6 +115,7 @@ public final class Managers implements AutoCloseable {
 
   /** How many managers the leader can reach, as reported by this manager. */
   private static long reachable(ManagerProcess seen) {
+    seen.channel().resetConnectBackoff();
     try {
       return control(seen).listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream()
           .filter(node -> node.getManagerStatus().getReachability() == RaftMemberStatus.Reachability.REACHABLE).count();

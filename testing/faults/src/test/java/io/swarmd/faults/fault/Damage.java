@@ -1,74 +1,61 @@
 package io.swarmd.faults.fault;
 
+import io.swarmd.faults.cluster.ManagerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
-/**
- * Flips one bit in a file of a stopped manager's Raft directory. Two small Ratis files without a checksum are left alone;
- * docs/internals/store.md, "Damage", describes what goes unnoticed there.
- *
- * @param before the original content of all files
- */
-record Damage(Path directory, Path file, int offset, Map<Path, byte[]> before) {
+/** What happens to all files of one kind while their manager is stopped. */
+public enum Damage {
+  BIT_FLIP, TRUNCATION, DELETION,
+  /** To the manager's {@link ManagerProcess#saveState saved state}. */
+  ROLLBACK;
 
-  static Damage inflict(Path stateDirectory, RandomGenerator random) {
-    Path directory = stateDirectory.resolve("raft");
+  /** Returns how many such files there were. */
+  public int inflict(ManagerProcess victim, StoreFile kind, RandomGenerator random) {
+    Path state = victim.stateDirectory();
     try {
-      Map<Path, byte[]> before = new HashMap<>();
-      for (Path each : files(directory)) {
-        before.put(each, Files.readAllBytes(each));
+      List<Path> files = kind.in(state);
+      for (Path file : files) {
+        damage(state.resolve(file), random);
       }
-      List<Path> candidates = before.keySet().stream().sorted()
-          .filter(each -> before.get(each).length > 0 && mayBeDamaged(each)).toList();
-      Path file = candidates.get(random.nextInt(candidates.size()));
-      byte[] bytes = before.get(file).clone();
-      int offset = random.nextInt(bytes.length);
-      bytes[offset] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-      Files.write(file, bytes);
-      return new Damage(directory, file, offset, before);
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-  }
-
-  private static boolean mayBeDamaged(Path file) {
-    String name = file.getFileName().toString();
-    return !name.startsWith("raft-meta") && !name.equals("in_use.lock") && !name.startsWith("LOG")
-        && !file.getParent().endsWith("history");
-  }
-
-  private static List<Path> files(Path directory) throws IOException {
-    try (Stream<Path> all = Files.walk(directory)) {
-      return all.filter(Files::isRegularFile).toList();
-    }
-  }
-
-  /** Restores the original files. */
-  void undo() {
-    try {
-      for (Path now : files(directory)) {
-        if (!before.containsKey(now)) {
-          Files.delete(now);
+      if (this == ROLLBACK) {
+        for (Path file : kind.in(victim.savedState())) {
+          Files.createDirectories(state.resolve(file).getParent());
+          Files.copy(victim.savedState().resolve(file), state.resolve(file));
         }
       }
-      for (Map.Entry<Path, byte[]> each : before.entrySet()) {
-        Files.createDirectories(each.getKey().getParent());
-        Files.write(each.getKey(), each.getValue());
-      }
+      return files.size();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
   }
 
-  @Override
-  public String toString() {
-    return "damage at " + offset + " of " + directory.relativize(file);
+  private void damage(Path file, RandomGenerator random) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    // Most of an open segment is padding.
+    int used = bytes.length;
+    while (used > 0 && bytes[used - 1] == 0) {
+      used--;
+    }
+    if (this == DELETION || this == ROLLBACK) {
+      Files.delete(file);
+      deleteEmpty(file.getParent());
+    } else if (used > 0 && this == TRUNCATION) {
+      Files.write(file, Arrays.copyOf(bytes, random.nextInt(used)));
+    } else if (used > 0) {
+      bytes[random.nextInt(used)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+      Files.write(file, bytes);
+    }
+  }
+
+  private static void deleteEmpty(Path directory) {
+    if (directory.toFile().delete()) {
+      deleteEmpty(directory.getParent());
+    }
   }
 }
