@@ -181,6 +181,11 @@ public final class Agent implements AutoCloseable {
     return ready;
   }
 
+  /** The managers' explanation, while another process has this node's session. */
+  public Optional<String> rejectionAsClone() {
+    return session.rejectionAsClone();
+  }
+
   /** Reads the node's description again now, for example after its certificates changed. */
   public void describeAgain() {
     sessionLoop.execute(session::describeNow);
@@ -375,7 +380,7 @@ public final class Agent implements AutoCloseable {
     @Override
     public Optional<RuntimeException> sessionFailed(Status failure, boolean everRegistered) {
       listener.sessionLost(failure);
-      if (listener.isRemoved()) {
+      if (listener.isRemoved() || rejectionAsClone().isPresent()) {
         workerLoop.execute(worker::nodeRemoved);
       }
       if (settings.joining() && !everRegistered && isHandshakeFailure(failure)) {

@@ -327,4 +327,24 @@ class RestartsWithoutManagersTest {
     assertThat(reported().getErr()).isEqualTo("the node was stopped");
     assertStaysDown(TaskState.FAILED);
   }
+
+  @Test
+  void cloneStartsNoTasksOfTheOriginal() {
+    start();
+    assertThat(dispatcher.lastBeat.getTime()).isEqualTo(WireTime.timestamp(environment.now()));
+    dispatcher.send(dispatcher.message.toBuilder().setProbe(7).build());
+    pass(0);
+    assertThat(dispatcher.lastBeat.getProbe()).isEqualTo(7);
+
+    dispatcher.sessionMood = Mood.FAILS;
+    dispatcher.reason = "NODE_CLONED";
+    losePowerFor(Duration.ofSeconds(1));
+    pass(10);
+
+    assertThat(agent.rejectionAsClone()).contains("away");
+    assertThat(dispatcher.sessions.getLast().getRejectedAsClone()).isTrue();
+    assertThat(dispatcher.sessions.getLast().getInstanceId()).isNotEqualTo(dispatcher.sessions.getFirst().getInstanceId());
+    assertStaysDown(TaskState.FAILED);
+    assertThat(agent.rejectionAsClone()).isEmpty();
+  }
 }

@@ -1,6 +1,7 @@
 package io.swarmd.dispatcher;
 
 import io.swarmd.api.AssignmentsMessage;
+import io.swarmd.api.HeartbeatRequest;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.SessionRequest;
@@ -11,6 +12,7 @@ import io.swarmd.api.TasksMessage;
 import io.swarmd.api.UpdateTaskStatusRequest;
 import io.swarmd.api.UpdateTaskStatusRequest.TaskStatusUpdate;
 import io.swarmd.api.UpdateVolumeStatusRequest;
+import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.dispatcher.assignment.AssignmentStream;
 import io.swarmd.dispatcher.assignment.TaskListStream;
 import io.swarmd.dispatcher.assignment.TaskStream;
@@ -29,6 +31,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.model.reason.RunningMessage;
+import io.swarmd.model.status.SessionStatuses;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
@@ -41,11 +44,13 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +76,8 @@ public final class Dispatcher implements AutoCloseable {
   private final WriteQueue<VolumeReports.Unpublished> volumeWrites;
   private final SessionUpdates sessionUpdates;
   private final Presence presence;
+  private final String ownNodeId;
+  private final CloneGuard clones;
   private final Registration registration;
   private final AtomicReference<Runnable> onMembersChange = new AtomicReference<>(() -> {});
   private final ClusterWatch watch;
@@ -108,7 +115,9 @@ public final class Dispatcher implements AutoCloseable {
     DownNodes downNodes = new DownNodes(context, orphanWrites);
     this.presence = new Presence(context, registry, sessionUpdates, downNodes, nodeWrites,
         new MassLoss(context, registry, nodeId, term), new ExpiredTasks(context, term));
-    this.registration = new Registration(context, registry, presence, sessionUpdates, nodeWrites);
+    this.ownNodeId = nodeId;
+    this.clones = new CloneGuard(context, registry, sessionUpdates);
+    this.registration = new Registration(context, registry, presence, sessionUpdates, nodeWrites, clones);
     this.driverSecrets = DriverSecrets.reporting(secrets, loop, this::reportMissingSecret);
     this.assignments = new Assignments(context, registry, driverSecrets);
     this.watch = new ClusterWatch(context, registry, presence, sessionUpdates, downNodes, assignments);
@@ -145,8 +154,30 @@ public final class Dispatcher implements AutoCloseable {
    * @throws Refusal if the node has no such session
    */
   public Duration heartbeat(String nodeId, String sessionId) {
+    return heartbeat(nodeId, HeartbeatRequest.newBuilder().setSessionId(sessionId).build());
+  }
+
+  /** Also takes the node's time, or its answer to a probe. */
+  public Duration heartbeat(String nodeId, HeartbeatRequest request) {
     requireRunning();
-    return presence.heartbeat(registry.require(nodeId, sessionId));
+    NodeRecord record = registry.require(nodeId, request.getSessionId());
+    if (request.getProbe() != 0) {
+      // A renewal could shorten the lease, on whose length the node relies.
+      record.holder().answered(request.getProbe());
+      return Duration.ZERO;
+    }
+    if (request.hasTime()) {
+      record.clock().measured(Duration.between(environment.now(), WireTime.instant(request.getTime())));
+    }
+    return presence.heartbeat(record);
+  }
+
+  /** The nodes with a clone or a wrong clock. */
+  public Stream<ObjectStatus> statuses() {
+    Map<String, Duration> offsets = new TreeMap<>();
+    registry.all().forEach(record -> record.clock().get().ifPresent(offset -> offsets.put(record.nodeId(), offset)));
+    offsets.put(ownNodeId, Duration.ZERO);
+    return Stream.concat(clones.statuses(), SessionStatuses.ofClocks(offsets, ownNodeId, id -> store.view().get(Table.NODE, id)));
   }
 
   /**
@@ -177,6 +208,7 @@ public final class Dispatcher implements AutoCloseable {
     watch.begin(start);
     watchMembers();
     ReconnectGrace grace = ReconnectGrace.at(environment.monotonicNanos(), group);
+    clones.begin(grace);
     start.all(Table.NODE).forEach(node -> {
       if (node.getStatus().getState() == NodeStatus.State.DOWN) {
         presence.foundDown(node);
@@ -209,6 +241,7 @@ public final class Dispatcher implements AutoCloseable {
   private void stop() {
     onMembersChange.set(() -> {});
     subscription.ifPresent(Subscription::close);
+    registration.close();
     nodeWrites.close();
     presence.close();
     driverSecrets.close();

@@ -1,6 +1,8 @@
 package io.swarmd.dispatcher;
 
 import io.swarmd.dispatcher.assignment.TaskStream;
+import io.swarmd.dispatcher.session.ClockOffset;
+import io.swarmd.dispatcher.session.Holder;
 import io.swarmd.dispatcher.session.Lease;
 import io.swarmd.dispatcher.session.RegistrationLimit;
 import io.swarmd.dispatcher.session.SessionStream;
@@ -18,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * The state of a node in this leadership term. Without a session id, the node has not contacted this leader yet. Each
- * registration creates a new record. Ids, start time and lease are thread-safe; the rest belongs to the dispatcher's loop.
+ * registration creates a new record. Ids, start time, clock and lease are thread-safe; the rest belongs to the loop.
  */
 final class NodeRecord {
 
@@ -33,6 +35,8 @@ final class NodeRecord {
   private final Set<SessionStream> sessionStreams = new LinkedHashSet<>();
   private final Set<TaskStream> taskStreams = new LinkedHashSet<>();
   private final Silence silence;
+  private final Holder holder = new Holder();
+  private final ClockOffset clock = new ClockOffset();
   private RegistrationLimit limit;
   private Takeovers takeovers = Takeovers.NONE;
   private Timer leaseTimer = () -> {};
@@ -77,6 +81,14 @@ final class NodeRecord {
 
   Lease lease() {
     return lease;
+  }
+
+  Holder holder() {
+    return holder;
+  }
+
+  ClockOffset clock() {
+    return clock;
   }
 
   Silence silence() {

@@ -3,6 +3,7 @@ package io.swarmd.dispatcher;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.SessionRequest;
+import io.swarmd.dispatcher.session.Holder;
 import io.swarmd.dispatcher.session.RegistrationLimit;
 import io.swarmd.dispatcher.session.SessionStream;
 import io.swarmd.dispatcher.stream.Outlet;
@@ -12,7 +13,12 @@ import io.swarmd.dispatcher.write.NodeStatusChange;
 import io.swarmd.dispatcher.write.WriteQueue;
 import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.store.Table;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +27,9 @@ final class Registration {
 
   private static final Logger log = LoggerFactory.getLogger(Registration.class);
 
+  /** How often a call that competes with another process is checked. */
+  private static final Duration CLAIM_INTERVAL = Duration.ofMillis(50);
+
   /**
    * A call to Session.
    *
@@ -28,6 +37,10 @@ final class Registration {
    */
   record Call(String nodeId, Optional<String> address, SessionRequest request, Outlet<SessionMessage> outlet,
       StreamHandle handle) {
+
+    Holder.Instance instance() {
+      return new Holder.Instance(request.getInstanceId(), address);
+    }
 
     NodeStatusChange ready() {
       Optional<NodeDescription> description = request.hasDescription()
@@ -41,9 +54,14 @@ final class Registration {
   private final Presence presence;
   private final SessionUpdates sessionUpdates;
   private final WriteQueue<NodeStatusChange> nodeWrites;
+  private final CloneGuard clones;
+  /** The calls whose nodes are being stored, and which cannot be probed yet. */
+  private final Map<String, Call> storing = new HashMap<>();
+  private final Set<Call> waiting = new LinkedHashSet<>();
 
   Registration(DispatcherContext context, NodeRegistry registry, Presence presence, SessionUpdates sessionUpdates,
-      WriteQueue<NodeStatusChange> nodeWrites) {
+      WriteQueue<NodeStatusChange> nodeWrites, CloneGuard clones) {
+    this.clones = clones;
     this.context = context;
     this.registry = registry;
     this.presence = presence;
@@ -51,19 +69,43 @@ final class Registration {
     this.nodeWrites = nodeWrites;
   }
 
-  /**
-   * Opens or resumes a session. The first message is sent after the node is stored as ready.
-   *
-   * @throws Refusal if the call is refused at once
-   */
+  /** Opens or resumes a session. The first message is sent after the node is stored as ready. */
   void open(Call call) {
+    openWhenGranted(call, clones.claim(call));
+  }
+
+  void close() {
+    waiting.forEach(call -> call.outlet().fail(new Refusal(Refusal.Reason.STOPPED)));
+    waiting.clear();
+  }
+
+  private void openWhenGranted(Call call, CloneGuard.Claim claim) {
+    try {
+      if (storing.getOrDefault(call.nodeId(), call).instance().id().equals(call.instance().id()) && claim.isGranted()) {
+        store(call);
+        return;
+      }
+      waiting.add(call);
+      context.loop().schedule(CLAIM_INTERVAL, () -> {
+        if (waiting.remove(call) && !call.handle().isCancelled()) {
+          openWhenGranted(call, claim);
+        }
+      });
+    } catch (Refusal refused) {
+      call.outlet().fail(refused);
+    }
+  }
+
+  private void store(Call call) {
     Optional<NodeRecord> known = registry.find(call.nodeId());
     Optional<NodeRecord> held = known.filter(record -> record.hasSession(call.request().getSessionId()));
     if (held.isEmpty()) {
       known.ifPresent(this::admit);
       requireStored(call.nodeId());
     }
+    storing.put(call.nodeId(), call);
     nodeWrites.submit(call.nodeId(), call.ready()).whenComplete((found, failure) -> {
+      storing.remove(call.nodeId(), call);
       try {
         attach(call, recordAfter(call, known, held, found, failure));
       } catch (Refusal refused) {
@@ -138,6 +180,7 @@ final class Registration {
   }
 
   private void attach(Call call, NodeRecord record) {
+    record.holder().instance(call.instance());
     if (call.handle().isCancelled()) {
       return;
     }

@@ -66,8 +66,8 @@ final class SessionUpdates {
     Optional<Node> node = content.isSendable() ? view.get(Table.NODE, record.nodeId()) : Optional.empty();
     return node.map(found -> awaitsPort(record, found) ? content.withoutKeys().message(record.sessionId(), found)
         : content.message(record.sessionId(), found))
-        .map(message -> view.get(Table.RESOURCE, Policy.ID).isEmpty() ? message
-            : message.toBuilder().setHasAccessPolicy(true).build());
+        .map(message -> message.toBuilder().setHasAccessPolicy(view.get(Table.RESOURCE, Policy.ID).isPresent())
+            .setProbe(record.holder().probe()).build());
   }
 
   /**

@@ -81,6 +81,8 @@ class WireContractTest {
         PACKAGE + "TaskStatus.reason", PACKAGE + "TaskStatus.activity", PACKAGE + "UpdateStatus.reason",
         PACKAGE + "Task.monitor", PACKAGE + "TaskStatus.monitored", PACKAGE + "ContainerStatus.exited_at",
         PACKAGE + "TaskStatus.node_was_away", PACKAGE + "SessionMessage.has_access_policy",
+        PACKAGE + "SessionRequest.instance_id", PACKAGE + "SessionRequest.rejected_as_clone", PACKAGE + "SessionMessage.probe",
+        PACKAGE + "HeartbeatRequest.time", PACKAGE + "HeartbeatRequest.probe",
         PACKAGE + "Task.gave_way", PACKAGE + "Task.waits_for_others", PACKAGE + "Service.waits_for_others",
         PACKAGE + "Service.scaling", PACKAGE + "CreateServiceRequest.count_source", PACKAGE + "UpdateServiceRequest.count_source",
         PACKAGE + "CreateServiceResponse.count_warning", PACKAGE + "UpdateServiceResponse.count_warning",

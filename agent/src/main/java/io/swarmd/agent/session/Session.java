@@ -6,7 +6,6 @@ import io.swarmd.agent.dispatch.DispatcherClient;
 import io.swarmd.api.HeartbeatRequest;
 import io.swarmd.api.HeartbeatResponse;
 import io.swarmd.api.ListenSubscriptionsRequest;
-import io.swarmd.api.NodeDescription;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.SessionRequest;
 import io.swarmd.api.SubscriptionMessage;
@@ -21,6 +20,7 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -47,6 +47,8 @@ final class Session {
     /** The session is opened, or sends a heartbeat. The result receives the heartbeat period of the answer, or zero. */
     Consumer<Duration> callingLeader();
 
+    Instant now();
+
     /** The session has ended, for whatever reason. */
     void over();
   }
@@ -59,6 +61,7 @@ final class Session {
   private final NetworkStream networks;
   private final ReopeningStream<ConnectionRequest> connections;
   private String id;
+  private long probe;
   private boolean registered;
   private boolean ended;
   private Consumer<Duration> onAnswer = _ -> {};
@@ -83,10 +86,8 @@ final class Session {
   }
 
   /** @param limit for the first message */
-  void open(NodeDescription description, String lastSessionId, Duration limit) {
-    id = lastSessionId;
-    SessionRequest request =
-        SessionRequest.newBuilder().setDescription(description).setSessionId(lastSessionId).build();
+  void open(SessionRequest request, Duration limit) {
+    id = request.getSessionId();
     answerTimer = failAfter(limit, "session initiation timed out");
     onAnswer = listener.callingLeader();
     client.session(request, new AnswerObserver<>(loop, this::received, this::streamEnded));
@@ -97,6 +98,11 @@ final class Session {
       return;
     }
     id = message.getSessionId();
+    if (message.getProbe() > probe) {
+      probe = message.getProbe();
+      client.heartbeat(HeartbeatRequest.newBuilder().setSessionId(id).setProbe(probe).build(),
+          new AnswerObserver<HeartbeatResponse>(loop, _ -> {}, this::callEnded));
+    }
     boolean first = !registered;
     registered = true;
     listener.message(this, message);
@@ -129,7 +135,7 @@ final class Session {
     answerTimer = failAfter(times.answer(), "heartbeat timed out");
     onAnswer = listener.callingLeader();
     client.heartbeat(
-        HeartbeatRequest.newBuilder().setSessionId(id).build(),
+        HeartbeatRequest.newBuilder().setSessionId(id).setTime(WireTime.timestamp(listener.now())).build(),
         new AnswerObserver<HeartbeatResponse>(loop, this::heartbeatAnswered, this::callEnded));
   }
 

@@ -6,6 +6,7 @@ import io.swarmd.agent.dispatch.DispatcherClient;
 import io.swarmd.agent.dispatch.DispatcherConnections;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.SessionMessage;
+import io.swarmd.api.SessionRequest;
 import io.swarmd.api.SubscriptionMessage;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateTaskStatusRequest.TaskStatusUpdate;
@@ -18,7 +19,10 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.node.ExecutorFailure;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.proto.ReasonTrailer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -95,6 +99,8 @@ public final class SessionLoop implements Session.Listener {
   private final StatusReports reports = new StatusReports();
   private final List<CompletableFuture<Void>> waitingForReports = new ArrayList<>();
   private final DescriptionHealth describing = new DescriptionHealth();
+  private final String instanceId;
+  private volatile Optional<String> rejectionAsClone = Optional.empty();
   private Optional<Session> session = Optional.empty();
   private NodeDescription description = NodeDescription.getDefaultInstance();
   private String lastSessionId = "";
@@ -125,6 +131,7 @@ public final class SessionLoop implements Session.Listener {
       Owner owner) {
     this.loop = loop;
     this.environment = environment;
+    this.instanceId = environment.now() + "/" + environment.monotonicNanos();
     this.times = times;
     this.connections = connections;
     this.describe = describe;
@@ -166,12 +173,14 @@ public final class SessionLoop implements Session.Listener {
     Session opened = new Session(loop, times, client, owner, networks, connectionRequests, this);
     session = Optional.of(opened);
     reported = description;
-    opened.open(description, lastSessionId, times.firstAnswer(timeouts));
+    opened.open(SessionRequest.newBuilder().setDescription(description).setSessionId(lastSessionId).setInstanceId(instanceId)
+        .setRejectedAsClone(rejectionAsClone.isPresent()).build(), times.firstAnswer(timeouts));
   }
 
   @Override
   public void message(Session from, SessionMessage message) {
     lastSessionId = message.getSessionId();
+    rejectionAsClone = Optional.empty();
     if (describing.isOutOfWork()) {
       // This session only delivered the reason.
       closeSession();
@@ -213,6 +222,16 @@ public final class SessionLoop implements Session.Listener {
     owner.subscriptionsOver();
   }
 
+  @Override
+  public Instant now() {
+    return environment.now();
+  }
+
+  /** The managers' explanation, while another process has this node's session. Thread-safe. */
+  public Optional<String> rejectionAsClone() {
+    return rejectionAsClone;
+  }
+
   private void sessionLost(Status failure) {
     session = Optional.empty();
     timeouts += !announced && failure.getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
@@ -222,7 +241,14 @@ public final class SessionLoop implements Session.Listener {
     } else {
       reports.undelivered();
     }
-    log.info("no session with a manager: {}", ConnectionFailure.reason(failure));
+    if (ReasonCode.NODE_CLONED.name().equals(ReasonTrailer.read(failure.getCause()))) {
+      if (rejectionAsClone.isEmpty()) {
+        log.error("the managers reject this node: {}", failure.getDescription());
+      }
+      rejectionAsClone = Optional.of(String.valueOf(failure.getDescription()));
+    } else {
+      log.info("no session with a manager: {}", ConnectionFailure.reason(failure));
+    }
     Optional<RuntimeException> end = owner.sessionFailed(failure, everRegistered);
     if (end.isPresent()) {
       close();

@@ -148,7 +148,7 @@ public final class Worker {
     managers.disconnected();
   }
 
-  /** The node was removed from its swarm, so its tasks no longer restart. */
+  /** The node was removed from its swarm or is a clone, so its tasks no longer restart. */
   public void nodeRemoved() {
     managers.removed();
   }

@@ -26,6 +26,7 @@ import io.swarmd.api.UpdateTaskStatusResponse;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.WatchNetworksRequest;
 import io.swarmd.loop.Environment;
+import io.swarmd.proto.ReasonTrailer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -44,6 +45,8 @@ public final class FakeDispatcher implements DispatcherConnections {
   public final List<TaskStatusUpdate> reported = new ArrayList<>();
   public final List<Integer> batches = new ArrayList<>();
   public int beats;
+  public HeartbeatRequest lastBeat;
+  public String reason = "";
   public Mood sessionMood = Mood.ANSWERS;
   public Mood beatMood = Mood.ANSWERS;
   public Mood attachMood = Mood.ANSWERS;
@@ -166,7 +169,7 @@ public final class FakeDispatcher implements DispatcherConnections {
       callbacks.execute(() -> {
         switch (mood) {
           case ANSWERS -> to.onNext(answer);
-          case FAILS -> to.onError(failure.asRuntimeException());
+          case FAILS -> to.onError(failure.asRuntimeException(ReasonTrailer.of(reason)));
           case HANGS -> { }
         }
       });
@@ -199,6 +202,7 @@ public final class FakeDispatcher implements DispatcherConnections {
     @Override
     public Call heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> to) {
       beats++;
+      lastBeat = request;
       return answer(
           beatMood, HeartbeatResponse.newBuilder().setPeriod(Duration.newBuilder().setSeconds(5)).build(), to);
     }

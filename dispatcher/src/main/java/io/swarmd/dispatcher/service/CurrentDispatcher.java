@@ -36,7 +36,7 @@ public final class CurrentDispatcher {
   }
 
   /** The current dispatcher; empty if there is none. */
-  Optional<Dispatcher> current() {
+  public Optional<Dispatcher> current() {
     CompletableFuture<Dispatcher> present = started;
     return present.isDone() && !present.isCompletedExceptionally() ? Optional.of(present.join()) : Optional.empty();
   }

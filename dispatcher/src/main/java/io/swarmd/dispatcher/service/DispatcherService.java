@@ -90,7 +90,7 @@ public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
   @Override
   public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> answer) {
     try {
-      java.time.Duration period = dispatcher().heartbeat(Caller.current().nodeId(), request.getSessionId());
+      java.time.Duration period = dispatcher().heartbeat(Caller.current().nodeId(), request);
       Responses.send(answer, HeartbeatResponse.newBuilder().setPeriod(WireTime.span(period)).build());
     } catch (Refusal refused) {
       answer.onError(Refusals.status(refused));

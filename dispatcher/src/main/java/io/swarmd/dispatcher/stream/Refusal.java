@@ -12,6 +12,8 @@ public final class Refusal extends RuntimeException {
     TOO_MANY_REGISTRATIONS("exceeded rate limit count of registrations"),
     /** Another process uses the identity of a node that has an open session. */
     SECOND_OF_A_NODE("is already running in another process"),
+    /** Another process of the node is alive, or may be. */
+    CLONE("is already running"),
     NODE_NOT_FOUND("node not found"),
     /** This manager is not the leader. */
     STOPPED("dispatcher is stopped"),
@@ -68,6 +70,11 @@ public final class Refusal extends RuntimeException {
     return new Refusal(Reason.SECOND_OF_A_NODE, "node " + nodeId + " " + Reason.SECOND_OF_A_NODE.text
         + " whose session is open: two use one identity, perhaps a copied state directory; stop one of them, empty "
         + "its state directory and join again");
+  }
+
+  public static Refusal cloneOf(String node, String address) {
+    return new Refusal(Reason.CLONE, "node " + node + " " + Reason.CLONE.text + " at " + address + ", so this clone of it gets "
+        + "no tasks: stop it, empty its state directory and join again");
   }
 
   public Reason reason() {

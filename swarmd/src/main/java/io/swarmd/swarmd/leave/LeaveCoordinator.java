@@ -98,12 +98,16 @@ public final class LeaveCoordinator {
   }
 
   private void leave(boolean force, Reporter report, Consumer<Reporter> notifyManagers) {
+    // A clone would have the original demoted, marked as down or removed.
+    boolean isClone = node.isClone();
     if (node.isManager()) {
       OwnManager manager = new OwnManager(node);
       if (!force) {
         throw new Refused(LeaveErrors.of(manager.isInTouch(), manager.counts()));
       }
-      stepDown(manager, report);
+      if (!isClone) {
+        stepDown(manager, report);
+      }
     }
     if (!node.beginEnd()) {
       throw new Refused("this node is already stopping");
@@ -111,7 +115,7 @@ public final class LeaveCoordinator {
     report.info("stopping the tasks of this node");
     long seconds = STOP_TASKS_SECONDS + node.longestGrace().toSeconds();
     awaitFailure(node.endTasks(), seconds).ifPresent(reason -> report.warn("tasks did not stop cleanly: " + reason));
-    if (!node.isManager()) {
+    if (!node.isManager() && !isClone) {
       report.info("notifying the managers");
       notifyManagers.accept(report);
     }

@@ -13,6 +13,11 @@ public interface LeavingNode {
   /** Whether its certificate is a manager's. */
   boolean isManager();
 
+  /** Whether the managers reject it, because another process runs as this node. */
+  default boolean isClone() {
+    return false;
+  }
+
   /** A channel to its own manager, while that has a leader. */
   Optional<Channel> manager();
 

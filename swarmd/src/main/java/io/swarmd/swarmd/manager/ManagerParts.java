@@ -169,7 +169,7 @@ final class ManagerParts implements AutoCloseable {
     this.images = images;
     this.waiting = new WaitingService(store, workers, RouteHealth::advice);
     StacksFeature stacks = new StacksFeature(store, images, probes, usage.requests(), waiting::advice, this::recordAuthor);
-    StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks));
+    StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks, new SessionsFeature(dispatcher)));
     this.statuses = board.source(environment, store, group);
     this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(

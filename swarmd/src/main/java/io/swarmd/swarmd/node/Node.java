@@ -297,7 +297,7 @@ public final class Node implements AutoCloseable {
       return "this node accepts no tasks until its Docker Engine is available";
     }
     return agentEvents.isRemoved() ? "this node was removed from its swarm: use \"docker swarm leave\", then join again"
-        : managerFailure().orElse("");
+        : agent.rejectionAsClone().or(this::managerFailure).orElse("");
   }
 
   /** Why the node's manager is stopped while its agent keeps running. */

@@ -38,6 +38,11 @@ record NodeLeave(NodeIdentity identity, ManagerSupervisor supervisor, Agent agen
   }
 
   @Override
+  public boolean isClone() {
+    return agent.rejectionAsClone().isPresent();
+  }
+
+  @Override
   public Optional<Channel> manager() {
     return supervisor.channel();
   }

@@ -19,6 +19,7 @@ public enum ReasonCode {
   PORT_IN_USE("is already in use", String::contains),
   NODE_REMOVED(" was removed from swarm", String::contains),
   NODE_UNAUTHORIZED("Permission denied", String::startsWith),
+  NODE_CLONED("", (_, _) -> false),
   DEPENDENCY_MISSING("not found", String::startsWith),
   /** Nothing was written. SwarmKit has the same text for an unknown outcome, so only the code counts. */
   NOT_LEADER("", (_, _) -> false),

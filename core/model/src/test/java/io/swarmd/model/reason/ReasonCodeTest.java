@@ -17,6 +17,7 @@ class ReasonCodeTest {
         PORT_IN_USE [is already in use]
         NODE_REMOVED [ was removed from swarm]
         NODE_UNAUTHORIZED [Permission denied]
+        NODE_CLONED []
         DEPENDENCY_MISSING [not found]
         NOT_LEADER []
         OUTCOME_UNKNOWN [outcome unknown: ]

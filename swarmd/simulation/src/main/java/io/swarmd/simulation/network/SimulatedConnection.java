@@ -159,7 +159,7 @@ final class SimulatedConnection implements DispatcherClient, AuthorityClient {
   @Override
   public Call heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> answer) {
     return unary(answer, (dispatcher, place, call) -> {
-      Duration period = dispatcher.heartbeat(nodeId, request.getSessionId());
+      Duration period = dispatcher.heartbeat(nodeId, request);
       call.answer(HeartbeatResponse.newBuilder().setPeriod(com.google.protobuf.Duration.newBuilder()
           .setSeconds(period.getSeconds()).setNanos(period.getNano())).build());
     });
