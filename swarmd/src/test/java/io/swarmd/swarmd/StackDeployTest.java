@@ -4,12 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.GetConfigRequest;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Service;
+import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.ApplyStackRequest;
+import io.swarmd.api.v1.DeployPreparationGrpc;
+import io.swarmd.api.v1.PrepareDeployRequest;
+import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.http.HttpEndpoint;
+import io.swarmd.dockerapi.http.Reply;
+import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.proto.CallingUser;
 import io.swarmd.swarmctl.SwarmctlMain;
 import io.swarmd.swarmctl.command.CommandContext;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +41,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,6 +59,20 @@ class StackDeployTest {
 
   private static LocalSwarm swarm;
   @TempDir private Path directory;
+  private final List<String> calls = new CopyOnWriteArrayList<>();
+  private String dockerHost = "unix:///none";
+  private boolean prepares = true;
+
+  private final ClientInterceptor counter = new ClientInterceptor() {
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      calls.add(method.getBareMethodName());
+      if (!prepares && method.equals(DeployPreparationGrpc.getPrepareDeployMethod())) {
+        throw Status.INTERNAL.asRuntimeException();
+      }
+      return next.newCall(method, options);
+    }
+  };
 
   @BeforeAll
   static void start() throws IOException {
@@ -54,10 +89,12 @@ class StackDeployTest {
 
   /** Returns all that the command prints. */
   private String swarmctl(String... arguments) {
+    calls.clear();
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
-    SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, Map.of("DOCKER_HOST", "unix:///none")::get,
-        _ -> swarm.channel("m1"), Instant::now, System::nanoTime, Thread::sleep)).run(arguments);
+    SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, Map.of("DOCKER_HOST", dockerHost)::get,
+        _ -> ClientInterceptors.intercept(swarm.channel("m1"), counter), Instant::now, System::nanoTime, Thread::sleep))
+        .run(arguments);
     return output.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
   }
 
@@ -148,6 +185,104 @@ class StackDeployTest {
     assertThat(service("same_web")).isEqualTo(before);
     assertThat(before.getPreviousSpec()).as("as with Docker, a rollback undoes the last deploy").isEqualTo(before.getSpec());
     assertThat(swarmctl("secret", "inspect", "--format=json", "same_pw")).contains("index").isEqualTo(files);
+  }
+
+  @Test
+  void anUnchangedDeployMakesOneCallAndPrintsTheSame() throws IOException {
+    String file = """
+        services:
+          web: {image: img, configs: [pw], volumes: ['./pw:/pw:ro'], depends_on: [db], ports: ['7020:80'], deploy: {replicas: 0}}
+          db: {image: img, secrets: [pw], volumes: ['data:/data', '/cache'], labels: {a: b, c: d}, deploy: {replicas: 0}}
+        secrets: {pw: {file: ./pw}}
+        configs: {pw: {file: ./pw}}
+        volumes: {data: {}}
+        """;
+    write("pw", "one");
+    deploy("once", file, "--wait");
+
+    for (String flag : List.of("--detach", "--prune", "--wait")) {
+      prepares = true;
+      String output = deploy("once", file, flag);
+      assertThat(calls).as(flag).containsExactly("PrepareDeploy");
+
+      prepares = false;
+      assertThat(deploy("once", file, flag)).contains("Service once_web is up to date").isEqualTo(output);
+      assertThat(calls).contains("ApplyStack").doesNotContain("GetStackHistory");
+    }
+  }
+
+  @Test
+  void theSameFileStillRepairsWhatHasChanged() throws IOException {
+    String file = """
+        services: {web: {image: img, secrets: [pw], volumes: ['./conf:/conf:ro'], deploy: {replicas: 0}}}
+        secrets: {pw: {file: ./pw}, unused: {file: ./pw}}
+        """;
+    write("pw", "one");
+    write("conf", "one");
+    deploy("drift", file, "--wait");
+
+    for (String change : List.of("service scale drift_web=1", "service update --env A=1 drift_web")) {
+      assertThat(swarmctl(change.split(" ", -1))).doesNotContain("Error");
+      assertThat(deploy("drift", file, "--wait")).contains("Updating service drift_web");
+    }
+    for (String changed : List.of("pw", "conf")) {
+      TaskSpec before = service("drift_web").getSpec().getTask();
+      write(changed, "two");
+      deploy("drift", file, "--wait");
+      assertThat(service("drift_web").getSpec().getTask()).isNotEqualTo(before);
+    }
+    swarmctl("secret", "rm", "drift_unused");
+    assertThat(deploy("drift", file)).contains("Creating secret drift_unused");
+
+    String job = "services: {job: {image: img, deploy: {mode: replicated-job, placement: {constraints: [node.id == none]}}}}";
+    deploy("drift", job);
+    assertThat(deploy("drift", job)).contains("Updating service drift_job");
+    assertThat(deploy("drift", file, "--prune", "--wait")).contains("Removing service drift_job");
+
+    swarmctl("service", "rm", "drift_web");
+    await("no network").until(() -> !swarmctl("network", "rm", "drift_default").contains("Error"));
+    assertThat(deploy("drift", file)).contains("Creating network drift_default", "Creating service drift_web");
+  }
+
+  @Test
+  void aMovedTagIsAChange() throws IOException {
+    AtomicReference<String> digest = new AtomicReference<>();
+    Routes engine = new Routes().get("/distribution/{name*}/json", _ -> {
+      ObjectNode json = JsonNodeFactory.instance.objectNode();
+      json.putObject("Descriptor").put("digest", digest.get());
+      json.putArray("Platforms").addObject().put("os", "linux").put("architecture", "amd64");
+      return Reply.ok(json);
+    });
+    dockerHost = "unix://" + directory.resolve("engine");
+    String file = "services: {web: {image: img, deploy: {replicas: 0}}}";
+    var socket = new HttpEndpoint.Listener.Unix(directory.resolve("engine"), Optional.empty());
+    try (HttpEndpoint _ = HttpEndpoint.start(List.of(socket), engine, Map.of())) {
+      for (String digit : List.of("1", "2")) {
+        digest.set("sha256:" + digit.repeat(64));
+        deploy("moved", file, "--resolve-image=always", "--wait");
+        assertThat(service("moved_web").getSpec().getTask().getContainer().getImage()).endsWith(digest.get());
+        deploy("moved", file, "--resolve-image=always");
+        assertThat(calls).containsExactly("PrepareDeploy");
+      }
+    }
+  }
+
+  @Test
+  void preparedResponsesHaveTheRightsOfTheCaller() throws IOException {
+    deploy("hidden", "services: {web: {image: img, deploy: {replicas: 0}}}");
+    swarmctl("access", "apply",
+        write("access.yml", "admins: [root]\nteams: {team: {members: [ann], stacks: [team]}}").toString());
+    User ann = User.newBuilder().setName("ann").setWay(User.Way.CERTIFICATE).build();
+    PrepareDeployRequest request =
+        PrepareDeployRequest.newBuilder().setApply(ApplyStackRequest.newBuilder().setStack("hidden")).build();
+    var manager = DeployPreparationGrpc.newBlockingStub(swarm.channel("m1"));
+    try {
+      assertThat(manager.prepareDeploy(request).toString()).contains("hidden_web");
+      assertThat(manager.withInterceptors(CallingUser.sending(() -> ann)).prepareDeploy(request).toString())
+          .contains("ListServices").doesNotContain("hidden_web");
+    } finally {
+      swarmctl("access", "off", "--force");
+    }
   }
 
   @Test

@@ -32,7 +32,7 @@ import java.util.Set;
 record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<Problem> problems) {
 
   /** Managers accept 4 MiB per request. */
-  private static final int MAX_REQUEST_BYTES = 3 << 20;
+  static final int MAX_REQUEST_BYTES = 3 << 20;
   /** Maps phrases in a service's rejection to the attribute concerned. The first match wins. */
   private static final List<Map.Entry<String, String>> ATTRIBUTES = List.of(
       Map.entry("expanding env", "environment"), Map.entry("expanding hostname", "hostname"),

@@ -10,6 +10,7 @@ import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.history.SpecDifference;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.update.RolloutTransitions;
 import io.swarmd.model.update.SpecChange;
@@ -137,7 +138,7 @@ record DeployPreview(StackSpecs wanted, StoredStack stored, Set<String> sameSecr
   /** The spec that managers would store. New data gives a secret or config a new id. */
   private ServiceSpec next(ServiceSpec named, Service service) {
     ServiceSpec.Builder spec = withVariables(
-        RolloutTransitions.stored(StoredStack.kept(stored.withIds(named), service.getSpec())), service.getSpec()).toBuilder();
+        RolloutTransitions.stored(DeploySpecs.kept(stored.withIds(named), service.getSpec())), service.getSpec()).toBuilder();
     ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
     container.getSecretsBuilderList().stream().filter(secret -> isNewSecret(secret.getSecretName()))
         .forEach(secret -> secret.setSecretId("new"));

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,8 @@ final class ProjectBinds {
   final List<Problem> warnings = new ArrayList<>();
   /** The configs and secrets that have seeded a volume and are no longer updated, with the warning for a changed directory. */
   final Map<String, Problem> usedSeeds = new LinkedHashMap<>();
+  /** Those that will seed a new volume. */
+  final Set<String> newSeeds = new LinkedHashSet<>();
 
   private final Project project;
   private final StackSpecs wanted;
@@ -283,6 +286,7 @@ final class ProjectBinds {
     try {
       if (isThere) {
         boolean isSecret = read(name, bind, directory, true).isPrivate();
+        newSeeds.add(name);
         change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
       }
     } catch (SentFile.UnsendableException unsent) {

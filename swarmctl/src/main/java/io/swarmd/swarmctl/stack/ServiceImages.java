@@ -8,7 +8,7 @@ import io.swarmd.api.Platform;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
-import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.engine.BuildEngine;
@@ -97,13 +97,14 @@ final class ServiceImages {
 
   /** As {@code docker stack deploy} does it with its flag {@code --resolve-image}. */
   private ServiceSpec resolved(ServiceSpec wanted, Optional<ServiceSpec> stored) {
-    Optional<ServiceSpec> same = stored.filter(spec -> label(spec).equals(label(wanted)));
+    Optional<ServiceSpec> same = stored.filter(spec -> DeploySpecs.imageName(spec).equals(DeploySpecs.imageName(wanted)));
     String when = whenToResolve();
     if (when.equals("always") || when.equals("changed") && same.isEmpty()) {
       Optional<RegistryImage> found = registryImage(wanted);
       String image = wanted.getTask().getContainer().getImage();
       if (found.isPresent()) {
-        return with(wanted, image.contains("@") ? image : image + "@" + found.get().digest(), found.get().platforms());
+        return DeploySpecs.withImage(wanted, image.contains("@") ? image : image + "@" + found.get().digest(),
+            found.get().platforms());
       }
       if (same.isPresent() && !image.contains("@") && unresolved.remove(image)) {
         in.err().println("Warning: cannot check for a newer " + image + ", as the Docker API is unreachable at "
@@ -112,21 +113,7 @@ final class ServiceImages {
       }
     }
     return same.map(ServiceSpec::getTask).map(task ->
-        with(wanted, task.getContainer().getImage(), task.getPlacement().getPlatformsList())).orElse(wanted);
-  }
-
-  private static String label(ServiceSpec spec) {
-    return spec.getAnnotations().getLabelsOrDefault(ServiceTranslation.IMAGE_LABEL, "");
-  }
-
-  /** Platforms that the file sets are kept. */
-  private static ServiceSpec with(ServiceSpec wanted, String image, List<Platform> platforms) {
-    ServiceSpec.Builder spec = wanted.toBuilder();
-    spec.getTaskBuilder().getContainerBuilder().setImage(image);
-    if (wanted.getTask().getPlacement().getPlatformsCount() == 0 && !platforms.isEmpty()) {
-      spec.getTaskBuilder().getPlacementBuilder().addAllPlatforms(platforms);
-    }
-    return spec.build();
+        DeploySpecs.withImage(wanted, task.getContainer().getImage(), task.getPlacement().getPlatformsList())).orElse(wanted);
   }
 
   private Optional<RegistryImage> registryImage(ServiceSpec wanted) {
@@ -185,7 +172,7 @@ final class ServiceImages {
     if (!builds && !isNeverPulled(service)) {
       unbuilt.add(wanted.getAnnotations().getName());
       return stored.map(ServiceSpec::getTask).map(task ->
-          withLocal(wanted, task.getContainer().getImage(), task.getPlacement().getPlatformsList())).orElse(wanted);
+          DeploySpecs.withBuild(wanted, task.getContainer().getImage(), task.getPlacement().getPlatformsList())).orElse(wanted);
     }
     String image = local(service);
     List<String> platform = List.of(program.query("image", "inspect", "--format", "{{.Os}} {{.Architecture}}",
@@ -196,7 +183,7 @@ final class ServiceImages {
     if (builds) {
       new ImageUpload(in, program).sendIfMissing(image);
     }
-    return withLocal(wanted, image, platform.size() < 2 ? List.of()
+    return DeploySpecs.withBuild(wanted, image, platform.size() < 2 ? List.of()
         : List.of(Platform.newBuilder().setOs(platform.get(0)).setArchitecture(platform.get(1)).build()));
   }
 
@@ -215,14 +202,6 @@ final class ServiceImages {
 
   private String repository(Service service) {
     return (project.name() + "-" + service.name()).toLowerCase(Locale.ROOT);
-  }
-
-  private static ServiceSpec withLocal(ServiceSpec wanted, String image, List<Platform> platforms) {
-    ServiceSpec.Builder spec = with(wanted, image, platforms).toBuilder();
-    // Stock Docker Engines would try to pull it, so they get no tasks.
-    spec.getAnnotationsBuilder().putLabels(ServiceTranslation.IMAGE_LABEL, image)
-        .putLabels(ServiceOption.BUILT_IMAGE.label(), image);
-    return spec.build();
   }
 
   /** Tags a local image with its id. */

@@ -38,6 +38,7 @@ import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.text.SavedText;
 import io.swarmd.model.time.WireTime;
@@ -67,8 +68,6 @@ import java.util.stream.Stream;
  */
 record ServiceTranslation(Project project, Service service, List<Problem> problems) {
 
-  /** The image's name in the file; the spec may add a digest. */
-  static final String IMAGE_LABEL = "com.docker.stack.image";
   /** Networks that exist on every node. Services have no aliases in them. */
   private static final Set<String> PREDEFINED_NETWORKS = Set.of("host", "bridge", "none", "default");
   private static final double NANO = 1e9;
@@ -89,7 +88,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     service.deploy().rollbackConfig().ifPresent(rollback -> spec.setRollback(update(rollback)));
     spec.setEndpoint(endpoint());
     spec.getAnnotationsBuilder().setName(name(project, service.name())).putAllLabels(service.deploy().labels())
-        .putLabels(IMAGE_LABEL, service.image().orElse("")).putLabels(Stack.LABEL, project.name());
+        .putLabels(DeploySpecs.IMAGE_LABEL, service.image().orElse("")).putLabels(Stack.LABEL, project.name());
     ownLabels(spec);
     nameSecretsOfVariables(spec.getAnnotationsBuilder());
     escapeForeignTemplates(spec);

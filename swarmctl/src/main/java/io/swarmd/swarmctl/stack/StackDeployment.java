@@ -30,7 +30,6 @@ import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,8 +50,8 @@ final class StackDeployment {
   private final Pending<Optional<Set<Path>>> allowedPaths;
   private final Pending<Boolean> onNode;
 
-  /** @param onConnect takes the specs, to start calls that run while the stack is read */
-  private StackDeployment(Invocation in, Project project, Consumer<Collection<ServiceSpec>> onConnect) {
+  /** @param onConnect takes the specs, before the stack is read */
+  private StackDeployment(Invocation in, Project project, Consumer<StackSpecs> onConnect) {
     this.in = in;
     this.project = project;
     wanted = new StackSpecs(project, problems);
@@ -60,7 +59,7 @@ final class StackDeployment {
     failOnProblems();
     // Connects first, so that a failure or a password prompt comes once.
     in.control();
-    onConnect.accept(wanted.services.values());
+    onConnect.accept(wanted);
     allowedPaths = Pending.start(this::queryAllowedPaths);
     onNode = Pending.start(in::isOnManager);
     stored = new StoredStack(in, project, wanted);
@@ -74,7 +73,11 @@ final class StackDeployment {
       throw resolve.refusal(in.text(resolve.name()), "must be always, changed or never");
     }
     ServiceImages images = new ServiceImages(in, project, !in.on(StackCommands.DRY_RUN.name()));
-    new StackDeployment(in, project, images::prefetch).deploy(images);
+    StackSubmission submission = new StackSubmission(in, project);
+    new StackDeployment(in, project, wanted -> {
+      images.prefetch(wanted.services.values());
+      submission.prepare(wanted);
+    }).deploy(images, submission);
   }
 
   /** The objects that a team member would deploy. Queries no registry and builds no image. */
@@ -85,9 +88,8 @@ final class StackDeployment {
     return deployment.check.request();
   }
 
-  private void deploy(ServiceImages images) {
+  private void deploy(ServiceImages images, StackSubmission submission) {
     boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
-    StackSubmission submission = new StackSubmission(in, project);
     boolean isOnNode = onNode.get();
     Optional<Set<Path>> allowed = allowedPaths.get();
     ProjectBinds binds = translateBinds(path -> allowed.map(paths -> paths.contains(path)).orElse(isOnNode));

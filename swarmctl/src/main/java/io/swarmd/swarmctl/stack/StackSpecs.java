@@ -9,6 +9,7 @@ import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.SecretSpec;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.VolumeSpec;
+import io.swarmd.api.v1.CountSource;
 import io.swarmd.compose.file.FileAccess;
 import io.swarmd.compose.problem.ComposeException;
 import io.swarmd.compose.problem.Problem;
@@ -16,6 +17,7 @@ import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Network;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
+import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
 import java.util.ArrayList;
@@ -68,6 +70,18 @@ final class StackSpecs {
         .ifPresent(data -> add(configSpec(config, data), List.of("configs", key))));
   }
 
+  /** A copy. It reads no file again, as a secret may come from a pipe. */
+  StackSpecs(StackSpecs other) {
+    project = other.project;
+    problems = new ArrayList<>();
+    services.putAll(other.services);
+    networks.putAll(other.networks);
+    secrets.putAll(other.secrets);
+    configs.putAll(other.configs);
+    volumes.putAll(other.volumes);
+    origins.putAll(other.origins);
+  }
+
   private void addServices() {
     Map<String, ServiceSpec> unordered = new LinkedHashMap<>();
     project.services().forEach((key, service) -> {
@@ -107,6 +121,14 @@ final class StackSpecs {
   /** The service of the files that has this name in the cluster. */
   Service source(String name) {
     return project.services().get(origin(SERVICE, name).getLast());
+  }
+
+  CountSource countSource(ServiceSpec spec) {
+    if (!Scaling.isSet(spec.getAnnotations())) {
+      return CountSource.COUNT_BY_HAND;
+    }
+    return source(spec.getAnnotations().getName()).deploy().replicas().isPresent() ? CountSource.COUNT_OF_FILE
+        : CountSource.COUNT_NOT_GIVEN;
   }
 
   Annotations annotations(String name, Map<String, String> labels) {

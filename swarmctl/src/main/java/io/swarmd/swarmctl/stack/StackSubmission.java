@@ -6,8 +6,10 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.ApplyStackResponse;
+import io.swarmd.api.v1.DeployOptions;
 import io.swarmd.api.v1.DeployStep;
-import io.swarmd.api.v1.GetStackHistoryRequest;
+import io.swarmd.api.v1.PrepareDeployRequest;
+import io.swarmd.api.v1.PrepareDeployResponse;
 import io.swarmd.api.v1.RevisionService;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.reason.ReasonCode;
@@ -19,7 +21,6 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.Pending;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.time.Duration;
@@ -34,29 +35,37 @@ final class StackSubmission {
 
   private final Invocation in;
   private final Project project;
-  private final Pending<Boolean> isSupported;
+  private final DeployOptions options;
+  private boolean isSupported;
 
   StackSubmission(Invocation in, Project project) {
     this.in = in;
     this.project = project;
-    this.isSupported = Pending.start(this::askManagers);
+    this.options = RevisionProgress.options(in);
   }
 
-  private boolean askManagers() {
+  /** The first call of a deploy. If that changes nothing, the response answers all others. */
+  void prepare(StackSpecs wanted) {
+    PrepareDeployRequest request = ExpectedDeploy.of(in, project, wanted).setApply(request(List.of())).build();
     try {
-      in.stacks().getStackHistory(GetStackHistoryRequest.newBuilder().setStack(project.name()).build());
-      return true;
+      PrepareDeployResponse prepared = in.deployPreparation().withDeadlineAfter(TIMEOUT).prepareDeploy(request);
+      in.usePrepared(prepared.getResponsesMap());
+      isSupported = !prepared.getHasOlderManager();
     } catch (StatusRuntimeException failed) {
-      return failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED;
+      if (failed.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+        throw failed;
+      }
+      // The deploy's own calls report other errors.
+      isSupported = failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED;
     }
   }
 
   /** False for managers before 0.6, and for Docker's. */
   boolean isSupported() {
-    if (!isSupported.get() && in.on(StackCommands.VERIFY.name())) {
+    if (!isSupported && in.on(StackCommands.VERIFY.name())) {
       throw new CommandException(StackCommands.VERIFY.name() + " needs swarmd " + Release.SIXTH + " or later on all managers");
     }
-    return isSupported.get();
+    return isSupported;
   }
 
   /** Empty if the stack is too large for a revision. */
@@ -78,7 +87,7 @@ final class StackSubmission {
 
   private ApplyStackRequest.Builder request(List<RevisionService> services) {
     ApplyStackRequest.Builder request = ApplyStackRequest.newBuilder().setStack(project.name()).addAllServices(services)
-        .setPrune(in.on(StackCommands.PRUNE.name())).setOptions(RevisionProgress.options(in));
+        .setPrune(in.on(StackCommands.PRUNE.name())).setOptions(options);
     project.inactiveServices().forEach(key -> request.addNotPruned(ServiceTranslation.name(project, key)));
     if (in.given(StackCommands.VERIFY.name())) {
       request.setVerify(BoolValue.of(in.on(StackCommands.VERIFY.name())));

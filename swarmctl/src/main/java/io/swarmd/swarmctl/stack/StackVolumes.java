@@ -10,6 +10,7 @@ import io.swarmd.api.v1.PlanHomesRequest;
 import io.swarmd.api.v1.PlanHomesResponse;
 import io.swarmd.api.v1.PlannedHomes;
 import io.swarmd.compose.project.Project;
+import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.storage.HomePlan;
 import io.swarmd.swarmctl.command.CommandException;
@@ -19,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Gives the local volumes and data directories of a stack their homes
@@ -53,10 +53,7 @@ final class StackVolumes {
    */
   void check(List<String> orphans) {
     groups = List.of();
-    List<String> names = wanted.values().stream().flatMap(spec -> mounts(spec).stream()
-            .filter(mount -> mount.getType() == Mount.Type.VOLUME || isInProject(mount) && !isExistingReadOnlyBind(mount))
-            .flatMap(mount -> VolumeNames.mounted(mount, spec).stream()))
-        .filter(VolumeNames::isValid).distinct().toList();
+    List<String> names = DeployRequests.volumeNames(wanted.values(), stored.values(), mount -> isInProject(project, mount));
     PlanHomesResponse plan = names.isEmpty() ? PlanHomesResponse.getDefaultInstance() : askManager(names, orphans);
     String noHomes = plan.getNoHomes();
     if (names.isEmpty()) {
@@ -91,20 +88,11 @@ final class StackVolumes {
             .orElse(ListLocalVolumesResponse.newBuilder().setNoHomes("the manager's swarmd is too old").build())));
   }
 
-  /**
-   * Whether running services read the directory from their nodes, and none writes to it. The fix is to upload it, not to pin it.
-   */
-  private boolean isExistingReadOnlyBind(Mount directory) {
-    Predicate<Mount> same = mount -> mount.getSource().equals(directory.getSource());
-    return wanted.values().stream().flatMap(spec -> mounts(spec).stream()).filter(same).allMatch(Mount::getReadonly)
-        && stored.values().stream().flatMap(service -> mounts(service.getSpec()).stream()).anyMatch(same);
-  }
-
   private static List<Mount> mounts(ServiceSpec spec) {
     return spec.getTask().getContainer().getMountsList();
   }
 
-  private boolean isInProject(Mount mount) {
+  static boolean isInProject(Project project, Mount mount) {
     // A project in the root directory contains all paths, which then refer to the nodes.
     return mount.getType() == Mount.Type.BIND && project.directory().getNameCount() > 0
         && ProjectBinds.isBelow(project.directory(), mount);
@@ -113,7 +101,7 @@ final class StackVolumes {
   /** Paths next to the Compose file exist on this machine only. Where they get no home, the tasks may run on others. */
   private void warnOfDirectories(ServiceSpec spec, boolean homes) {
     for (Mount mount : mounts(spec)) {
-      if (isInProject(mount) && !mount.getReadonly() && !(homes && VolumeNames.followsHome(mount, spec))) {
+      if (isInProject(project, mount) && !mount.getReadonly() && !(homes && VolumeNames.followsHome(mount, spec))) {
         warn(List.of(spec.getAnnotations().getName() + " mounts " + mount.getSource()
             + " from the node that runs the task: each node has its own data there"));
       }

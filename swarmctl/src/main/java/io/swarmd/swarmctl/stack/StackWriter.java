@@ -23,7 +23,6 @@ import io.swarmd.api.UpdateConfigRequest;
 import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
-import io.swarmd.api.v1.CountSource;
 import io.swarmd.api.v1.RevisionService;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.label.AdviceRule;
@@ -34,6 +33,7 @@ import io.swarmd.model.route.TraefikLabels;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
@@ -183,7 +183,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
   private Service create(ServiceSpec spec) {
     print("Creating service " + spec.getAnnotations().getName());
     CreateServiceResponse created = withFreePorts(() -> in.control().createService(CreateServiceRequest.newBuilder()
-        .setSpec(withLogin(spec)).setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build()));
+        .setSpec(withLogin(spec)).setCountSource(wanted.countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build()));
     ManagerWarnings.print(in, created.getCountWarning());
     List<String> warnings = created.hasAdvice() ? created.getAdvice().getWarningsList() : ofOlderLeader(created.getService());
     in.warn(warnings.stream().filter(warning -> !printedWarnings.contains(warning)).toList());
@@ -224,8 +224,8 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
       try {
         return in.control().updateService(UpdateServiceRequest.newBuilder().setServiceId(service.getId())
             .setResolveImage(BoolValue.of(false)).setSkipUnchanged(skipUnchanged)
-            .setServiceVersion(service.getMeta().getVersion()).setSpec(withLogin(StoredStack.kept(spec, service.getSpec())))
-            .setCountSource(countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build());
+            .setServiceVersion(service.getMeta().getVersion()).setSpec(withLogin(DeploySpecs.kept(spec, service.getSpec())))
+            .setCountSource(wanted.countSource(spec)).setCheckCluster(!isAdvisedLast(spec)).build());
       } catch (StatusRuntimeException rejected) {
         if (tries == MAX_ATTEMPTS || !ReasonCode.OUT_OF_SEQUENCE.matches(ReasonTrailer.read(rejected), rejected.getMessage())) {
           throw rejected;
@@ -258,17 +258,9 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
   List<RevisionService> revision() {
     return order.written().stream().map(named -> {
       Service old = stored.services.getOrDefault(named.getAnnotations().getName(), Service.getDefaultInstance());
-      return RevisionService.newBuilder().setSpec(withLogin(StoredStack.kept(stored.withIds(named), old.getSpec())))
-          .setCountSource(countSource(named)).build();
+      return RevisionService.newBuilder().setSpec(withLogin(DeploySpecs.kept(stored.withIds(named), old.getSpec())))
+          .setCountSource(wanted.countSource(named)).build();
     }).toList();
-  }
-
-  private CountSource countSource(ServiceSpec spec) {
-    if (!Scaling.isSet(spec.getAnnotations())) {
-      return CountSource.COUNT_BY_HAND;
-    }
-    return wanted.source(spec.getAnnotations().getName()).deploy().replicas().isPresent() ? CountSource.COUNT_OF_FILE
-        : CountSource.COUNT_NOT_GIVEN;
   }
 
   private ServiceSpec withLogin(ServiceSpec spec) {

@@ -1,15 +1,12 @@
 package io.swarmd.swarmctl.stack;
 
+import com.google.common.collect.Maps;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigSpec;
-import io.swarmd.api.ContainerSpec;
-import io.swarmd.api.ListConfigsRequest;
 import io.swarmd.api.ListNetworksRequest;
-import io.swarmd.api.ListSecretsRequest;
 import io.swarmd.api.ListVolumesRequest;
-import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Secret;
@@ -18,7 +15,8 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Volume;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
-import io.swarmd.model.files.UploadedFileName;
+import io.swarmd.model.stack.DeployRequests;
+import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
 import java.util.HashMap;
@@ -26,7 +24,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -42,15 +39,19 @@ final class StoredStack {
   final Map<String, Config> configs = new TreeMap<>();
   /** Cluster volumes. */
   final Set<String> volumes = new HashSet<>();
-  private final Pending<List<Node>> nodes;
+  private final Supplier<List<Node>> nodes;
+
+  /** A stack of which nothing is stored. */
+  StoredStack() {
+    nodes = List::of;
+  }
 
   StoredStack(Invocation in, Project project, StackSpecs wanted) {
-    String sent = UploadedFileName.prefix(project.name());
     var allNetworks = Pending.start(() -> in.control().listNetworks(ListNetworksRequest.getDefaultInstance()));
-    var itsSecrets = Pending.start(() -> in.control().listSecrets(ListSecretsRequest.newBuilder().setFilters(
-        ListSecretsRequest.Filters.newBuilder().addAllNames(names(project.secrets())).addNamePrefixes(sent)).build()));
-    var itsConfigs = Pending.start(() -> in.control().listConfigs(ListConfigsRequest.newBuilder().setFilters(
-        ListConfigsRequest.Filters.newBuilder().addAllNames(names(project.configs())).addNamePrefixes(sent)).build()));
+    var itsSecrets =
+        Pending.start(() -> in.control().listSecrets(DeployRequests.secrets(project.name(), names(project.secrets()))));
+    var itsConfigs =
+        Pending.start(() -> in.control().listConfigs(DeployRequests.configs(project.name(), names(project.configs()))));
     Supplier<List<Volume>> allVolumes = wanted.volumes.isEmpty() ? List::of
         : Pending.start(() -> in.control().listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList());
     nodes = Pending.start(() -> visibleNodes(in));
@@ -83,7 +84,7 @@ final class StoredStack {
     return nodes().stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList();
   }
 
-  private static List<String> names(Map<String, FileObject> objects) {
+  static List<String> names(Map<String, FileObject> objects) {
     return objects.values().stream().map(FileObject::name).toList();
   }
 
@@ -98,27 +99,8 @@ final class StoredStack {
         && stored.getSpec().getTemplating().equals(wanted.getTemplating());
   }
 
-  /** Lets a service refer to other objects by id. Those that are not stored yet get their name for an id. */
   ServiceSpec withIds(ServiceSpec named) {
-    ServiceSpec.Builder spec = named.toBuilder();
-    for (NetworkAttachmentConfig.Builder network : spec.getTaskBuilder().getNetworksBuilderList()) {
-      network.setTarget(networks.getOrDefault(network.getTarget(), network.getTarget()));
-    }
-    ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
-    container.getSecretsBuilderList().forEach(secret -> secret.setSecretId(
-        Optional.ofNullable(secrets.get(secret.getSecretName())).map(Secret::getId).orElse(secret.getSecretName())));
-    container.getConfigsBuilderList().forEach(config -> config.setConfigId(
-        Optional.ofNullable(configs.get(config.getConfigName())).map(Config::getId).orElse(config.getConfigName())));
-    return spec.build();
-  }
-
-  /** Keeps what no file sets: registry credentials, and the force-update counter. */
-  static ServiceSpec kept(ServiceSpec wanted, ServiceSpec stored) {
-    ServiceSpec.Builder spec = wanted.toBuilder();
-    spec.getTaskBuilder().setForceUpdate(stored.getTask().getForceUpdate());
-    if (stored.getTask().getContainer().hasPullOptions()) {
-      spec.getTaskBuilder().getContainerBuilder().setPullOptions(stored.getTask().getContainer().getPullOptions());
-    }
-    return spec.build();
+    return DeploySpecs.withIds(named, networks, Maps.transformValues(secrets, Secret::getId),
+        Maps.transformValues(configs, Config::getId));
   }
 }

@@ -71,6 +71,7 @@ import io.swarmd.swarmd.gossip.GossipMembers;
 import io.swarmd.swarmd.keys.LockWatch;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import io.swarmd.swarmd.metrics.SwarmTally;
+import io.swarmd.swarmd.remote.DeployPreparationService;
 import io.swarmd.swarmd.remote.ManagerNodeService;
 import io.swarmd.swarmd.repair.StoreRecovery;
 import io.swarmd.swarmd.replica.ReplicaService;
@@ -228,7 +229,8 @@ public final class Manager implements AutoCloseable {
         settings.directory().certificates().certificatePath(), new ImageLoader(settings.engine()));
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
     return Stream.of(parts.services(), connections.services(), auditServices, volumeServices,
-            ServerReflection.services(), List.of(localHealth, node, new ReplicaService(store::replicated, store::leading)))
+            ServerReflection.services(), List.of(new DeployPreparationService(store, connections.leader)),
+            List.of(localHealth, node, new ReplicaService(store::replicated, store::leading)))
         .flatMap(List::stream)
         .<BindableService>map(service -> intercepted(proxy, service)).toList();
   }

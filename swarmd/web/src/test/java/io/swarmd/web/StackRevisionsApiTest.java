@@ -88,7 +88,7 @@ class StackRevisionsApiTest {
     serveFailedDeploy(true);
     manager.respond(TestRevisions.rollback(Action.KEEP).build());
     assertThat(plan()).contains("Keeps revision 1").doesNotContain("refusal");
-    manager.respond(TestRevisions.history("").removeRevisions(1).build());
+    manager.respond(TestRevisions.rollback(Action.KEEP).setUnchanged(true).build());
     assertThat(confirm(seen())).startsWith("409").contains("would change nothing");
   }
 

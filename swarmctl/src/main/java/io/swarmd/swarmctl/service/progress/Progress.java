@@ -120,7 +120,7 @@ public final class Progress {
         "No longer waiting: " + kind + " " + name + " is still being updated; see '" + kind + " ps " + name + "'");
   }
 
-  static boolean isWanted(Invocation in) {
+  public static boolean isWanted(Invocation in) {
     boolean detached = in.given(DETACH.name()) ? in.on(DETACH.name()) : !in.given(TIMEOUT.name());
     return !detached || in.on(WAIT.name()) || RevisionProgress.waitsUntilStable(in);
   }

@@ -61,7 +61,8 @@ public enum RequiredRole {
       ANYBODY swarmd.v1.Access GetRights
       ANY_ROLE swarmd.v1.ManagerNode Identify
       MEMBER swarmd.v1.ManagerNode UploadImage
-      MEMBER swarmd.v1.Stacks ApplyStack RollBackStack DiffStack
+      MEMBER swarmd.v1.Stacks ApplyStack RollBackStack DiffStack ExtendDeploy
+      MEMBER swarmd.v1.DeployPreparation PrepareDeploy
       ANY_ROLE swarmd.v1.Stacks GetStackHistory
       MEMBER swarmd.v1.StackMounts PlanMounts
       MEMBER swarmd.v1.Access TestDeployment

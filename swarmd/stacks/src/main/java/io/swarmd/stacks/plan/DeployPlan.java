@@ -354,6 +354,6 @@ final class DeployPlan {
         .anyMatch(name -> Overlap.ownRules(after.get(name).getSpec()).isEmpty());
     return ApplyStackResponse.newBuilder().setRevision(planned).addAllWarnings(warnings)
         .addAllNeededFiles(stored.fileNames(history)).setAt(WireTime.timestamp(parts.environment().now()))
-        .setSuggestsVerify(verify.isEmpty() && wouldVerify).build();
+        .setSuggestsVerify(verify.isEmpty() && wouldVerify).setUnchanged(changesNothing()).build();
   }
 }

@@ -70,10 +70,18 @@ public final class Planner {
       throw busy(stack);
     }
     return CompletableFuture.supplyAsync(() -> new DeployPlan(parts, stack, target.apply(stack), author.build(), managerId),
-        workers).thenCompose(plan -> plan.complete(workers)).thenApply(plan -> tx -> store(plan, stack, Calls.unfiltered(tx)));
+        workers).thenCompose(plan -> isDeclined(plan) ? CompletableFuture.completedFuture(plan) : plan.complete(workers))
+        .thenApply(plan -> tx -> store(plan, stack, Calls.unfiltered(tx)));
+  }
+
+  private boolean isDeclined(DeployPlan plan) {
+    return options.getOnlyIfUnchanged() && !plan.changesNothing();
   }
 
   private ApplyStackResponse store(DeployPlan plan, StackView stack, Transaction tx) {
+    if (isDeclined(plan)) {
+      return ApplyStackResponse.getDefaultInstance();
+    }
     if (options.getDryRun()) {
       return plan.preview();
     }

@@ -32,7 +32,7 @@ record RollbackPlan(ApplyStackResponse dryRun, StackRevision newest, Map<String,
     List<String> changes = planned.getStepsList().stream().flatMap(step -> sentence(step).stream()).toList();
     if (!changes.isEmpty()) {
       plan.addChanges("Rolls back to revision " + planned.getRollbackTo() + ". Runs no jobs and reverts no data.");
-    } else if (newest.getGood() || newest.getState() == StackRevision.State.WATCHING) {
+    } else if (dryRun.getUnchanged()) {
       return plan.setRefusal("A rollback to revision " + planned.getRollbackTo() + " would change nothing.").build();
     } else {
       // This clears the status of a failed deploy.
