@@ -4,10 +4,20 @@ import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.ListServicesRequest;
+import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.http.HttpEndpoint;
+import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.store.stack.DeployActivity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -153,5 +163,37 @@ class DockerStackCommandsTest {
           + "{{.Spec.TaskTemplate.RestartPolicy.Condition}} {{.Spec.TaskTemplate.RestartPolicy.MaxAttempts}}",
           "dns_names")).isEqualTo("udp any 3");
     }
+  }
+
+  /** docker writes a stack in random order, so single commands play the order that matters. */
+  @Test
+  void aSlowRegistryDoesNotEndADeployThroughAFollower() throws IOException {
+    Path base = LocalSwarm.temporaryDirectory();
+    try (DockerDrivenNode leader = new DockerDrivenNode(base, "alpha").createSwarm();
+        DockerDrivenNode follower = new DockerDrivenNode(base, "beta")) {
+      follower.output("swarm", "join", "--token", leader.output("swarm", "join-token", "-q", "manager"), "--advertise-addr",
+          follower.address(), "--listen-addr", follower.address(), leader.address());
+      String create = "service create -d --no-resolve-image --label com.docker.stack.namespace=shop --name ";
+      follower.output((create + "shop_db img").split(" ", -1));
+      follower.output((create + "shop_web --label swarmd.depends-on=db img").split(" ", -1));
+      await().atMost(WAIT_TIMEOUT).until(() -> !webWaits(leader));
+      CompletableFuture<Boolean> waitedForLookup = new CompletableFuture<>();
+      Routes engine = new Routes().get("/distribution/{name*}/json", _ -> {
+        waitedForLookup.completeAsync(() -> webWaits(leader),
+            CompletableFuture.delayedExecutor(DeployActivity.QUIET_PERIOD.toSeconds() + 1, TimeUnit.SECONDS)).join();
+        throw Failure.notFound("no such image");
+      });
+      var socket = new HttpEndpoint.Listener.Unix(base.resolve("no-engine"), Optional.empty());
+      try (HttpEndpoint _ = HttpEndpoint.start(List.of(socket), engine, Map.of("Api-Version", "1.51"))) {
+        follower.output("service", "update", "-d", "--env-add", "A=1", "shop_web");
+        follower.output("service", "update", "-d", "--image", "registry.test/db:2", "shop_db");
+      }
+      assertThat(waitedForLookup).isCompletedWithValue(true);
+    }
+  }
+
+  private static boolean webWaits(DockerDrivenNode node) {
+    return ControlGrpc.newBlockingStub(node.manager()).listServices(ListServicesRequest.newBuilder()
+        .setFilters(ListServicesRequest.Filters.newBuilder().addNames("shop_web")).build()).getServices(0).getWaitsForOthers();
   }
 }

@@ -44,6 +44,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.control.ControlLoopRunner;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.release.UpgradeGate;
+import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.volumes.DriverControllers;
 import io.swarmd.volumes.VolumeLoop;
 import java.security.SecureRandom;
@@ -86,7 +87,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    */
   public record Settings(SecureRandom secrets, Duration networkKeyPeriod, CertificateIssuer.Source issuers,
       ExternalAuthorities externalCas, AllocatorSettings allocation, DriverControllers drivers, TaskCommands commands,
-      TaskUse usage, RequestCounts requests, ImagesOnNodes images) {}
+      TaskUse usage, RequestCounts requests, ImagesOnNodes images, DeployActivity deploys) {}
 
   /**
    * All control loops of the leader. A new one is added here or to its feature: managers and the simulation run this list.
@@ -115,7 +116,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
         new LeaderLoop("scaling", shared, () -> new Scaler(settings.usage()), Release.THIRD),
         new LeaderLoop("one-offs", shared, AbandonedOneOffs::new, Release.FOURTH),
-        new LeaderLoop("start-gate", shared, StartGate::new),
+        new LeaderLoop("start-gate", shared, () -> new StartGate(settings.deploys())),
         new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),
         new LeaderLoop("slot-homes", shared, SlotHomes::new),
         new LeaderLoop("constraint-enforcer", shared, ConstraintEnforcer::new),

@@ -21,6 +21,8 @@ import io.swarmd.api.v1.ApplyPolicyResponse;
 import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.ExtendDeployRequest;
+import io.swarmd.api.v1.ExtendDeployResponse;
 import io.swarmd.api.v1.GetStackHistoryRequest;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
@@ -42,6 +44,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.image.UnneededImages;
+import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.store.stack.TaskProbes;
 import java.util.ArrayList;
 import java.util.List;
@@ -409,8 +412,8 @@ class StackDeploysTest {
   private List<String> problems() {
     SimulatedManager leader = shop.swarm.cluster.leader().orElseThrow();
     Store store = leader.store().orElseThrow();
-    StacksFeature stacks =
-        new StacksFeature(store, ImageLookup.NONE, TaskProbes.NONE, _ -> Optional.empty(), (_, _) -> List.of(), (_, _, _) -> { });
+    StacksFeature stacks = new StacksFeature(store, new DeployActivity(), ImageLookup.NONE, TaskProbes.NONE,
+        _ -> Optional.empty(), (_, _) -> List.of(), (_, _, _) -> { });
     return new StatusBoard(List.of(stacks)).source(shop.swarm.environment, store, leader.members()).current().stream()
         .filter(StatusRules::isProblem).map(status -> status.getKind() + " " + status.getState()).toList();
   }
@@ -445,5 +448,21 @@ class StackDeploysTest {
     shop.advance(30);
 
     assertThat(shop.rollBack(0).getRollbackTo()).isEqualTo(1);
+  }
+
+  @Test
+  void imageLookupsOfADockerClientExtendItsDeploy() {
+    given(migrate(1, Program.JOB), web(1, Program.GOOD, "migrate"));
+
+    shop.swarm.update("shop_web", spec -> spec.setTask(web(2, Program.GOOD).getTask()));
+    for (int second = 0; second < 30; second++) {
+      shop.<ExtendDeployResponse>call((api, observer) ->
+          api.extendDeploy(ExtendDeployRequest.newBuilder().setStack(DeployedStack.NAME).build(), observer));
+      shop.advance(1);
+    }
+    assertThat(shop.starts()).isEmpty();
+
+    shop.advance(20);
+    assertThat(shop.starts()).containsExactly("web:2");
   }
 }

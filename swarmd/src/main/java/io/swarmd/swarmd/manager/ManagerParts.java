@@ -74,6 +74,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.route.ProxyReports;
+import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.store.stack.TaskProbes;
 import io.swarmd.volumes.DriverControllers;
 import java.nio.file.Path;
@@ -133,6 +134,7 @@ final class ManagerParts implements AutoCloseable {
   private final SwarmHistory history;
   private final ImageLookup images;
   private final WaitingService waiting;
+  private final DeployActivity deploys = new DeployActivity();
 
   /**
    * The parts of one manager.
@@ -168,7 +170,8 @@ final class ManagerParts implements AutoCloseable {
     HomesFeature homes = new HomesFeature(volumeNodes);
     this.images = images;
     this.waiting = new WaitingService(store, workers, RouteHealth::advice);
-    StacksFeature stacks = new StacksFeature(store, images, probes, usage.requests(), waiting::advice, this::recordAuthor);
+    StacksFeature stacks =
+        new StacksFeature(store, deploys, images, probes, usage.requests(), waiting::advice, this::recordAuthor);
     StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks, new SessionsFeature(dispatcher)));
     this.statuses = board.source(environment, store, group);
     this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board));
@@ -250,7 +253,7 @@ final class ManagerParts implements AutoCloseable {
     List<Leadership.Part> parts = new ArrayList<>();
     LeaderLoop.Settings settings = new LeaderLoop.Settings(
         new SecureRandom(), KEY_PERIOD, CertificateIssuer.Source.KEY, externalCas, self.allocation(),
-        drivers.whileLeading(store), commands, usage, usage.requests(), images);
+        drivers.whileLeading(store), commands, usage, usage.requests(), images, deploys);
     for (LeaderLoop loop : LeaderLoop.all(environment, sharedThread, group, settings, features)) {
       parts.add(new Leadership.Part(loop.name(), term -> loop.start(store, term, metrics)::run));
     }

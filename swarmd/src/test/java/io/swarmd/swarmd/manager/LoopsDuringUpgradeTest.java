@@ -89,7 +89,7 @@ class LoopsDuringUpgradeTest {
   @Test
   void eachLoopHasOneName() {
     LeaderLoop.Settings settings = new LeaderLoop.Settings(new SecureRandom(), Duration.ofHours(1), null, null,
-        AllocatorSettings.DEFAULTS, null, null, null, null, null);
+        AllocatorSettings.DEFAULTS, null, null, null, null, null, null);
     assertThat(LeaderLoop.all(environment, environment, null, settings,
         List.of(new RoutesFeature(null, null), BackupsFeature.withoutStorage(), new AlertsFeature(null, List.of()))))
         .allSatisfy(loop -> assertThat(loop.control().get().name()).isEqualTo(loop.name()));

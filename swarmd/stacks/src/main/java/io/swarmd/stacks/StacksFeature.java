@@ -17,6 +17,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.store.stack.StoredStacks;
 import io.swarmd.store.stack.TaskProbes;
 import java.time.Instant;
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
  * @param advice the scheduler's warnings about a service
  * @param authors learns for whom a deploy writes
  */
-public record StacksFeature(Store store, ImageLookup images, TaskProbes probes, RequestCounts counts,
+public record StacksFeature(Store store, DeployActivity activity, ImageLookup images, TaskProbes probes, RequestCounts counts,
     BiFunction<Service, StoreView, List<String>> advice, Author.Listener authors) implements ManagerFeature {
 
   @Override
@@ -46,7 +47,7 @@ public record StacksFeature(Store store, ImageLookup images, TaskProbes probes, 
 
   public StacksService service(ManagerContext manager) {
     Baselines baselines = new Baselines(probes, counts, manager.environment().newLoop("stack-plans"));
-    return new StacksService(manager, new Planner.Parts(manager.environment(), images, baselines, advice));
+    return new StacksService(manager, activity, new Planner.Parts(manager.environment(), images, baselines, advice));
   }
 
   @Override

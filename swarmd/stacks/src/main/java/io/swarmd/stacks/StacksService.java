@@ -8,6 +8,8 @@ import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.DeployOptions;
 import io.swarmd.api.v1.DiffStackRequest;
 import io.swarmd.api.v1.DiffStackResponse;
+import io.swarmd.api.v1.ExtendDeployRequest;
+import io.swarmd.api.v1.ExtendDeployResponse;
 import io.swarmd.api.v1.GetStackHistoryRequest;
 import io.swarmd.api.v1.RollBackStackRequest;
 import io.swarmd.api.v1.StackHistory;
@@ -27,9 +29,11 @@ import io.swarmd.stacks.revision.StackView;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.release.UpgradeGate;
+import io.swarmd.store.stack.DeployActivity;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -39,12 +43,14 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}");
 
   private final ManagerContext manager;
+  private final DeployActivity activity;
   private final Planner.Parts parts;
   private final Calls calls;
   private final StoredPolicy policy = new StoredPolicy();
 
-  StacksService(ManagerContext manager, Planner.Parts parts) {
+  StacksService(ManagerContext manager, DeployActivity activity, Planner.Parts parts) {
     this.manager = manager;
+    this.activity = activity;
     this.parts = parts;
     this.calls = manager.newCalls();
   }
@@ -67,6 +73,14 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
       Planner planner = new Planner(parts, options);
       return _ -> planner.plan(owned(name, user), target, manager.workers());
     }, calls::ifStillLeading);
+  }
+
+  @Override
+  public void extendDeploy(ExtendDeployRequest request, StreamObserver<ExtendDeployResponse> observer) {
+    Calls.answer(observer, () -> {
+      activity.record(existing(owned(request.getStack(), CallingUser.current())).name(), manager.environment().now());
+      return CompletableFuture.completedFuture(ExtendDeployResponse.getDefaultInstance());
+    });
   }
 
   @Override

@@ -5,18 +5,17 @@ import io.swarmd.api.Service;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.store.Change;
+import io.swarmd.store.stack.DeployActivity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -28,8 +27,6 @@ import java.util.stream.Collectors;
  */
 final class StackDeploys {
 
-  /** A deploy is over when it has written no service for this long. Clients may query a registry between writes. */
-  static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
   /** Maximum hold time, even if changes keep coming. */
   static final Duration MAX_HOLD = Duration.ofMinutes(2);
 
@@ -39,10 +36,15 @@ final class StackDeploys {
   /** @param unwritten the services that it waits for, and that the deploy has yet to write */
   record Hold(Instant until, Set<String> unwritten) {}
 
-  /** By stack, the oldest first. */
-  private final SequencedMap<String, Deploy> deploys = new LinkedHashMap<>();
+  /** By stack. */
+  private final Map<String, Deploy> deploys = new HashMap<>();
   /** By service id. Their times are upper bounds. */
   private final Map<String, Hold> holds = new HashMap<>();
+  private final DeployActivity activity;
+
+  StackDeploys(DeployActivity activity) {
+    this.activity = activity;
+  }
 
   /** Whether the change gives a stack's service a new spec version, possibly with equal content. */
   static boolean isWrite(Change<?> change) {
@@ -62,9 +64,7 @@ final class StackDeploys {
 
   /** @param dependents the services that wait for this one */
   void written(Service service, Collection<Service> dependents, Instant now) {
-    while (!deploys.isEmpty() && !now.isBefore(deploys.firstEntry().getValue().last().plus(QUIET_PERIOD))) {
-      deploys.pollFirstEntry();
-    }
+    deploys.keySet().removeIf(stack -> !now.isBefore(end(stack, now)));
     Annotations annotations = service.getSpec().getAnnotations();
     String name = annotations.getName();
     // A service that is written again belongs to the next deploy.
@@ -84,11 +84,16 @@ final class StackDeploys {
   /** Empty if the service need not wait for the rest of a deploy. */
   Optional<Hold> hold(Service service, Instant now) {
     Hold hold = holds.get(service.getId());
-    Deploy deploy = deploys.get(Stack.of(service.getSpec().getAnnotations()));
-    if (hold == null || deploy == null || hold.unwritten().isEmpty()) {
+    String stack = Stack.of(service.getSpec().getAnnotations());
+    if (hold == null || !deploys.containsKey(stack) || hold.unwritten().isEmpty()) {
       return Optional.empty();
     }
-    Instant until = Collections.min(List.of(hold.until(), deploy.last().plus(QUIET_PERIOD)));
+    Instant until = Collections.min(List.of(hold.until(), end(stack, now)));
     return now.isBefore(until) ? Optional.of(new Hold(until, hold.unwritten())) : Optional.empty();
+  }
+
+  private Instant end(String stack, Instant now) {
+    Instant written = deploys.get(stack).last();
+    return activity.last(stack, now).filter(written::isBefore).orElse(written).plus(DeployActivity.QUIET_PERIOD);
   }
 }

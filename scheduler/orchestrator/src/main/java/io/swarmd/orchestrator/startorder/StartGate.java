@@ -17,6 +17,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.home.MountedVolumes;
+import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +44,11 @@ public final class StartGate extends Reconciler<String> {
 
   /** The waiting services, and when their tasks may get the next message. */
   private final Map<String, Instant> waiting = new HashMap<>();
-  private final StackDeploys deploys = new StackDeploys();
+  private final StackDeploys deploys;
+
+  public StartGate(DeployActivity activity) {
+    this.deploys = new StackDeploys(activity);
+  }
 
   @Override
   public String name() {

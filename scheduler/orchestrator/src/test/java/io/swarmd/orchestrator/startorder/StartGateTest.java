@@ -17,6 +17,7 @@ import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.orchestrator.LoopRig;
 import io.swarmd.orchestrator.TestObjects;
 import io.swarmd.store.Table;
+import io.swarmd.store.stack.DeployActivity;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
 /** When a service may start, and its tasks' status until then. */
 class StartGateTest {
 
-  private final LoopRig rig = new LoopRig(new StartGate());
+  private final DeployActivity activity = new DeployActivity();
+  private final LoopRig rig = new LoopRig(new StartGate(activity));
 
   private static Service waiting(String dependsOn) {
     Service.Builder web = replicated("web", 1).toBuilder().setWaitsForOthers(true);
@@ -97,7 +99,7 @@ class StartGateTest {
     assertThat(mayStart()).isTrue();
 
     Service db = named(replicated("db", 1));
-    LoopRig other = new LoopRig(new StartGate()).given(waiting("db:service_healthy:optional"), db, node("n"),
+    LoopRig other = new LoopRig(new StartGate(activity)).given(waiting("db:service_healthy:optional"), db, node("n"),
         task(db, "d", 1, "n", TaskState.RUNNING, TaskState.STARTING)).start().pass(Duration.ofSeconds(1));
     assertThat(other.service("web").getWaitsForOthers()).isTrue();
     other.update(Table.TASK, "d", task -> failed(task, "unhealthy container")).pass(Duration.ofSeconds(1));
@@ -243,7 +245,7 @@ class StartGateTest {
   @Test
   void anUpdateOfOneServiceStartsWhenNoDeployFollows() {
     givenAStack();
-    deploy("web").pass(StackDeploys.QUIET_PERIOD.plusMillis(200));
+    deploy("web").pass(DeployActivity.QUIET_PERIOD.plusMillis(200));
     assertThat(mayStart()).isTrue();
   }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -63,6 +64,13 @@ public final class Routes {
     List<String> variables = VARIABLE.matcher(path).results().map(found -> found.group(1)).toList();
     String pattern = VARIABLE.matcher(path).replaceAll(found -> found.group(2).isEmpty() ? "([^/]+)" : "(.+)");
     routes.add(new Route(method, Pattern.compile(pattern), variables, handler));
+    return this;
+  }
+
+  /** Wraps the handlers of the matching routes so far. They must be ones that read the body. */
+  public Routes around(String method, String pathPrefix, BiFunction<Call, Handler, Reply> wrapper) {
+    routes.replaceAll(route -> route.method.equals(method) && route.path.pattern().startsWith(pathPrefix)
+        ? new Route(method, route.path, route.variables, call -> wrapper.apply(call, route.handler)) : route);
     return this;
   }
 

@@ -42,6 +42,7 @@ public final class Services {
   private final Managers managers;
   private final References references;
   private final ServiceRequest requests;
+  private final DeployKeepAlive deploys;
 
   public Services(Managers managers) {
     this(managers, new BuiltImages());
@@ -52,11 +53,15 @@ public final class Services {
     this.managers = managers;
     this.references = new References(managers);
     this.requests = new ServiceRequest(managers, built);
+    this.deploys = new DeployKeepAlive(managers);
   }
 
+  /** Add the route for image lookups first. */
   public void routes(Routes routes) {
     routes.get("/services", this::list).post("/services/create", this::create).get("/services/{id}", this::get)
         .post("/services/{id}/update", this::update).delete("/services/{id}", this::remove);
+    // Managers may ask a registry too, before they write a service.
+    routes.around("GET", "/distribution/", deploys::during).around("POST", "/services/", deploys::during);
   }
 
   private Reply list(Call call) {
@@ -111,6 +116,7 @@ public final class Services {
     CreateServiceResponse answer = managers.control().createService(CreateServiceRequest.newBuilder()
         .setSpec(spec).setCheckCluster(true).setCountSource(ServiceRequest.countSource(call, spec)).build());
     Service created = answer.getService();
+    deploys.written(call, created);
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("ID", created.getId());
     json.set("Warnings", warnings(answer.getCountWarning(),
         answer.hasAdvice() ? answer.getAdvice().getWarningsList() : askOlderLeader(created)));
@@ -139,6 +145,7 @@ public final class Services {
       }
     }
     UpdateServiceResponse answer = managers.control().updateService(request.setCheckCluster(true).build());
+    deploys.written(call, answer.getService());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.set("Warnings", warnings(answer.getCountWarning(),
         answer.hasAdvice() ? answer.getAdvice().getWarningsList() : askOlderLeader(answer.getService())));

@@ -65,7 +65,7 @@ final class Leadership {
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         secrets, NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images),
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images, stacks.activity()),
         List.of(routes, backups, homes, stacks, new AlertsFeature(observer::webhookIsCalled, board)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }

@@ -34,6 +34,7 @@ import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.simulated.SimulatedGroup;
+import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.store.stack.TaskProbes;
 import io.swarmd.volumes.DriverControllers;
 import java.time.Duration;
@@ -111,8 +112,8 @@ public final class SimulatedManager {
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
     Store api = observer.storeOf("control-api", store);
-    StacksFeature stacks = new StacksFeature(api, ImageLookup.NONE, (task, service) -> probes.probe(task, service),
-        usage.requests(), (_, _) -> List.of(), (_, _, _) -> { });
+    StacksFeature stacks = new StacksFeature(api, new DeployActivity(), ImageLookup.NONE,
+        (task, service) -> probes.probe(task, service), usage.requests(), (_, _) -> List.of(), (_, _, _) -> { });
     Leadership leadership = new Leadership(process, store, members, place(),
         drivers, hosts, images, keepers.get(), volumes, volumeNodes, usage, stacks, observer);
     ControlService control = new ControlService(process, api, members, Runnable::run);
