@@ -196,4 +196,17 @@ class DockerStackCommandsTest {
     return ControlGrpc.newBlockingStub(node.manager()).listServices(ListServicesRequest.newBuilder()
         .setFilters(ListServicesRequest.Filters.newBuilder().addNames("shop_web")).build()).getServices(0).getWaitsForOthers();
   }
+
+  @Test
+  void aVersionThatWasDeployedTwiceCanBeRolledBack() throws IOException {
+    Path base = LocalSwarm.temporaryDirectory();
+    try (DockerDrivenNode node = new DockerDrivenNode(base, "alpha").createSwarm()) {
+      for (String tag : List.of("good", "bad", "bad")) {
+        deploy(node, Files.writeString(base.resolve("compose.yml"),
+            "{version: '3.8', services: {web: {image: 'img:%s', deploy: {replicas: 0}}}}".formatted(tag)));
+      }
+      node.output("service", "rollback", "-d", "shop_web");
+      assertThat(node.output("service", "ls", "--format", "{{.Image}}")).isEqualTo("img:good");
+    }
+  }
 }

@@ -465,4 +465,36 @@ class StackDeploysTest {
     shop.advance(20);
     assertThat(shop.starts()).containsExactly("web:2");
   }
+
+  private void deployLikeDocker(ServiceSpec.Builder... specs) {
+    for (ServiceSpec.Builder wanted : specs) {
+      shop.swarm.update(wanted.getAnnotations().getName(), spec -> spec.setTask(wanted.getTask()));
+      shop.advance(1);
+    }
+    shop.advance(25);
+  }
+
+  @Test
+  void rollbackAfterARepeatedDockerDeployRestoresTheLastDifferentVersion() {
+    given(web(1, Program.GOOD), worker(1));
+    deployLikeDocker(web(2, Program.ERRORS), worker(2));
+    deployLikeDocker(web(2, Program.ERRORS), worker(2));
+    rollBackWeb();
+    assertThat(shop.running()).containsExactly("web:1", "worker:2");
+
+    deployLikeDocker(web(1, Program.GOOD), worker(2));
+    rollBackWeb();
+    assertThat(shop.running()).as("the version that a rollback has left").containsExactly("web:1", "worker:2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "60, 2"})
+  void rollbackSkipsAServiceThatTheBadDockerDeployHasNotChanged(int pause, int deploys) {
+    given(web(1, Program.GOOD), worker(1));
+    deployLikeDocker(web(2, Program.GOOD), worker(1));
+    shop.advance(pause);
+    IntStream.range(0, deploys).forEach(_ -> deployLikeDocker(web(2, Program.GOOD), worker(2)));
+    rollBackWeb();
+    assertThat(shop.running()).containsExactly("web:2", "worker:2");
+  }
 }

@@ -15,6 +15,8 @@ import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.drift.EffectiveService;
+import io.swarmd.model.drift.SlotVersions;
+import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.reason.UpdateReason;
@@ -31,6 +33,7 @@ import io.swarmd.store.Transaction;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.route.RouteHandover;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -38,9 +41,31 @@ import java.util.function.Function;
 public final class ServiceUpdate {
 
   private final Environment environment;
+  private final Optional<ServiceSpec> rollbackTarget;
 
   public ServiceUpdate(Environment environment) {
+    this(environment, Optional.empty());
+  }
+
+  private ServiceUpdate(Environment environment, Optional<ServiceSpec> rollbackTarget) {
     this.environment = environment;
+    this.rollbackTarget = rollbackTarget;
+  }
+
+  /** Rolls back to the request's spec, by the rules for a rollback to the previous one. The spec keeps its resolved image. */
+  public Function<StoreView, CompletableFuture<Function<Transaction, UpdateServiceResponse>>> rollBackTo(
+      UpdateServiceRequest target) {
+    return new ServiceUpdate(environment, Optional.of(target.getSpec())).update(target.toBuilder()
+        .setSpec(ResolvedImages.without(target.getSpec())).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build(),
+        ImageLookup.NONE);
+  }
+
+  /** The service with the target as its previous spec. A rollout stays if its old tasks already run the target. */
+  private Service withTarget(Service stored) {
+    return rollbackTarget.filter(target -> !SlotVersions.differ(stored)
+            || !ServiceHistory.versionedPart(target).equals(ServiceHistory.versionedPart(stored.getPreviousSpec())))
+        .map(target -> RolloutTransitions.ended(stored.toBuilder()).setPreviousSpec(target)
+            .setPreviousSpecVersion(stored.getMeta().getVersion()).build()).orElse(stored);
   }
 
   /** Asks nobody about the image. */
@@ -55,7 +80,8 @@ public final class ServiceUpdate {
     Refusal.unlessGiven(given.hasServiceVersion());
     SpecRules.check(given.hasSpec(), given.getSpec());
     return snapshot -> {
-      UpdateServiceRequest request = PreservedMounts.in(Versions.resolve(given, snapshot), snapshot);
+      UpdateServiceRequest request =
+          rollbackTarget.isPresent() ? given : PreservedMounts.in(Versions.resolve(given, snapshot), snapshot);
       ServiceSpec spec = request.getSpec();
       NetworkUse.checkNotIngress(snapshot, spec);
       Service seen = Services.find(snapshot, request.getServiceId());
@@ -64,7 +90,7 @@ public final class ServiceUpdate {
       boolean ingressThere = Ingress.find(snapshot).isPresent();
       PlacementAdvice.log(snapshot, spec);
       CompletableFuture<TagResolution.Decision> image =
-          new TagResolution(images).ofUpdate(request, seen, asked(snapshot, seen, request), snapshot);
+          new TagResolution(images).ofUpdate(request, seen, asked(snapshot, withTarget(seen), request), snapshot);
       boolean waited = !image.isDone();
       return image.thenApply(decision -> tx -> {
         if (!waited) {
@@ -103,14 +129,15 @@ public final class ServiceUpdate {
   private UpdateServiceResponse write(Transaction tx, UpdateServiceRequest request, TagResolution.Decision image,
       boolean ingressThere) {
     Service stored = Services.find(tx, request.getServiceId());
-    boolean back = goesBack(stored, request);
-    ServiceSpec asked = image.applyTo(asked(tx, stored, request), stored.getSpec());
+    Service origin = withTarget(stored);
+    boolean back = goesBack(origin, request);
+    ServiceSpec asked = image.applyTo(asked(tx, origin, request), stored.getSpec());
     RequestedReplicas count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
         ? RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
         : RequestedReplicas.unscaled(asked);
     UpdateServiceRequest counted = request.toBuilder().setSpec(back ? request.getSpec() : count.spec())
         .setServiceVersion(seenVersion(stored, request.getServiceVersion())).build();
-    Service changed = DataRules.heldForHandover(tx, count.applyTo(changed(tx, stored, counted).toBuilder()).build());
+    Service changed = DataRules.heldForHandover(tx, count.applyTo(changed(tx, origin, counted).toBuilder()).build());
     NetworkUse.checkIngressThere(ingressThere, changed.getSpec());
     if (request.getSkipUnchanged() && withoutVersions(changed).equals(withoutVersions(stored))) {
       return response(tx, stored, stored, count, image).setSkippedAt(WireTime.timestamp(environment.now())).build();

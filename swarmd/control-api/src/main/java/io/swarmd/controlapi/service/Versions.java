@@ -51,10 +51,12 @@ public final class Versions {
     Records.delete(tx, Table.RESOURCE, serviceId);
   }
 
-  /** If the request names a version to roll back to, returns the request with that version's spec. */
+  /** If the request names or implies a version to roll back to, returns the request with that version's spec. */
   static UpdateServiceRequest resolve(UpdateServiceRequest request, StoreView view) {
     if (request.getRollbackTo() == 0) {
-      return request;
+      return request.getRollback() != UpdateServiceRequest.Rollback.PREVIOUS ? request
+          : RepeatedDeploy.rollbackTarget(Services.find(view, request.getServiceId()), view)
+              .map(number -> resolve(request.toBuilder().clearRollback().setRollbackTo(number).build(), view)).orElse(request);
     }
     if (request.getRollback() != UpdateServiceRequest.Rollback.NONE) {
       throw Refusal.invalidArgument("a rollback goes either to the previous spec or to a version, not to both");

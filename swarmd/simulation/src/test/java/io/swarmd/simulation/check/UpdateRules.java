@@ -14,8 +14,10 @@ import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.status.CrashLoops;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.simulation.machine.SimulatedTask;
@@ -86,7 +88,7 @@ final class UpdateRules {
       changedByManagers.accept(change);
       return;
     }
-    if (asked(before, now) || retried(before, now)) {
+    if (asked(before, now) || retried(before, now, after)) {
       return;
     }
     if (restoredByDeploy(now, after)) {
@@ -158,8 +160,11 @@ final class UpdateRules {
   }
 
   /** Whether a user sent the same spec again. An unfinished or crashing version keeps its rollback target then. */
-  private static boolean retried(Service before, Service now) {
-    return !now.hasUpdateStatus() && now.getSpec().equals(before.getSpec())
+  private static boolean retried(Service before, Service now, StoreView after) {
+    boolean isUnproven = state(before) == UpdateState.UPDATING || state(before) == UpdateState.PAUSED
+        || CrashLoops.affectAllReplicas(before, after.find(Index.TASK_BY_SERVICE, now.getId()),
+            WireTime.instant(now.getMeta().getUpdatedAt()));
+    return isUnproven && !now.hasUpdateStatus() && now.getSpec().equals(before.getSpec())
         && now.getSpecVersion().equals(before.getMeta().getVersion()) && now.getPreviousSpec().equals(before.getPreviousSpec());
   }
 

@@ -18,13 +18,9 @@ import io.swarmd.controlapi.home.DataRules;
 import io.swarmd.controlapi.service.ServiceCreation;
 import io.swarmd.controlapi.service.ServiceUpdate;
 import io.swarmd.controlapi.service.Services;
-import io.swarmd.controlapi.service.Versions;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.image.ResolvedImages;
-import io.swarmd.model.update.RolloutTransitions;
-import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
@@ -61,6 +57,8 @@ public final class ServiceWriter {
     }
   }
 
+  private static final StoredPolicy POLICY = new StoredPolicy();
+
   private final Environment environment;
   private final Transaction head;
   private final StackView stack;
@@ -72,7 +70,7 @@ public final class ServiceWriter {
     this.head = head;
     this.stack = new StackView(head, stack);
     this.user = Optional.of(author.getUser()).filter(_ -> author.hasUser());
-    this.rights = new StoredPolicy().rightsOf(user, head);
+    this.rights = POLICY.rightsOf(user, head);
   }
 
   /** Like {@link #put}, and waits for nodes and registries to resolve the tag. Only for a copy of the store. */
@@ -91,7 +89,8 @@ public final class ServiceWriter {
     ServiceSpec spec = ResolvedImages.without(wanted.getSpec());
     Optional<Service> stored = stack.service(Specs.name(spec));
     if (stored.isPresent()) {
-      return update(request(stored.get(), spec).setCountSource(wanted.getCountSource()), images);
+      UpdateServiceRequest update = request(stored.get(), spec).setCountSource(wanted.getCountSource()).build();
+      return warnings(run(new ServiceUpdate(environment).update(update, images)));
     }
     CreateServiceResponse created = run(new ServiceCreation(environment)
         .create(CreateServiceRequest.newBuilder().setSpec(spec).setCountSource(wanted.getCountSource()).build(), images));
@@ -106,8 +105,7 @@ public final class ServiceWriter {
     return request;
   }
 
-  private List<String> update(UpdateServiceRequest.Builder request, ImageLookup images) {
-    UpdateServiceResponse updated = run(new ServiceUpdate(environment).update(request.build(), images));
+  private static List<String> warnings(UpdateServiceResponse updated) {
     return warnings(updated.getCountWarning(), updated.getAdvice());
   }
 
@@ -128,20 +126,7 @@ public final class ServiceWriter {
   }
 
   private List<String> rollBack(Service stored, ServiceSpec earlier) {
-    boolean hasHistory = head.get(Table.RESOURCE, stored.getId()).isPresent();
-    Service prepared = stored;
-    if (!SlotVersions.differ(stored) || !Specs.isSameVersion(stored.getPreviousSpec(), earlier)) {
-      prepared = head.update(Table.SERVICE, RolloutTransitions.ended(stored.toBuilder())
-          .setPreviousSpec(request(stored, earlier).getSpec()).setPreviousSpecVersion(stored.getMeta().getVersion()).build());
-    }
-    List<String> warnings = update(
-        request(prepared, ResolvedImages.without(earlier)).setRollback(UpdateServiceRequest.Rollback.PREVIOUS), ImageLookup.NONE);
-    if (!hasHistory) {
-      // A new history starts with the previous spec, which this service never had.
-      Records.delete(head, Table.RESOURCE, stored.getId());
-      Versions.keep(head, stored, head.get(Table.SERVICE, stored.getId()).orElseThrow(), environment.now());
-    }
-    return warnings;
+    return warnings(run(new ServiceUpdate(environment).rollBackTo(request(stored, earlier).build())));
   }
 
   /** Unlike a user's removal, it keeps the history of a stack that has no other service. */
