@@ -112,6 +112,15 @@ class ProgressTest {
   }
 
   @Test
+  void aTaskCountsOnceItsNodeHasConfirmedIt() {
+    task(TaskState.RUNNING);
+    line.control.onListTasks = () -> line.control.tasks.replaceAll(task ->
+        task.toBuilder().setStatus(task.getStatus().toBuilder().setMonitored(waited().toSeconds() < 12)).build());
+    line.shows("service", "scale", "web=1", "--wait");
+    assertThat(waited().toSeconds()).isEqualTo(12);
+  }
+
+  @Test
   void monitorTimeOfTheUpdateIsUsed() {
     task(TaskState.RUNNING);
     Service service = line.control.services.getFirst();

@@ -8,6 +8,7 @@ import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.HttpEndpoint;
+import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.store.stack.DeployActivity;
 import java.io.IOException;
@@ -167,6 +168,7 @@ class DockerStackCommandsTest {
 
   /** docker writes a stack in random order, so single commands play the order that matters. */
   @Test
+  @Tag("soak")
   void aSlowRegistryDoesNotEndADeployThroughAFollower() throws IOException {
     Path base = LocalSwarm.temporaryDirectory();
     try (DockerDrivenNode leader = new DockerDrivenNode(base, "alpha").createSwarm();
@@ -178,17 +180,18 @@ class DockerStackCommandsTest {
       follower.output((create + "shop_web --label swarmd.depends-on=db img").split(" ", -1));
       await().atMost(WAIT_TIMEOUT).until(() -> !webWaits(leader));
       CompletableFuture<Boolean> waitedForLookup = new CompletableFuture<>();
-      Routes engine = new Routes().get("/distribution/{name*}/json", _ -> {
+      Routes engine = new Routes().get("/_ping", _ -> Reply.ok()).get("/distribution/{name*}/json", _ -> {
         waitedForLookup.completeAsync(() -> webWaits(leader),
             CompletableFuture.delayedExecutor(DeployActivity.QUIET_PERIOD.toSeconds() + 1, TimeUnit.SECONDS)).join();
         throw Failure.notFound("no such image");
       });
       var socket = new HttpEndpoint.Listener.Unix(base.resolve("no-engine"), Optional.empty());
+      String lookup;
       try (HttpEndpoint _ = HttpEndpoint.start(List.of(socket), engine, Map.of("Api-Version", "1.51"))) {
         follower.output("service", "update", "-d", "--env-add", "A=1", "shop_web");
-        follower.output("service", "update", "-d", "--image", "registry.test/db:2", "shop_db");
+        lookup = follower.docker("service", "update", "-d", "--image", "registry.test/db:2", "shop_db").err();
       }
-      assertThat(waitedForLookup).isCompletedWithValue(true);
+      assertThat(waitedForLookup).as(lookup).isCompletedWithValue(true);
     }
   }
 

@@ -121,6 +121,17 @@ final class ProcessController implements TaskController {
   }
 
   @Override
+  public boolean canCheckRunning() {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> checkRunning() {
+    return CompletableFuture.supplyAsync(() -> !isOver() && health.flatMap(HealthWatch::unhealthyReason).isEmpty(),
+        context.blocking());
+  }
+
+  @Override
   public CompletableFuture<Void> restart() {
     return runLocked(() -> {
       if (!ending && (isOver() || directory.process().isEmpty())) {

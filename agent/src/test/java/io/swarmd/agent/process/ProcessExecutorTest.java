@@ -87,6 +87,16 @@ class ProcessExecutorTest {
   }
 
   @Test
+  void onlyALivingProcessIsConfirmed() {
+    TaskController task = start(shellTask("a", "exec sleep 600"));
+    assertThat(task.canCheckRunning()).isTrue();
+    assertThat(task.checkRunning().join()).isTrue();
+
+    Signals.sendToGroup(process("a").pid(), Signals.KILL);
+    await().until(() -> !task.checkRunning().join());
+  }
+
+  @Test
   void restartRunsAnExitedProcessAgainButNotARunningOne() {
     TaskController task = start(shellTask("a", "echo run; exec sleep 600"));
     await().until(() -> output("a").equals("run\n"));

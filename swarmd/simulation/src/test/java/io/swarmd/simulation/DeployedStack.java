@@ -85,6 +85,7 @@ final class DeployedStack {
 
   DeployedStack(long seed, int managers) {
     swarm = new OutageCluster(seed, managers, 1);
+    delayExitReports(0);
     swarm.cluster.workers().forEach(worker -> worker.machine().exitWhen(task -> {
       started.add(task);
       startTimes.put(task.getId(), swarm.environment.now());
@@ -95,6 +96,10 @@ final class DeployedStack {
         swarm.cluster.network().call(manager.place(), task.getNodeId(), () -> swarm.node(task.getNodeId()).isRunning()
             ? CompletableFuture.completedFuture(Optional.of(served(task, labels)))
             : CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()))));
+  }
+
+  void delayExitReports(int seconds) {
+    swarm.cluster.workers().forEach(worker -> worker.machine().delayExitReports(Duration.ofSeconds(seconds)));
   }
 
   private boolean runs(Task task) {

@@ -497,4 +497,41 @@ class StackDeploysTest {
     rollBackWeb();
     assertThat(shop.running()).containsExactly("web:2", "worker:2");
   }
+
+  @Test
+  void lateCrashReportsFailANewStack() {
+    shop.delayExitReports(15);
+    assertThat(shop.deploy(web(1, Program.CRASHES_SOON)).getState()).isEqualTo(State.FAILED);
+  }
+
+  @Test
+  void lateCrashReportsKeepTrafficFromATaskThatIsNotProbed() {
+    shop.swarm.cluster.managers().forEach(manager -> manager.setTaskProbes(TaskProbes.NONE));
+    given(web(1, Program.GOOD));
+    shop.delayExitReports(15);
+
+    assertThat(shop.deploy(web(2, Program.CRASHES_SOON)).getRestored()).isTrue();
+    assertThat(shop.outages).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"swarmd.update, blue-green", "swarmd.canary, 1"})
+  void lateCrashReportsPreventATimedPromotion(String label, String value) {
+    ServiceSpec.Builder web = web(1, Program.GOOD);
+    web.getReplicatedBuilder().setReplicas(2);
+    web.getAnnotationsBuilder().putLabels(label, value).putLabels(RolloutPolicy.FOR, "30s");
+    given(web);
+    shop.delayExitReports(30);
+
+    deployLikeDocker(web(2, Program.CRASHES_LATE));
+    shop.advance(20);
+    assertThat(shop.swarm.service("shop_web").getRollout().hasTrial()).isTrue();
+    shop.advance(40);
+    assertThat(shop.running()).containsExactly("web:1", "web:1");
+
+    deployLikeDocker(web(3, Program.GOOD));
+    shop.advance(30);
+    assertThat(shop.swarm.service("shop_web").getRollout().hasTrial()).isFalse();
+    assertThat(shop.running()).contains("web:3");
+  }
 }

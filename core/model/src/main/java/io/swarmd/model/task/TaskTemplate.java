@@ -11,6 +11,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.time.WireTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -83,6 +84,11 @@ public final class TaskTemplate {
   /** The same for a service of a team. Its tasks name the team, because their logs outlive the service. */
   public TaskTemplate ofTeam(String team) {
     return new TaskTemplate(common.toBuilder().setAnnotations(Annotations.newBuilder().putLabels(PastTasks.TEAM, team)).build());
+  }
+
+  /** The same for tasks whose nodes confirm that they have run for this long. */
+  public TaskTemplate monitored(Duration period) {
+    return period.isPositive() ? new TaskTemplate(common.toBuilder().setMonitor(WireTime.span(period)).build()) : this;
   }
 
   private static TaskStatus created(Instant now) {

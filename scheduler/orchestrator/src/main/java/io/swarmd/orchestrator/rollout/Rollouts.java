@@ -15,6 +15,7 @@ import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.RolloutTransitions;
 import io.swarmd.model.update.SpecChange;
+import io.swarmd.model.update.Survival;
 import io.swarmd.orchestrator.update.TaskEnd;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Change;
@@ -192,7 +193,7 @@ public final class Rollouts extends Reconciler<String> {
       return RolloutTransitions.promoted(next, policy);
     }
     if (runs) {
-      return waiting(next, slots.text(policy), policy, watch, now);
+      return waiting(next, slots, policy, watch, now);
     }
     watch.since = Optional.empty();
     UpdateState state = service.getUpdateStatus().getState();
@@ -214,16 +215,17 @@ public final class Rollouts extends Reconciler<String> {
   }
 
   /** Handles a rollout whose new tasks all run. */
-  private Service.Builder waiting(Service.Builder service, String text, RolloutPolicy policy, Watch watch, Instant now) {
+  private Service.Builder waiting(Service.Builder service, RolloutSlots slots, RolloutPolicy policy, Watch watch, Instant now) {
     Instant since = watch.since(now);
-    boolean due = policy.promoteAfter().filter(time -> isOver(service.getId(), since.plus(time), now)).isPresent();
+    boolean due = policy.promoteAfter().map(time -> Survival.waitTime(slots.onTrial(), time))
+        .filter(time -> isOver(service.getId(), since.plus(time), now)).isPresent();
     Optional<String> doubt = policy.errors().flatMap(asked -> watch.errors.inconclusiveReason());
     if (due && doubt.isEmpty()) {
       return RolloutTransitions.promoted(service, policy);
     }
     String why = doubt.filter(it -> due || !now.isBefore(since.plus(FIRST_COUNTERS)))
         .map(it -> (policy.promoteAfter().isPresent() ? "; not promoted automatically, as " : "; ") + it).orElse("");
-    return withStatus(service, UpdateState.PAUSED, text + why, now);
+    return withStatus(service, UpdateState.PAUSED, slots.text(policy) + why, now);
   }
 
   private static Service.Builder failed(Service service, UpdateReason why, RolloutPolicy policy, Instant now) {

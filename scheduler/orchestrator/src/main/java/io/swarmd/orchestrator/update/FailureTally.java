@@ -7,6 +7,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.Survival;
 import io.swarmd.model.update.UpdateRule;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +58,7 @@ final class FailureTally {
     if (isRunning && status.hasTimestamp()) {
       startedOnNode.putIfAbsent(task.getId(), WireTime.instant(status.getTimestamp()));
     }
-    if (isRunning && (status.getMonitored() || RunningMessage.of(status).isDown())) {
+    if (isRunning && (Survival.isUnconfirmed(task, rule.watch()) || RunningMessage.of(status).isDown())) {
       unconfirmed.add(task.getId());
     } else {
       unconfirmed.remove(task.getId());

@@ -129,9 +129,10 @@ final class RollingUpdate {
     return tally;
   }
 
-  /** Asks the node of a new task to confirm that it survives the monitor period. */
+  /** Asks the node of a new task to confirm that it survives the monitor period, or the longer time of its trial. */
   Task monitored(Task task) {
-    return rule.watch().isPositive() ? task.toBuilder().setMonitor(WireTime.span(rule.watch())).build() : task;
+    return rule.watch().compareTo(WireTime.duration(task.getMonitor())) > 0
+        ? task.toBuilder().setMonitor(WireTime.span(rule.watch())).build() : task;
   }
 
   void failedIn(Slot slot) {

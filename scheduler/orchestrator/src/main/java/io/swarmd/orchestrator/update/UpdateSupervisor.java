@@ -11,6 +11,7 @@ import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.Survival;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.orchestrator.startorder.DependentRestarts;
@@ -47,8 +48,6 @@ public final class UpdateSupervisor {
 
   /** Long enough for a machine to restart. */
   private static final Duration LONGEST_STALL = Duration.ofMinutes(10);
-  /** A node that is down, or runs an older release again, never confirms its tasks. */
-  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofMillis(100);
 
   /** A task that an update waits for, and that reports an obstacle: no node, address, network, image or volume. */
@@ -479,7 +478,7 @@ public final class UpdateSupervisor {
   }
 
   private void completeIfConfirmed(String serviceId, RollingUpdate update, Instant now) {
-    if (update.tally().awaitsNodes() && now.isBefore(update.watchedUntil().orElseThrow().plus(CONFIRMATION_TIMEOUT))) {
+    if (update.tally().awaitsNodes() && now.isBefore(update.watchedUntil().orElseThrow().plus(Survival.CONFIRMATION_TIMEOUT))) {
       ends.add(Worklist.whole(serviceId), now.plus(CONFIRMATION_INTERVAL));
       return;
     }

@@ -6,11 +6,17 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskTemplate;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.Survival;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.stack.StoredStacks;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -18,6 +24,7 @@ import java.util.Optional;
 public final class TaskMaker {
 
   private static final String CLUSTER_NAME = "default";
+  private static final Duration NEW_SERVICE_AGE = Duration.ofMinutes(5);
 
   private final Environment environment;
 
@@ -27,8 +34,22 @@ public final class TaskMaker {
 
   /** The fields that all tasks of the service share. Create it once for many tasks. */
   public TaskTemplate template(Service service, StoreView view, Instant now) {
-    TaskTemplate template = TaskTemplate.of(service, clusterLogDriver(view), now);
+    TaskTemplate template = TaskTemplate.of(service, clusterLogDriver(view), now).monitored(monitor(service, view, now));
     return Teams.of(service, view).map(team -> template.ofTeam(team.getName())).orElse(template);
+  }
+
+  /** A confirmation costs a write, so it is zero unless a trial, a deploy or the creator of the service may wait for one. */
+  private static Duration monitor(Service version, StoreView view, Instant now) {
+    if (Schedule.isJobOrScheduled(version.getSpec())) {
+      return Duration.ZERO;
+    }
+    Duration period = Survival.monitor(version.getSpec());
+    if (view.get(Table.SERVICE, version.getId()).filter(stored -> stored.getRollout().hasTrial()).isPresent()) {
+      return RolloutPolicy.of(version.getSpec()).flatMap(RolloutPolicy::promoteAfter).orElse(period);
+    }
+    boolean isNew = !version.hasPreviousSpec()
+        && now.isBefore(WireTime.instant(version.getMeta().getCreatedAt()).plus(NEW_SERVICE_AGE));
+    return isNew || StoredStacks.step(view, version).isPresent() ? period : Duration.ZERO;
   }
 
   public Task make(TaskTemplate template, Slot slot, TaskState desired) {

@@ -20,6 +20,7 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.Survival;
 import io.swarmd.model.update.UpdateOutcome;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Deadline;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -62,8 +64,6 @@ public final class Progress {
   public static final Flag QUIET = Flag.toggle("--quiet", "-q", "suppress progress output");
 
   static final Duration LOOK_AGAIN = Duration.ofMillis(250);
-  /** How long tasks must run before the service counts as converged, unless its update configuration sets a time. */
-  private static final Duration STEADY = Duration.ofSeconds(5);
   /** How long managers may fail to answer, for example during an election. */
   static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
   /** Codes after which trying again is pointless. */
@@ -243,7 +243,7 @@ public final class Progress {
       return false;
     }
     if (waitsForPromotion(stored)) {
-      return haveCanariesHeld(stored);
+      return haveCanariesHeld(stored, snapshot.tasks());
     }
     pausedSince = Optional.empty();
     Service service = EffectiveService.of(stored);
@@ -305,13 +305,14 @@ public final class Progress {
   }
 
   /** Canaries are watched as long as other new tasks, since managers take back those that fail. */
-  private boolean haveCanariesHeld(Service service) {
+  private boolean haveCanariesHeld(Service service, Supplier<List<Task>> tasks) {
     if (pausedSince.isEmpty()) {
       pausedSince = Optional.of(in.nanos());
       lastLine = "monitoring canaries";
       display.printLine(VERIFYING + Durations.format(steady(service)) + " to verify that tasks are stable");
     }
-    if (in.nanos() - pausedSince.orElseThrow() < steady(service).toNanos()) {
+    long waited = in.nanos() - pausedSince.orElseThrow();
+    if (waited < steady(service).toNanos() || waited < Survival.waitTime(tasks.get(), steady(service)).toNanos()) {
       return false;
     }
     printResult(service);
@@ -339,7 +340,7 @@ public final class Progress {
       return true;
     }
     boolean starts = monitor.observe(current, in.nanos());
-    boolean isStable = !monitor.remaining(steady, in.nanos()).isPositive();
+    boolean isStable = !monitor.remaining(Survival.waitTime(current, steady), in.nanos()).isPositive();
     if (starts && !isStable) {
       display.printLine(VERIFYING + Durations.format(steady) + " to verify that tasks are stable");
     }
@@ -351,8 +352,7 @@ public final class Progress {
   }
 
   private static Duration steady(Service service) {
-    return service.getSpec().getUpdate().hasMonitor()
-        ? WireTime.duration(service.getSpec().getUpdate().getMonitor()) : STEADY;
+    return Survival.monitor(service.getSpec());
   }
 
   /** The output for progress. */

@@ -7,7 +7,7 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.StuckTimer;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.InterruptNotice;
@@ -30,8 +30,6 @@ import java.util.stream.Collectors;
  */
 public final class StackProgress {
 
-  /** Long enough for services that fail until another one is up, and for a node that restarts. */
-  private static final Duration STUCK_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration SHORT_INTERVAL = Duration.ofMillis(100);
   private static final Duration MAX_INTERVAL = Duration.ofMillis(500);
 
@@ -93,8 +91,8 @@ public final class StackProgress {
       if (!in.given(Progress.TIMEOUT.name())) {
         open.forEach(WatchedService::failIfStuck);
         failIfRetryFailed(open);
-        if (in.nanos() - lastWork > STUCK_TIMEOUT.toNanos()) {
-          throw cause.progress.late(STUCK_TIMEOUT);
+        if (in.nanos() - lastWork > StuckTimer.TIMEOUT.toNanos()) {
+          throw cause.progress.late(StuckTimer.TIMEOUT);
         }
       }
       in.sleep(nextInterval());
@@ -198,20 +196,18 @@ public final class StackProgress {
     String shown = "";
     private boolean isVerifying;
     private boolean mayFinish = true;
-    private final Duration grace;
+    private final Duration stuckLimit;
     private final Set<String> printed = new HashSet<>();
     /** The output of the current poll. A service that is ready at once has no progress to report. */
     private final List<String> lines = new ArrayList<>();
-    private long maxDone;
-    private long lastStuck;
-    private Optional<Long> stuckSince = Optional.empty();
+    private final StuckTimer stuck = new StuckTimer();
+    private Duration stuckFor = Duration.ZERO;
 
     WatchedService(Service service, Instant leaderTime) {
       id = service.getId();
       name = service.getSpec().getAnnotations().getName();
       progress = new Progress(in, service, leaderTime, this, false);
-      // A new task may need the port or resources of one that is still stopping.
-      grace = WireTime.duration(service.getSpec().getTask().getContainer().getStopGracePeriod());
+      stuckLimit = StuckTimer.limit(service.getSpec());
     }
 
     String line(int nameWidth) {
@@ -230,17 +226,7 @@ public final class StackProgress {
         lines.forEach(display::printLine);
         lines.clear();
       }
-      if (progress.count() > maxDone) {
-        maxDone = progress.count();
-        stuckSince = Optional.empty();
-      }
-      if (progress.isTroubled()) {
-        // Every new task is briefly unassigned, so problems long past do not count.
-        if (stuckSince.isEmpty() || in.nanos() - lastStuck > STUCK_TIMEOUT.dividedBy(2).toNanos()) {
-          stuckSince = Optional.of(in.nanos());
-        }
-        lastStuck = in.nanos();
-      }
+      stuckFor = stuck.observe(progress.isTroubled(), progress.count(), Instant.EPOCH.plusNanos(in.nanos()));
     }
 
     void show(DeployStep step, Service stored, Function<String, Snapshot> snapshots) {
@@ -256,8 +242,8 @@ public final class StackProgress {
     }
 
     void failIfStuck() {
-      if (progress.isTroubled() && in.nanos() - stuckSince.orElseThrow() > STUCK_TIMEOUT.plus(grace).toNanos()) {
-        throw progress.late(STUCK_TIMEOUT.plus(grace));
+      if (stuckFor.compareTo(stuckLimit) > 0) {
+        throw progress.late(stuckLimit);
       }
     }
 

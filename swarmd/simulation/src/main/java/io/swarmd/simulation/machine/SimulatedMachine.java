@@ -54,6 +54,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   private final Set<String> killedByWatchdog = new TreeSet<>();
   private boolean isWatchdogBroken;
   private Function<Task, Optional<Exit>> exits = _ -> Optional.empty();
+  private Optional<Duration> exitReportDelay = Optional.empty();
   private TaskBehavior behavior = TaskBehavior.ROUGH;
   private Optional<Function<Task, Optional<TaskCounters>>> meter = Optional.empty();
   private Function<Task, CountedRequests> pages = task -> CountedRequests.newBuilder().setProblem("it has no page").build();
@@ -112,6 +113,19 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   /** Lets tasks exit by their specs. The function is called at each start; if it returns nothing, the behavior applies. */
   public void exitWhen(Function<Task, Optional<Exit>> program) {
     exits = program;
+  }
+
+  /** Lets the agent learn of exits this late, as from a busy Engine. It can then also check whether a task still runs. */
+  public void delayExitReports(Duration delay) {
+    exitReportDelay = Optional.of(delay);
+  }
+
+  boolean checksTasks() {
+    return exitReportDelay.isPresent();
+  }
+
+  void reportExit(Runnable report) {
+    exitReportDelay.filter(Duration::isPositive).ifPresentOrElse(delay -> loop.schedule(delay, report), report);
   }
 
   /** Returns whether the task has such an exit. */

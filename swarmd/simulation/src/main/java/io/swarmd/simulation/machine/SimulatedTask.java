@@ -223,7 +223,19 @@ public final class SimulatedTask implements TaskController {
     if (phase != Phase.RUNNING && !end.isDone()) {
       return CompletableFuture.failedFuture(new IllegalStateException(ENDED_WITH_MACHINE));
     }
-    return end.thenAccept(SimulatedTask::checkExitCode);
+    CompletableFuture<Integer> reported = new CompletableFuture<>();
+    var _ = end.thenAccept(code -> machine.reportExit(() -> reported.complete(code)));
+    return reported.thenAccept(SimulatedTask::checkExitCode);
+  }
+
+  @Override
+  public boolean canCheckRunning() {
+    return machine.checksTasks();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> checkRunning() {
+    return CompletableFuture.completedFuture(isRunning());
   }
 
   private static void checkExitCode(int code) {

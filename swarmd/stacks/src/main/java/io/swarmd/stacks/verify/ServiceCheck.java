@@ -2,7 +2,6 @@ package io.swarmd.stacks.verify;
 
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
-import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.DeployStep;
@@ -16,7 +15,8 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.model.update.UpdateRule;
+import io.swarmd.model.update.StuckTimer;
+import io.swarmd.model.update.Survival;
 import io.swarmd.orchestrator.enforcer.Rejection;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.store.Table;
@@ -35,9 +35,6 @@ import java.util.stream.Collectors;
 /** Judges one service of a deploy. Its timers are in memory, so a new leader starts them again. */
 public final class ServiceCheck {
 
-  /** Long enough for services that fail until another one is up, and for a node that restarts. */
-  private static final Duration STUCK_TIMEOUT = Duration.ofMinutes(2);
-
   private final CheckContext context;
   private final Map<String, TaskCheck> checks = new LinkedHashMap<>();
   private final ErrorBurst errors = new ErrorBurst();
@@ -45,9 +42,7 @@ public final class ServiceCheck {
   /** Managers may delete a failed task as soon as it is replaced. */
   private final SequencedMap<String, Task> exited = new LinkedHashMap<>();
   private final Map<String, Instant> runningSince = new HashMap<>();
-  private Optional<Instant> stuckSince = Optional.empty();
-  private Instant lastStuck = Instant.EPOCH;
-  private long maxDone;
+  private final StuckTimer stuck = new StuckTimer();
 
   public ServiceCheck(CheckContext context) {
     this.context = context;
@@ -152,9 +147,9 @@ public final class ServiceCheck {
   }
 
   private boolean isSteady(ServiceTasks tasks, Instant now) {
-    UpdateConfig update = tasks.service().getSpec().getUpdate();
-    Duration period = update.hasMonitor() ? WireTime.duration(update.getMonitor()) : UpdateRule.DEFAULT_MONITOR;
-    Optional<Instant> end = tasks.current().stream().filter(tasks::isRunning)
+    List<Task> running = tasks.current().stream().filter(tasks::isRunning).toList();
+    Duration period = Survival.waitTime(running, Survival.monitor(tasks.service().getSpec()));
+    Optional<Instant> end = running.stream()
         .map(task -> runningSince.computeIfAbsent(task.getId(),
             _ -> Collections.min(List.of(now, WireTime.instant(task.getStatus().getAppliedAt())))).plus(period))
         .filter(now::isBefore).max(Comparator.naturalOrder());
@@ -164,20 +159,13 @@ public final class ServiceCheck {
 
   private Optional<DeployFailure> stuck(StackRevision revision, DeployStep step, ServiceTasks tasks, ServiceProgress progress,
       Instant now) {
-    // Every new task is briefly unassigned, so problems long past do not count.
-    if (progress.done() > maxDone || now.isAfter(lastStuck.plus(STUCK_TIMEOUT.dividedBy(2)))) {
-      maxDone = Math.max(maxDone, progress.done());
-      stuckSince = Optional.empty();
-    }
-    if (!ServiceProgress.isStuck(tasks.service(), tasks.current()) && !waitsInVain(revision, tasks)) {
+    boolean isStuck = ServiceProgress.isStuck(tasks.service(), tasks.current()) || waitsInVain(revision, tasks);
+    Duration limit =
+        Collections.max(List.of(WireTime.duration(revision.getStuckTimeout()), StuckTimer.limit(tasks.service().getSpec())));
+    if (stuck.observe(isStuck, progress.done(), now).compareTo(limit) <= 0) {
       return Optional.empty();
     }
-    lastStuck = now;
-    stuckSince = Optional.of(stuckSince.orElse(now));
-    // A new task may need the port or resources of one that is still stopping.
-    Duration limit = Collections.max(List.of(WireTime.duration(revision.getStuckTimeout()),
-        STUCK_TIMEOUT.plus(WireTime.duration(tasks.service().getSpec().getTask().getContainer().getStopGracePeriod()))));
-    return stuckSince.filter(since -> now.isAfter(since.plus(limit))).map(_ -> failure(Reason.NOT_CONVERGED, step, tasks,
+    return Optional.of(failure(Reason.NOT_CONVERGED, step, tasks,
         "service " + step.getName() + " did not converge within " + Durations.format(limit) + ": " + progress.summary()));
   }
 

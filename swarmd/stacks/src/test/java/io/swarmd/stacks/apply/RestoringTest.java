@@ -1,0 +1,41 @@
+package io.swarmd.stacks.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.loop.Environment;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.service.Stack;
+import io.swarmd.stacks.revision.StackEditor;
+import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
+import io.swarmd.store.state.StateTransaction;
+import io.swarmd.store.state.StoreState;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class RestoringTest {
+
+  private final Environment environment = new SimulatedEnvironment(1);
+
+  /** A rejection would be reported as "cannot be restored". */
+  @Test
+  void aNewServiceThatIsAlreadyGoneIsNoRejection() {
+    Transaction tx = new StateTransaction(StoreState.EMPTY, environment.now());
+    Service.Builder added = Service.newBuilder().setId("added");
+    added.getSpecBuilder().getAnnotationsBuilder().setName("shop_added").putLabels(Stack.LABEL, "shop");
+    tx.create(Table.SERVICE, added.build());
+    StackRevision failed = StackRevision.newBuilder().setNumber(2).setBase(1).setVerified(true)
+        .addSteps(DeployStep.newBuilder().setName("shop_added").setAction(DeployStep.Action.CREATE)).build();
+    StackEditor stack = new StackEditor(tx, "shop", environment.now());
+    Consumer<StackEditor> removal = new Restoring(environment).next(stack.view(), failed, environment.now()).orElseThrow();
+
+    removal.accept(stack);
+
+    assertThat(stack.view().services()).isEmpty();
+    assertThatCode(() -> removal.accept(stack)).doesNotThrowAnyException();
+  }
+}
