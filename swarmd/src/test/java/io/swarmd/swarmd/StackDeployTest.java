@@ -43,7 +43,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,6 +65,7 @@ class StackDeployTest {
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private String dockerHost = "unix:///none";
   private boolean prepares = true;
+  private LongSupplier nanos = System::nanoTime;
 
   private final ClientInterceptor counter = new ClientInterceptor() {
     @Override
@@ -93,7 +97,7 @@ class StackDeployTest {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
     SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, Map.of("DOCKER_HOST", dockerHost)::get,
-        _ -> ClientInterceptors.intercept(swarm.channel("m1"), counter), Instant::now, System::nanoTime, Thread::sleep))
+        _ -> ClientInterceptors.intercept(swarm.channel("m1"), counter), Instant::now, nanos, Thread::sleep))
         .run(arguments);
     return output.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
   }
@@ -209,6 +213,12 @@ class StackDeployTest {
       assertThat(deploy("once", file, flag)).contains("Service once_web is up to date").isEqualTo(output);
       assertThat(calls).contains("ApplyStack").doesNotContain("GetStackHistory");
     }
+
+    prepares = true;
+    AtomicLong minutes = new AtomicLong();
+    nanos = () -> TimeUnit.MINUTES.toNanos(minutes.incrementAndGet());
+    deploy("once", file);
+    assertThat(calls).as("with outdated responses").contains("ApplyStack");
   }
 
   @Test

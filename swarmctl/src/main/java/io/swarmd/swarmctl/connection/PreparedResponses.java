@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 public final class PreparedResponses implements ClientInterceptor {
 
   /** A build may take minutes, in which others change the cluster. */
-  static final Duration MAX_AGE = Duration.ofSeconds(10);
+  private static final Duration MAX_AGE = Duration.ofSeconds(10);
 
   private final LongSupplier nanos;
   private final long receivedNanos;
