@@ -2,6 +2,7 @@ package io.swarmd.swarmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.Waits;
@@ -76,13 +77,23 @@ class DockerTriesTest {
           .errorMessage()).contains("a manager's data is in");
     }
     assertThat(join(node, token).errorMessage()).contains("a manager's data is in");
-    assertThat(node.docker("swarm", "leave", "--force").errorMessage()).contains("not part of a swarm");
+    assertThat(node.docker("swarm", "leave").errorMessage()).contains("`--force`");
     assertThat(backup).hasContent("backup");
 
-    node.stop();
+    assertThat(node.state()).isEqualTo(NodeLife.State.ERROR);
     Files.move(base.resolve("aside"), state.resolve("certificates"));
-    node.start();
     Waits.await().untilAsserted(() -> assertThat(node.docker("config", "ls").out()).contains("kept"));
+  }
+
+  @Test
+  void aDamagedDirectoryThatIsMovedAwayDoesNotBecomeANewSwarm() throws IOException {
+    node.createSwarm().stop();
+    Files.delete(base.resolve("alpha/certificates/swarm-root-ca.crt"));
+    node.start();
+    assertThat(node.output("info", "--format", "{{.Swarm.Error}}")).contains("swarm-root-ca.crt is missing");
+    Files.move(base.resolve("alpha"), base.resolve("aside"));
+    Waits.await().until(() -> node.state() == NodeLife.State.INACTIVE);
+    node.createSwarm();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.swarmd.images;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +24,8 @@ public final class RegistryNames {
     Files.createDirectories(directory);
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        byId.put(Blob.ofHex(file.getFileName().toString()), Files.readAllLines(file));
+        // This charset accepts any bytes, so a damaged name does not stop the node.
+        byId.put(Blob.ofHex(file.getFileName().toString()), Files.readAllLines(file, StandardCharsets.ISO_8859_1));
       }
     }
   }

@@ -2,6 +2,7 @@ package io.swarmd.images;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,8 +87,12 @@ public final class SavedImages {
     }
     try (Stream<Path> files = Files.list(manifests)) {
       for (Path file : files.toList()) {
-        String[] parts = Files.readString(file).split("\n", 2);
-        known.put(Blob.ofHex(file.getFileName().toString()), new Manifest(parts[0], parts[parts.length - 1]));
+        try {
+          String[] parts = Files.readString(file).split("\n", 2);
+          known.put(Blob.ofHex(file.getFileName().toString()), new Manifest(parts[0], parts[parts.length - 1]));
+        } catch (CharacterCodingException damaged) {
+          delete(file); // it is derived from the image again when needed
+        }
       }
     }
   }

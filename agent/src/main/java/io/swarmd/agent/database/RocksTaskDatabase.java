@@ -15,10 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -75,8 +78,31 @@ public final class RocksTaskDatabase implements TaskDatabase {
       return new RocksTaskDatabase(options, RocksDB.open(options, directory.toString()));
     } catch (IOException | RocksDBException failure) {
       options.close();
-      throw new DatabaseFailure("task database " + directory + " cannot be used: " + failure.getMessage().strip()
-          + "; if it is damaged, remove it: the managers then reschedule its tasks", failure);
+      throw new DatabaseFailure("task database " + directory + " cannot be used: " + failure.getMessage().strip(), failure);
+    }
+  }
+
+  /**
+   * As {@link #open}, but a damaged database is replaced by an empty one.
+   *
+   * @param setAside receives the reason, and moves the directory away
+   */
+  public static RocksTaskDatabase openOrReplace(Path directory, Consumer<String> setAside) {
+    RocksLibrary.load();
+    // A creation that was interrupted has left no data files.
+    if (Stream.ofNullable(directory.toFile().list()).flatMap(Arrays::stream).anyMatch(name -> name.matches(".*\\.(sst|log)"))) {
+      damage(directory).ifPresent(setAside);
+    }
+    return open(directory);
+  }
+
+  /** Only reads, so that neither a full disk nor a held lock looks like damage. */
+  private static Optional<String> damage(Path directory) {
+    try (Options options = new Options(); RocksDB rocks = RocksDB.openReadOnly(options, directory.toString())) {
+      rocks.verifyChecksum();
+      return Optional.empty();
+    } catch (RocksDBException failure) {
+      return Optional.of(failure.getMessage().strip());
     }
   }
 

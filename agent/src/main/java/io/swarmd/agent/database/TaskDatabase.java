@@ -24,6 +24,11 @@ public interface TaskDatabase extends AutoCloseable {
   /** All stored tasks, ordered by id. */
   List<Entry> entries();
 
+  /** Whether its content may have been lost before it was opened, so that only the managers know this node's tasks. */
+  default boolean mayLackTasks() {
+    return false;
+  }
+
   /** The stored status of a task. */
   Optional<TaskStatus> status(String taskId);
 

@@ -70,6 +70,7 @@ public final class Worker {
   private Optional<LogSaver> logSaver = Optional.empty();
   private NodeVolumes volumes;
   private Optional<TaskLease> lease = Optional.empty();
+  private boolean sweepPending;
   private boolean leaving;
   private boolean failed;
   private boolean closed;
@@ -165,7 +166,11 @@ public final class Worker {
     List<TaskDatabase.Entry> known = entries.stream().filter(TaskDatabase.Entry::assigned).toList();
     Set<String> ids = new HashSet<>();
     known.forEach(entry -> ids.add(entry.task().getId()));
-    executor.sweep(ids);
+    // Without their records, running tasks look like leftovers until the managers assign them again.
+    sweepPending = database.mayLackTasks();
+    if (!sweepPending) {
+      executor.sweep(ids);
+    }
     volumes.recover();
     database.configs().forEach(dependencies::put);
     known.forEach(entry -> start(entry.task(), entry.status().orElse(TaskStatus.getDefaultInstance())));
@@ -179,6 +184,10 @@ public final class Worker {
   }
 
   private void applyInOrder(Assigned assigned) {
+    if (sweepPending && assigned.complete()) {
+      sweepPending = false;
+      executor.sweep(assigned.tasks().stream().map(Task::getId).collect(Collectors.toSet()));
+    }
     applyDependencies(assigned);
     List<String> removed = assigned.complete() ? missingFrom(assigned.tasks()) : assigned.removedTasks();
     database.apply(assigned.tasks(), firstStatuses(assigned.tasks()), removed);

@@ -38,8 +38,8 @@ import java.util.function.Function;
  */
 public final class NodeCertificateService extends NodeCAGrpc.NodeCAImplBase implements AutoCloseable {
 
-  /** The default time after the expiry of its certificate during which a worker may return. */
-  public static final Duration LATE_RENEWAL = Duration.ofDays(90);
+  /** The default time after the expiry of its certificate during which a node may return: a good year. */
+  public static final Duration LATE_RENEWAL = Duration.ofDays(400);
 
   private static final int ID_ATTEMPTS = 4;
 
@@ -53,7 +53,7 @@ public final class NodeCertificateService extends NodeCAGrpc.NodeCAImplBase impl
     this(store, environment, LATE_RENEWAL);
   }
 
-  /** @param lateRenewal how long after the expiry of its certificate a worker may return */
+  /** @param lateRenewal how long after the expiry of its certificate a node may return */
   public NodeCertificateService(Store store, Environment environment, Duration lateRenewal) {
     this.lateRenewal = lateRenewal;
     this.store = store;
@@ -87,7 +87,7 @@ public final class NodeCertificateService extends NodeCAGrpc.NodeCAImplBase impl
         .thenApply(node -> response(nodeId, node.getSpec().getMembership())));
   }
 
-  /** A worker renews an expired certificate by sending it in the request; a removed worker is refused. */
+  /** A node sends a certificate outside its validity in the request. It gets its current role; a removed node is refused. */
   private void readmit(
       IssueNodeCertificateRequest request, Cluster cluster, StreamObserver<IssueNodeCertificateResponse> call) {
     try {

@@ -23,6 +23,7 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.store.Table;
+import io.swarmd.testtools.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -117,34 +118,51 @@ class JoinTest {
   void aWorkerThatWasOffForTooLongComesBack() throws Exception {
     NodeCredentials worker = join(authority.cluster.getRootCa().getJoinTokens().getWorker());
 
-    NodeCredentials renewed = comeBack(worker.nodeId(), Role.WORKER, 89).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-
-    assertThat(renewed.nodeId()).isEqualTo(worker.nodeId());
-    assertThat(renewed.notAfter()).isAfter(authority.environment.now());
-    assertThat(new CertificateFiles(directory).readNode(renewed.roots(), authority.environment.now()).chain())
-        .isEqualTo(renewed.chain());
+    // A negative age is a certificate that is not valid yet. A manager's certificate is that of a node that was demoted since.
+    for (int days : new int[] {399, -80}) {
+      for (Role role : Role.values()) {
+        NodeIdentity identity = outdated(worker.nodeId(), role, days);
+        try (Renewer renewer = renew(identity)) {
+          Waits.await().until(() -> renewer.problem().isEmpty());
+        }
+        NodeCredentials renewed = new CertificateFiles(directory).readNode(worker.roots(), authority.environment.now());
+        assertThat(renewed.chain()).isEqualTo(identity.current().chain());
+        assertThat(renewed.nodeId()).isEqualTo(worker.nodeId());
+        assertThat(renewed.role()).isEqualTo(Role.WORKER);
+      }
+    }
   }
 
   @Test
   void othersWithExpiredCertificatesStayOut() throws Exception {
     String worker = join(authority.cluster.getRootCa().getJoinTokens().getWorker()).nodeId();
 
-    refused(comeBack(worker, Role.WORKER, 91), "longer ago than the managers' --late-renewal of 90 days allows");
-    refused(comeBack(worker, Role.MANAGER, 1), "a manager whose certificate has expired is not readmitted");
+    refused(outdated(worker, Role.WORKER, 401), "longer ago than the managers' --late-renewal of 400 days allows");
     authority.store.update(transaction -> {
       transaction.delete(Table.NODE, worker);
       return true;
     }).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    refused(comeBack(worker, Role.WORKER, 1), "node " + worker + " not found");
+    for (Role role : Role.values()) {
+      refused(outdated(worker, role, 1), "node " + worker + " not found");
+    }
   }
 
-  private CompletableFuture<NodeCredentials> comeBack(String nodeId, Role role, int daysAgo) {
+  private NodeIdentity outdated(String nodeId, Role role, int daysAgo) {
     Instant begin = authority.environment.now().minus(Duration.ofDays(30 + daysAgo));
-    return authority.client(loop, directory).comeBack(NodeCredentials.issue(
-        authority.authority, new NodeSubject(nodeId, role, "c1"), Duration.ofDays(30), begin));
+    return new NodeIdentity(
+        NodeCredentials.issue(authority.authority, new NodeSubject(nodeId, role, "c1"), Duration.ofDays(30), begin));
   }
 
-  private static void refused(CompletableFuture<NodeCredentials> asked, String why) {
-    assertThatThrownBy(() -> asked.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining(why);
+  private Renewer renew(NodeIdentity identity) {
+    Renewer renewer = new Renewer(
+        authority.environment, loop, identity, new CertificateFiles(directory), authority.managers(), Optional::empty);
+    renewer.start();
+    return renewer;
+  }
+
+  private void refused(NodeIdentity identity, String why) {
+    try (Renewer renewer = renew(identity)) {
+      Waits.await().untilAsserted(() -> assertThat(renewer.problem().orElseThrow()).contains(why));
+    }
   }
 }

@@ -48,7 +48,7 @@ final class LeadingAuthority implements AutoCloseable {
   final LocalStore store;
   final Cluster cluster;
   final Set<String> removed = ConcurrentHashMap.newKeySet();
-  /** A year old, so that it can have signed certificates that have expired. */
+  /** Two years old, so that it can have signed certificates that have expired. */
   final CertificateAuthority authority;
   private final Server server;
 
@@ -57,7 +57,7 @@ final class LeadingAuthority implements AutoCloseable {
     store = LocalStore.start(environment, group.log(0), Metrics.NONE);
     group.elect(0);
     Waits.await().until(() -> store.leading().isPresent());
-    authority = CertificateAuthority.create(environment.now().minus(Duration.ofDays(365)));
+    authority = CertificateAuthority.create(environment.now().minus(Duration.ofDays(730)));
     cluster = FirstObjects.cluster("c1", authority, ClusterSettings.defaults(), new SecureRandom());
     store.update(transaction -> transaction.create(Table.CLUSTER, cluster)).get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     ControlLoopRunner.start(environment, store, new SigningLoop(ExternalAuthorities.unreachable()), environment.newLoop("signing"),

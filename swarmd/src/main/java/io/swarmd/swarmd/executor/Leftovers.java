@@ -34,7 +34,7 @@ public final class Leftovers {
     removeProcesses(ExecutorChoice.proxies(directory.path()), "the proxies", removed);
     StoredNode node = new StoredNode(directory.certificates());
     // The networks of this machine may belong to a node with another state directory.
-    if (node.exists() && NodeNetworks.hasLeftovers(new LinuxKernel(), node.id())) {
+    if (!node.id().isEmpty() && NodeNetworks.hasLeftovers(new LinuxKernel(), node.id())) {
       Environment environment = new RealEnvironment();
       Networks networks = new Networks(environment, new DataPath("", List.of()), new TunnelOptions(),
           new KnownManagers(environment.random(), List.of(), _ -> { }), Optional.empty());
@@ -56,7 +56,7 @@ public final class Leftovers {
   /**
    * Removes what the failed first start of a node has created.
    *
-   * @param before the directory's entries before that start, such as the data of a node that has lost its certificates
+   * @param before the directory's entries before that start
    */
   public static void undoFirstStart(StateDirectory directory, Set<Path> before) {
     boolean hadTasks = before.stream().anyMatch(ExecutorChoice.records(directory.path())::startsWith);

@@ -64,7 +64,7 @@ public final class PluginMarker {
     StoredNode node = StoredNode.in(stateDirectory);
     Optional<StandbyDriver> standby = standBy();
     try {
-      if (node.exists() && (managesNetworks || standby.isPresent())) {
+      if (!node.id().isEmpty() && (managesNetworks || standby.isPresent())) {
         read().ifPresent(address ->
             EngineCleanup.run(address, node.id(), namespace -> ContainerRules.remove(new LinuxKernel(), namespace)));
       }

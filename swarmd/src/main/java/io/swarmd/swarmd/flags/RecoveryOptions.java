@@ -22,7 +22,7 @@ public final class RecoveryOptions {
   String restoreKey = "";
 
   @Option(names = "--late-renewal", paramLabel = "DAYS", description =
-      "Days after expiry during which this manager still renews a worker's certificate; 0 to disable (default ${DEFAULT-VALUE})")
+      "Days after expiry during which this manager still renews a node's certificate; 0 to disable (default ${DEFAULT-VALUE})")
   public int lateRenewal = (int) NodeCertificateService.LATE_RENEWAL.toDays();
 
   /** A backup file and the key that decrypts it. */

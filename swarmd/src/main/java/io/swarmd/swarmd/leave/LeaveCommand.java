@@ -9,12 +9,12 @@ import io.swarmd.api.v1.LeaveSwarmProgress;
 import io.swarmd.api.v1.LeaveSwarmRequest;
 import io.swarmd.dockerapi.swarm.SwarmRefusal;
 import io.swarmd.identity.IdentityException;
+import io.swarmd.identity.file.DirectoryState;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.swarmd.executor.Leftovers;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import picocli.CommandLine.Command;
@@ -71,7 +71,7 @@ public final class LeaveCommand {
 
   private void erase(PrintStream out, PrintStream warnings) {
     StoredNode node = StoredNode.in(stateDirectory);
-    if (!node.exists() && !Files.exists(stateDirectory.resolve("raft"))) {
+    if (DirectoryState.of(stateDirectory) instanceof DirectoryState.Empty) {
       throw new IdentityException(SwarmRefusal.NO_MEMBER.text());
     }
     try (StateDirectory directory = StateDirectory.open(stateDirectory)) {

@@ -13,6 +13,7 @@ import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.backups.BackupsFeature;
+import io.swarmd.ca.issuance.SelfIssuance;
 import io.swarmd.controlapi.call.LeaderAbsence;
 import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
@@ -172,7 +173,8 @@ public final class Manager implements AutoCloseable {
           Stream.concat(connections.leaderParts(store).stream(),
               parts.leaderParts(connections::callDriver, connections.rpc::exec,
                   new ImagesOnNodes(connections.images::list, connections.images::remove)).stream()).toList()));
-      Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved);
+      Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved,
+          nodeId -> SelfIssuance.isManager(store.view(), nodeId));
       localHealth.reportQuorum(new LeaderAbsence(environment, raft.group()));
       remote = serveRemote(settings, gate);
       undo.keep(remote::shutdownNow);

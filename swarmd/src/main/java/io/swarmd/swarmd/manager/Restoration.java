@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,7 +48,7 @@ public record Restoration(ImportedCluster origin, String address) {
   private static final Logger log = LoggerFactory.getLogger(Restoration.class);
   private static final String CERTIFICATES = "certificates";
   /** Files that must not be in the directory; certificates may be, if the backup cannot provide them. */
-  private static final Predicate<String> USED = name -> !name.equals("swarmd.lock") && !name.equals(CERTIFICATES);
+  private static final Predicate<String> USED = name -> !Set.of("swarmd.lock", "backups", CERTIFICATES).contains(name);
 
   /**
    * Reads the cluster, then fills the directory. The certificates are written last; without them nothing starts from it.

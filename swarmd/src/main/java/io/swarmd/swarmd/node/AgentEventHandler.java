@@ -14,6 +14,7 @@ import io.swarmd.identity.join.TrustedRoots;
 import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
+import io.swarmd.identity.transport.ConnectionFailure;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.proto.ReasonTrailer;
@@ -39,6 +40,7 @@ final class AgentEventHandler implements AgentListener {
   private Role wanted;
   private Role reconciled;
   private volatile boolean removed;
+  private volatile Optional<String> clockProblem = Optional.empty();
 
   /**
    * @param renewal requests a new certificate for a role
@@ -108,6 +110,7 @@ final class AgentEventHandler implements AgentListener {
    */
   @Override
   public void sessionLost(Status failure) {
+    clockProblem = ConnectionFailure.clockProblem(failure);
     String text = failure.getDescription();
     String reason = ReasonTrailer.read(failure.getCause());
     boolean namesThisNode = text != null && text.endsWith("node " + identity.current().nodeId() + ReasonCode.NODE_REMOVED);
@@ -115,6 +118,16 @@ final class AgentEventHandler implements AgentListener {
       removed = true;
       log.error("this node was removed from its swarm: stop it, empty its state directory and join again");
     }
+  }
+
+  @Override
+  public void registered() {
+    clockProblem = Optional.empty();
+  }
+
+  /** Present while the node has no session because of the dates in a manager's certificate. */
+  Optional<String> clockProblem() {
+    return clockProblem;
   }
 
   @Override

@@ -2,11 +2,15 @@ package io.swarmd.swarmd.node;
 
 import io.swarmd.agent.database.DatabaseFailure;
 import io.swarmd.agent.database.MemoryTaskDatabase;
+import io.swarmd.agent.database.RocksTaskDatabase;
 import io.swarmd.agent.database.TaskDatabase;
 import io.swarmd.api.Config;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.VolumeAssignment;
+import io.swarmd.identity.IdentityException;
+import io.swarmd.identity.file.DamagedFiles;
+import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.loop.EventLoop;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +44,7 @@ final class BufferedTaskDatabase implements TaskDatabase {
   private final BooleanSupplier hasRoom;
   private Optional<TaskDatabase> disk;
   private boolean closed;
+  private boolean mayLackTasks;
 
   /**
    * @param marker a file that exists while the database has missed no write; even a full disk can delete it
@@ -62,6 +67,27 @@ final class BufferedTaskDatabase implements TaskDatabase {
       closeDisk();
       throw failure;
     }
+  }
+
+  /**
+   * Opens the database of a state directory. A damaged one is set aside.
+   *
+   * @param wasMember whether the node has run before, so that it may have tasks
+   * @throws DatabaseFailure if the database is intact, but cannot be used
+   */
+  static TaskDatabase open(EventLoop loop, Path stateDirectory, boolean wasMember, BooleanSupplier hasRoom) {
+    Path directory = StateDirectory.taskDatabase(stateDirectory);
+    Supplier<TaskDatabase> opener =
+        () -> RocksTaskDatabase.openOrReplace(directory, reason -> new DamagedFiles(stateDirectory).setAside(directory, reason));
+    BufferedTaskDatabase database = new BufferedTaskDatabase(loop, directory.resolveSibling("tasks-current"), opener, hasRoom);
+    // Judged by the content, so that it also holds for a deleted database, and after another restart without managers.
+    database.mayLackTasks = wasMember && database.lastContact().isEmpty() && database.memory.entries().isEmpty();
+    return database;
+  }
+
+  @Override
+  public boolean mayLackTasks() {
+    return mayLackTasks;
   }
 
   /** Replaces the content of the target. */
@@ -180,7 +206,7 @@ final class BufferedTaskDatabase implements TaskDatabase {
       copy(memory, disk.orElseThrow());
       markCurrent(true);
       log.info("task states are saved again");
-    } catch (DatabaseFailure failure) {
+    } catch (DatabaseFailure | IdentityException failure) {
       log.debug("task states still cannot be saved: {}", failure.getMessage());
       closeDisk();
     }

@@ -11,23 +11,21 @@ import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.CertificateFiles;
 import io.swarmd.identity.file.StartingPoint;
 import io.swarmd.identity.file.StateDirectory;
-import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.join.JoinClient;
 import io.swarmd.identity.lock.KeyLock;
 import io.swarmd.identity.lock.LockedException;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.identity.remote.KnownManagers;
-import io.swarmd.identity.remote.ManagerListFile;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.manager.ManagerData;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,12 +37,13 @@ import org.slf4j.LoggerFactory;
  * @param controlSocket must be free before a cluster is created
  * @param external whether an external authority signs the certificates of a new cluster
  * @param locked whether a new cluster encrypts its managers' keys from the beginning
- * @param expiry whether an expired certificate is accepted
  */
 record Enrolment(Environment environment, EventLoop loop, StateDirectory directory, KnownManagers managers,
-    Path controlSocket, boolean external, boolean locked, Expiry expiry) {
+    Path controlSocket, boolean external, boolean locked) {
 
   private static final Logger log = LoggerFactory.getLogger(Enrolment.class);
+  /** This program is younger, so an earlier time comes from a clock that was never set. */
+  private static final Instant EARLIEST_TIME = Instant.parse("2025-01-01T00:00:00Z");
 
   /**
    * The credentials; they are on disk when this returns. Waits until the cluster answers.
@@ -54,11 +53,8 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
   NodeCredentials credentials(String joinAddress, String joinToken, NodeSpec.Availability availability) {
     CertificateFiles files = directory.certificates();
     checkRoots(files, !joinAddress.isEmpty());
-    Optional<NodeCredentials> expired = expiredWorker(files);
-    if (expired.isPresent()) {
-      log.info("this node's certificate expired on {}: requesting a new one from the managers", expired.get().notAfter());
-      return Waiting.await(new JoinClient(environment, loop, managers, files).comeBack(expired.get()));
-    }
+    // A certificate outside its validity is renewed while the node runs, unless an operator has provided it for a new swarm.
+    Expiry expiry = external && isUnused() ? Expiry.REFUSED : Expiry.ALLOWED;
     return switch (StartingPoint.of(files, !joinAddress.isEmpty(), expiry, environment.now())) {
       case StartingPoint.Known known -> {
         if (external && locked) {
@@ -67,24 +63,23 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
         yield known.credentials();
       }
       case StartingPoint.Joining joining -> {
-        refuseForeignData();
+        prepareNewNode();
         yield join(joinAddress, joinToken, files, joining.roots(), availability);
       }
       case StartingPoint.NewCluster founding -> {
         refuseToken(joinToken);
-        refuseForeignData();
+        prepareNewNode();
         yield createCluster(files);
       }
     };
   }
 
-  /** A worker that was off for too long; its managers decide whether it may return. */
-  private Optional<NodeCredentials> expiredWorker(CertificateFiles files) {
-    if (managers.all().isEmpty() || !files.hasNode() || new StoredNode(files).isManager()) {
-      return Optional.empty();
+  private void prepareNewNode() {
+    if (environment.now().isBefore(EARLIEST_TIME)) {
+      throw new IdentityException("this machine's clock is wrong, it shows " + environment.now().truncatedTo(ChronoUnit.SECONDS)
+          + ": set it before you create or join a swarm");
     }
-    return files.readRoots(environment.now()).map(roots -> files.readNode(roots, environment.now(), Expiry.ALLOWED))
-        .filter(known -> environment.now().isAfter(known.notAfter()));
+    directory.keepFormerBackups();
   }
 
   /** Root certificates that an operator provides for a new cluster are checked; those received from a cluster are repaired. */
@@ -107,16 +102,6 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
     if (!token.isEmpty()) {
       throw new InvalidOption("--join-token without --join-addr: give the address of a manager of the swarm to join, "
           + "or leave the token out to start a new swarm");
-    }
-  }
-
-  /** A manager's data belongs to the node id of its certificate; a new identity could never use it. */
-  private void refuseForeignData() {
-    Path member = directory.path().resolve("raft").resolve("member");
-    if (Files.exists(member)) {
-      throw new IdentityException("the node's certificate in " + directory.path().resolve("certificates")
-          + " is incomplete, but a manager's data is in " + member.getParent()
-          + ": restore the certificates and key from a copy, or empty the state directory and join again");
     }
   }
 
@@ -154,7 +139,7 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
     NodeCredentials joined =
         Waiting.await(new JoinClient(environment, loop, managers, files).join(roots, token, availability));
     // The managers send their list later; a node that ends before must find them again by itself.
-    new ManagerListFile(directory.managerList()).write(managers.all());
+    new RememberedManagers(directory.path()).save(managers.all());
     return joined;
   }
 

@@ -7,7 +7,6 @@ import io.swarmd.agent.AgentSettings;
 import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.backup.TargetDirectory;
 import io.swarmd.agent.database.RocksLibrary;
-import io.swarmd.agent.database.RocksTaskDatabase;
 import io.swarmd.agent.database.TaskDatabase;
 import io.swarmd.agent.dispatch.ManagerConnections;
 import io.swarmd.agent.docker.DeferredExecutor;
@@ -17,20 +16,20 @@ import io.swarmd.agent.lease.ShellWatchdog;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeTLSInfo;
 import io.swarmd.api.v1.OpenConnection.ToCase;
+import io.swarmd.ca.issuance.SelfIssuance;
 import io.swarmd.csi.NodeStorage;
 import io.swarmd.dispatcher.assignment.ClusterLogins;
 import io.swarmd.dockerapi.access.PolicyMarker;
 import io.swarmd.dockerapi.object.OverlayMembers;
 import io.swarmd.identity.IdentityException;
-import io.swarmd.identity.certificate.Expiry;
 import io.swarmd.identity.certificate.NodeCredentials;
+import io.swarmd.identity.file.DirectoryState;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.join.Renewer;
 import io.swarmd.identity.join.TrustedRoots;
 import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.KnownManagers;
-import io.swarmd.identity.remote.ManagerListFile;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.identity.transport.NodeChannels;
@@ -116,14 +115,17 @@ public final class Node implements AutoCloseable {
     Optional<StandbyDriver> standby = new PluginMarker(directory.path()).standBy().map(resources::keep);
     ExecutorChoice settled = ExecutorChoice.parse(options.executor).resolveChoice(options);
     Recovery recovery = new Recovery(options, directory);
+    boolean wasMember = !recovery.importsCluster() && DirectoryState.of(directory.path()).isMemberOrThrow();
+    RememberedManagers remembered = new RememberedManagers(directory.path());
+    remembered.repair();
     recovery.chooseAddress();
     HostAndPort listen = HostAndPort.parse(options.listenRemoteApi);
-    boolean joins = !options.joinAddress.isEmpty() && !directory.certificates().hasNode();
+    boolean joins = !options.joinAddress.isEmpty() && !wasMember;
     HostAndPort remote = joins ? ListenAddress.checkHost(listen) : ListenAddress.claim(listen, isWorker(directory));
     NodeMetrics measuring = NodeMetrics.at(options.listenMetrics, resources);
     boolean alone = options.forcesNewCluster();
     recovery.prepare(remote, environment.now());
-    managers = RememberedManagers.of(environment, directory, options);
+    managers = remembered.load(environment, options);
     LocalEngine engine = LocalEngine.of(options);
     ExecutorChoice choice = options.ownExecutor.isPresent() ? settled : settled.beside(engine, managers.all(), directory.path());
     if (choice == ExecutorChoice.BESIDE) {
@@ -135,10 +137,9 @@ public final class Node implements AutoCloseable {
     if (options.createsCluster()) {
       Enrolment.clearUnfinished(directory);
     }
-    boolean known = directory.certificates().hasNode();
+    boolean known = DirectoryState.of(directory.path()).isMemberOrThrow();
     identity = new NodeIdentity(new Enrolment(environment, loop, directory, managers,
-        Path.of(options.listenControlApi), !options.externalCa.isEmpty(), options.autolock,
-        alone ? Expiry.ALLOWED : Expiry.REFUSED)
+        Path.of(options.listenControlApi), !options.externalCa.isEmpty(), options.autolock)
         .credentials(options.joinAddress, options.joinToken,
             choice == ExecutorChoice.BESIDE ? NodeSpec.Availability.DRAIN : options.availability()));
     if (joins) {
@@ -153,6 +154,7 @@ public final class Node implements AutoCloseable {
     renewer = resources.keep(
         new Renewer(environment, loop, identity, directory.certificates(), managers, manager::controlSocket));
     RocksLibrary.load(); // before the manager's store, which would make RocksDB load it in its own way
+    enableSelfIssuance(options, data);
     CompletableFuture<Void> managing = manager.begin(!known || data.holdsMember() || managers.all().isEmpty());
     networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity));
     features = new NodeFeatures(ManagerConnections.of(manager::channel, managers, identity));
@@ -162,7 +164,7 @@ public final class Node implements AutoCloseable {
     storage = resources.keep(CsiPlugins.find(environment, options, choice));
     agentEvents = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
         renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
-    agent = newAgent(options);
+    agent = newAgent(options, wasMember);
     measuring.exportUsage(agent::usage, environment::now, directory.path());
     try {
       // Start the agent while the manager starts: tasks that kept running wait for DNS answers.
@@ -220,9 +222,17 @@ public final class Node implements AutoCloseable {
     renewer.renewNow(Optional.empty());
   }
 
-  private Agent newAgent(Options options) {
+  private void enableSelfIssuance(Options options, ManagerData data) {
+    OwnAuthority own = new OwnAuthority(environment, new SelfIssuance(Duration.ofDays(options.recovery.lateRenewal)));
+    own.issueFromDisk(identity.current(), data).ifPresent(identity::replace);
+    renewer.selfIssueWith(last -> manager.state().flatMap(state -> own.issue(last, state.cluster())));
+  }
+
+  private Agent newAgent(Options options, boolean wasMember) {
+    // Handshakes may fail until the certificate is renewed, although the address to join is right.
+    boolean joining = !options.joinAddress.isEmpty() && renewer.problem().isEmpty();
     AgentSettings settings = AgentSettings.defaults().withTlsInfo(() -> TlsInfo.of(identity.current()))
-        .whenJoining(!options.joinAddress.isEmpty()).withGenericResources(options.genericResources());
+        .whenJoining(joining).withGenericResources(options.genericResources());
     if (!options.hostname.isEmpty()) {
       settings = settings.withHostname(options.hostname);
     }
@@ -233,8 +243,7 @@ public final class Node implements AutoCloseable {
     features.measureHost(directory.path());
     features.reportLabels(disk::labels);
     features.reportLabels(() -> manager.condition().map(ManagerCondition::labels).orElse(Map.of()));
-    TaskDatabase tasks = new BufferedTaskDatabase(loop, directory.path().resolve("worker").resolve("tasks-current"),
-        () -> RocksTaskDatabase.open(directory.path().resolve("worker").resolve("tasks")), disk::hasRoom);
+    TaskDatabase tasks = BufferedTaskDatabase.open(loop, directory.path(), wasMember, disk::hasRoom);
     try {
       return new Agent(environment, settings, features, executor, storage, tasks, agentEvents);
     } catch (RuntimeException | Error failed) {
@@ -297,7 +306,13 @@ public final class Node implements AutoCloseable {
       return "this node accepts no tasks until its Docker Engine is available";
     }
     return agentEvents.isRemoved() ? "this node was removed from its swarm: use \"docker swarm leave\", then join again"
-        : agent.rejectionAsClone().or(this::managerFailure).orElse("");
+        : agent.rejectionAsClone().or(this::managerFailure).or(this::lostManagers).or(renewer::problem)
+            .or(agentEvents::clockProblem).orElse("");
+  }
+
+  private Optional<String> lostManagers() {
+    return isManager() || !managers.all().isEmpty() ? Optional.empty()
+        : Optional.of("this node has lost its list of managers: start swarmd with --join-addr and the address of one");
   }
 
   /** Why the node's manager is stopped while its agent keeps running. */
@@ -399,29 +414,6 @@ public final class Node implements AutoCloseable {
   private void ended(Optional<String> failure) {
     socket.close();
     end.complete(failure);
-  }
-
-  /** The managers that a node contacts when it starts. */
-  private static final class RememberedManagers {
-
-    private RememberedManagers() {}
-
-    /** The manager to join, or the last known ones; none for a manager that continues alone. */
-    static KnownManagers of(Environment environment, StateDirectory directory, Options options) {
-      ManagerListFile file = new ManagerListFile(directory.managerList());
-      List<KnownManager> first = options.recovery.forceNewCluster ? List.of()
-          : options.joinAddress.isEmpty() ? file.read() : List.of(new KnownManager("", options.joinAddress));
-      return new KnownManagers(environment.random(), first, managers -> save(file, managers));
-    }
-
-    /** A full disk must not end the session that reported the managers. */
-    private static void save(ManagerListFile file, List<KnownManager> managers) {
-      try {
-        file.write(managers);
-      } catch (IdentityException failure) {
-        log.warn("the list of managers is not saved: {}", failure.getMessage());
-      }
-    }
   }
 
   /** The certificate information that a node reports, which shows the managers the root it trusts. */

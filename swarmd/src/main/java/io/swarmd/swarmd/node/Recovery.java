@@ -47,6 +47,11 @@ final class Recovery {
         : options.recovery.backup().map(backup -> new BackupOrigin(backup.file(), backup.key()));
   }
 
+  /** Whether the directory is filled from a backup or a Docker Engine, which have their own checks of it. */
+  boolean importsCluster() {
+    return origin.isPresent();
+  }
+
   /**
    * Makes a manager that was started without an address listen where the other nodes look for one: at an address of this machine
    * that was its own, or that of another manager before it.

@@ -1,14 +1,18 @@
 package io.swarmd.swarmd.swarmmode;
 
+import io.swarmd.identity.file.DamagedFiles;
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.swarmd.flags.KnownAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,10 +80,16 @@ final class RememberedAddresses {
 
   private static Map<String, String> read(Path file) {
     try {
-      List<String> words = Files.exists(file) ? Files.readAllLines(file) : List.of();
+      List<String> words = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList()
+          : List.of();
       Map<String, String> flags = new LinkedHashMap<>();
       for (int at = 0; at + 1 < words.size(); at += 2) {
         flags.put(words.get(at), words.get(at + 1));
+      }
+      if (words.size() != 2 * flags.size() || !FLAGS.containsAll(flags.keySet())
+          || flags.values().stream().anyMatch(address -> address.matches(".*[\\x00\\x{FFFD}].*"))) {
+        new DamagedFiles(file.getParent()).setAside(file, "it is not a list of addresses");
+        flags.clear();
       }
       return flags;
     } catch (IOException unreadable) {
@@ -90,11 +100,16 @@ final class RememberedAddresses {
   /** @param current the addresses on the daemon's current command line */
   void write(Map<String, String> addresses, Map<String, String> current) {
     try {
-      Files.write(daemonFlagsFile, toArguments(current));
-      Files.write(chosen, toArguments(addresses));
+      replace(daemonFlagsFile, current);
+      replace(chosen, addresses);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
+  }
+
+  private static void replace(Path file, Map<String, String> flags) throws IOException {
+    String text = toArguments(flags).stream().map(word -> word + "\n").collect(Collectors.joining());
+    DurableFile.write(file, text.getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
   }
 
   /** As arguments of a command line. */

@@ -7,6 +7,7 @@ import io.swarmd.dockerapi.swarm.MachineAddress;
 import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.dockerapi.swarm.SwarmRefusal;
 import io.swarmd.identity.IdentityException;
+import io.swarmd.identity.file.DirectoryState;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.lock.LockedException;
@@ -23,7 +24,6 @@ import io.swarmd.swarmd.swarmmode.LocalNodeState.Inactive;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Locked;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Running;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Starting;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,18 +75,22 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     SwarmMode swarm = new SwarmMode(commandLine, directory);
     List<String> flags = concat(swarm.arguments.first(), swarm.addresses.flags());
     Options options = swarm.arguments.with(flags);
-    boolean isNode;
+    DirectoryState found;
     try (StateDirectory files = StateDirectory.open(directory)) {
-      isNode = files.certificates().hasNode();
-      if (isNode && isLocked(files, options)) {
+      found = DirectoryState.of(directory);
+      if (found instanceof DirectoryState.Member && isLocked(files, options)) {
         swarm.state = new Locked(flags);
         return swarm;
       }
     }
-    if (isNode || options.entersSwarm()) {
-      swarm.keepStarting(flags, "", Duration.ZERO);
+    if (!(found instanceof DirectoryState.Empty) || options.entersSwarm()) {
+      swarm.keepStarting(flags, found instanceof DirectoryState.Damaged(String message) ? message : "", Duration.ZERO);
     }
     return swarm;
+  }
+
+  private boolean isEmpty() {
+    return DirectoryState.of(directory) instanceof DirectoryState.Empty;
   }
 
   /** Waits until the request on the command line fails, possibly forever, and returns the reason. */
@@ -119,6 +123,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
     private final NodeStart<Running> start = new NodeStart<>(this);
     private final StoredNode files = StoredNode.in(directory);
+    private final boolean continuesNode = !isEmpty();
     private List<String> flags;
 
     Attempt(List<String> flags) {
@@ -130,6 +135,11 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
       try {
         Options options = arguments.with(flags);
         options.check();
+        if (continuesNode && !options.entersSwarm() && isEmpty()) {
+          // An operator has emptied the directory between two tries. Nobody has asked for a new swarm.
+          state = new Inactive();
+          throw SwarmRefusal.NO_MEMBER.failure();
+        }
         Running running = new Running(Node.start(options), flags, new CompletableFuture<>());
         state = running;
         StartUpMemory.releaseAfter(running.node().ready());
@@ -142,7 +152,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
     @Override
     public void failed(Failure reason, Duration pause) {
-      if (state instanceof Locked) {
+      if (state instanceof Locked || state instanceof Inactive) {
         throw reason;
       }
       if (!files.exists() && DaemonArguments.importsData(flags)) {
@@ -226,7 +236,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
   /** Starts a node, and waits until the managers have admitted it. */
   private Running enter(List<String> flags, ClientTimeout timeout) {
-    boolean isFirst = !Files.exists(directory.resolve("certificates"));
+    boolean isFirst = DirectoryState.of(directory) instanceof DirectoryState.Empty(boolean hasRoots) && !hasRoots;
     Set<Path> before = isFirst ? entries() : Set.of();
     NodeStart<Running> start = begin(flags);
     CompletableFuture<Running> entered = whenStarted(start, Running::awaitReady);
@@ -262,7 +272,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         Leftovers.undoFirstStart(files, before);
       }
       state = new Inactive();
-    } else if (StoredNode.in(directory).exists()) {
+    } else if (!isEmpty()) {
       keepStarting(addresses.restore(), lastError, Duration.ZERO);
     } else {
       state = new Inactive();
@@ -275,6 +285,10 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     if (before instanceof Running running) {
       leave(running, force);
       return;
+    }
+    if (!force && DirectoryState.managerData(directory).isPresent() && StoredNode.in(directory).id().isEmpty()) {
+      // Without a certificate, only the data shows that this is a manager.
+      throw SwarmRefusal.LEAVES_MANAGERS.failure();
     }
     cancelStart();
     if (state == before) {

@@ -6,13 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.CertificateAuthority;
-import io.swarmd.identity.certificate.Expiry;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.loop.RealEnvironment;
+import io.swarmd.loop.SimulatedEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +26,7 @@ class EnrolmentTest {
 
   private Enrolment enrolment(StateDirectory directory) {
     return new Enrolment(environment, environment.newLoop("test"), directory,
-        new KnownManagers(environment.random(), List.of(), managers -> { }), root.resolve("control.sock"), false, false,
-        Expiry.REFUSED);
+        new KnownManagers(environment.random(), List.of(), managers -> { }), root.resolve("control.sock"), false, false);
   }
 
   /** Otherwise the key would be sent to all nodes of the cluster. */
@@ -59,10 +60,33 @@ class EnrolmentTest {
       for (String address : List.of("", "127.0.0.1:1")) {
         assertThatThrownBy(() -> enrolment.credentials(address, "", NodeSpec.Availability.ACTIVE))
             .isInstanceOf(IdentityException.class)
-            .hasMessageContaining("is incomplete, but a manager's data is in " + root.resolve("raft"))
-            .hasMessageEndingWith("empty the state directory and join again");
+            .hasMessageContaining("a manager's data is in " + root.resolve("raft"))
+            .hasMessageContaining(root.resolve("certificates") + " is missing");
       }
       assertThat(root.resolve("certificates").resolve("swarm-root-ca.crt")).doesNotExist();
     }
+  }
+
+  /** Its root would have expired as soon as the clock is set. */
+  @Test
+  void noSwarmIsCreatedIn1970() {
+    SimulatedEnvironment unset = new SimulatedEnvironment(1);
+    unset.shiftWallClock(Duration.between(unset.now(), Instant.EPOCH));
+    try (StateDirectory directory = StateDirectory.open(root)) {
+      Enrolment enrolment = new Enrolment(unset, unset.newLoop("test"), directory,
+          new KnownManagers(unset.random(), List.of(), _ -> { }), root.resolve("control.sock"), false, false);
+      assertThatThrownBy(() -> enrolment.credentials("", "", NodeSpec.Availability.ACTIVE))
+          .hasMessageStartingWith("this machine's clock is wrong, it shows 1970-01-01");
+    }
+  }
+
+  @Test
+  void backupsOutliveTheirNodeAndAreNotTakenForThoseOfTheNext() throws IOException {
+    Files.writeString(Files.createDirectory(root.resolve("backups")).resolve("swarm-20260101-000000.backup"), "kept");
+    try (StateDirectory directory = StateDirectory.open(root)) {
+      directory.erase();
+      enrolment(directory).credentials("", "", NodeSpec.Availability.ACTIVE);
+    }
+    assertThat(root.resolve("backups/former/swarm-20260101-000000.backup")).hasContent("kept");
   }
 }

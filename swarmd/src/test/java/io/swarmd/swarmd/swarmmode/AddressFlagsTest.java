@@ -106,4 +106,11 @@ class AddressFlagsTest {
     Files.write(file, List.of("--listen-remote-api", "0.0.0.0:2377", "--advertise-remote-api", "192.0.2.5:2377"));
     assertThat(new AddressFlags(directory, service).flags()).containsExactly("--listen-remote-api", "127.0.0.1:4242");
   }
+
+  @Test
+  void damagedAddressesAreSetAside(@TempDir Path state) throws IOException {
+    Files.write(state.resolve("engine-api.flags"), new byte[] {(byte) 0xFF, '\n', 0});
+    assertThat(new AddressFlags(state, Map.of()).flags()).isEmpty();
+    assertThat(state.resolve("damaged/engine-api.flags")).exists();
+  }
 }

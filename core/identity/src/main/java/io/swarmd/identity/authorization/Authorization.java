@@ -10,6 +10,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
+import io.swarmd.api.v1.RaftTransportGrpc;
 import io.swarmd.api.v1.User;
 import io.swarmd.identity.Caller;
 import io.swarmd.identity.certificate.CertificateSubject;
@@ -32,7 +33,7 @@ public final class Authorization {
 
   /** Decides one call. */
   private interface Gate {
-    Caller admit(AccessRule rule, Peer peer, Metadata headers) throws CallerCheck.Refused;
+    Caller admit(String service, AccessRule rule, Peer peer, Metadata headers) throws CallerCheck.Refused;
   }
 
   private final Gate gate;
@@ -48,7 +49,14 @@ public final class Authorization {
    * @param removed whether a node was removed from the cluster, checked for every call; removed nodes are refused
    */
   public static Authorization remote(Supplier<String> organization, Predicate<String> removed) {
-    return new Authorization((rule, peer, headers) -> {
+    return remote(organization, removed, _ -> false);
+  }
+
+  /** @param isManager whether a node with a self-issued certificate is still a manager, checked for each of its calls */
+  public static Authorization remote(Supplier<String> organization, Predicate<String> removed, Predicate<String> isManager) {
+    return new Authorization((service, rule, presented, headers) -> {
+      // Raft has its own list of members. A follower that is behind learns only through Raft that its leader is a manager.
+      Peer peer = RaftTransportGrpc.SERVICE_NAME.equals(service) ? presented : presented.confirmedBy(isManager);
       CallerCheck check = new CallerCheck(organization.get(), removed);
       Optional<ForwardedIdentity> forwarded = ForwardedIdentity.read(headers);
       return rule.open() ? check.admit(peer, forwarded) : check.authorize(rule.roles(), peer, forwarded);
@@ -61,7 +69,7 @@ public final class Authorization {
    * @param self this node as a caller, without a remote address
    */
   public static Authorization controlSocket(Supplier<Caller> self) {
-    return new Authorization((rule, peer, headers) -> self.get());
+    return new Authorization((service, rule, peer, headers) -> self.get());
   }
 
   /** Adds the check to all methods of the server that is being built. */
@@ -97,7 +105,7 @@ public final class Authorization {
             ReasonCode.NODE_UNAUTHORIZED + ": method " + method.getFullMethodName() + " is open to nobody");
       }
       try {
-        Caller caller = gate.admit(rule.get(), call.getAttributes().get(Peer.KEY), headers);
+        Caller caller = gate.admit(method.getServiceName(), rule.get(), call.getAttributes().get(Peer.KEY), headers);
         // Only managers act for users. Naming one never adds to what a manager may do.
         User user = caller.isManager() ? CallingUser.of(headers).orElse(null) : null;
         return Contexts.interceptCall(

@@ -3,6 +3,7 @@ package io.swarmd.identity.authorization;
 import io.swarmd.api.BlacklistedCertificate;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
 import io.swarmd.model.time.WireTime;
 import java.io.ByteArrayInputStream;
 import java.security.cert.CertificateException;
@@ -24,7 +25,10 @@ public final class Blacklist {
   /** The cluster with the node's certificate on the blacklist. */
   public static Cluster add(Cluster cluster, Node node, Instant now) {
     BlacklistedCertificate.Builder entry = BlacklistedCertificate.newBuilder();
-    expiry(node).map(WireTime::timestamp).ifPresent(entry::setExpiry);
+    // A node whose last certificate was a manager's may still have the CA key, so its entry never expires.
+    if (node.getCertificate().getRole() != NodeRole.MANAGER) {
+      expiry(node).map(WireTime::timestamp).ifPresent(entry::setExpiry);
+    }
     return withoutStale(cluster, now).toBuilder().putBlacklistedCertificates(node.getId(), entry.build()).build();
   }
 

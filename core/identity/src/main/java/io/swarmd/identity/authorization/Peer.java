@@ -2,10 +2,13 @@ package io.swarmd.identity.authorization;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.swarmd.identity.Caller;
 import io.swarmd.identity.certificate.CertificateSubject;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -29,6 +32,13 @@ public record Peer(boolean tls, Optional<CertificateSubject> certificate, String
   /** The attributes with the peer added, so that its certificate is read only once. */
   public static Attributes noted(Attributes transport) {
     return transport.toBuilder().set(KEY, of(transport)).build();
+  }
+
+  /** A self-issued certificate has only the rights of a worker, unless its node is still a manager. */
+  Peer confirmedBy(Predicate<String> isManager) {
+    return certificate.filter(subject -> subject.isSelfIssued() && !isManager.test(subject.commonName()))
+        .map(subject -> new CertificateSubject(subject.commonName(), Set.of(Caller.WORKER), subject.organization()))
+        .map(worker -> new Peer(tls, Optional.of(worker), address)).orElse(this);
   }
 
   private static Peer read(Attributes transport) {

@@ -74,14 +74,13 @@ public final class CertificateChain {
     verify(chain, roots, now, Expiry.REFUSED);
   }
 
-  /** As above, for certificates that may have expired. */
+  /** As above, for certificates that may have expired, or are not valid yet. */
   public static void verifyExpired(List<X509Certificate> chain, List<X509Certificate> roots, Instant now) {
     verify(chain, roots, now, Expiry.ALLOWED);
   }
 
   /**
-   * As above. Expired certificates are accepted if requested, provided that the whole chain and a root were once valid at the
-   * same time; certificates that are not valid yet never are.
+   * As above. Their dates are ignored if requested, provided that the whole chain and a root are valid at some common time.
    */
   static void verify(List<X509Certificate> chain, List<X509Certificate> roots, Instant now, Expiry expiry) {
     if (chain.isEmpty()) {
@@ -115,8 +114,12 @@ public final class CertificateChain {
     return !begin.after(end);
   }
 
+  static boolean isValidAt(X509Certificate certificate, Instant now) {
+    return !now.isBefore(certificate.getNotBefore().toInstant()) && !now.isAfter(certificate.getNotAfter().toInstant());
+  }
+
   private static void verifyDates(X509Certificate certificate, int position, Instant now, Expiry expiry) {
-    if (now.isBefore(certificate.getNotBefore().toInstant())) {
+    if (expiry == Expiry.REFUSED && now.isBefore(certificate.getNotBefore().toInstant())) {
       throw outside(certificate, position, "not valid before", certificate.getNotBefore().toInstant(), now);
     }
     if (expiry == Expiry.REFUSED && now.isAfter(certificate.getNotAfter().toInstant())) {

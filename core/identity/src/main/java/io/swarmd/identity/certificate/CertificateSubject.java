@@ -28,6 +28,11 @@ public record CertificateSubject(String commonName, Set<String> units, String or
         values(name, BCStyle.O).stream().findFirst().orElse(""));
   }
 
+  /** See {@link NodeSubject#selfIssued}. */
+  public boolean isSelfIssued() {
+    return units.contains(NodeSubject.SELF_ISSUED);
+  }
+
   private static X500Name name(X509Certificate certificate) {
     try {
       return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());

@@ -1,13 +1,11 @@
 package io.swarmd.identity.certificate;
 
-/** Whether an expired certificate is accepted at the start. */
+/** Whether a certificate that has expired, or is not valid yet, is accepted. */
 public enum Expiry {
 
   /** The default. */
   REFUSED,
 
-  /**
-   * For a manager that continues alone and can therefore sign a new certificate itself (identity sheet, 13, "Force new cluster").
-   */
+  /** For a certificate that only serves to obtain the next one. */
   ALLOWED
 }

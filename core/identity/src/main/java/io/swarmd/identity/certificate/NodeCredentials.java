@@ -118,6 +118,15 @@ public final class NodeCredentials {
     return chain.getFirst().getNotAfter().toInstant();
   }
 
+  public boolean isValidAt(Instant now) {
+    return CertificateChain.isValidAt(chain.getFirst(), now);
+  }
+
+  /** See {@link NodeSubject#selfIssued}. */
+  public boolean isSelfIssued() {
+    return subject.isSelfIssued();
+  }
+
   /** The DER-encoded subject of the leaf's issuer; part of the TLS state that a node reports. */
   public byte[] issuerSubject() {
     return chain.getFirst().getIssuerX500Principal().getEncoded();

@@ -8,15 +8,27 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 
-/** The subject of a node certificate. */
-public record NodeSubject(String nodeId, Role role, String clusterId) {
+/**
+ * The subject of a node certificate.
+ *
+ * @param selfIssued whether a manager has signed it for itself, so that no leader has confirmed the role
+ */
+public record NodeSubject(String nodeId, Role role, String clusterId, boolean selfIssued) {
 
   static final String ROOT_NAME = "swarm-ca";
+  static final String SELF_ISSUED = "swarmd-self-issued";
+
+  public NodeSubject(String nodeId, Role role, String clusterId) {
+    this(nodeId, role, clusterId, false);
+  }
 
   X500Name name() {
     X500NameBuilder name = new X500NameBuilder();
     add(name, BCStyle.O, clusterId);
     add(name, BCStyle.OU, role.unit());
+    if (selfIssued) {
+      add(name, BCStyle.OU, SELF_ISSUED);
+    }
     add(name, BCStyle.CN, nodeId);
     return name.build();
   }

@@ -42,6 +42,10 @@ public final class RootCertificates {
     CertificateChain.verify(List.of(certificate), List.of(certificate), now);
   }
 
+  public boolean isAnyValidAt(Instant now) {
+    return certificates.stream().anyMatch(root -> CertificateChain.isValidAt(root, now));
+  }
+
   /** The PEM text. */
   public byte[] bundle() {
     return bundle.clone();

@@ -20,15 +20,13 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The directory {@code certificates/}: the roots, the node's certificate and its key. Used by one process at a time; thread-safe.
  * Failures to read or write are {@link IdentityException}s that name the path.
  */
 public final class CertificateFiles {
-
-  private static final String REMEDY =
-      "; restore the certificates and key from a backup, or empty the state directory and join again";
 
   private final Path directory;
   private final Path root;
@@ -144,6 +142,34 @@ public final class CertificateFiles {
     return (Files.exists(certificate) || Files.exists(pendingCertificate)) && Files.exists(key);
   }
 
+  Path stateDirectory() {
+    return directory.toAbsolutePath().getParent();
+  }
+
+  boolean hasRoots() {
+    return Files.exists(root) || Files.exists(rootKey);
+  }
+
+  /** The files that show a node's identity. A pending certificate alone is the start of an interrupted join. */
+  Stream<Path> nodeFiles() {
+    return Stream.of(certificate, key);
+  }
+
+  /** Says which file of a member is missing; empty when all exist. */
+  Optional<String> missingFile() {
+    if (hasNode()) {
+      return Files.exists(root) ? Optional.empty() : Optional.of(root + " is missing (all nodes have the same file)");
+    }
+    return Optional.of((!Files.exists(directory) ? directory : Files.exists(key) ? certificate : key) + " is missing");
+  }
+
+  /** The end of a message about a missing or damaged file. */
+  String remedy() {
+    return "; restore it from a copy. Or stop swarmd and erase this node with 'swarmd leave --force -d "
+        + stateDirectory() + "', which keeps backups/; then join again, or use --restore if it was the "
+        + "only manager";
+  }
+
   /** The raw content of the node's certificate file; empty without a file. */
   synchronized Optional<byte[]> certificateText() {
     return read(certificate);
@@ -159,7 +185,7 @@ public final class CertificateFiles {
     return readNode(roots, now, Expiry.REFUSED);
   }
 
-  /** As above, for a certificate that may have expired. */
+  /** As above, for a certificate that may be outside its validity. */
   public synchronized NodeCredentials readNode(RootCertificates roots, Instant now, Expiry expiry) {
     try {
       NodeCredentials read = credentials(certificate, roots, now, expiry);
@@ -186,14 +212,20 @@ public final class CertificateFiles {
         "error while loading TLS certificate in " + certificate + ": " + first.getMessage() + remedy(first), first);
   }
 
-  private static String remedy(IdentityException unusable) {
+  private String remedy(IdentityException unusable) {
     return unusable instanceof OutsideValidityException
-        ? "; compare this machine's clock with the others', and when it is right, empty the state directory and join "
-            + "again; the only manager, or the last one left, starts with --force-new-cluster and renews it" : REMEDY;
+        ? "; this machine's clock is probably wrong: set it, and keep the state directory as it is" : remedy();
   }
 
   private NodeCredentials credentials(Path from, RootCertificates roots, Instant now, Expiry expiry) {
-    KeyFile keyFile = readKey();
+    KeyFile keyFile;
+    try {
+      keyFile = readKey();
+    } catch (LockedException locked) {
+      throw locked;
+    } catch (IdentityException damaged) {
+      throw new IdentityException("cannot use its key " + key + ": " + damaged.getMessage(), damaged);
+    }
     byte[] chain = read(from).orElseThrow(() -> new IdentityException("the file does not exist"));
     return NodeCredentials.verified(chain, keyFile.key(), roots, now, expiry);
   }
@@ -280,11 +312,11 @@ public final class CertificateFiles {
     return new IdentityException("cannot " + what + " " + path + ": " + FileFailure.of(cause), cause);
   }
 
-  private static <T> T parsed(Path path, Supplier<T> parse) {
+  private <T> T parsed(Path path, Supplier<T> parse) {
     try {
       return parse.get();
     } catch (IdentityException malformed) {
-      throw new IdentityException("error while loading " + path + ": " + malformed.getMessage() + REMEDY, malformed);
+      throw new IdentityException("error while loading " + path + ": " + malformed.getMessage() + remedy(malformed), malformed);
     }
   }
 }

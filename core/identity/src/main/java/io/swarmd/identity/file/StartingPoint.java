@@ -22,12 +22,13 @@ public sealed interface StartingPoint {
    * Checks the directory.
    *
    * @param joining whether an address to join was given
-   * @param expiry whether an expired certificate is accepted
+   * @param expiry whether a certificate outside its validity is accepted
    * @throws io.swarmd.identity.IdentityException when the files there cannot be used
    */
   static StartingPoint of(CertificateFiles files, boolean joining, Expiry expiry, Instant now) {
+    boolean isMember = DirectoryState.of(files).isMemberOrThrow();
     Optional<RootCertificates> roots = files.readRoots(now);
-    if (roots.isPresent() && files.hasNode()) {
+    if (isMember) {
       return new Known(files.readNode(roots.get(), now, expiry));
     }
     return joining ? new Joining(roots) : new NewCluster();

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -18,6 +19,7 @@ import java.util.Set;
 public final class StateDirectory implements AutoCloseable {
 
   private static final String LOCK = "swarmd.lock";
+  private static final String BACKUPS = "backups";
   static final String CERTIFICATES = "certificates";
 
   private final Path path;
@@ -81,8 +83,27 @@ public final class StateDirectory implements AutoCloseable {
     return directory.resolve("state.json");
   }
 
+  /** The agent's task database. */
+  public static Path taskDatabase(Path directory) {
+    return directory.resolve("worker").resolve("tasks");
+  }
+
+  /** Moves the automatic backups of an earlier node into a subdirectory: a new manager would delete them as its own oldest. */
+  public void keepFormerBackups() {
+    Path backups = path.resolve(BACKUPS);
+    try {
+      for (Path file : Files.isDirectory(backups) ? Directories.children(backups) : List.<Path>of()) {
+        if (file.getFileName().toString().matches("swarm-.*\\.backup")) {
+          DurableFile.rename(file, Files.createDirectories(backups.resolve("former")).resolve(file.getFileName()));
+        }
+      }
+    } catch (IOException failed) {
+      throw new IdentityException("cannot move the earlier backups in " + backups + ": " + FileFailure.of(failed), failed);
+    }
+  }
+
   /**
-   * Deletes the directory's content and keeps the directory. The identity is deleted first, so that an interrupted node is no
+   * Deletes the directory's content, except for backups. The identity is deleted first, so that an interrupted node is no
    * longer a member. The lock is deleted last, so that no other process starts in the meantime.
    *
    * @throws IdentityException when something cannot be deleted; the identity may be gone by then
@@ -105,7 +126,7 @@ public final class StateDirectory implements AutoCloseable {
     try {
       Directories.deleteTree(path.resolve(CERTIFICATES));
       for (Path child : Directories.children(path)) {
-        if (!child.endsWith(LOCK) && !kept.contains(child)) {
+        if (!child.endsWith(LOCK) && !child.endsWith(BACKUPS) && !kept.contains(child)) {
           Directories.deleteTree(child);
         }
       }

@@ -6,7 +6,6 @@ import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.CertificateFiles;
-import io.swarmd.identity.lock.LockedException;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.token.JoinToken;
@@ -68,19 +67,7 @@ public final class JoinClient {
           new IdentityException("node is not FIPS-enabled but cluster requires FIPS"));
     }
     return known.map(CompletableFuture::completedFuture).orElseGet(() -> download(pin))
-        .thenComposeAsync(roots -> credentials(roots, PastedText.word(token), availability), loop);
-  }
-
-  /**
-   * Obtains a new certificate for a worker whose last one has expired; it stays the same node.
-   *
-   * @return the credentials; fails with an {@link IdentityException} of one line
-   */
-  public CompletableFuture<NodeCredentials> comeBack(NodeCredentials expired) {
-    return new Readmission(environment, loop, anonymous).requestCertificate(expired, Retries.ADMITTED).thenApplyAsync(renewed -> {
-      files.writeNode(renewed);
-      return renewed;
-    }, loop);
+        .thenComposeAsync(roots -> obtain(roots, PastedText.word(token), availability), loop);
   }
 
   private CompletableFuture<RootCertificates> download(Optional<JoinToken> pin) {
@@ -88,21 +75,6 @@ public final class JoinClient {
       files.writeRoots(roots);
       return roots;
     }, loop);
-  }
-
-  /** Uses an existing certificate of this cluster if there is one on disk. */
-  private CompletableFuture<NodeCredentials> credentials(
-      RootCertificates roots, String token, NodeSpec.Availability availability) {
-    if (files.hasNode()) {
-      try {
-        return CompletableFuture.completedFuture(files.readNode(roots, environment.now()));
-      } catch (LockedException locked) {
-        return CompletableFuture.failedFuture(locked);
-      } catch (IdentityException ofAnotherCluster) {
-        return obtain(roots, token, availability);
-      }
-    }
-    return obtain(roots, token, availability);
   }
 
   private CompletableFuture<NodeCredentials> obtain(

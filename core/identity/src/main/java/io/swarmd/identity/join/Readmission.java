@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Obtains a certificate for a worker whose last one has expired. No server accepts the expired one in a handshake, so it is sent
- * as part of the request.
+ * Obtains a certificate for a node whose last one has expired or is not valid yet. No server accepts that in a handshake, so it
+ * is sent as part of the request.
  *
  * @param anonymous connects to managers verified by the roots, without a client certificate
  */

@@ -20,6 +20,11 @@ public final class RenewalTimes {
         ? notBefore.plus(half) : notBefore.plus(Duration.ofMinutes(half.toMinutes() + random.nextLong(window)));
   }
 
+  /** Whether the latest moment of {@link #renewal} has passed. */
+  static boolean isOverdue(Instant notBefore, Instant notAfter, Instant now) {
+    return now.isAfter(notAfter.minus(Duration.between(notBefore, notAfter).dividedBy(5)));
+  }
+
   /** The pause after the n-th failure, counted from 1: random below base + base * 2^(n-1), never above the cap. */
   public static Duration backoff(int failures, Duration base, Duration cap, RandomGenerator random) {
     Duration bound = base.plus(base.multipliedBy(1L << Math.clamp(failures - 1, 0, MAX_DOUBLINGS)));

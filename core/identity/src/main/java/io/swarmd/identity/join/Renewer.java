@@ -1,6 +1,7 @@
 package io.swarmd.identity.join;
 
 import io.swarmd.api.NodeSpec;
+import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.RootCertificates;
@@ -15,6 +16,7 @@ import io.swarmd.loop.Timer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Renews a node's certificate in the second half of its validity, and on request, for example when the node's role changes. New
- * credentials are written to disk and then used at once.
+ * credentials are written to disk and then used at once. A certificate that has expired or is not valid yet is renewed at once.
  */
 public final class Renewer implements AutoCloseable {
 
@@ -34,7 +36,9 @@ public final class Renewer implements AutoCloseable {
   private static final Duration BACKOFF = Duration.ofSeconds(5);
   private static final Duration LONGEST_BACKOFF = Duration.ofHours(1);
   /** How often the wall clock is checked: timers do not notice when it is set. */
-  private static final Duration LOOK = Duration.ofMinutes(10);
+  private static final Duration LOOK = Duration.ofSeconds(30);
+  /** Without a valid certificate the node is cut off, and must return soon after its managers do. */
+  private static final Duration MAX_URGENT_BACKOFF = Duration.ofSeconds(20);
 
   private final Environment environment;
   private final EventLoop loop;
@@ -44,6 +48,11 @@ public final class Renewer implements AutoCloseable {
   private final UnlockKeyRequest unlockKey;
   private final RootDownload rootDownload;
   private final Readmission readmission;
+  /** The credentials on disk. Self-issued ones are only in memory, so a wrong clock cannot replace a good certificate. */
+  private volatile NodeCredentials stored;
+  private volatile Function<NodeCredentials, Optional<NodeCredentials>> selfIssuer = _ -> Optional.empty();
+  private volatile Optional<String> lastFailure = Optional.empty();
+  private boolean problemLogged;
   private Optional<Timer> timer = Optional.empty();
   /** The certificate for which {@link #renewal} was scheduled. */
   private NodeCredentials planned;
@@ -79,6 +88,35 @@ public final class Renewer implements AutoCloseable {
     this.unlockKey = new UnlockKeyRequest(loop, asManager);
     this.rootDownload = new RootDownload(environment, loop, unverified);
     this.readmission = new Readmission(environment, loop, anonymous);
+    this.stored = identity.current();
+    identity.onChange(changed -> {
+      if (!changed.isSelfIssued()) {
+        stored = changed;
+      }
+    });
+  }
+
+  /** @param issuer returns temporary credentials for the node's last ones, if it is a manager with the CA key */
+  public void selfIssueWith(Function<NodeCredentials, Optional<NodeCredentials>> issuer) {
+    selfIssuer = issuer;
+  }
+
+  /** A text for users while the node's certificate is outside its validity. Any thread may call. */
+  public Optional<String> problem() {
+    return dateProblem().map(dates -> dates + ": set the clock if it is wrong; the certificate is renewed automatically"
+        + lastFailure.map(reason -> " (last attempt: " + reason + ")").orElse(""));
+  }
+
+  private Optional<String> dateProblem() {
+    NodeCredentials last = stored;
+    Instant now = environment.now();
+    return last.isValidAt(now) ? Optional.empty()
+        : Optional.of("this machine's clock shows " + now.truncatedTo(ChronoUnit.SECONDS) + ", but the node's certificate "
+            + (now.isAfter(last.notAfter()) ? "expired on " + last.notAfter() : "is not valid before " + last.notBefore()));
+  }
+
+  private boolean isUrgent() {
+    return identity.current().isSelfIssued() || !identity.current().isValidAt(environment.now());
   }
 
   public void start() {
@@ -111,8 +149,12 @@ public final class Renewer implements AutoCloseable {
   }
 
   private void plan() {
+    if (isUrgent()) {
+      wait(failures == 0 ? Duration.ZERO : RenewalTimes.backoff(failures, BACKOFF, MAX_URGENT_BACKOFF, environment.random()));
+      return;
+    }
     if (failures > 0) {
-      wait(RenewalTimes.backoff(failures, BACKOFF, LONGEST_BACKOFF, environment.random()));
+      backOff(RenewalTimes.backoff(failures, BACKOFF, LONGEST_BACKOFF, environment.random()));
       return;
     }
     NodeCredentials current = identity.current();
@@ -123,6 +165,16 @@ public final class Renewer implements AutoCloseable {
     Duration left = Duration.between(environment.now(), renewal);
     if (left.compareTo(LOOK) > 0) {
       wait(LOOK, this::plan);
+    } else {
+      wait(left);
+    }
+  }
+
+  private void backOff(Duration left) {
+    if (isUrgent()) {
+      renew();
+    } else if (left.compareTo(LOOK) > 0) {
+      wait(LOOK, () -> backOff(left.minus(LOOK)));
     } else {
       wait(left);
     }
@@ -142,20 +194,45 @@ public final class Renewer implements AutoCloseable {
   private void renew() {
     renewing = true;
     forced = false;
-    obtain().thenComposeAsync(this::use, loop).handleAsync((credentials, failure) -> {
+    CompletableFuture<NodeCredentials> obtained = CompletableFuture.runAsync(this::checkDates, loop).thenCompose(_ -> obtain());
+    obtained.thenComposeAsync(this::use, loop).handleAsync((credentials, failure) -> {
       renewing = false;
       conclude(credentials, failure);
       return null;
     }, loop);
   }
 
+  /** Switches to a certificate that is valid now, if the node has one or can issue one. */
+  private void checkDates() {
+    Optional<String> problem = dateProblem();
+    if (problem.isPresent() && !problemLogged) {
+      log.warn("{}: renewing it; set the clock if it is wrong", problem.get());
+    }
+    problemLogged = problem.isPresent();
+    Instant now = environment.now();
+    if (!stored.roots().isAnyValidAt(now)) {
+      // The node's own manager would sign a certificate that is never valid together with its root.
+      throw new IdentityException("by this machine's clock, the swarm's root certificate is not valid");
+    }
+    if (!identity.current().isValidAt(now)) {
+      (stored.isValidAt(now) ? Optional.of(stored) : selfIssuer.apply(stored)).ifPresent(identity::replace);
+    }
+  }
+
   private void conclude(NodeCredentials credentials, Throwable failure) {
+    lastFailure = Optional.ofNullable(failure).map(thrown -> FailureCause.of(thrown).getMessage());
     if (failure != null) {
       failures++;
       log.warn("the node's certificate could not be renewed: {}", FailureCause.of(failure).getMessage());
     } else {
       boolean asWanted = wanted.isEmpty() || wanted.get() == credentials.role();
-      failures = asWanted ? 0 : failures + 1;
+      // Without a pause, a node whose clock is ahead would renew in a loop.
+      boolean overdue = RenewalTimes.isOverdue(credentials.notBefore(), credentials.notAfter(), environment.now());
+      if (overdue) {
+        log.warn("the new certificate is already due for renewal: this machine's clock is ahead of the leader's");
+      }
+      problemLogged = false;
+      failures = asWanted && !overdue ? 0 : failures + 1;
       wanted = asWanted ? Optional.empty() : wanted;
     }
     if (forced) {
@@ -197,10 +274,14 @@ public final class Renewer implements AutoCloseable {
 
   private CompletableFuture<NodeCredentials> request() {
     NodeCredentials current = identity.current();
-    if (current.role() == Role.WORKER && environment.now().isAfter(current.notAfter())) {
-      return readmission.requestCertificate(current, Retries.RENEWING);
+    boolean valid = current.isValidAt(environment.now());
+    if (!valid && current.role() == Role.WORKER) {
+      return readmission.requestCertificate(stored, Retries.RENEWING);
     }
-    return issuance.obtain("", NodeSpec.Availability.ACTIVE, identity.current().roots(), Retries.RENEWING);
+    // A manager needs no certificate on its own control socket.
+    CompletableFuture<NodeCredentials> issued =
+        issuance.obtain("", NodeSpec.Availability.ACTIVE, current.roots(), Retries.RENEWING);
+    return valid ? issued : issued.exceptionallyCompose(_ -> readmission.requestCertificate(stored, Retries.RENEWING));
   }
 
   /**

@@ -40,8 +40,7 @@ public record ManagerListFile(Path path) {
     } catch (NoSuchFileException absent) {
       return List.of();
     } catch (JsonProcessingException malformed) {
-      throw new IdentityException("cannot read " + path + ": it is not a list of managers; write one there, "
-          + "or start with --join-addr", malformed);
+      throw new IdentityException("cannot read " + path + ": it is not a list of managers", malformed);
     } catch (IOException failed) {
       throw new IdentityException("cannot read " + path + ": " + failed, failed);
     }

@@ -17,7 +17,7 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * The proof that a worker with an expired certificate sends instead of a join token: the certificate, and a signature with its
+ * The proof that a node with an outdated certificate sends instead of a join token: the certificate, and a signature with its
  * key on the request for the next one. An eavesdropper cannot use it, because the request contains a new key of the node.
  */
 public final class ReturnToken {
@@ -51,7 +51,7 @@ public final class ReturnToken {
   }
 
   /**
-   * The id of the worker that sent it.
+   * The id of the node that sent it.
    *
    * @param grace how long after the expiry of its certificate it is accepted
    * @throws IdentityException with one line for the node's operator, when it is invalid
@@ -66,14 +66,13 @@ public final class ReturnToken {
     if (!subject.organization().equals(clusterId) || !isSigned(chain.getFirst(), request, decoded(parts[parts.length - 1]))) {
       throw new IdentityException("the expired certificate is not this node's, or not of this swarm");
     }
-    if (!Role.among(subject.units()).filter(Role.WORKER::equals).isPresent()) {
-      throw new IdentityException("a manager whose certificate has expired is not readmitted: its data may be stale. Empty its "
-          + "state directory and let it join");
+    if (Role.among(subject.units()).isEmpty() || subject.isSelfIssued()) {
+      throw new IdentityException("the expired certificate was not issued to a node by a leader");
     }
     if (now.isAfter(end.plus(grace))) {
       throw new IdentityException("the certificate of node " + subject.commonName() + " expired on " + end + ", longer ago than "
-          + "the managers' --late-renewal of " + grace.toDays() + " days allows: remove the node, empty its state directory and "
-          + "let it join again");
+          + "the managers' --late-renewal of " + grace.toDays() + " days allows: check their clocks, then raise that flag, "
+          + "or remove the node and let it join again");
     }
     return subject.commonName();
   }

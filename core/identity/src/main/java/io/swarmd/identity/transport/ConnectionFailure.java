@@ -1,10 +1,13 @@
 package io.swarmd.identity.transport;
 
 import io.grpc.Status;
+import io.swarmd.loop.FailureCause;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -48,6 +51,10 @@ public final class ConnectionFailure {
     if (isNamed(text)) {
       return text;
     }
+    Optional<String> clock = clockProblem(status);
+    if (clock.isPresent()) {
+      return "TLS handshake failed: " + clock.get();
+    }
     for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
       Optional<String> known = known(cause);
       if (known.isPresent()) {
@@ -55,6 +62,14 @@ public final class ConnectionFailure {
       }
     }
     return status.getCause() instanceof IOException || OF_LIBRARY.matcher(text).matches() ? CLOSED : text;
+  }
+
+  /** Present if this machine has rejected the dates in the server's certificate. */
+  public static Optional<String> clockProblem(Status status) {
+    return FailureCause.chain(status.getCause())
+        .filter(cause -> cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException)
+        .findFirst().map(cause -> "by this machine's clock, the manager's certificate "
+            + (cause instanceof CertificateExpiredException ? "has expired" : "is not valid yet") + ": check both clocks");
   }
 
   private static Optional<String> known(Throwable cause) {

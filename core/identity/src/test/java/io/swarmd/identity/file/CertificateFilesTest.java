@@ -176,14 +176,12 @@ class CertificateFilesTest {
     assertThatThrownBy(() -> files.readNode(manager.roots(), Cluster.NOW.plus(Duration.ofDays(100))))
         .hasMessageStartingWith("error while loading TLS certificate in " + directory.resolve("swarm-node.crt")
             + ": certificate (0 - m1) not valid after")
-        .hasMessageEndingWith("; compare this machine's clock with the others', and when it is right, empty the state "
-            + "directory and join again; the only manager, or the last one left, starts with "
-            + "--force-new-cluster and renews it");
+        .hasMessageEndingWith("; this machine's clock is probably wrong: set it, and keep the state directory as it is");
     assertThatThrownBy(() -> files.readNode(Cluster.named("x").authority().roots(), Cluster.NOW))
         .hasMessageContaining("unknown authority");
     Files.writeString(directory.resolve("swarm-node.key"), "garbage");
     assertThatThrownBy(() -> files.readNode(manager.roots(), Cluster.NOW))
-        .hasMessageContaining("malformed private key");
+        .hasMessageContaining("swarm-node.key: malformed private key");
     Files.writeString(directory.resolve("swarm-root-ca.crt"), "garbage");
     assertThatThrownBy(() -> files.readRoots(Cluster.NOW))
         .hasMessageContaining("swarm-root-ca.crt: no valid root CA certificates found");

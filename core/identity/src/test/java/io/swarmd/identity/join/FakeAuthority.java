@@ -36,6 +36,7 @@ final class FakeAuthority implements AuthorityConnector {
   Role role = Role.WORKER;
   KeyLock lock = new KeyLock(Optional.empty(), 1);
   final Deque<Status> lockFailures = new ArrayDeque<>();
+  Duration clockLag = Duration.ZERO;
   Duration expiry = Duration.ofMinutes(100);
   private final Environment environment;
   private IssueNodeCertificateRequest last = IssueNodeCertificateRequest.getDefaultInstance();
@@ -59,7 +60,7 @@ final class FakeAuthority implements AuthorityConnector {
 
   private NodeCertificateStatusResponse issued(IssuanceStatus.State state) {
     byte[] chain = cluster.authority().issue(CertificateRequest.parse(last.getCsr().toByteArray()),
-        new NodeSubject("n1", role, cluster.id()), expiry, environment.now());
+        new NodeSubject("n1", role, cluster.id()), expiry, environment.now().minus(clockLag));
     IssuanceStatus status = IssuanceStatus.newBuilder().setState(state).setErr("CSR Decode failed: no").build();
     return NodeCertificateStatusResponse.newBuilder().setStatus(status).setCertificate(Certificate.newBuilder()
         .setCsr(last.getCsr()).setStatus(status).setCertificate(ByteString.copyFrom(chain))).build();

@@ -9,7 +9,6 @@ import io.swarmd.identity.Cluster;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.NodeCredentials;
-import io.swarmd.identity.certificate.NodeSubject;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.CertificateFiles;
 import io.swarmd.identity.lock.KeyLock;
@@ -129,26 +128,6 @@ class JoinClientTest {
     environment.runDue();
     assertThat(joined).isCompleted();
     assertThat(authority.log).noneMatch(line -> line.startsWith("root"));
-  }
-
-  @Test
-  void aCertificateOfTheClusterThatLiesThereIsUsed() {
-    NodeCredentials old = NodeCredentials.issue(
-        cluster.authority(), new NodeSubject("old", Role.WORKER, "ours"), Duration.ofHours(5), environment.now());
-    files.writeNode(old);
-    CompletableFuture<NodeCredentials> joined = join(Optional.empty(), token);
-    environment.runDue();
-    assertThat(joined.join().nodeId()).isEqualTo("old");
-    assertThat(authority.log).noneMatch(line -> line.startsWith("issue"));
-  }
-
-  @Test
-  void aCertificateOfAnotherClusterIsReplaced() {
-    files.writeNode(NodeCredentials.issue(CertificateAuthority.create(environment.now()),
-        new NodeSubject("old", Role.WORKER, "theirs"), Duration.ofHours(5), environment.now()));
-    CompletableFuture<NodeCredentials> joined = join(Optional.empty(), token);
-    environment.runDue();
-    assertThat(joined.join().nodeId()).isEqualTo("n1");
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.swarmd.loop.SimulatedEnvironment;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -201,5 +202,47 @@ class RenewerTest {
     byte[] both = (new String(next.roots().bundle()) + new String(first.roots().bundle())).getBytes();
     trusted.adopt(both, environment.now());
     assertThat(files.readRoots(environment.now())).contains(RootCertificates.parse(both, environment.now()));
+  }
+
+  @Test
+  void aCertificateFromTheFutureIsReplacedOnceTheClockIsCorrected() {
+    environment.shiftWallClock(Duration.ofDays(80));
+    environment.runFor(Duration.ofMinutes(1));
+    environment.shiftWallClock(Duration.ofDays(-80));
+    assertThat(renewer.problem().orElseThrow()).contains("this machine's clock shows", "is not valid before");
+    environment.runFor(Duration.ofSeconds(31));
+    assertThat(renewer.problem()).isEmpty();
+    assertThat(files.readNode(first.roots(), environment.now()).chain()).isEqualTo(identity.current().chain());
+  }
+
+  @Test
+  void nothingIsRenewedWhileTheClockIsBeforeTheRoot() {
+    environment.shiftWallClock(Duration.between(environment.now(), Instant.EPOCH));
+    environment.runFor(Duration.ofMinutes(5));
+    assertThat(requests()).isZero();
+    assertThat(renewer.problem().orElseThrow()).contains("clock shows 1970");
+  }
+
+  @Test
+  void aClockAheadOfTheLeadersCausesNoFloodOfRenewals() {
+    authority.clockLag = Duration.ofMinutes(90);
+    environment.shiftWallClock(authority.clockLag);
+    environment.runFor(Duration.ofMinutes(5));
+    assertThat(requests()).isBetween(1L, 15L);
+  }
+
+  @Test
+  void aSelfIssuedCertificateNeverReplacesTheStoredOne() {
+    renewer.selfIssueWith(_ -> Optional.of(NodeCredentials.issue(
+        cluster.authority(), new NodeSubject("n1", Role.MANAGER, "ours", true), Duration.ofDays(1), environment.now())));
+    authority.addresses.clear();
+    environment.shiftWallClock(Duration.ofDays(365));
+    environment.runFor(Duration.ofMinutes(1));
+    assertThat(identity.current().isSelfIssued()).isTrue();
+    assertThat(renewer.problem().orElseThrow()).contains("expired on");
+    environment.shiftWallClock(Duration.ofDays(-365));
+    environment.runFor(Duration.ofMinutes(1));
+    assertThat(identity.current()).isSameAs(first);
+    assertThat(files.readNode(first.roots(), environment.now()).chain()).isEqualTo(first.chain());
   }
 }

@@ -44,6 +44,7 @@ import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.startorder.StartOrder;
+import io.swarmd.model.status.DamagedFileRules;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.DockerSocketMount;
@@ -203,6 +204,7 @@ public final class KnownLabels {
       reported(DiskLabels.STATE_USED, "the disk usage of its state directory, if 85% or more"),
       reported(ManagerCondition.KIND_LABEL, "the kind of problem that its manager's store has, or had in the last hour"),
       reported(ManagerCondition.REASON_LABEL, "the description of that problem"),
+      reported(DamagedFileRules.LABEL, "the damaged files that it has replaced"),
       reported(ExecutorFailure.LABEL, "why it cannot run tasks and closed its session"),
       reported(DiskLabels.FULL, "why it has no disk space for new tasks"),
       reported(EngineApi.LABEL, "the API version of its Engine"),

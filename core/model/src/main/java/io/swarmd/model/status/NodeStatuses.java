@@ -68,7 +68,8 @@ public final class NodeStatuses {
         .or(() -> Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(DiskLabels.STATE_USED))
             .map(used -> "the disk of its state directory is " + used + " full")
             .map(text -> withAlert(node, StateName.LOW_DISK_SPACE.with(Level.WARNING, text).setNextStep(next),
-                "is low on disk space: " + text)));
+                "is low on disk space: " + text)))
+        .or(() -> DamagedFileRules.of(node));
   }
 
   private static ObjectStatus withAlert(Node node, ObjectStatus.Builder status, String text) {

@@ -168,7 +168,9 @@ public final class SystemRoutes {
       } catch (StatusRuntimeException unavailable) {
         // What a user may not see is left out, and no error of the node.
         if (unavailable.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
-          json.put("Error", Failure.of(unavailable).getMessage());
+          // The node's own problem, such as its clock, may be the cause.
+          String own = json.path("Error").asText();
+          json.put("Error", (own.isEmpty() ? "" : own + ". ") + Failure.of(unavailable).getMessage());
         }
       }
     }

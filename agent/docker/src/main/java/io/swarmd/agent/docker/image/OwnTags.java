@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.image;
 import io.swarmd.model.image.ImageName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,7 +23,9 @@ final class OwnTags {
   OwnTags(Path file) throws IOException {
     this.file = file;
     if (Files.exists(file)) {
-      Files.readAllLines(file).stream().map(line -> line.split(" ", 2)).filter(words -> words.length == 2)
+      // This charset accepts any bytes. A damaged line matches no tag, which then counts as the user's.
+      Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream().map(line -> line.split(" ", 2))
+          .filter(words -> words.length == 2)
           .forEach(words -> idByTag.put(words[0], words[1]));
     }
   }
