@@ -3,6 +3,7 @@ package io.swarmd.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.faults.cluster.Daemon;
+import io.swarmd.identity.file.Directories;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
@@ -93,6 +94,8 @@ class NodeRecoveryTest {
     assertThat(first.docker("node rm --force removed")).isEqualTo("removed");
 
     reboot(YEAR, all.toArray(Daemon[]::new));
+    // Without its store, this one has no CA key. The leader readmits it.
+    Directories.deleteTree(managers.getFirst().state().resolve("raft"));
     // The former managers come first, when nobody can tell them.
     for (Daemon manager : managers.reversed()) {
       manager.awaitInfo("locked");
@@ -100,7 +103,7 @@ class NodeRecoveryTest {
     }
     all.stream().filter(node -> !node.equals(removed)).forEach(Daemon::awaitHealthy);
     removed.awaitInfo("was removed from its swarm");
-    first.await(NODES, "m1:Ready", "m2:Ready", "m3:Ready", "w1:Ready:;", "demoted:Ready:;");
+    first.await(NODES, "m1:Ready:Reachable", "m2:Ready", "m3:Ready", "w1:Ready:;", "demoted:Ready:;");
     assertThat(first.docker(NODES)).doesNotContain("removed");
     assertThat(StoredNode.in(demoted.state()).isManager()).isFalse();
     assertThat(managers.subList(0, 3)).allMatch(manager -> StoredNode.in(manager.state()).isLocked());
