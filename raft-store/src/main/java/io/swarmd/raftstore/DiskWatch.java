@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskWatch {
   static final int TICKS_UNTIL_PROBE = 10;
-  static final int MAX_PROBE_TICKS = 40;
+  static final int MAX_PROBE_TICKS = 30;
 
   private static final Logger log = LoggerFactory.getLogger(DiskWatch.class);
 
