@@ -56,6 +56,7 @@ public final class StoreFaults {
       assertThat(damage.inflict(victim, kind, random)).as("files").isPositive();
       victim.start();
       managers.awaitMembers();
+      Polling.until("the admission of " + victim.name(), () -> victim.logText().contains("this node is a manager"));
       System.out.println(name + ": " + victim.logText().lines().filter(line -> line.matches(".*(store was|damaged, and).*"))
           .findFirst().orElse("no repair"));
       victim.deleteDamagedStores();
