@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The data that only a manager has in the state directory; deleted when the node is demoted (identity sheet, 15.8).
+ * The data that only a manager has in the state directory; deleted when the node is demoted.
  *
  * @param keyRing the keys that decrypt the rest
  */

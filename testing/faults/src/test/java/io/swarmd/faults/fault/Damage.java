@@ -6,8 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** What happens to all files of one kind while their manager is stopped. */
 public enum Damage {
@@ -22,6 +24,11 @@ public enum Damage {
       List<Path> files = kind.in(state);
       for (Path file : files) {
         damage(state.resolve(file), random);
+      }
+      if (kind == StoreFile.WHOLE_STORE && this == DELETION) {
+        try (Stream<Path> directories = Files.walk(state.resolve("raft"))) {
+          directories.sorted(Comparator.reverseOrder()).forEach(directory -> directory.toFile().delete());
+        }
       }
       if (this == ROLLBACK) {
         for (Path file : kind.in(victim.savedState())) {
@@ -44,18 +51,11 @@ public enum Damage {
     }
     if (this == DELETION || this == ROLLBACK) {
       Files.delete(file);
-      deleteEmpty(file.getParent());
     } else if (used > 0 && this == TRUNCATION) {
       Files.write(file, Arrays.copyOf(bytes, random.nextInt(used)));
     } else if (used > 0) {
       bytes[random.nextInt(used)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
       Files.write(file, bytes);
-    }
-  }
-
-  private static void deleteEmpty(Path directory) {
-    if (directory.toFile().delete()) {
-      deleteEmpty(directory.getParent());
     }
   }
 }

@@ -13,6 +13,7 @@ import io.swarmd.faults.cluster.Managers;
 import io.swarmd.faults.cluster.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -47,7 +48,10 @@ public final class StoreFaults {
     return new Fault(name, Fault.Needs.NOTHING, (managers, random) -> {
       createFiles(managers, kind);
       ManagerProcess victim = onLeader ? managers.leader() : managers.follower(random);
-      victim.saveState();
+      // Most files change rarely, so they return to the oldest copy.
+      if (kind == StoreFile.WHOLE_STORE || !Files.exists(victim.savedState())) {
+        victim.saveState();
+      }
       long saved = version(victim);
       Polling.until("writes after the copy", () -> version(victim) > saved);
       victim.kill();
@@ -112,7 +116,8 @@ public final class StoreFaults {
   private static void killAllAndDamage(Managers managers, RandomGenerator random) {
     managers.all().forEach(ManagerProcess::kill);
     ManagerProcess victim = managers.all().get(random.nextInt(managers.all().size()));
-    Damage.BIT_FLIP.inflict(victim, StoreFile.values()[random.nextInt(StoreFile.values().length)], random);
+    List<StoreFile> kinds = List.of(StoreFile.values());
+    Damage.BIT_FLIP.inflict(victim, kinds.get(random.nextInt(kinds.size())), random);
     managers.all().forEach(ManagerProcess::launch);
     managers.awaitMembers();
     victim.deleteDamagedStores();
