@@ -116,7 +116,7 @@ public final class RaftLog implements AutoCloseable {
   private void lookEveryTick(EventLoop watch) {
     watch.schedule(RaftSettings.TICK, () -> {
       lookEveryTick(watch);
-      replicated.node().watchDisk();
+      replicated.files().tick();
       look();
     });
   }
@@ -146,7 +146,12 @@ public final class RaftLog implements AutoCloseable {
 
   /** Whether writes to the directory have not completed for several seconds. */
   public boolean diskHangs() {
-    return replicated.node().diskHangs();
+    return replicated.files().diskHangs();
+  }
+
+  /** Damage with which this manager keeps running, because no majority could repair it. */
+  public Optional<String> unrepairedDamage() {
+    return replicated.files().unrepairedDamage();
   }
 
   /** The last damage that needed no other manager. */
@@ -156,7 +161,7 @@ public final class RaftLog implements AutoCloseable {
 
   /** Runs the daily check of the files now. */
   CompletableFuture<Void> verifyFiles() {
-    return replicated.node().verifyFiles();
+    return replicated.files().verify();
   }
 
   /** Gives up leadership, so that the managers elect a leader; for a leader that cannot do its work. */

@@ -9,7 +9,6 @@ import io.swarmd.raftstore.consistency.SupersededException;
 import io.swarmd.raftstore.consistency.SupersededFile;
 import io.swarmd.raftstore.election.EarlyElection;
 import io.swarmd.raftstore.inspection.DurableMark;
-import io.swarmd.raftstore.inspection.LogEntries;
 import io.swarmd.raftstore.inspection.LogInspection;
 import io.swarmd.raftstore.inspection.MetadataInspection;
 import io.swarmd.raftstore.recovery.GroupRecord;
@@ -71,7 +70,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   private DurableMark mark;
   private volatile RunningNode running;
   private final EndWatch end = new EndWatch();
-  private final DiskWatch disk;
+  private final FileChecks files;
 
   RaftNode(RaftSettings settings, StateDirectory directory, PeerChannels channels, Sealer sealer, StateKeeper keeper,
       Snapshots snapshots, Runnable hint) {
@@ -82,7 +81,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
     this.keeper = keeper;
     this.snapshots = snapshots;
     this.hint = hint;
-    this.disk = new DiskWatch(directory.root(), DiskWatch::writeFile);
+    this.files = new FileChecks(directory, currentDirectory(), keeper, this::running, cause -> receiver.failed(cause));
   }
 
   static RaftGroupId groupId(String clusterId) {
@@ -92,6 +91,10 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   /** The directory in which Ratis keeps this cluster's snapshots. */
   static Path snapshotDirectory(Path root, String clusterId) {
     return root.resolve("log").resolve(groupId(clusterId).getUuid().toString()).resolve("sm");
+  }
+
+  FileChecks files() {
+    return files;
   }
 
   Optional<RunningNode> running() {
@@ -252,7 +255,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   }
 
   private void outvoted(IOException cause) {
-    if (cause instanceof SupersededException superseded) {
+    if (cause instanceof SupersededException superseded && running != null) {
       try {
         new SupersededFile(directory.root()).write(superseded);
       } catch (IOException unwritten) {
@@ -265,7 +268,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   @Override
   public void admit(PeerId peer) throws StatusException {
     RunningNode now = running;
-    if (disk.hangs()) {
+    if (files.diskHangs()) {
       throw Status.UNAVAILABLE.withDescription("this manager's disk does not complete writes").asException();
     }
     if (now != null && !now.comparison().accepts(peer)) {
@@ -304,17 +307,6 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
     return keeper.verify();
   }
 
-  /** Reads all files that a restart or another manager would need. The log's newest segment is in memory. */
-  CompletableFuture<Void> verifyFiles() {
-    return keeper.verify().thenRunAsync(() -> {
-      try {
-        LogEntries.verify(currentDirectory(), keeper.applied().index());
-      } catch (IOException damaged) {
-        receiver.failed(damaged);
-      }
-    }, Thread::startVirtualThread);
-  }
-
   @Override
   public void logUnreadable(IOException cause) {
     receiver.failed(new DamagedState(currentDirectory(), "the Raft log cannot be read: " + WriteFailure.rootText(cause), cause));
@@ -323,18 +315,6 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   @Override
   public void streamFailed() {
     running().ifPresent(now -> now.comparison().compareSoon());
-  }
-
-  /** A leader whose disk hangs could not even record a handover, so it falls silent. */
-  void watchDisk() {
-    running().filter(now -> now.info().isAlive()).ifPresent(now -> {
-      disk.tick(keeper.applied().index(), now.lastLoggedIndex());
-      now.outgoing().suspend(disk.hangs());
-    });
-  }
-
-  boolean diskHangs() {
-    return disk.hangs();
   }
 
   @Override

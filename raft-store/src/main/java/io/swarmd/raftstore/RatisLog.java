@@ -60,13 +60,13 @@ final class RatisLog implements ReplicatedLog {
 
   private void verifyPeriodically() {
     watch.schedule(VERIFY_PERIOD, () -> {
-      node.verifyFiles();
+      files().verify();
       verifyPeriodically();
     });
   }
 
-  RaftNode node() {
-    return node;
+  FileChecks files() {
+    return node.files();
   }
 
   StateKeeper keeper() {

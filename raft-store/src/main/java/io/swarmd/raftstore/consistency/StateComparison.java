@@ -188,9 +188,9 @@ public final class StateComparison {
       differing.remove(peer);
       return true;
     }
-    // The leader of a working majority cannot have been removed by its own group.
-    if (ReasonCode.NODE_REMOVED.name().equals(ReasonTrailer.read(failure)) && leadsMajority()) {
-      fail(new SupersededException(Epochs.nextTerm(term.number()), address(peer)));
+    // A new group that has removed this node no longer tells it its epoch. Followers leave the decision to their leader.
+    if (ReasonCode.NODE_REMOVED.name().equals(ReasonTrailer.read(failure)) && (leadsMajority() || leader().isEmpty())) {
+      fail(SupersededException.removed(Epochs.nextTerm(term.number()), address(peer)));
     }
     return false;
   }
@@ -237,7 +237,7 @@ public final class StateComparison {
     boolean isReplaced = report.getMembersList().stream().map(PeerId::parse)
         .anyMatch(member -> member.nodeId().equals(PeerId.of(division.getId()).nodeId()));
     if (Epochs.of(report.getCurrentTerm()) > epoch) {
-      fail(new SupersededException(report.getCurrentTerm(), report.getAddress()));
+      fail(SupersededException.forced(report.getCurrentTerm(), report.getAddress()));
     } else if (Epochs.of(report.getCurrentTerm()) == epoch && isReplaced && report.getLeadsMajority() && lacksQuorum()) {
       fail(new DivergedStateException("its disk was rolled back: it holds a Raft member that has been replaced",
           PeerId.parse(report.getPeer()).nodeId(), report.getAddress()));

@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
  * @param directory the manager's Raft directory
  */
 public record SupersededFile(Path directory) {
-  private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (\\S+)");
+  private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (.+)");
 
   private Path file() {
     return directory.resolve("superseded");
   }
 
   public void write(SupersededException cause) throws IOException {
-    FileTrees.replace(file(), (cause.term() + " " + cause.address()).getBytes(StandardCharsets.ISO_8859_1));
+    FileTrees.replace(file(), (cause.term() + " " + cause.getMessage()).getBytes(StandardCharsets.ISO_8859_1));
   }
 
   public void throwIfPresent() throws IOException {
@@ -30,7 +30,7 @@ public record SupersededFile(Path directory) {
     }
     Matcher content = CONTENT.matcher(Files.readString(file(), StandardCharsets.ISO_8859_1));
     if (!content.matches()) {
-      throw new SupersededException(0, "an unknown address");
+      throw SupersededException.forced(0, "an unknown address");
     }
     throw new SupersededException(Long.parseLong(content.group(1)), content.group(2));
   }

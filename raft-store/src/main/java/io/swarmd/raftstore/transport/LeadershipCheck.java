@@ -1,6 +1,7 @@
 package io.swarmd.raftstore.transport;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Queue;
 import java.util.Set;
@@ -54,12 +55,12 @@ public final class LeadershipCheck {
 
   /** Whether a majority has answered within the lease. */
   public boolean hasLease(RaftServer.Division division) {
-    return hasLease(division, _ -> true);
+    return hasMajority(division, lease.duration(), _ -> true);
   }
 
-  /** As above, counting only some followers. */
-  boolean hasLease(RaftServer.Division division, Predicate<RaftPeerId> counts) {
-    return majorityResponded(division, Timestamp.currentTime().addTimeMs(-lease.duration().toMillis()), counts);
+  /** Whether a majority has answered within this time, counting only some followers. */
+  boolean hasMajority(RaftServer.Division division, Duration within, Predicate<RaftPeerId> counts) {
+    return majorityResponded(division, Timestamp.currentTime().addTimeMs(-within.toMillis()), counts);
   }
 
   private boolean majorityResponded(RaftServer.Division division, Timestamp since) {

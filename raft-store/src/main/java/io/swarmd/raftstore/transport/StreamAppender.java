@@ -146,7 +146,8 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
 
   /** A follower that has less stops to be repaired. While the quorum depends on it, it catches up instead. */
   private long acknowledged() {
-    boolean dispensable = outgoing.stillLeading().hasLease(getServer(), peer -> !peer.equals(getFollowerId()));
+    boolean dispensable = outgoing.stillLeading()
+        .hasMajority(getServer(), outgoing.timeout().multipliedBy(2), peer -> !peer.equals(getFollowerId()));
     return dispensable ? Math.max(getFollower().getMatchIndex(), outgoing.durableIndex(getFollowerId())) : -1;
   }
 

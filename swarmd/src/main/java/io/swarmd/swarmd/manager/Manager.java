@@ -183,7 +183,7 @@ public final class Manager implements AutoCloseable {
           Authorization.controlSocket(() -> identity.current().asLocalCaller()), localServices(settings)));
       localHealth.set(HealthService.CONTROL_API, true);
       progress = undo.keep(new ProgressWatch(environment, store, new StuckStoreHandler()));
-      parts.startQuorumAlert(ManagerData.in(settings.directory()).raft().resolve("quorum-alert"));
+      parts.startQuorumAlert(settings.directory().path().resolve("quorum-alert"));
     } catch (IOException | RuntimeException | Error failed) {
       undo.all();
       throw failed;
@@ -270,6 +270,10 @@ public final class Manager implements AutoCloseable {
     if (raft.diskHangs()) {
       return Optional.of(new ManagerCondition(ManagerCondition.Kind.DISK_FAILURE,
           "the manager is suspended: the disk of its state directory does not complete writes"));
+    }
+    if (raft.unrepairedDamage().isPresent()) {
+      return raft.unrepairedDamage().map(cause -> new ManagerCondition(ManagerCondition.Kind.DAMAGED,
+          "the manager may not restart, so run 'swarmctl cluster backup' now: " + cause));
     }
     return raft.lastRepair().filter(repair -> repair.age().compareTo(StoreRecovery.REPORT_PERIOD) < 0)
         .map(repair -> new ManagerCondition(ManagerCondition.Kind.REPAIRED, repair.description()));

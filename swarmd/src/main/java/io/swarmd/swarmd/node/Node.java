@@ -37,6 +37,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.node.ManagerCondition;
+import io.swarmd.raftstore.state.WriteFailure;
 import io.swarmd.swarmd.executor.CsiPlugins;
 import io.swarmd.swarmd.executor.ExecutorChoice;
 import io.swarmd.swarmd.executor.LocalEngine;
@@ -205,7 +206,8 @@ public final class Node implements AutoCloseable {
       started = true;
       return node;
     } catch (IOException unwritten) {
-      throw new UncheckedIOException(unwritten);
+      throw new UncheckedIOException(
+          WriteFailure.isNoSpace(unwritten) ? WriteFailure.of(directory.path(), "the node's state", unwritten) : unwritten);
     } finally {
       if (!started) {
         resources.all();

@@ -24,6 +24,10 @@ public record RaftDirectories(Path root) {
     return root.resolve("raft");
   }
 
+  Path lastRepair() {
+    return root.resolve("raft-repair");
+  }
+
   /** It is complete before {@link #current} is set aside. */
   Path rebuilt() {
     return root.resolve("raft-rebuilt");

@@ -4,6 +4,7 @@ import io.swarmd.loop.FailureCause;
 import io.swarmd.raftstore.consistency.DivergedStateException;
 import io.swarmd.raftstore.state.DamagedState;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The ways to replace a store. Calls block, and the manager must not run. */
@@ -22,6 +23,14 @@ public interface Repairs {
    * @return what was done; empty while the other managers have no healthy majority
    */
   Optional<String> rejoin(IOException fault) throws IOException;
+
+  /** Stores the description of a repair, so that it is still reported after a restart. */
+  void save(String result) throws IOException;
+
+  Optional<Saved> load();
+
+  /** The last repair. */
+  record Saved(String result, Duration age) {}
 
   /** The cause of a failure that a new store would fix. */
   static Optional<IOException> faultOf(Throwable failure) {

@@ -28,6 +28,8 @@ public final class StoreRecovery {
   public StoreRecovery(EventLoop loop, Repairs repairs) {
     this.loop = loop;
     this.repairs = repairs;
+    repairs.load().filter(saved -> saved.age().compareTo(REPORT_PERIOD) < 0)
+        .ifPresent(saved -> loop.execute(() -> report(saved.result(), REPORT_PERIOD.minus(saved.age()))));
   }
 
   public Optional<ManagerCondition> condition() {
@@ -65,11 +67,20 @@ public final class StoreRecovery {
       stopped(Kind.DAMAGED, "the manager is stopped until a majority of managers can repair its store: " + fault.getMessage());
       return false;
     }
-    recentRepairs++;
-    loop.schedule(REPORT_PERIOD, this::expireRepair);
-    result = action.get() + ": " + fault.getMessage();
+    report(action.get() + ": " + fault.getMessage(), REPORT_PERIOD);
+    try {
+      repairs.save(result);
+    } catch (IOException failure) {
+      log.info("the repair will not be reported after a restart: {}", failure.toString());
+    }
     set(Optional.of(new ManagerCondition(Kind.REPAIRING, "the manager's store is being " + result)));
     return true;
+  }
+
+  private void report(String description, Duration period) {
+    result = description;
+    recentRepairs++;
+    loop.schedule(period, this::expireRepair);
   }
 
   private void expireRepair() {
@@ -83,11 +94,8 @@ public final class StoreRecovery {
   public void joined() {
     if (is(Kind.REPAIRING)) {
       log.warn("the manager's store was {}", result);
-      set(Optional.of(new ManagerCondition(Kind.REPAIRED, "the manager's store was " + result)));
     }
-    if (!is(Kind.REPAIRED) || recentRepairs == 0) {
-      clear();
-    }
+    set(Optional.of(new ManagerCondition(Kind.REPAIRED, "the manager's store was " + result)).filter(_ -> recentRepairs > 0));
   }
 
   public void clear() {

@@ -24,6 +24,9 @@ import io.swarmd.raftstore.transport.PeerId;
 import io.swarmd.store.entry.EntryFormatException;
 import io.swarmd.swarmd.failure.FailureMessage;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -128,6 +131,21 @@ public record StoreRepairs(Environment environment, RaftDirectories directories,
       }
     }
     return true;
+  }
+
+  @Override
+  public void save(String result) throws IOException {
+    Files.writeString(directories.lastRepair(), result);
+  }
+
+  @Override
+  public Optional<Saved> load() {
+    try {
+      Instant at = Files.getLastModifiedTime(directories.lastRepair()).toInstant();
+      return Optional.of(new Saved(Files.readString(directories.lastRepair()), Duration.between(at, environment.now()).abs()));
+    } catch (IOException none) {
+      return Optional.empty();
+    }
   }
 
   private String setAside() throws IOException {

@@ -60,6 +60,18 @@ class ManagerSupervisorTest {
 
   private boolean hasMajority;
   private final Repairs repairs = new Repairs() {
+    private Optional<Saved> saved = Optional.empty();
+
+    @Override
+    public void save(String result) {
+      saved = Optional.of(new Saved(result, Duration.ofMinutes(50)));
+    }
+
+    @Override
+    public Optional<Saved> load() {
+      return saved;
+    }
+
     @Override
     public Optional<String> rebuild(IOException fault) {
       return Optional.empty();
@@ -256,6 +268,19 @@ class ManagerSupervisorTest {
   }
 
   @Test
+  void aRepairIsStillReportedAfterARestart() throws IOException {
+    repairs.save("replaced");
+    make();
+    renewed(Role.MANAGER);
+    begun(true);
+    launched.getLast().joined.complete(null);
+    environment.runFor(Duration.ofMinutes(9));
+    assertThat(condition()).contains(ManagerCondition.Kind.REPAIRED);
+    environment.runFor(Duration.ofMinutes(2));
+    assertThat(condition()).isEmpty();
+  }
+
+  @Test
   void aStoreThatKeepsFailingIsRepairedThreeTimesAnHour() {
     hasMajority = true;
     renewed(Role.MANAGER);
@@ -271,7 +296,7 @@ class ManagerSupervisorTest {
     renewed(Role.MANAGER);
     begun(true);
     giveMembersData();
-    launched.getLast().failed.accept(new SupersededException(1, "192.0.2.1:2377"));
+    launched.getLast().failed.accept(new SupersededException(1, "superseded"));
     environment.runFor(Duration.ofHours(2));
     assertThat(seen).containsExactly("start", "stop");
     assertThat(condition()).contains(ManagerCondition.Kind.SUPERSEDED);

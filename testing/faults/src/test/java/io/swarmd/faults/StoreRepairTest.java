@@ -10,6 +10,7 @@ import io.swarmd.api.CreateConfigRequest;
 import io.swarmd.api.ListConfigsRequest;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
+import io.swarmd.api.RemoveNodeRequest;
 import io.swarmd.api.v1.ListStatusesRequest;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.StatusesGrpc;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What operators see when stores are rolled back, damaged, split or frozen. */
 @Tag("soak")
@@ -118,6 +121,39 @@ class StoreRepairTest {
     Files.move(m2.stateDirectory().resolve("raft"), m2.stateDirectory().resolve("raft-old"));
     m2.start();
     assertThat(configs(m2)).containsExactly("new");
+  }
+
+  @Test
+  void removedManagersOfTheOldGroupStop() throws IOException {
+    List<ManagerProcess> all = start("removed", 3);
+    ManagerProcess m1 = all.getFirst();
+    all.forEach(ManagerProcess::kill);
+    m1.launch("--force-new-cluster");
+    create(m1, "new");
+    for (Node node : Managers.control(m1).listNodes(ListNodesRequest.getDefaultInstance()).getNodesList()) {
+      if (!node.getManagerStatus().getLeader()) {
+        var _ = Managers.control(m1).removeNode(RemoveNodeRequest.newBuilder().setNodeId(node.getId()).setForce(true).build());
+      }
+    }
+
+    List<ManagerProcess> removed = all.subList(1, 3);
+    removed.forEach(ManagerProcess::launch);
+
+    Polling.until("their stop", () -> removed.stream().allMatch(old -> old.logText().contains("its own manager has stopped")));
+    assertThat(removed).allSatisfy(old -> assertThat(old.stateDirectory().resolve("raft/member")).exists());
+  }
+
+  /** The only manager has the swarm in its memory alone, so it must not stop. */
+  @ParameterizedTest
+  @CsvSource({"3, Repaired", "1, Damaged"})
+  void aStoreThatDisappearsUnderARunningManagerIsNoticed(int count, String state) throws IOException {
+    ManagerProcess victim = start("deleted", count).getLast();
+    create(victim, "kept");
+
+    Files.move(victim.stateDirectory().resolve("raft"), victim.stateDirectory().resolve("gone"));
+
+    assertThat(awaitStatus(victim, victim.name(), state).getReason()).contains("it was deleted");
+    assertThat(configs(victim)).containsExactly("kept");
   }
 
   @Test

@@ -58,7 +58,7 @@ public final class Webhook {
   /** Other managers may have failed since the problem began, so its resolution names none. */
   private static String resolvedSubject(Problem problem) {
     return switch (problem.getKind()) {
-      case ProblemRules.MANAGERS -> "the managers";
+      case ProblemRules.MANAGERS -> problem.getId().equals(ProblemRules.MANAGERS) ? "the managers" : subject(problem);
       case ProblemRules.QUORUM -> subject(problem) + " " + problem.getText();
       default -> subject(problem);
     };

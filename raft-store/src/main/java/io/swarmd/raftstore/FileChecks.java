@@ -1,0 +1,93 @@
+package io.swarmd.raftstore;
+
+import io.swarmd.raftstore.inspection.LogEntries;
+import io.swarmd.raftstore.state.DamagedState;
+import io.swarmd.raftstore.state.StateDirectory;
+import io.swarmd.raftstore.state.StateKeeper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks the disk and the files of a running manager. {@link #tick} is for one loop; any thread may call the rest. */
+final class FileChecks {
+  private static final Logger log = LoggerFactory.getLogger(FileChecks.class);
+  private static final int TICKS_PER_FILE_CHECK = 20;
+
+  private final StateDirectory directory;
+  private final Path current;
+  private final StateKeeper keeper;
+  private final Supplier<Optional<RunningNode>> running;
+  private final Consumer<IOException> onFailure;
+  private final DiskWatch disk;
+  private long ticks;
+  private volatile Optional<String> unrepairedDamage = Optional.empty();
+
+  /** @param current the group's {@code current} directory */
+  FileChecks(StateDirectory directory, Path current, StateKeeper keeper, Supplier<Optional<RunningNode>> running,
+      Consumer<IOException> onFailure) {
+    this.directory = directory;
+    this.current = current;
+    this.keeper = keeper;
+    this.running = running;
+    this.onFailure = onFailure;
+    this.disk = new DiskWatch(directory.root(), DiskWatch::writeFile);
+  }
+
+  /** Reads all files that a restart or another manager would need. The log's newest segment is in memory. */
+  CompletableFuture<Void> verify() {
+    return keeper.verify().thenRunAsync(() -> {
+      try {
+        LogEntries.verify(current, keeper.applied().index());
+      } catch (IOException damaged) {
+        // The only manager rebuilds its log from its state.
+        damagedWhileRunning(damaged, members() != 2);
+      }
+    }, Thread::startVirtualThread);
+  }
+
+  /** A leader whose disk hangs could not even record a handover, so it falls silent. */
+  void tick() {
+    running.get().filter(now -> now.info().isAlive()).ifPresent(now -> {
+      disk.tick(keeper.applied().index(), now.lastLoggedIndex());
+      now.outgoing().suspend(disk.hangs());
+      if (++ticks % TICKS_PER_FILE_CHECK == 0) {
+        checkFilesExist();
+      }
+    });
+  }
+
+  /** Writes to open files succeed after these are deleted, so nothing else would notice before the next election. */
+  private void checkFilesExist() {
+    Stream.of(directory.memberFile(), current).filter(Files::notExists).findFirst()
+        .ifPresent(file -> damagedWhileRunning(new DamagedState(file, "it was deleted"), members() > 2));
+  }
+
+  /** A manager that could not be repaired keeps running: its memory may hold the only copy, or the quorum needs it. */
+  private void damagedWhileRunning(IOException cause, boolean repairable) {
+    if (repairable) {
+      onFailure.accept(cause);
+    } else if (unrepairedDamage.isEmpty()) {
+      unrepairedDamage = Optional.of(cause.getMessage());
+      log.error("this manager may not restart, so create a backup now: {}", cause.getMessage());
+    }
+  }
+
+  private int members() {
+    return running.get().map(now -> now.division().getRaftConf().getCurrentPeers().size()).orElse(0);
+  }
+
+  Optional<String> unrepairedDamage() {
+    return unrepairedDamage;
+  }
+
+  boolean diskHangs() {
+    return disk.hangs();
+  }
+}
