@@ -34,12 +34,17 @@ public final class NeededItems {
   private final List<Network> overlays;
   private final Optional<String> ingress;
   private final List<AttachedTask> tasks;
+  private final List<NetworkNode> withTunnel;
+  private final Set<String> relays;
 
   public NeededItems(StoreView view) {
     this.view = view;
     this.overlays = view.all(Table.NETWORK).stream().filter(NetworkKind::isOverlay).toList();
     this.ingress = overlays.stream().filter(NetworkTraits::ingress).map(Network::getId).findFirst();
     this.tasks = view.all(Table.TASK).stream().flatMap(task -> attached(task).stream()).toList();
+    this.withTunnel =
+        view.all(Table.NODE).stream().map(node -> NodeItem.of(node, ingress)).filter(NetworkNode::hasTunnel).toList();
+    this.relays = chooseRelays();
   }
 
   private Optional<AttachedTask> attached(Task task) {
@@ -90,25 +95,25 @@ public final class NeededItems {
     return item.build();
   }
 
-  private List<NetworkNode> withTunnel() {
-    return view.all(Table.NODE).stream().map(node -> NodeItem.of(node, ingress)).filter(NetworkNode::hasTunnel).toList();
+  public Set<String> relays() {
+    return relays;
   }
 
   /** Whether some nodes are in different sites, or ready ones do not reach each other. */
   private boolean needRelays() {
-    List<NetworkNode> ready = withTunnel().stream().filter(NetworkNode::getReady).toList();
+    List<NetworkNode> ready = withTunnel.stream().filter(NetworkNode::getReady).toList();
     Set<String> unreachable = ready.stream().flatMap(node -> node.getTunnel().getUnreachableNodeIdsList().stream())
         .collect(Collectors.toSet());
-    return withTunnel().stream().map(node -> node.getTunnel().getSite()).distinct().count() > 1
+    return withTunnel.stream().map(node -> node.getTunnel().getSite()).distinct().count() > 1
         || ready.stream().map(NetworkNode::getNodeId).anyMatch(unreachable::contains);
   }
 
   /** The first three labelled nodes that can be reached from everywhere, or else managers. */
-  public Set<String> relays() {
+  private Set<String> chooseRelays() {
     if (!needRelays()) {
       return Set.of();
     }
-    List<Node> fit = withTunnel().stream().filter(TunnelRelays::canForward)
+    List<Node> fit = withTunnel.stream().filter(TunnelRelays::canForward)
         .flatMap(node -> view.get(Table.NODE, node.getNodeId()).stream()).toList();
     List<Node> labelled = fit.stream().filter(TunnelRelays::isLabelled).toList();
     return (labelled.isEmpty() ? fit.stream().filter(node -> node.getRole() == NodeRole.MANAGER) : labelled.stream())
@@ -119,7 +124,7 @@ public final class NeededItems {
   private boolean needsForTunnel(String nodeId, NetworkNode other) {
     boolean ingressEncrypted = overlays.stream()
         .anyMatch(network -> ingress.equals(Optional.of(network.getId())) && NetworkTraits.tunnelled(network));
-    return other.hasTunnel() && withTunnel().stream().anyMatch(node -> node.getNodeId().equals(nodeId))
+    return other.hasTunnel() && withTunnel.stream().anyMatch(node -> node.getNodeId().equals(nodeId))
         && (other.getNodeId().equals(nodeId) && (needRelays() || ingressEncrypted)
             || relays().contains(nodeId) || relays().contains(other.getNodeId()));
   }

@@ -3,7 +3,9 @@ package io.swarmd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Service;
+import io.swarmd.dispatcher.network.NeededItems;
 import io.swarmd.simulation.check.MessageCount;
+import io.swarmd.store.Table;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -48,8 +50,8 @@ class NetworksAtScaleTest {
     assertThat(messages).as("every node answers on the port").hasSize(nodes);
     messages.keySet().removeAll(members);
     messages.keySet().removeAll(cluster.nodesIn(cluster.networksOf(published)));
-    assertThat(messages.values()).as("where it is reached, and how many tasks are there")
-        .allMatch(change -> change.changes() <= 3);
+    assertThat(messages.values()).as("its node, the number of tasks there, and on an Engine its endpoint, assigned and serving")
+        .allMatch(change -> change.changes() <= 4);
   }
 
   private static void update(NetworkedCluster cluster, Service service) {
@@ -79,6 +81,10 @@ class NetworksAtScaleTest {
     concerned.remove(lost);
     assertThat(messages.keySet()).containsAll(concerned);
     concerned.addAll(cluster.nodesIn(networks));
+    if (cluster.view().get(Table.NODE, lost).orElseThrow().hasTunnel()) {
+      // Tunnel relays know every node with a tunnel.
+      concerned.addAll(new NeededItems(cluster.view()).relays());
+    }
     assertThat(messages.keySet()).isEqualTo(concerned);
   }
 
