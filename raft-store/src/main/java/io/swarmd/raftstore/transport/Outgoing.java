@@ -42,12 +42,14 @@ public final class Outgoing implements RaftServerRpc {
   /** What the sending of entries and snapshots needs from this manager. */
   public interface Host {
     /** Completes once the newest snapshot is known to be intact. */
-    CompletableFuture<Void> verifySnapshots();
+    default CompletableFuture<Void> verifySnapshots() {
+      return CompletableFuture.completedFuture(null);
+    }
 
-    void logUnreadable(IOException cause);
+    default void logUnreadable(IOException cause) {}
 
     /** A follower has rejected entries, or is unreachable. */
-    void streamFailed();
+    default void streamFailed() {}
   }
 
   private final Host host;
@@ -69,6 +71,11 @@ public final class Outgoing implements RaftServerRpc {
     this.timeout = timeout;
     this.lease = Lease.of(timeout);
     this.stillLeading = new LeadershipCheck(lease);
+  }
+
+  /** Without checks of this manager's files, as in release 0.1. */
+  public Outgoing(PeerChannels channels, PeerId self, String address, Duration timeout) {
+    this(channels, self, address, timeout, new Host() {});
   }
 
   Peers peers() {

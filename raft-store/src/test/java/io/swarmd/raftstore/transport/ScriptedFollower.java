@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.v1.RaftTransportGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -32,6 +33,8 @@ public final class ScriptedFollower implements AutoCloseable {
   public ScriptedFollower(Function<AppendEntriesRequestProto, AppendEntriesReplyProto.Builder> onBatch,
       Function<InstallSnapshotRequestProto, InstallSnapshotReplyProto.Builder> onChunk) throws IOException {
     ServerServiceDefinition service = ServerServiceDefinition.builder(Frames.SERVICE)
+        .addMethod(RaftTransportGrpc.getCompareStatesMethod(),
+            ServerCalls.asyncUnaryCall((_, reply) -> reply.onError(Status.UNIMPLEMENTED.asException())))
         .addMethod(Frames.APPEND_ENTRIES, ServerCalls.asyncBidiStreamingCall(replies -> stream(replies, request -> {
           batches.add(request);
           return onBatch.apply(request);

@@ -19,6 +19,7 @@ import io.swarmd.raftstore.sealing.LiveKeyRing;
 import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.swarmd.failure.FailureMessage;
+import io.swarmd.swarmd.repair.RaftDirectories;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -55,8 +56,9 @@ public final class ManagerStart {
     this.identity = identity;
     this.managers = managers;
     NodeCredentials self = identity.current();
-    // The CA's key is on disk only until the new cluster's object has it.
-    this.founder = directory.certificates().readAuthority(self.roots()).isPresent() && others().isEmpty()
+    boolean wasRepaired = new RaftDirectories(directory.path()).wasRepaired();
+    // The CA's key is on disk only until the new cluster's object has it. A rollback may bring it back.
+    this.founder = directory.certificates().readAuthority(self.roots()).isPresent() && !wasRepaired
         || external && !data.holdsMember() && managers.all().isEmpty();
   }
 

@@ -28,6 +28,10 @@ public record RaftDirectories(Path root) {
     return root.resolve("raft-repair");
   }
 
+  public boolean wasRepaired() {
+    return Files.exists(lastRepair());
+  }
+
   /** It is complete before {@link #current} is set aside. */
   Path rebuilt() {
     return root.resolve("raft-rebuilt");

@@ -1,5 +1,6 @@
 package io.swarmd.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.swarmd.faults.check.Violation;
@@ -53,6 +54,7 @@ class UpgradeSoakTest {
         }
       }
       History history = run.check(violation -> excused.contains(violation.text()));
+      assertThat(run.managers().all()).as("no false alarm of divergence").allMatch(manager -> manager.damagedStores().isEmpty());
       System.out.println(run.summary(history));
     }
   }
