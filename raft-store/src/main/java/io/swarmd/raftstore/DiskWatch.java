@@ -48,7 +48,7 @@ final class DiskWatch {
     if (!probe.isDone()) {
       if (ticks == MAX_PROBE_TICKS) {
         hangs = true;
-        log.error("the disk of {} does not complete writes: this manager neither leads nor votes until it does", directory);
+        log.error("the disk of {} does not complete writes", directory);
       }
     } else if (hangs) {
       hangs = false;

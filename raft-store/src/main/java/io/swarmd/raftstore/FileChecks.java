@@ -27,6 +27,7 @@ final class FileChecks {
   private final Consumer<IOException> onFailure;
   private final DiskWatch disk;
   private long ticks;
+  private volatile boolean suspended;
   private volatile Optional<String> unrepairedDamage = Optional.empty();
 
   /** @param current the group's {@code current} directory */
@@ -52,11 +53,15 @@ final class FileChecks {
     }, Thread::startVirtualThread);
   }
 
-  /** A leader whose disk hangs could not even record a handover, so it falls silent. */
+  /**
+   * A leader whose disk hangs could not even record a handover, so it stops sending. For a follower, or a leader that the others
+   * cannot replace, that would only turn slow writes into failed ones.
+   */
   void tick() {
     running.get().filter(now -> now.info().isAlive()).ifPresent(now -> {
       disk.tick(keeper.applied().index(), now.lastLoggedIndex());
-      now.outgoing().suspend(disk.hangs());
+      suspended = disk.hangs() && (suspended || (now.info().isLeader() && members() > 2));
+      now.outgoing().suspend(suspended);
       if (++ticks % TICKS_PER_FILE_CHECK == 0) {
         checkFilesExist();
       }
@@ -85,6 +90,10 @@ final class FileChecks {
 
   Optional<String> unrepairedDamage() {
     return unrepairedDamage;
+  }
+
+  boolean isSuspended() {
+    return suspended;
   }
 
   boolean diskHangs() {

@@ -268,7 +268,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   @Override
   public void admit(PeerId peer) throws StatusException {
     RunningNode now = running;
-    if (files.diskHangs()) {
+    if (files.isSuspended()) {
       throw Status.UNAVAILABLE.withDescription("this manager's disk does not complete writes").asException();
     }
     if (now != null && !now.comparison().accepts(peer)) {

@@ -269,7 +269,7 @@ public final class Manager implements AutoCloseable {
   Optional<ManagerCondition> condition() {
     if (raft.diskHangs()) {
       return Optional.of(new ManagerCondition(ManagerCondition.Kind.DISK_FAILURE,
-          "the manager is suspended: the disk of its state directory does not complete writes"));
+          "the disk of the manager's state directory does not complete writes"));
     }
     if (raft.unrepairedDamage().isPresent()) {
       return raft.unrepairedDamage().map(cause -> new ManagerCondition(ManagerCondition.Kind.DAMAGED,
