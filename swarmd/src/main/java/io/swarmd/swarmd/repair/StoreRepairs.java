@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.LeaveRequest;
 import io.swarmd.api.ListNodesRequest;
+import io.swarmd.api.ManagerStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.RaftMember;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -103,23 +105,38 @@ public record StoreRepairs(Environment environment, RaftDirectories directories,
       return Optional.empty();
     }
     KnownManager manager = managers.select(Set.of(nodeId()));
-    ManagedChannel channel = NodeChannels.toManager(identity, manager.address()).build();
     try {
-      return leave(channel) ? Optional.of("replaced from the other managers" + setAside()) : Optional.empty();
+      // A follower answers this call itself, and lists every member as reachable.
+      Optional<ManagerStatus> leader = call(manager.address(), StoreRepairs::listManagers).stream().map(Node::getManagerStatus)
+          .filter(ManagerStatus::getLeader).findFirst();
+      if (leader.isPresent() && call(leader.get().getAddr(), this::leave)) {
+        return Optional.of("replaced from the other managers" + setAside());
+      }
     } catch (StatusRuntimeException failure) {
       log.debug("the store cannot be repaired yet: {}", FailureMessage.of(failure));
       managers.failed(manager);
-      return Optional.empty();
+    }
+    return Optional.empty();
+  }
+
+  private <T> T call(String manager, Function<ManagedChannel, T> request) {
+    ManagedChannel channel = NodeChannels.toManager(identity, manager).build();
+    try {
+      return request.apply(channel);
     } finally {
       channel.shutdownNow();
     }
   }
 
+  private static List<Node> listManagers(ManagedChannel channel) {
+    ListNodesRequest.Filters filters = ListNodesRequest.Filters.newBuilder().addRoles(NodeRole.MANAGER).build();
+    return ControlGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .listNodes(ListNodesRequest.newBuilder().setFilters(filters).build()).getNodesList();
+  }
+
   /** The leader checks the quorum again, and the removal succeeds only if a majority commits it. */
   private boolean leave(ManagedChannel channel) {
-    List<Node> nodes = ControlGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .listNodes(ListNodesRequest.newBuilder().setFilters(ListNodesRequest.Filters.newBuilder().addRoles(NodeRole.MANAGER))
-            .build()).getNodesList();
+    List<Node> nodes = listManagers(channel);
     if (!MajorityRule.allowsRepair(nodes, nodeId())) {
       return false;
     }
