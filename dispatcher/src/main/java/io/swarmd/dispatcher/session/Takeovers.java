@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Counts how often a node has registered again while its session was open. A node that was disconnected does this once. Two
  * processes with the same identity, for example with a copied state directory, would do it forever in turns. So after some
- * takeovers, the open session is kept (dispatch sheet, 1.2.9).
+ * takeovers, the open session is kept.
  *
  * @param count successful takeovers and the refused ones after them, each within the window after the one before
  * @param lastNanos time of the last attempt, monotonic

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
- * Errors have the codes and texts that clients rely on (control sheet, 1.9 and 1.11), and a valid reason. Before 0.6 a leader
+ * Errors have the codes and texts that clients rely on, and a valid reason. Before 0.6 a leader
  * may refuse a request because of a change that is not committed yet, so a request for that change is reason enough.
  */
 final class RefusalRule implements Rule {
