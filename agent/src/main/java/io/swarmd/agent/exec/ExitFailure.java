@@ -7,7 +7,8 @@ import io.swarmd.model.resource.Amounts;
 /** A task ended with an exit code other than zero (dispatch sheet, 5.6.1). */
 public final class ExitFailure extends RuntimeException {
 
-  private static final int KILLED = 137;
+  /** The exit code after SIGKILL. */
+  public static final int KILLED = 137;
 
   private final transient ContainerStatus status;
   private final ReasonCode code;

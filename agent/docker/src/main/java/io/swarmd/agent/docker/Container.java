@@ -137,13 +137,18 @@ record Container(InspectContainerResponse inspected) {
    */
   void requireGoodEnd() {
     String error = inspected.getState().getError();
-    if (status().getExitCode() != 0 && Boolean.TRUE.equals(inspected.getState().getOOMKilled())) {
+    if (status().getExitCode() != 0 && wasOomKilled()) {
       Long limit = inspected.getHostConfig().getMemory();
       throw ExitFailure.outOfMemory(status(), limit == null ? 0 : limit);
     }
     if (status().getExitCode() != 0) {
       throw error == null || error.isEmpty() ? new ExitFailure(status()) : new ExitFailure(status(), error);
     }
+  }
+
+  private boolean wasOomKilled() {
+    return Boolean.TRUE.equals(inspected.getState().getOOMKilled())
+        || (status().getExitCode() == ExitFailure.KILLED && KernelLog.hasOomKill(id()));
   }
 
   /** The failure of a container that was stopped because its health check failed, with the output of the last probe. */
