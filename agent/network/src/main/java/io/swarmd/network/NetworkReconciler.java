@@ -291,10 +291,10 @@ final class NetworkReconciler {
     checkForFirstAddress();
   }
 
-  /** Other nodes cannot reach one that has only its loopback address, so that must not wait for the next comparison. */
+  /** Other nodes cannot reach one that lacks an address, so that must not wait for the next comparison. */
   private void checkForFirstAddress() {
     BestEffort.of("find this node's address", () -> {
-      if (underlay.isLoopback() && underlay.findFirstAddress(state.with(imageNodes).nodes().values())) {
+      if (underlay.isLoopback() ? underlay.findFirstAddress(state.with(imageNodes).nodes().values()) : underlay.hasReturned()) {
         // At once: a pending write must not come between the new address and the repair.
         repair();
       }

@@ -6,9 +6,11 @@ import io.swarmd.agent.network.ContainerEndpoint;
 import io.swarmd.agent.network.ContainerNetwork;
 import io.swarmd.agent.network.ProcessNetwork;
 import io.swarmd.agent.network.TaskNetworks;
+import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
@@ -31,6 +33,7 @@ import io.swarmd.network.liveness.PeerMonitor;
 import io.swarmd.network.overlay.Families;
 import io.swarmd.network.overlay.Leg;
 import io.swarmd.network.overlay.LocalOverlay;
+import io.swarmd.network.overlay.Underlay;
 import io.swarmd.network.probe.NetworkProber;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.tunnel.NodeTunnel;
@@ -101,11 +104,18 @@ public final class NodeNetworks implements TaskNetworks {
    */
   public NodeNetworks(
       Environment environment, String nodeId, Supplier<IpAddress> address, Kernel kernel, NetworkServices helpers) {
+    this(environment, nodeId, address, Optional.empty(), kernel, helpers);
+  }
+
+  /** @param previous used while no interface has the address */
+  public NodeNetworks(Environment environment, String nodeId, Supplier<IpAddress> address, Optional<Underlay> previous,
+      Kernel kernel, NetworkServices helpers) {
     this.kernel = kernel;
     this.names = new KernelNames(nodeId);
     this.helpers = helpers;
     this.own = kernel.own();
     this.underlay = new UnderlayWatch(address, own, () -> changed.run());
+    previous.ifPresent(underlay::resume);
     underlay.refresh();
     this.claim = own.claim(CLAIM).orElseThrow(() ->
         new IllegalStateException("another swarmd manages networks on this machine"));
@@ -137,6 +147,7 @@ public final class NodeNetworks implements TaskNetworks {
   public NodeDescription describe(NodeDescription described) {
     NodeDescription.Builder carrying =
         NetworkCapabilities.overlay(underlay.current().address(), tunnel.missing()).addTo(described).toBuilder();
+    carrying.setNetwork(underlay.report());
     tunnel.report().ifPresent(carrying::setTunnel);
     helpers.ports().problem().lines().findFirst()
         .ifPresent(words -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_MISSING, words));
@@ -351,6 +362,14 @@ public final class NodeNetworks implements TaskNetworks {
       return null;
     });
   }
+
+  /** Returns the node and its networks from the file of {@link #saveIn}. */
+  public static Optional<SavedState> saved(Path file) {
+    return SavedNetworks.read(file).map(snapshot -> new SavedState(snapshot.node(), snapshot.state().networks().values().stream()
+        .flatMap(members -> members.network().stream()).map(CarriedNetwork::getNetwork).toList()));
+  }
+
+  public record SavedState(Node node, List<Network> networks) {}
 
   /** Returns whether a daemon has left networks of this node on this machine. */
   public static boolean hasLeftovers(Kernel kernel, String nodeId) {

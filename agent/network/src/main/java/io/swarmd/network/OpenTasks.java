@@ -52,6 +52,7 @@ final class OpenTasks {
   private final VirtualIps virtualIps;
   private final NetworkServices helpers;
   private final NamespacePool pool;
+  private final TaskMtus mtus = new TaskMtus();
   private final Map<String, OpenTask> open = new HashMap<>();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
 
@@ -219,8 +220,9 @@ final class OpenTasks {
     open.values().forEach(this::reportReady);
   }
 
-  /** Repairs the name service of all tasks. */
+  /** Repairs the name service and the MTUs of all tasks. */
   void repair() {
+    mtus.update(open.values(), overlays);
     open.values().forEach(task -> BestEffort.of("check the DNS of task " + task.task().getId(),
         () -> helpers.names().attach(task.namespace(), task.task())));
   }

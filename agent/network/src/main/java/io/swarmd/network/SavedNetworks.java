@@ -48,6 +48,10 @@ final class SavedNetworks {
   }
 
   Optional<Snapshot> load() {
+    return read(file);
+  }
+
+  static Optional<Snapshot> read(Path file) {
     try (InputStream stored = Files.newInputStream(file); InputStream unpacked = new GZIPInputStream(stored)) {
       CodedInputStream content = CodedInputStream.newInstance(unpacked.readAllBytes());
       Node node = Node.parseFrom(content.readBytes());

@@ -1,5 +1,6 @@
 package io.swarmd.network;
 
+import io.swarmd.api.v1.MachineNetwork;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.KernelObject;
@@ -31,17 +32,37 @@ final class UnderlayWatch {
   private final Runnable changed;
   private volatile Optional<Underlay> last = Optional.empty();
   private List<IpAddress> others = List.of();
+  private volatile MachineNetwork report = MachineNetwork.getDefaultInstance();
   private boolean missing;
   private boolean unreachable;
 
   /**
    * @param address the configured or detected address of this node; a loopback address when there is none
-   * @param changed called when the node has another address than before
+   * @param changed called when the address or the {@link #report} has changed
    */
   UnderlayWatch(Supplier<IpAddress> address, NetworkNamespace own, Runnable changed) {
     this.address = address;
     this.own = own;
     this.changed = changed;
+  }
+
+  /** Continues with the value of an earlier daemon, whose interface may be missing. */
+  void resume(Underlay previous) {
+    last = Optional.of(previous);
+  }
+
+  /** Returns the machine's network as of the last {@link #refresh}. */
+  MachineNetwork report() {
+    return report;
+  }
+
+  /** Returns whether the address was missing, and the machine has one again. */
+  boolean hasReturned() {
+    if (!missing) {
+      return false;
+    }
+    refresh();
+    return !missing;
   }
 
   /** Returns the latest known value. The kernel silently drops packets whose source address the machine does not have. */
@@ -82,7 +103,8 @@ final class UnderlayWatch {
       Optional<Underlay> before = last;
       last = found;
       before.ifPresent(old -> {
-        log.info("task traffic now arrives at {} instead of {}", wanted, old.address());
+        log.warn("task traffic now arrives at {} (MTU {}) instead of {} (MTU {})", wanted, found.get().mtu(), old.address(),
+            old.mtu());
         changed.run();
       });
     }
@@ -91,8 +113,17 @@ final class UnderlayWatch {
           wanted);
     }
     missing = found.isEmpty();
+    updateReport(new MachineAddresses(state), wanted);
     return last.orElseThrow(() -> new IllegalStateException(
         "no interface of this node has the address " + wanted + ", which is its data path address"));
+  }
+
+  private void updateReport(MachineAddresses machine, IpAddress wanted) {
+    MachineNetwork before = report;
+    report = machine.report().toBuilder().addAllFaults(missing ? List.of(DataPathPin.missing(wanted)) : List.of()).build();
+    if (!report.equals(before)) {
+      changed.run();
+    }
   }
 
   /** Keeps an address that was in use, even if it is lost. Without a default route, only other nodes show which one works. */

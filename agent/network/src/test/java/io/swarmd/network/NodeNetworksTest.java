@@ -13,6 +13,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.FakeKernel;
@@ -25,6 +26,7 @@ import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.kernel.Neighbour;
 import io.swarmd.network.kernel.Vxlan;
 import io.swarmd.network.mesh.Mesh;
+import io.swarmd.network.overlay.Underlay;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -368,5 +370,25 @@ class NodeNetworksTest {
     assertThat(networks.isNeededBy(published.build())).isTrue();
     assertThat(networks.isNeededBy(
         published.addNetworks(NetworkAttachment.newBuilder().setNetwork(host)).build())).isFalse();
+  }
+
+  @Test
+  void reportsAMissingAddressAndAdjustsTasksWhenItReturns() {
+    networks.close();
+    LinkAddress held = new LinkAddress("eth0", ADDRESS, 24);
+    kernel.own().change(List.of(held), List.of());
+    NodeNetworks early = new NodeNetworks(new RealEnvironment(), "nodeid123", () -> ADDRESS,
+        Optional.of(new Underlay(ADDRESS, 1450)), kernel, recorder.helpers());
+    started.add(early);
+    Path task = early.open(task(5, Cluster.network(7))).namespace();
+    assertThat(kernel.open(task).links()).extracting(Link::mtu).containsExactly(1400);
+    assertThat(early.describe(NodeDescription.getDefaultInstance()).getNetwork().getFaultsList())
+        .extracting(NetworkFault::getCode).containsExactly(NetworkFault.Code.ADDRESS_MISSING);
+
+    kernel.own().change(List.of(), List.of(new Link("eth0", 1420, Optional.empty(), Optional.empty()), held));
+    early.update(cluster().task(7, "web", "nodeid123", 5, true).message());
+
+    await().untilAsserted(() -> assertThat(kernel.open(task).links()).extracting(Link::mtu).containsExactly(1370));
+    assertThat(early.describe(NodeDescription.getDefaultInstance()).getNetwork().getFaultsList()).isEmpty();
   }
 }

@@ -36,6 +36,7 @@ public final class NodeItem {
       String given = labels.getOrDefault(NetworkLabels.ADDRESS, "");
       item.setDataAddress(given.isEmpty() ? node.getStatus().getAddr() : given).setReady(isReachable(node)).setEngine(engine);
       item.setSilent(!isReachable(node)).setAnswersProbes(!engine && Release.FIFTH.isKnownTo(node.getDescription()));
+      item.addAllAddresses(node.getDescription().getNetwork().getAddressesList());
       tunnelEnd(node, item.getDataAddress()).ifPresent(item::setTunnel);
     }
     return item.build();

@@ -19,6 +19,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.MachineRoutes;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
@@ -121,6 +122,7 @@ final class Allocation {
 
   void observe(Node node, Instant now) {
     nodes.add(node.getId());
+    book.subnets().avoid(node.getId(), MachineRoutes.of(node.getDescription().getNetwork()));
     Subject subject = new Subject(Kind.NODE, node.getId());
     release(subject, StoredClaims.of(node, now));
     ReleasedAddresses.firstEnd(node, now).ifPresent(end -> quarantine.add(end, node.getId()));
@@ -140,6 +142,7 @@ final class Allocation {
     ignore(subject);
     if (subject.kind() == Kind.NODE) {
       nodes.remove(subject.id());
+      book.subnets().avoid(subject.id(), List.of());
       quarantine.addRemoved(now.plus(ReleasedAddresses.HOLD), subject.id());
       return;
     }

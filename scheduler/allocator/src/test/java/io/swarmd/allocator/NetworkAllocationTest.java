@@ -28,6 +28,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subnets, gateways and VXLAN ids of networks (scheduling sheet, 3.3 to 3.6). */
@@ -261,5 +262,18 @@ class NetworkAllocationTest extends AllocatorFixture {
     assertThat(networksOfNode("n1")).containsExactly("other");
     assertThat(service1("s").getEndpoint().getVirtualIpsList()).extracting(VirtualIP::getNetworkId)
         .containsExactly("other");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"192.168.0.0/16 fd00::/64, 10.0.0.0/24", "10.0.0.0/16 10.1.0.7/32, 10.1.1.0/24", "10.0.0.0/8, 172.16.0.0/24",
+      "10.0.0.0/8 172.16.0.0/12, 10.0.0.0/24"})
+  void subnetsAvoidTheRoutesOfNodesIfPossible(String routes, String expected) {
+    Node.Builder node = Node.newBuilder().setId("m1");
+    node.getDescriptionBuilder().getNetworkBuilder().addAllRoutes(List.of(routes.split(" ")));
+    cluster.put(Table.NODE, node.build()).settle().put(Table.NETWORK, network("n")).settle();
+    LoopOnState newLeader = new LoopOnState(new Allocator(), network("n"), node.build()).start().settle();
+
+    assertThat(subnet("n")).isEqualTo(expected);
+    assertThat(newLeader.get(Table.NETWORK, "n").getIpam().getConfigs(0).getSubnet()).isEqualTo(expected);
   }
 }

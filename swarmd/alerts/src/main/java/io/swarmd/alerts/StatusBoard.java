@@ -52,7 +52,7 @@ public final class StatusBoard {
         rights.admin() ? ofFeatures(view, now).stream() : SwarmStatuses.ofFeatures(features, view, visible, now),
         view.all(Table.NODE).stream().map(node -> NodeStatuses.of(node, clock)),
         visible.all(Table.VOLUME).stream().map(volume -> SwarmStatuses.ofVolume(volume, view)),
-        SwarmStatuses.betweenNodes(view, managers)).flatMap(statuses -> statuses));
+        SwarmStatuses.betweenNodes(view, visible, managers)).flatMap(statuses -> statuses));
   }
 
   private Stream<ObjectStatus> visibleServices(StoreView view, Rights rights, Instant now) {

@@ -12,6 +12,7 @@ import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.status.ClusterVolumeStatuses;
 import io.swarmd.model.status.ManagerStatuses;
+import io.swarmd.model.status.NetworkStatuses;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.store.Index;
@@ -46,11 +47,12 @@ final class SwarmStatuses {
             records);
   }
 
-  static Stream<ObjectStatus> betweenNodes(StoreView view, List<ManagerGroup.Member> managers) {
+  static Stream<ObjectStatus> betweenNodes(StoreView view, StoreView visible, List<ManagerGroup.Member> managers) {
     Collection<Node> nodes = view.all(Table.NODE);
     return Stream.of(ofManagers(view, managers).stream(),
             nodes.stream().flatMap(node -> ManagerStatuses.of(node).stream()),
         ProblemRules.ofUpgrade(nodes).map(problem -> StateName.INCOMPLETE.of(problem, "upgrade swarmd on these nodes")).stream(),
+        NetworkStatuses.of(nodes, visible.all(Table.NETWORK)),
         PathProblems.of(nodes).stream()
             .map(problem -> StateName.UNREACHABLE.of(problem, "test it: swarmctl network check NETWORK")))
         .flatMap(statuses -> statuses);

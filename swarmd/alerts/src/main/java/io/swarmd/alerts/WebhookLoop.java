@@ -206,7 +206,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
           recordProblems(key, view.get(Table.VOLUME, key.id()).map(volume -> SwarmStatuses.ofVolume(volume, view)).stream(), now);
       case SWARM -> {
         recordProblems(key, Stream.concat(SwarmStatuses.ofFeatures(features, view, view, now),
-            SwarmStatuses.betweenNodes(view, managers.members())), now);
+            SwarmStatuses.betweenNodes(view, view, managers.members())), now);
         enqueueAt(SWARM, now.plus(SWARM_PERIOD));
       }
       case MESSAGES -> reconcileMessages(view, now);

@@ -10,7 +10,9 @@ import io.swarmd.identity.remote.ManagerListFile;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.network.KnownPeer;
 import io.swarmd.network.NodeNetworks;
+import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.linux.LinuxKernel;
+import io.swarmd.network.overlay.MachineAddresses;
 import io.swarmd.network.proxy.HaproxyDetector;
 import io.swarmd.swarmd.flags.InstalledOptions;
 import io.swarmd.swarmd.flags.Options;
@@ -79,6 +81,10 @@ public final class CheckCommand {
     }
     if (!options.dataPath().isOff()) {
       show(out, List.of(LocalChecks.haproxy(new HaproxyDetector().detect())));
+    }
+    if (hasNetworks) {
+      Kernel kernel = new LinuxKernel();
+      show(out, NetworkChecks.of(options.stateDirectory, new MachineAddresses(kernel.own().read())));
     }
     show(out, List.of(LocalChecks.clock(), LocalChecks.disk(options.stateDirectory)));
     show(out, checkInParallel(managers, manager -> RemoteChecks.manager(manager, datagrams)));

@@ -37,7 +37,7 @@ public final class Leftovers {
     if (!node.id().isEmpty() && NodeNetworks.hasLeftovers(new LinuxKernel(), node.id())) {
       Environment environment = new RealEnvironment();
       Networks networks = new Networks(environment, new DataPath("", List.of()), new TunnelOptions(),
-          new KnownManagers(environment.random(), List.of(), _ -> { }), Optional.empty());
+          new KnownManagers(environment.random(), List.of(), _ -> { }), Optional.empty(), directory.path());
       try (var _ = networks.open(node.id())) {
         networks.erase();
         removed.add("this node's packet rules, interfaces and namespaces");

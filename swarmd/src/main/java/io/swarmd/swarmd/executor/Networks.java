@@ -6,6 +6,7 @@ import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.DataPathPin;
 import io.swarmd.network.NetworkServices;
 import io.swarmd.network.NoNetworks;
 import io.swarmd.network.NodeNetworks;
@@ -39,6 +40,7 @@ public final class Networks {
 
   private final Environment environment;
   private final DataPath path;
+  private final DataPathPin pin;
   private final TunnelOptions tunnel;
   private final KnownManagers managers;
   private final Optional<NodeIdentity> identity;
@@ -48,7 +50,8 @@ public final class Networks {
 
   /** @param identity for sending images directly to other nodes; without one they go through managers */
   public Networks(Environment environment, DataPath path, TunnelOptions tunnel, KnownManagers managers,
-      Optional<NodeIdentity> identity) {
+      Optional<NodeIdentity> identity, Path stateDirectory) {
+    this.pin = new DataPathPin(stateDirectory);
     this.environment = environment;
     this.path = path;
     this.tunnel = tunnel;
@@ -67,11 +70,11 @@ public final class Networks {
       return unsupported(String.join("; ", missing));
     }
     try {
-      Supplier<IpAddress> address = () -> path.address(new MachineAddresses(kernel.own().read()), managers.all());
+      Supplier<IpAddress> address = () -> address(new MachineAddresses(kernel.own().read()));
       WorkerGossip gossip = new WorkerGossip(environment,
           (besideEngine, listener) ->
               GossipMembers.start(environment, GossipMembers.ANY_ADDRESS, address.get(), besideEngine, listener));
-      NodeNetworks begun = new NodeNetworks(environment, nodeId, address, kernel,
+      NodeNetworks begun = new NodeNetworks(environment, nodeId, address, pin.get(), kernel,
           new NetworkServices(new NameServer(environment, nodeId), new Mesh(kernel), new GatewayBridge(kernel),
               Optional.of(gossip),
               tunnelSettings(nodeId)));
@@ -84,6 +87,15 @@ public final class Networks {
     } catch (IllegalStateException | KernelException refusal) {
       return unsupported(refusal.getMessage());
     }
+  }
+
+  private IpAddress address(MachineAddresses machine) {
+    return pin.choose(path.address(machine, managers.all()), path.isConfigured(machine), machine);
+  }
+
+  /** The file with the managers' last network state. */
+  public static Path savedState(Path stateDirectory) {
+    return stateDirectory.resolve("worker").resolve("networks");
   }
 
   private TunnelSettings tunnelSettings(String nodeId) {

@@ -53,10 +53,18 @@ public record DataPath(String requested, List<HostAndPort> own, List<Subnet> all
           .or(() -> resolved(requested).filter(address -> address.isLoopback() || machine.has(address)))
           .orElseThrow(() -> unknown(requested));
     }
-    Stream<IpAddress> known = own.stream().flatMap(address -> resolved(address.host()).stream()).filter(machine::has);
     Stream<IpAddress> reaching = managers.stream().flatMap(manager -> host(manager).stream())
         .filter(address -> !address.isLoopback()).flatMap(address -> machine.towards(address).stream());
-    return Stream.concat(known, reaching).findFirst().or(machine::outward).orElse(IpAddress.LOOPBACK);
+    return Stream.concat(known(machine), reaching).findFirst().or(machine::outward).orElse(IpAddress.LOOPBACK);
+  }
+
+  /** Whether {@link #address} follows from a flag, and not from the routes of the moment. */
+  public boolean isConfigured(MachineAddresses machine) {
+    return !requested.isEmpty() || known(machine).findAny().isPresent();
+  }
+
+  private Stream<IpAddress> known(MachineAddresses machine) {
+    return own.stream().flatMap(address -> resolved(address.host()).stream()).filter(machine::has);
   }
 
   private static Optional<IpAddress> host(KnownManager manager) {

@@ -157,7 +157,7 @@ public final class Node implements AutoCloseable {
     RocksLibrary.load(); // before the manager's store, which would make RocksDB load it in its own way
     enableSelfIssuance(options, data);
     CompletableFuture<Void> managing = manager.begin(!known || data.holdsMember() || managers.all().isEmpty());
-    networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity));
+    networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity), directory.path());
     features = new NodeFeatures(ManagerConnections.of(manager::channel, managers, identity));
     standby.ifPresent(StandbyDriver::close);
     executor = resources.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()

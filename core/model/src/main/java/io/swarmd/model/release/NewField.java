@@ -92,6 +92,7 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       reject(Service.getDescriptor(), "limited_run", FOURTH, "a time limit"),
       write(NodeDescription.getDescriptor(), "release", FOURTH),
       write(NodeDescription.getDescriptor(), "version", FOURTH),
+      write(NodeDescription.getDescriptor(), "network", Release.SIXTH),
       write(OidcProvider.getDescriptor(), "client_secret", FOURTH),
       write(OidcProvider.getDescriptor(), "device_authorization_endpoint", FOURTH),
       write(OidcProvider.getDescriptor(), "trust_email", FOURTH),

@@ -17,9 +17,8 @@ public final class DamagedFileRules {
     return Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(LABEL)).map(files -> {
       String text = "has replaced damaged files: " + files;
       ObjectStatus.Builder status = StateName.DAMAGED.with(ObjectStatus.Level.WARNING, text)
-          .setKind(StatusRules.NODE).setId(node.getId()).setName(NodeName.of(node))
           .setNextStep("check the disk of " + NodeName.of(node) + ", then delete damaged/ in its state directory");
-      return status.addAlerts(StatusRules.alert(status, text)).build();
+      return NodeStatuses.withAlert(node, status, text);
     });
   }
 }

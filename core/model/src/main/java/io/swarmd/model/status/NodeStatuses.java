@@ -72,7 +72,12 @@ public final class NodeStatuses {
         .or(() -> DamagedFileRules.of(node));
   }
 
-  private static ObjectStatus withAlert(Node node, ObjectStatus.Builder status, String text) {
+  /** The alert has an ID of its own, so that it does not replace the node's other alerts. */
+  static ObjectStatus withOwnAlert(Node node, ObjectStatus.Builder status, String topic, String text) {
+    return status.addAlerts(StatusRules.alert(named(node, status), text).setId(topic + " " + node.getId())).build();
+  }
+
+  static ObjectStatus withAlert(Node node, ObjectStatus.Builder status, String text) {
     return status.addAlerts(StatusRules.alert(named(node, status), text).setGrave(status.getLevel() == Level.CRITICAL)).build();
   }
 

@@ -25,7 +25,7 @@ public final class SessionStatuses {
   public static ObjectStatus ofClones(Node node, Collection<String> clones) {
     String at = String.join(", ", clones);
     String text = "runs at " + node.getStatus().getAddr() + ", and a clone at " + at + " is rejected";
-    return withAlert(node, StateName.CLONED.with(Level.WARNING, "it " + text)
+    return NodeStatuses.withOwnAlert(node, StateName.CLONED.with(Level.WARNING, "it " + text)
         .setNextStep("stop swarmd at " + at + ", empty its state directory and join again"), "clone", text);
   }
 
@@ -57,12 +57,6 @@ public final class SessionStatuses {
         .with(Level.WARNING, "its clock is " + amount + (offset.isNegative() ? " behind " : " ahead of ") + reference)
         .setNextStep("synchronize the clocks of all nodes: timedatectl set-ntp true");
     // Each new text is a new alert, so it leaves out the offset, which drifts.
-    return withAlert(node, status, "clock", "has a clock that is " + (offset.isNegative() ? "behind" : "ahead"));
-  }
-
-  /** The alert has an ID of its own, so that it does not replace the node's other alert. */
-  private static ObjectStatus withAlert(Node node, ObjectStatus.Builder status, String topic, String text) {
-    status.setKind(StatusRules.NODE).setId(node.getId()).setName(NodeName.of(node));
-    return status.addAlerts(StatusRules.alert(status, text).setId(topic + " " + node.getId())).build();
+    return NodeStatuses.withOwnAlert(node, status, "clock", "has a clock that is " + (offset.isNegative() ? "behind" : "ahead"));
   }
 }

@@ -16,6 +16,7 @@ public final class StatusRules {
   public static final String SERVICE = "service";
   public static final String STACK = "stack";
   public static final String NODE = ProblemRules.NODE;
+  public static final String NETWORK = "network";
   public static final String ROUTE = "route";
   public static final String VOLUME = "volume";
   public static final String BACKUP = "backup";
@@ -23,8 +24,8 @@ public final class StatusRules {
   public static final String RECORD = "record";
 
   /** In the order in which they are listed. */
-  public static final List<String> KINDS = List.of(ProblemRules.QUORUM, NODE, ProblemRules.MANAGERS, PathProblems.KIND, RECORD,
-      SERVICE, ROUTE, VOLUME, BACKUP, DEPLOY, ProblemRules.UPGRADE, STACK);
+  public static final List<String> KINDS = List.of(ProblemRules.QUORUM, NODE, ProblemRules.MANAGERS, PathProblems.KIND,
+      NETWORK, RECORD, SERVICE, ROUTE, VOLUME, BACKUP, DEPLOY, ProblemRules.UPGRADE, STACK);
 
   static final Comparator<ObjectStatus> WORST_FIRST = Comparator.comparingInt(ObjectStatus::getLevelValue).reversed()
       .thenComparingInt(status -> KINDS.indexOf(status.getKind())).thenComparing(ObjectStatus::getName)

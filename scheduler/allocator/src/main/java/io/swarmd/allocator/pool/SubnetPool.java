@@ -22,9 +22,13 @@ public final class SubnetPool {
   public static final Subnet DEFAULT_POOL = Subnet.parse("10.0.0.0/8").orElseThrow();
   public static final int DEFAULT_SIZE = 24;
 
+  /** For machines that route all of the default pool. Docker's bridges start at the next block. */
+  private static final Subnet SPARE_POOL = Subnet.parse("172.16.0.0/16").orElseThrow();
+
   private final List<Subnet> bases;
   private final int defaultSize;
   private final List<Subnet> excluded;
+  private final Map<String, List<Subnet>> routesByNode = new TreeMap<>();
   private final DistinctSubnets taken = new DistinctSubnets();
   private final DistinctSubnets resting = new DistinctSubnets();
   /** The address at which the search for the next block starts. */
@@ -66,15 +70,18 @@ public final class SubnetPool {
     return takeNext(defaultSize);
   }
 
+  /** Sets the routes of a node's machine. Automatic blocks overlap them only if no other is free. */
+  public void avoid(String nodeId, List<Subnet> routes) {
+    routesByNode.compute(nodeId, (_, _) -> routes.isEmpty() ? null : routes);
+  }
+
   /** Takes the next free block with this prefix length, or else the block that was released first; empty if there is none. */
   public Optional<Subnet> takeNext(int prefixLength) {
-    Optional<Subnet> free = search(prefixLength, true);
-    if (free.isEmpty() && search(prefixLength, false).isPresent()) {
-      while (free.isEmpty()) {
-        resting.remove(resting.oldest());
-        free = search(prefixLength, true);
-      }
-    }
+    List<Subnet> routes = routesByNode.values().stream().flatMap(List::stream).distinct().toList();
+    List<Subnet> spare = bases.equals(List.of(DEFAULT_POOL)) && !routes.isEmpty() ? List.of(SPARE_POOL) : List.of();
+    Optional<Subnet> free = find(new Search(bases, routes, prefixLength))
+        .or(() -> find(new Search(spare, routes, prefixLength)))
+        .or(() -> find(new Search(bases, List.of(), prefixLength)));
     free.ifPresent(block -> {
       taken.add(block);
       continueAfter(block);
@@ -112,22 +119,37 @@ public final class SubnetPool {
     return taken.size();
   }
 
-  private Optional<Subnet> search(int prefixLength, boolean sparing) {
-    return Stream.of(next, 0L).flatMap(from -> bases.stream().filter(base -> prefixLength >= base.prefixLength())
-        .map(base -> firstFree(base, from, prefixLength, sparing)).flatMap(Optional::stream)).findFirst();
+  private record Search(List<Subnet> pools, List<Subnet> avoided, int prefixLength) {}
+
+  private Optional<Subnet> find(Search wanted) {
+    Optional<Subnet> free = search(wanted, true);
+    if (free.isEmpty() && search(wanted, false).isPresent()) {
+      while (free.isEmpty()) {
+        resting.remove(resting.oldest());
+        free = search(wanted, true);
+      }
+    }
+    return free;
+  }
+
+  private Optional<Subnet> search(Search wanted, boolean sparing) {
+    return Stream.of(next, 0L).flatMap(from -> wanted.pools().stream()
+        .filter(base -> wanted.prefixLength() >= base.prefixLength())
+        .map(base -> firstFree(base, from, wanted, sparing)).flatMap(Optional::stream)).findFirst();
   }
 
   /**
    * Finds the first free block. Skips from one overlapping subnet to the next, so the cost depends on their number and not on the
    * size of the pool.
    */
-  private Optional<Subnet> firstFree(Subnet base, long from, int prefixLength, boolean sparing) {
+  private Optional<Subnet> firstFree(Subnet base, long from, Search wanted, boolean sparing) {
+    int prefixLength = wanted.prefixLength();
     long size = 1L << (32 - prefixLength);
     long at = aligned(Math.max(from, base.base().ipv4Bits()), size);
     while (at + size <= end(base)) {
       Subnet block = new Subnet(IpAddress.ofIpv4(at), prefixLength);
       Optional<Subnet> inTheWay = taken.overlapping(block)
-          .or(() -> excluded.stream().filter(block::overlaps).findFirst())
+          .or(() -> Stream.concat(excluded.stream(), wanted.avoided().stream()).filter(block::overlaps).findFirst())
           .or(() -> sparing ? resting.overlapping(block) : Optional.empty());
       if (inTheWay.isEmpty()) {
         return Optional.of(block);

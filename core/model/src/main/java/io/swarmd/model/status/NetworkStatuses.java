@@ -1,0 +1,58 @@
+package io.swarmd.model.status;
+
+import io.swarmd.api.Network;
+import io.swarmd.api.Node;
+import io.swarmd.api.v1.NetworkFault;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.MachineRoutes;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.problem.ProblemRules;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/** The problems that follow from what nodes report about their machines' networks. Pure. */
+public final class NetworkStatuses {
+
+  public static final String OVERLAP_FIX = "recreate the network with another subnet: docs/operate/provider-networks.md";
+
+  private NetworkStatuses() {}
+
+  public static Stream<ObjectStatus> of(Collection<Node> nodes, Collection<Network> networks) {
+    return Stream.concat(faults(nodes), overlaps(nodes, networks));
+  }
+
+  /** The only node of a swarm needs no address. */
+  private static Stream<ObjectStatus> faults(Collection<Node> nodes) {
+    return nodes.stream().filter(node -> !NodeFitness.down(node)).flatMap(node ->
+        node.getDescription().getNetwork().getFaultsList().stream()
+            .filter(fault -> nodes.size() > 1 || fault.getCode() != NetworkFault.Code.ADDRESS_MISSING)
+            .map(fault -> NodeStatuses.withOwnAlert(node,
+                StateName.NETWORK_PROBLEM.with(ObjectStatus.Level.WARNING, fault.getText())
+                    .setNextStep(ProblemRules.line(fault.getNextStep())),
+                "network-" + fault.getCodeValue(), "has a network problem: " + fault.getText())));
+  }
+
+  private static Stream<ObjectStatus> overlaps(Collection<Node> nodes, Collection<Network> networks) {
+    Map<Subnet, String> routes = new TreeMap<>(Comparator.comparing(Subnet::prefixLength).thenComparing(Subnet::base));
+    for (Node node : nodes) {
+      MachineRoutes.of(node.getDescription().getNetwork())
+          .forEach(route -> routes.merge(route, NodeName.of(node), BinaryOperator.minBy(String::compareTo)));
+    }
+    return networks.stream().flatMap(network -> MachineRoutes.overlap(network, routes.keySet()).stream().map(overlap -> {
+      String text = overlapText(overlap, routes.get(overlap.route()));
+      String name = network.getSpec().getAnnotations().getName();
+      return StateName.OVERLAPPING.of(ProblemRules.of(StatusRules.NETWORK, network.getId(), name, text).build(), OVERLAP_FIX);
+    }));
+  }
+
+  public static String overlapText(MachineRoutes.Overlap overlap, String machine) {
+    return "overlaps the route " + overlap.route() + " of " + machine + ": its tasks cannot reach machines in "
+        + overlap.subnet();
+  }
+}
