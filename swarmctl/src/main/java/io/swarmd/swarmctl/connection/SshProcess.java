@@ -31,14 +31,14 @@ final class SshProcess {
   /**
    * docker starts much faster than a JVM, and also serves releases without {@code swarmd dial-stdio}. It is one line without
    * quotes, so that it passes any login shell, and the command line of Windows. {@code s} is the socket, and {@code fallback}
-   * whether the account's own Docker context may replace it.
+   * whether the account's own Docker context may replace it. A snap's docker may open no socket but its own.
    */
   private static final String SCRIPT = """
       has() { command -v $1 >/dev/null; }; fail() { echo $@ >&2; exit 1; }; \
       if [ -S $s ]; then \
       [ -w $s ] || fail user $(id -un) may not open $s: add it to the group $(stat -Lc %G $s), \
       and close any shared connection with ssh -O exit; \
-      has docker && exec docker -H unix://$s system dial-stdio; \
+      has docker && [ $(command -v docker) != /snap/bin/docker ] && exec docker -H unix://$s system dial-stdio; \
       swarmd dial-stdio $s || fail cannot reach $s: without the docker CLI, this needs a running swarmd 0.5 or newer; exit; fi; \
       has swarmd && m=running || m=installed; m=$(echo swarmd is not $m there: $s does not exist); \
       $fallback && has docker && echo $m >&2 && exec docker system dial-stdio; fail $m""";

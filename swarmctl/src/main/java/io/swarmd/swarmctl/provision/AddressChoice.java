@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.provision;
 
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.MachineRoutes;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.connection.SshTarget;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -24,8 +25,6 @@ record AddressChoice(Map<String, String> given) {
 
   static final Flag FLAG = Flag.list("--advertise-addr",
       "interface, subnet or IP address at which nodes reach each other; for one machine, MACHINE=VALUE");
-  private static final Pattern CONTAINER_INTERFACE =
-      Pattern.compile("lo|br-\\p{XDigit}{12}|(docker|swarmd|podman|cni|virbr|lx[cd]br|veth).*");
   private static final List<Subnet> PRIVATE = Stream.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10",
       "fc00::/7").map(text -> Subnet.parse(text).orElseThrow()).toList();
 
@@ -72,7 +71,7 @@ record AddressChoice(Map<String, String> given) {
             .map(other -> candidates(other).stream().map(Local::address).toList())).toList();
     return candidates(machine).stream().min(Comparator
         .comparing((Local local) -> peers.stream().anyMatch(peer -> peer.contains(local.address())))
-        .thenComparing(local -> !isSharedAndPrivate(local, peers))
+        .thenComparing(local -> !isSharedAndPrivate(machine, local, peers))
         .thenComparing(local -> !local.address().isIpv4())
         .thenComparing(local -> !isSshAddress(machine, local))).map(Local::address)
         .orElseThrow(() -> new CommandException("has no address that other nodes can reach: set " + FLAG.name()));
@@ -90,9 +89,27 @@ record AddressChoice(Map<String, String> given) {
             + String.join(", ", machine.found().all("address"))));
   }
 
-  private static boolean isSharedAndPrivate(Local local, List<List<IpAddress>> peers) {
-    return isPrivate(local.address()) && !peers.isEmpty()
-        && peers.stream().allMatch(peer -> peer.stream().anyMatch(local.subnet()::contains));
+  /** Providers that route their private networks assign /32 addresses. A first machine has no peers yet, but may get some. */
+  private static boolean isSharedAndPrivate(MachineFacts machine, Local local, List<List<IpAddress>> peers) {
+    List<Subnet> reached = Stream.concat(Stream.of(local.subnet()).filter(subnet -> subnet.size() > 1), routes(machine, local))
+        .toList();
+    Predicate<IpAddress> isReached = address -> reached.stream().anyMatch(subnet -> subnet.contains(address));
+    if (peers.isEmpty()) {
+      return isPrivate(local.address()) && local.address().isIpv4() && isReached.test(local.address());
+    }
+    return isPrivate(local.address()) && peers.stream().allMatch(peer -> peer.stream().anyMatch(isReached));
+  }
+
+  private static Stream<Subnet> routes(MachineFacts machine, Local local) {
+    return machine.found().all("route").stream().flatMap(line -> Local.parse(line).stream())
+        .filter(route -> route.interfaceName().equals(local.interfaceName())).map(Local::subnet)
+        .filter(route -> route.family() == local.address().family() && !MachineRoutes.isDefault(route));
+  }
+
+  /** As "10.0.0.2 on eth1". */
+  static List<String> privateAddresses(MachineFacts machine) {
+    return candidates(machine).stream().filter(local -> isPrivate(local.address()))
+        .map(local -> local.address() + " on " + local.interfaceName()).toList();
   }
 
   private static boolean isSshAddress(MachineFacts machine, Local local) {
@@ -106,7 +123,7 @@ record AddressChoice(Map<String, String> given) {
   /** An interface's further addresses are often floating ones, or internal to the provider. */
   private static List<Local> candidates(MachineFacts machine) {
     Set<String> seen = new HashSet<>();
-    return locals(machine).filter(local -> !CONTAINER_INTERFACE.matcher(local.interfaceName()).matches())
+    return locals(machine).filter(local -> !MachineRoutes.isInternal(local.interfaceName()))
         .filter(local -> seen.add(local.interfaceName() + " " + local.address().family()) || isSshAddress(machine, local))
         .toList();
   }

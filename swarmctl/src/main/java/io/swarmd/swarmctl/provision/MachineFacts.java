@@ -85,6 +85,10 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
     return found.text("state");
   }
 
+  boolean hasSnapDocker() {
+    return found.has("snap-docker");
+  }
+
   boolean isInDockerSwarm() {
     return found.has("docker-swarm");
   }

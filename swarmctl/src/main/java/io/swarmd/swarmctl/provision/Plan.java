@@ -23,7 +23,15 @@ record Plan(SwarmFacts swarm, List<MachinePlan> machines) {
   }
 
   List<String> warnings() {
-    return Stream.concat(exposedPorts().stream(), otherFirewalls().stream()).toList();
+    return Stream.of(unusedPrivateAddresses(), exposedPorts(), otherFirewalls()).flatMap(List::stream).toList();
+  }
+
+  private List<String> unusedPrivateAddresses() {
+    return machines.stream().filter(machine -> machine.isNew() && !AddressChoice.isPrivate(machine.address()))
+        .flatMap(machine -> AddressChoice.privateAddresses(machine.facts()).stream().limit(1)
+            .map(unused -> machine.facts().name() + " will send unencrypted task traffic from its public address, not from "
+                + unused + ": if all nodes can reach that one, set " + AddressChoice.FLAG.name()))
+        .toList();
   }
 
   /** Nodes that are not named cannot be inspected, but are probably set up alike. */

@@ -144,6 +144,8 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
 
   private void requireInstallable(MachineFacts machine) {
     require(machine.hasSystemd(), "does not run systemd");
+    require(!machine.hasSnapDocker(), "has Docker as a snap, which may not use swarmd's socket: save its volumes, and run "
+        + "'snap remove docker' there");
     require(!machine.hasCustomStart(), "its swarmd runs outside systemd, or /etc/swarmd/swarmd.conf makes it enter a swarm: "
         + "stop it, and keep '--listen-engine-api fd://' without '--join-addr'");
     boolean hasSwarmd = ServerPackage.isRecent(machine.version());

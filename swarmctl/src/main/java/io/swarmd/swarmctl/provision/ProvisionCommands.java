@@ -47,7 +47,7 @@ public final class ProvisionCommands {
     Flag managers =
         Flag.unsigned(MANAGERS, "", "number of managers, taken from the first machines; by default 3 if possible, else 1");
     return Command.of("create", "Set up machines over ssh as a new swarm", MACHINES, SOME_MACHINES,
-        List.of(AddressChoice.FLAG, DRY_RUN, managers, SwarmContext.NAME, PACKAGE, YES),
+        List.of(AddressChoice.FLAG, AddressPools.FLAG, DRY_RUN, managers, SwarmContext.NAME, PACKAGE, YES),
         in -> new ProvisionCommands(in).create());
   }
 
@@ -74,6 +74,7 @@ public final class ProvisionCommands {
   }
 
   private void create() {
+    AddressPools pools = AddressPools.parse(in.list(AddressPools.FLAG.name()));
     SwarmContext context = SwarmContext.of(in);
     try (Machines machines = new Machines(in)) {
       List<MachineFacts> facts = machines.inspect(targets);
@@ -85,9 +86,10 @@ public final class ProvisionCommands {
 
       Invocation manager = in.at(Destination.HOST + first.target().url());
       SwarmFacts swarm = existing.isPresent() ? SwarmFacts.read(manager) : SwarmFacts.NONE;
+      pools.requireSameAs(swarm);
       Plan plan = new Planner(facts, swarm, packages, addresses).create(managers);
       if (isApproved(plan, "Context: " + context.name() + ", for " + context.host(plan, first.target()), machines)) {
-        new Setup(machines, plan, manager).apply();
+        new Setup(machines, plan, pools, manager).apply();
         context.saveAndUse(plan, first.target());
         machines.shell(first).call("finish");
         in.out().println("The swarm is ready. The current context is now " + context.name() + ".");
@@ -105,7 +107,7 @@ public final class ProvisionCommands {
       SwarmFacts swarm = SwarmFacts.read(in);
       Plan plan = new Planner(facts, swarm, packages, addresses).add(managers);
       if (isApproved(plan, "Swarm: " + swarm.id() + ", at " + swarm.joinAddress(), machines)) {
-        new Setup(machines, plan, in).apply();
+        new Setup(machines, plan, AddressPools.DEFAULT, in).apply();
         in.out().println(targets.size() == 1 ? "The node is ready." : "The nodes are ready.");
       }
     }

@@ -36,13 +36,15 @@ final class Setup {
 
   private final Machines machines;
   private final Plan plan;
+  private final AddressPools pools;
   private final Invocation manager;
   private final Map<SshTarget, String> nodeIds = new ConcurrentHashMap<>();
 
   /** @param manager connects on first use, when the swarm exists */
-  Setup(Machines machines, Plan plan, Invocation manager) {
+  Setup(Machines machines, Plan plan, AddressPools pools, Invocation manager) {
     this.machines = machines;
     this.plan = plan;
+    this.pools = pools;
     this.manager = manager;
     plan.machines().forEach(machine -> nodeIds.put(machine.facts().target(), machine.facts().nodeId()));
   }
@@ -103,7 +105,8 @@ final class Setup {
   private void init(MachinePlan machine) {
     requirePassed(machine, List.of(""));
     report(machine, "creating the swarm");
-    nodeIds.put(machine.facts().target(), shell(machine).call("init", "{" + addressFields(machine) + "}").text("node"));
+    String request = "{" + addressFields(machine) + pools.requestFields() + "}";
+    nodeIds.put(machine.facts().target(), shell(machine).call("init", request).text("node"));
   }
 
   private void join(MachinePlan machine, SwarmFacts swarm) {

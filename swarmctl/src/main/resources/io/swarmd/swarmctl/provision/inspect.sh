@@ -11,6 +11,9 @@ inspect() {
   ip -o address show up scope global | while read -r _ interface _ address rest; do
     [[ $rest =~ temporary|deprecated ]] || reply address "$interface $address"
   done
+  { ip -o -4 route show; ip -o -6 route show || true; } 2> /dev/null | while read -r destination rest; do
+    [[ ! " $rest" =~ \ dev\ ([^ ]+) ]] || reply route "${BASH_REMATCH[1]} $destination"
+  done
   if is_active firewalld; then
     reply firewall firewalld
   elif [[ $(ufw status 2> /dev/null) = *'Status: active'* ]]; then
@@ -27,7 +30,8 @@ inspect() {
 }
 
 inspect_engine() {
-  if is_half_installed docker.io || ! { has dockerd || has podman || [ -d /snap/docker ]; }; then
+  [ ! -e /snap/docker/current ] || reply snap-docker yes
+  if is_half_installed docker.io || ! { has dockerd || has podman; }; then
     reply missing docker.io
   elif [ "$(package_status docker.io)" = installed ] && { ! has docker || is_half_installed docker-cli; }; then
     reply missing docker-cli

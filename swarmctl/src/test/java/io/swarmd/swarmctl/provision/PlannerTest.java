@@ -89,6 +89,7 @@ class PlannerTest {
       distribution=fedora 42             | runs fedora 42, but
       free-mib=9000,999                  | has 999 MiB free in /usr or /var, but the installation needs 1000
       free-mib=499;missing=              | has 499 MiB free in /usr or /var, but the installation needs 500
+      snap-docker=yes                    | has Docker as a snap
       systemd=                           | does not run systemd
       address=docker0 172.17.0.1/16      | has no address
       address=eth0 198.51.100.2/24       | another machine also has the address""")
@@ -186,5 +187,27 @@ class PlannerTest {
     advertised = Stream.ofNullable(flag).toList();
     assertThat(planner(machine(1, facts), machine(2, facts)).create(DEFAULT).machines().getFirst().address())
         .hasToString(address);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      2 | /32;route=eth0 default,eth1 10.0.0.0/16,eth1 10.0.0.254 | 10.0.0.1
+      1 | /32;route=eth1 10.0.0.0/16                              | 10.0.0.1
+      1 | /20                                                     | 10.0.0.1
+      1 | /32                                                     | 198.51.100.1
+      2 | /32;route=eth0 10.0.0.0/16,eth1 0.0.0.0/1               | 198.51.100.1""")
+  void usesARoutedPrivateNetworkOrWarns(int count, String facts, String address) {
+    Plan plan = planner(IntStream.rangeClosed(1, count)
+        .mapToObj(at -> machine(at, "firewall=ufw;address=eth0 198.51.100.#/32,eth1 10.0.0.#" + facts))
+        .toArray(MachineFacts[]::new)).create(DEFAULT);
+
+    assertThat(plan.machines().getFirst().address()).hasToString(address);
+    assertThat(plan.warnings()).filteredOn(text -> text.contains("10.0.0.1 on eth1")).hasSize(address.startsWith("10.") ? 0 : 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10.9.0.0", "10.9.0.0/24", "fd00::/16", "0.0.0.0/0"})
+  void rejectsUnusablePools(String pool) {
+    assertThatThrownBy(() -> AddressPools.parse(List.of(pool))).hasMessageContaining("--default-addr-pool");
   }
 }

@@ -63,6 +63,8 @@ class BareServersTest {
       Machine.onHost("swarmd/packaging/client/build", directory);
     }
     Machine.onHost("swarmd/packaging/test/bare-servers", System.getProperty("packages", directory.toString()), 1, 2, 3, 4);
+    Machine.onHost("swarmd/packaging/test/machines", "private", 1, 2, 3, 4);
+    LAPTOP.run("nft 'table ip client { chain input { type filter hook input priority 0; ip protocol icmp drop; }; }'");
     Path shopRoot = Files.createDirectories(Checkout.file("target/shop")).resolve("root.tar");
     if (Files.notExists(shopRoot)) {
       Machine.onHost("docs/examples/shop/images/make", "root", shopRoot.resolveSibling("draft.tar"));
@@ -143,6 +145,7 @@ class BareServersTest {
         shop/images/make build /srv/shop-root.tar
         """);
     assertThat(type(PAGE.block("curl"))).contains("\"version\":\"1\"");
+    assertThat(type("docker network inspect -f '{{.IPAM.Config}}' $(docker network ls -qf name=shop)")).contains("10.1.0.0/24");
   }
 
   @Test
@@ -216,10 +219,10 @@ class BareServersTest {
     assertThat(SPARE.run("rm /etc/dpkg/dpkg.cfg.d/crash; dpkg --audit || true")).contains("not yet configured");
 
     // A node that could not reach all managers, or the tasks of others, would still be listed as ready.
-    SECOND.run("ufw default allow; ufw deny from 198.51.100.5 to any port 2377; ufw --force enable");
-    assertThat(fails("swarmctl node add -y admin@m4")).contains("198.51.100.3:2377 cannot be reached", "if other nodes also");
-    SECOND.run("ufw --force delete 1; ufw deny from 198.51.100.5 to any port 4789");
-    assertThat(fails("swarmctl node add -y admin@m4")).contains("overlay traffic does not get to 198.51.100.3");
+    SECOND.run("ufw default allow; ufw deny from 10.0.0.5 to any port 2377; ufw --force enable");
+    assertThat(fails("swarmctl node add -y admin@m4")).contains("10.0.0.3:2377 cannot be reached", "if other nodes also");
+    SECOND.run("ufw --force delete 1; ufw deny from 10.0.0.5 to any port 4789");
+    assertThat(fails("swarmctl node add -y admin@m4")).contains("overlay traffic does not get to 10.0.0.3");
     SECOND.run("ufw --force delete 1");
 
     type(SETUP.block("admin@w1").replace("admin@w1 admin@w2:2222", "-y admin@m4:22"));
@@ -232,6 +235,43 @@ class BareServersTest {
 
   @Test
   @Order(9)
+  @Tag("on-change")
+  void aNodeWaitsForItsPrivateInterface() {
+    SPARE.run("systemctl stop swarmd; rm /etc/systemd/network/private.network; networkctl reload; ip address flush eth1; "
+        + "systemctl start --no-block swarmd");
+    assertThat(SPARE.attempt("swarmd check").text()).contains("no interface has its data path address 10.0.0.5");
+    SPARE.awaitSuccess("journalctl -u swarmd | grep 'no interface of this node has the address 10.0.0.5'");
+
+    Machine.onHost("swarmd/packaging/test/machines", "private", 4);
+
+    FIRST.awaitSuccess("docker node ls | grep 'm4 *Ready' && ! swarmctl status | grep 'Network problem'");
+    assertThat(type("docker node inspect m4")).contains("\"swarmd.network.address\": \"10.0.0.5\"");
+    assertThat(SPARE.run("journalctl -u swarmd")).doesNotContain("198.51.100.5");
+  }
+
+  @Test
+  @Order(10)
+  @Tag("on-change")
+  void followingTheAdviceEndsAnOverlap() {
+    String deploy = """
+        cat > old.yml << 'END'
+        services: {web: {image: web, command: [/bin/busybox, httpd, -fh, /], stop_signal: SIGKILL, ports: ["8099:80"]}}
+        networks: {default: %s}
+        END
+        swarmctl stack deploy --wait-stable --resolve-image never -c old.yml old
+        """;
+    FIRST.run("tar -cC /usr bin/busybox | docker import - web");
+    type(deploy.formatted("{ipam: {config: [{subnet: 10.0.1.0/24}]}}"));
+    assertThat(type("swarmctl status || true")).contains("old_default", "overlaps the route 10.0.0.0/16");
+
+    type(deploy.formatted("{name: old_net}"));
+
+    FIRST.awaitSuccess("docker network rm old_default; ! swarmctl status | grep overlaps");
+    type("curl -sSf -m 20 -o /dev/null m1:8099/bin/busybox; swarmctl stack rm old");
+  }
+
+  @Test
+  @Order(11)
   @Tag("on-change")
   void theManualReplacesReinstalledManager() throws IOException {
     FIRST.run("systemctl kill -s KILL swarmd; dpkg --purge swarmd; rm -rf /var/lib/swarmd /etc/swarmd");
