@@ -229,14 +229,25 @@ public final class ManagerSupervisor implements AutoCloseable {
       return;
     }
     if (cause instanceof MemberRemovedException) {
-      log.info("this node was removed from the managers");
-      removedCertificate = Optional.of(certificate());
-      stop();
-      data.erase();
-      callbacks.removed().run();
+      memberRemoved();
     } else if (!recover(cause)) {
       diskFailed(cause);
     }
+  }
+
+  /** A repair removes its own member, whose store may have writes that no other has. */
+  private void memberRemoved() {
+    Optional<IOException> fault = recovery.interrupted();
+    if (fault.isPresent()) {
+      stop();
+      repair(fault.get(), 1);
+      return;
+    }
+    log.info("this node was removed from the managers");
+    removedCertificate = Optional.of(certificate());
+    stop();
+    data.erase();
+    callbacks.removed().run();
   }
 
   private void diskFailed(Throwable cause) {

@@ -24,6 +24,11 @@ public record RaftDirectories(Path root) {
     return root.resolve("raft");
   }
 
+  /** Holds the fault from just before the member is removed. */
+  Path leaving() {
+    return current().resolve("leaving");
+  }
+
   Path lastRepair() {
     return root.resolve("raft-repair");
   }

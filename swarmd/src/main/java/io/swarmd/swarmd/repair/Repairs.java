@@ -24,6 +24,9 @@ public interface Repairs {
    */
   Optional<String> rejoin(IOException fault) throws IOException;
 
+  /** The fault of a {@link #rejoin} that may have removed the member, but has not set its store aside. */
+  Optional<IOException> interrupted();
+
   /** Stores the description of a repair, so that it is still reported after a restart. */
   void save(String result) throws IOException;
 

@@ -55,6 +55,11 @@ public final class StoreRecovery {
     return mayRepair(fault) && begin(repairs.rejoin(fault), fault);
   }
 
+  /** See {@link Repairs#interrupted}. */
+  public Optional<IOException> interrupted() {
+    return repairs.interrupted();
+  }
+
   private boolean mayRepair(IOException fault) {
     if (recentRepairs >= MAX_REPAIRS) {
       stopped(Kind.DISK_FAILURE, "the manager is stopped for up to an hour, as its store keeps failing: " + fault.getMessage());

@@ -11,6 +11,7 @@ import io.swarmd.api.NodeRole;
 import io.swarmd.api.RaftMember;
 import io.swarmd.api.RaftMembershipGrpc;
 import io.swarmd.identity.IdentityException;
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
@@ -25,7 +26,9 @@ import io.swarmd.raftstore.transport.PeerId;
 import io.swarmd.store.entry.EntryFormatException;
 import io.swarmd.swarmd.failure.FailureMessage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -109,7 +112,7 @@ public record StoreRepairs(Environment environment, RaftDirectories directories,
       // A follower answers this call itself, and lists every member as reachable.
       Optional<ManagerStatus> leader = call(manager.address(), StoreRepairs::listManagers).stream().map(Node::getManagerStatus)
           .filter(ManagerStatus::getLeader).findFirst();
-      if (leader.isPresent() && call(leader.get().getAddr(), this::leave)) {
+      if (leader.isPresent() && leave(leader.get().getAddr(), fault)) {
         return Optional.of("replaced from the other managers" + setAside());
       }
     } catch (StatusRuntimeException failure) {
@@ -135,19 +138,33 @@ public record StoreRepairs(Environment environment, RaftDirectories directories,
   }
 
   /** The leader checks the quorum again, and the removal succeeds only if a majority commits it. */
-  private boolean leave(ManagedChannel channel) {
-    List<Node> nodes = listManagers(channel);
+  private boolean leave(String leader, IOException fault) throws IOException {
+    List<Node> nodes = call(leader, StoreRepairs::listManagers);
     if (!MajorityRule.allowsRepair(nodes, nodeId())) {
       return false;
+    }
+    if (Files.isDirectory(directories.current())) {
+      DurableFile.write(directories.leaving(), fault.getMessage().getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
     }
     for (Node node : nodes) {
       long raftId = node.getManagerStatus().getRaftId();
       if (node.getId().equals(nodeId()) && raftId != 0) {
-        var _ = RaftMembershipGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-            .leave(LeaveRequest.newBuilder().setNode(RaftMember.newBuilder().setRaftId(raftId)).build());
+        call(leader, channel -> RaftMembershipGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .leave(LeaveRequest.newBuilder().setNode(RaftMember.newBuilder().setRaftId(raftId)).build()));
       }
     }
     return true;
+  }
+
+  @Override
+  public Optional<IOException> interrupted() {
+    try {
+      return Optional.of(new IOException(Files.readString(directories.leaving())));
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    } catch (IOException unreadable) {
+      return Optional.of(unreadable);
+    }
   }
 
   @Override

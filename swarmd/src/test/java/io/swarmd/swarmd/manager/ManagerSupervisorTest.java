@@ -59,12 +59,18 @@ class ManagerSupervisorTest {
   private boolean hasRoom;
 
   private boolean hasMajority;
+  private Optional<IOException> interrupted = Optional.empty();
   private final Repairs repairs = new Repairs() {
     private Optional<Saved> saved = Optional.empty();
 
     @Override
     public void save(String result) {
       saved = Optional.of(new Saved(result, Duration.ofMinutes(50)));
+    }
+
+    @Override
+    public Optional<IOException> interrupted() {
+      return interrupted;
     }
 
     @Override
@@ -265,6 +271,20 @@ class ManagerSupervisorTest {
 
     environment.runFor(Duration.ofMinutes(2));
     assertThat(condition()).isEmpty();
+  }
+
+  @Test
+  void aRepairThatHasRemovedItsMemberContinuesAndErasesNothing() throws IOException {
+    hasMajority = true;
+    interrupted = Optional.of(new IOException("rolled back"));
+    renewed(Role.MANAGER);
+    begun(true);
+    giveMembersData();
+    launched.getLast().failed.accept(new MemberRemovedException());
+    environment.runFor(Duration.ofSeconds(2));
+    assertThat(seen).containsExactly("start", "stop", "start");
+    assertThat(condition()).contains(ManagerCondition.Kind.REPAIRING);
+    assertThat(directory.resolve("raft")).isNotEmptyDirectory();
   }
 
   @Test
