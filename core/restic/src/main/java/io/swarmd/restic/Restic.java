@@ -77,30 +77,32 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
   /** restic exited with an error. */
   public static final class Failure extends IOException {
 
+    static final int INCOMPLETE = 3;
     private static final long serialVersionUID = 1;
 
     private final int exitCode;
-    private final String errors;
+    private final boolean hasReadErrors;
     private final Reason reason;
 
-    Failure(String message, int exitCode, String errors, Reason reason) {
+    Failure(String message, int exitCode, boolean hasReadErrors, Reason reason) {
       super(message);
       this.reason = reason;
       this.exitCode = exitCode;
-      this.errors = errors;
-    }
-
-    public int exitCode() {
-      return exitCode;
+      this.hasReadErrors = hasReadErrors;
     }
 
     public Reason reason() {
       return reason;
     }
 
-    /** The end of its standard error, without keys. */
-    public String errors() {
-      return errors;
+    /** Whether a backup has saved what it could read. */
+    public boolean isIncomplete() {
+      return exitCode == INCOMPLETE;
+    }
+
+    /** Whether a backup lacks only files that were deleted while it ran. */
+    public boolean onlyFilesVanished() {
+      return isIncomplete() && !hasReadErrors;
     }
   }
 

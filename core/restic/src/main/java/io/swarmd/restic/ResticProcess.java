@@ -42,6 +42,7 @@ final class ResticProcess {
   /** Whether restic waits for the writer of its input or the reader of its output, and not for the target. */
   private volatile boolean blockedOnPipe;
   private boolean hasOutput;
+  private final ReadErrors readErrors = new ReadErrors();
   private volatile Optional<String> abortReason = Optional.empty();
   private volatile Restic.Reason reason = Restic.Reason.OTHER;
 
@@ -223,6 +224,7 @@ final class ResticProcess {
           // Newer versions would retry a missing bucket for 15 minutes.
           process.toHandle().destroyForcibly();
         }
+        readErrors.add(line);
         String shown = restic.withoutKeys(line);
         errors.append(shown).append('\n').delete(0, Math.max(0, errors.length() - MAX_STDERR_LENGTH));
         refusals.persistentError(shown, Duration.ofNanos(System.nanoTime())).filter(_ -> abortReason.isEmpty())
@@ -291,11 +293,14 @@ final class ResticProcess {
     }
     if (exitCode != 0) {
       throw new Restic.Failure("target " + restic.target().getName() + ": " + failureMessage(exitCode), exitCode,
-          errors.toString(), reason);
+          readErrors.first().isPresent(), reason);
     }
   }
 
   private String failureMessage(int exitCode) {
+    if (exitCode == Restic.Failure.INCOMPLETE && readErrors.first().isPresent()) {
+      return shortened(restic.withoutKeys(readErrors.first().get()));
+    }
     String repository = restic.target().getRepository();
     return switch (reason) {
       case NO_REPOSITORY -> "there is no repository at " + repository

@@ -30,8 +30,6 @@ import org.slf4j.LoggerFactory;
 final class VolumeUploads {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeUploads.class);
-  /** restic has saved what it could read. */
-  private static final int INCOMPLETE = 3;
 
   private record PreUpload(Timestamp runBegan, String snapshot, Instant began) {}
 
@@ -115,7 +113,7 @@ final class VolumeUploads {
       // The volume may have been pruned while restic read it.
       requireClaimed(call);
       Optional<Restic.Failure> unread =
-          upload.unread().filter(failure -> BackupLabels.stopsTasks(call.getRun().getPlan()) || !onlyFilesVanished(failure));
+          upload.unread().filter(failure -> BackupLabels.stopsTasks(call.getRun().getPlan()) || !failure.onlyFilesVanished());
       if (unread.isPresent()) {
         throw unread.get();
       }
@@ -123,10 +121,6 @@ final class VolumeUploads {
       restic.run("forget", upload.snapshot());
       throw incomplete;
     }
-  }
-
-  private static boolean onlyFilesVanished(Restic.Failure failure) {
-    return failure.errors().lines().allMatch(line -> line.startsWith("Warning: ") || line.contains("no such file or directory"));
   }
 
   /** Runs from the parent of the files, to include the owner and mode of the volume's root. */
@@ -139,7 +133,7 @@ final class VolumeUploads {
     try {
       restic.run(directory, output, arguments);
     } catch (Restic.Failure failure) {
-      return new Upload(Restic.savedSnapshot(output).filter(_ -> failure.exitCode() == INCOMPLETE).orElseThrow(() -> failure),
+      return new Upload(Restic.savedSnapshot(output).filter(_ -> failure.isIncomplete()).orElseThrow(() -> failure),
           Optional.of(failure));
     }
     return new Upload(Restic.savedSnapshot(output).orElseThrow(() -> new IOException("restic reported no snapshot")),
