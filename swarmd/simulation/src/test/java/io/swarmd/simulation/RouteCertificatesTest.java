@@ -55,6 +55,25 @@ class RouteCertificatesTest extends RoutedCluster {
   }
 
   @Test
+  void hostWithADeadServerIsRetriedHourlyForAWeek() {
+    cluster.acme().setReach(HOST, Reachability.PROXY, "192.0.2.3 (timeout)");
+    cluster.acme().passChallenges(false, false);
+    deploy();
+    advance(Duration.ofHours(2));
+    electAnother(Duration.ofHours(2));
+    assertThat(cluster.acme().orders()).extracting(at -> Duration.between(cluster.acme().orders().getFirst(), at).toMinutes())
+        .containsExactly(0L, 1L, 11L, 71L, 131L, 191L);
+    assertThat(status().getProblem()).containsOnlyOnce("192.0.2.3 (timeout)");
+
+    advance(Duration.ofDays(8));
+    assertThat(cluster.acme().orders()).hasSize(170);
+    cluster.acme().passChallenges(true, false);
+    advance(Duration.ofDays(1));
+    assertThat(status().getProblem()).isEmpty();
+    assertThat(stored().getFailingAddressesList()).isEmpty();
+  }
+
+  @Test
   @Tag("routes-22")
   void nextLeaderFinishesTheSameOrder() {
     deploy();

@@ -122,6 +122,7 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(HostCertificate.getDescriptor(), "dns_fallback", Release.FIFTH),
       write(HostCertificate.getDescriptor(), "scheduled_try", Release.FIFTH),
       write(HostCertificate.getDescriptor(), "limited_until", Release.FIFTH),
+      write(HostCertificate.getDescriptor(), "failing_addresses", Release.SIXTH),
       write(DoorSettings.getDescriptor(), "route_health_path", Release.FIFTH),
       write(DoorSettings.getDescriptor(), "proxy_protocol_from", Release.FIFTH),
       write(NodeStatus.getDescriptor(), "held", Release.FIFTH),

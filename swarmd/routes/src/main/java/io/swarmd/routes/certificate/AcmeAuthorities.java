@@ -15,7 +15,6 @@ import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.RouteSecrets;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Account;
-import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import java.io.IOException;
 import java.net.URI;
@@ -117,7 +116,7 @@ public final class AcmeAuthorities implements HostAuthorities {
   }
 
   @Override
-  public CompletableFuture<Reachability> checkReachability(Account account, String host) {
+  public CompletableFuture<Probe> checkReachability(Account account, String host) {
     return call(account, () -> HostRequests.checkReachability(host, account.keys().getThumbprint()));
   }
 

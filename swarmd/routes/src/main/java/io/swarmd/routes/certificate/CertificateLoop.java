@@ -15,6 +15,7 @@ import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Account;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
+import io.swarmd.routes.certificate.HostAuthorities.Probe;
 import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import io.swarmd.store.Change;
@@ -87,7 +88,7 @@ public final class CertificateLoop extends Reconciler<String> {
     /** Written until the secret's version changes. If another writer changed it, the step is repeated. */
     Optional<HostCertificate> result = Optional.empty();
     long resultVersion;
-    Optional<Reachability> reach = Optional.empty();
+    Optional<Probe> reach = Optional.empty();
     Instant polledAt = Instant.EPOCH;
     Instant pollAt = Instant.EPOCH;
     Duration pollDelay = MIN_POLL_INTERVAL;
@@ -370,7 +371,8 @@ public final class CertificateLoop extends Reconciler<String> {
       });
     }
 
-    private void orderIfReached(Reachability reach) {
+    private void orderIfReached(Probe probe) {
+      Reachability reach = probe.reach();
       if (!OrderRules.shouldOrder(stored, reach, now)) {
         progress.reach = Optional.empty();
         HostCertificate next = OrderRules.unreached(stored, reach, now);
@@ -381,7 +383,7 @@ public final class CertificateLoop extends Reconciler<String> {
           store(name, ProxySecrets.idOf(name), next, view);
         }
         enqueueAt(name, progress.pollAt);
-      } else if (order(stored.toBuilder().setUnreached(reach != Reachability.PROXY).build())) {
+      } else if (order(OrderRules.probed(stored, probe))) {
         progress.reach = Optional.empty();
       }
     }

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,8 +16,11 @@ public interface HostAuthorities {
   /** The swarm's account at the configured CA. */
   record Account(DoorSettings settings, DoorKeys keys) {}
 
-  /** The result of probing a host name. */
+  /** Whether any address of a host name leads to a proxy. */
   enum Reachability { NO_ADDRESS, NO_PROXY, PROXY }
+
+  /** @param failingAddresses those without a proxy, each with its reason; empty unless another address has one */
+  record Probe(Reachability reach, List<String> failingAddresses) {}
 
   /** @param delay DNS propagation time before the CA may check the records */
   record Order(String url, String key, Duration delay) {}
@@ -72,8 +76,8 @@ public interface HostAuthorities {
   /** Signs with the swarm's own CA. */
   IssuedChain signLocally(DoorKeys keys, String host, Instant now);
 
-  /** Requests a challenge from the host, as the CA would. */
-  CompletableFuture<Reachability> checkReachability(Account account, String host);
+  /** Requests a challenge from each address of the host, as the CA may pick any. */
+  CompletableFuture<Probe> checkReachability(Account account, String host);
 
   /** Creates an order that replaces the stored certificate. Nothing is issued before {@link #finish}. */
   CompletableFuture<Order> order(Account account, HostCertificate stored);

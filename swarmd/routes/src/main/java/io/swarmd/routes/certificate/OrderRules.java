@@ -7,6 +7,7 @@ import io.swarmd.model.route.HostNames;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Failure;
 import io.swarmd.routes.certificate.HostAuthorities.Order;
+import io.swarmd.routes.certificate.HostAuthorities.Probe;
 import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import io.swarmd.store.route.RouteHost;
@@ -25,6 +26,9 @@ public final class OrderRules {
   /** Let's Encrypt allows five failures an hour for a name. */
   private static final List<Duration> BACKOFF =
       List.of(Duration.ofMinutes(1), Duration.ofMinutes(10), Duration.ofMinutes(100), Duration.ofDays(1));
+  private static final Duration PARTIAL_OUTAGE_BACKOFF = Duration.ofHours(1);
+  /** A week. Let's Encrypt suspends a name that keeps failing for much longer. */
+  private static final int MAX_HOURLY_FAILURES = 7 * 24;
   private static final Duration ORDER_TIMEOUT = Duration.ofHours(1);
   private static final Duration MAX_RATE_LIMIT_DELAY = Duration.ofDays(8);
   private static final Duration SHORT_LIFETIME = Duration.ofDays(10);
@@ -79,11 +83,16 @@ public final class OrderRules {
   static HostCertificate unreached(HostCertificate stored, Reachability reach, Instant now) {
     String host = stored.getHost();
     if (reach == Reachability.NO_ADDRESS) {
-      return stored.toBuilder().clearNextTry().setUnreached(true)
+      return stored.toBuilder().clearNextTry().setUnreached(true).clearFailingAddresses()
           .setError(host + " has no address: point its A or AAAA record at the swarm's nodes").build();
     }
     return stored.hasNextTry() ? stored : stored.toBuilder().setNextTry(WireTime.timestamp(now.plus(BACKOFF.getFirst())))
         .setError("port 80 of " + host + " does not reach a proxy: check its DNS record and firewalls").build();
+  }
+
+  static HostCertificate probed(HostCertificate stored, Probe probe) {
+    return stored.toBuilder().setUnreached(probe.reach() != Reachability.PROXY).clearFailingAddresses()
+        .addAllFailingAddresses(probe.failingAddresses()).build();
   }
 
   static HostCertificate ordered(HostCertificate stored, Order order, Instant now) {
@@ -105,7 +114,7 @@ public final class OrderRules {
   /** Forgets the order in progress and all failures. */
   static HostCertificate.Builder withoutAttempt(HostCertificate stored) {
     return stored.toBuilder().clearOrderUrl().clearOrderKey().clearFailures().clearError().clearNextTry().clearScheduledTry()
-        .clearRateLimited().clearLimitedUntil().clearUnreached().clearDnsFallback();
+        .clearRateLimited().clearLimitedUntil().clearUnreached().clearDnsFallback().clearFailingAddresses();
   }
 
   static boolean usesDns(HostCertificate stored, DoorSettings settings) {
@@ -126,7 +135,12 @@ public final class OrderRules {
   /** A failed manual retry leaves the schedule as it was. */
   static HostCertificate failed(HostCertificate stored, Failure failure, Instant now) {
     boolean isManual = stored.hasScheduledTry() && now.isBefore(WireTime.instant(stored.getScheduledTry()));
-    Instant usual = isManual ? WireTime.instant(stored.getScheduledTry()) : now.plus(backoff(stored, now));
+    // The CA may pick a working address next time.
+    boolean isPartialOutage = stored.getFailingAddressesCount() > 0
+        && (failure instanceof HostAuthorities.ChallengeFailure || stored.getDnsFallback());
+    Duration delay = isPartialOutage && stored.getFailures() < MAX_HOURLY_FAILURES
+        ? Collections.min(List.of(backoff(stored, now), PARTIAL_OUTAGE_BACKOFF)) : backoff(stored, now);
+    Instant usual = isManual ? WireTime.instant(stored.getScheduledTry()) : now.plus(delay);
     Optional<Instant> limit = failure.retryAt().map(named -> Collections.min(List.of(named, now.plus(MAX_RATE_LIMIT_DELAY))));
     HostCertificate.Builder failed = stored.toBuilder().setFailures(stored.getFailures() + (isManual ? 0 : 1))
         .setError(failure.getMessage()).setNextTry(WireTime.timestamp(limit.filter(usual::isBefore).orElse(usual)))
@@ -137,6 +151,10 @@ public final class OrderRules {
     }
     if (stored.getDnsFallback()) {
       failed.setError(stored.getError() + "; DNS-01 failed too: " + failure.getMessage());
+    }
+    if (isPartialOutage) {
+      failed.setError(failed.getError() + "; the leader reached no proxy at "
+          + String.join(", ", stored.getFailingAddressesList()) + ": check those servers, or remove their DNS records");
     }
     return failed.clearOrderUrl().clearOrderKey().clearDnsFallback().build();
   }

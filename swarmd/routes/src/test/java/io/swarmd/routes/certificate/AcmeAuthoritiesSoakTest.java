@@ -12,6 +12,7 @@ import io.swarmd.http.OutboundClient;
 import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.certificate.HostAuthorities.Account;
+import io.swarmd.routes.certificate.HostAuthorities.Probe;
 import io.swarmd.routes.certificate.HostAuthorities.Window;
 import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.engine.Output;
@@ -52,6 +53,7 @@ class AcmeAuthoritiesSoakTest {
   @TempDir
   private Path directory;
   private String records;
+  private final int httpPort = Ports.free();
   private Account anonymous;
 
   @BeforeEach
@@ -64,7 +66,7 @@ class AcmeAuthoritiesSoakTest {
     Files.writeString(directory.resolve("pebble.json"), """
         {"pebble": {"listenAddress": "%s", "certificate": "crt", "privateKey": "key", "retryAfter": {"authz": 1, "order": 1},
           "httpPort": %d, "externalAccountBindingRequired": true, "externalAccountMACKeys": {"shop": "%s"}}}"""
-        .formatted(address, Ports.free(), KEY));
+        .formatted(address, httpPort, KEY));
     start("pebble-challtestsrv", "-dnsserver", names, "-management", records, "-http01=", "-https01=", "-tlsalpn01=", "-doh=");
     start("pebble", "-config", "pebble.json", "-dnsserver", names);
     await().atMost(TIMEOUT).ignoreExceptions().until(() -> run("curl", "-sfk", "https://" + address + "/dir") != null);
@@ -126,6 +128,32 @@ class AcmeAuthoritiesSoakTest {
       assertThat(actions).containsExactly("/present", "/cleanup");
     } finally {
       hook.stop(0);
+    }
+  }
+
+  @Test
+  void deadServerIsNamedAndTheNextOrderMayPickAnother() throws Exception {
+    Account account = bound(KEY);
+    String thumbprint = account.keys().getThumbprint();
+    HttpServer proxy = HostRequestsTest.proxy("127.0.0.1", httpPort, thumbprint);
+    try {
+      Probe probe = HostRequests.probe(HostRequestsTest.HOST,
+          List.of(proxy.getAddress(), new InetSocketAddress("127.0.0.2", httpPort)), thumbprint, TIMEOUT);
+      HostCertificate probed = OrderRules.probed(HostCertificate.newBuilder().setHost(HostRequestsTest.HOST).setFailures(5)
+          .setAcmeUrl(account.settings().getAcmeUrl()).build(), probe);
+      run("curl", "-sf", "-d", "{\"ip\": \"\"}", records + "/set-default-ipv6");
+      run("curl", "-sf", "-d", "{\"ip\": \"127.0.0.2\"}", records + "/set-default-ipv4");
+
+      assertThatThrownBy(() -> obtain(account, probed)).cause().isInstanceOfSatisfying(HostAuthorities.Failure.class, failure -> {
+        HostCertificate failed = OrderRules.failed(probed, failure, Instant.EPOCH);
+        assertThat(failed.getError()).contains("no proxy at 127.0.0.2 (connection refused)");
+        assertThat(WireTime.instant(failed.getNextTry())).isEqualTo(Instant.EPOCH.plus(Duration.ofHours(1)));
+      });
+
+      run("curl", "-sf", "-d", "{\"ip\": \"127.0.0.1\"}", records + "/set-default-ipv4");
+      assertThat(obtain(account, probed).getPem()).isNotEmpty();
+    } finally {
+      proxy.stop(0);
     }
   }
 

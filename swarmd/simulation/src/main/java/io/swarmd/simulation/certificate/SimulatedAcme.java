@@ -26,7 +26,7 @@ public final class SimulatedAcme implements HostAuthorities {
   private static final Duration LATENCY = Duration.ofMillis(300);
 
   private final Environment environment;
-  private final Map<String, Reachability> names = new HashMap<>();
+  private final Map<String, Probe> names = new HashMap<>();
   private final List<Instant> orders = new ArrayList<>();
   /** Keyed by order URL; empty while the CA is processing the order. */
   private final Map<String, Optional<IssuedChain>> issued = new HashMap<>();
@@ -41,8 +41,8 @@ public final class SimulatedAcme implements HostAuthorities {
   }
 
   /** Sets the reachability of a host name. By default it leads to a proxy. */
-  public void setReach(String host, Reachability reach) {
-    names.put(host, reach);
+  public void setReach(String host, Reachability reach, String... failingAddresses) {
+    names.put(host, new Probe(reach, List.of(failingAddresses)));
   }
 
   /** Sets which challenges the CA can validate. */
@@ -86,8 +86,8 @@ public final class SimulatedAcme implements HostAuthorities {
   }
 
   @Override
-  public CompletableFuture<Reachability> checkReachability(Account account, String host) {
-    return CompletableFuture.completedFuture(names.getOrDefault(host, Reachability.PROXY));
+  public CompletableFuture<Probe> checkReachability(Account account, String host) {
+    return CompletableFuture.completedFuture(names.getOrDefault(host, new Probe(Reachability.PROXY, List.of())));
   }
 
   @Override
