@@ -48,6 +48,7 @@ public final class Multiplexer implements Closeable {
   private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
   private int lastId;
   private volatile boolean closed;
+  private volatile Optional<String> violation = Optional.empty();
 
   /** @param connection closing it must interrupt its reads and writes */
   public Multiplexer(Closeable connection) {
@@ -84,11 +85,14 @@ public final class Multiplexer implements Closeable {
         byte kind = in.readByte();
         int id = in.readInt();
         int count = in.readInt();
-        require(kind >= OPEN && kind <= CLOSE && count >= 0 && count <= (kind == DATA ? MAX_FRAME_BYTES : WINDOW));
+        require(kind >= OPEN && kind <= CLOSE, "unknown kind of frame");
+        require(count >= 0 && count <= (kind == DATA ? MAX_FRAME_BYTES : WINDOW), "count out of range");
         byte[] data = new byte[kind == DATA ? count : 0];
         in.readFully(data);
         apply(kind, id, count, data).ifPresent(acceptor);
       }
+    } catch (ProtocolException invalid) {
+      violation = Optional.of("the peer violated the protocol " + PROTOCOL + ": " + invalid.getMessage());
     } catch (IOException ended) {
       // The users of the streams see their end.
     } finally {
@@ -96,12 +100,18 @@ public final class Multiplexer implements Closeable {
     }
   }
 
+  /** Why {@link #receive} closed the connection. Empty if a side closed it normally, or it was lost. */
+  public Optional<String> violation() {
+    return violation;
+  }
+
   /** Returns the stream that the frame opens. */
   private Optional<Substream> apply(byte kind, int id, int count, byte[] data) throws ProtocolException {
     lock.lock();
     try {
-      if (kind == OPEN) {
-        require(!closed && id > lastId && streams.size() < MAX_STREAMS && unsent.size() < MAX_UNSENT_BYTES);
+      if (kind == OPEN && !closed) {
+        require(id > lastId, "stream id reused");
+        require(streams.size() < MAX_STREAMS && unsent.size() < MAX_UNSENT_BYTES, "too many streams");
         lastId = id;
         return Optional.of(streams.computeIfAbsent(id, Substream::new));
       }
@@ -119,9 +129,9 @@ public final class Multiplexer implements Closeable {
     }
   }
 
-  private static void require(boolean isValid) throws ProtocolException {
+  private static void require(boolean isValid, String problem) throws ProtocolException {
     if (!isValid) {
-      throw new ProtocolException("invalid frame");
+      throw new ProtocolException(problem);
     }
   }
 
@@ -195,6 +205,8 @@ public final class Multiplexer implements Closeable {
     /** Bytes that were read since the peer last got credit. */
     private int consumed;
     private boolean ended = closed;
+    /** The violation that ended this stream. */
+    private volatile Optional<String> failure = violation;
 
     private Substream(int id) {
       this.id = id;
@@ -202,19 +214,20 @@ public final class Multiplexer implements Closeable {
 
     private void addData(byte[] data) throws ProtocolException {
       peerCredit -= data.length;
-      require(peerCredit >= 0);
+      require(peerCredit >= 0, "data without credit");
       arrived.writeBytes(data);
       readable.signalAll();
     }
 
     private void addCredit(int count) throws ProtocolException {
       credit += count;
-      require(credit <= WINDOW);
+      require(credit <= WINDOW, "too much credit");
       hasRoom.signalAll();
     }
 
     private void end() {
       ended = true;
+      failure = violation;
       streams.remove(id);
       readable.signalAll();
       hasRoom.signalAll();
@@ -267,6 +280,7 @@ public final class Multiplexer implements Closeable {
             hasRoom.awaitUninterruptibly();
           }
           if (ended) {
+            throwIfFailed();
             throw new EOFException("the stream is closed");
           }
           byte[] data = new byte[Math.min(bytes.remaining(), Math.min(credit, MAX_FRAME_BYTES))];
@@ -280,15 +294,25 @@ public final class Multiplexer implements Closeable {
       }
     }
 
+    private void throwIfFailed() throws ProtocolException {
+      if (failure.isPresent()) {
+        throw new ProtocolException(failure.get());
+      }
+    }
+
     public InputStream input() {
       return new BulkInputStream() {
         @Override
-        public int read(byte[] into, int offset, int length) {
+        public int read(byte[] into, int offset, int length) throws ProtocolException {
           if (length == 0) {
             return 0;
           }
           awaitReadable();
-          return poll(ByteBuffer.wrap(into, offset, length));
+          int count = poll(ByteBuffer.wrap(into, offset, length));
+          if (count < 0) {
+            throwIfFailed();
+          }
+          return count;
         }
       };
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.ProtocolException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -110,6 +111,7 @@ class MultiplexerTest {
     assertThat(reading.input().read()).isNegative();
     assertThatThrownBy(writing::get).hasCauseInstanceOf(EOFException.class);
     assertThat(client.open().input().read()).isNegative();
+    assertThat(client.violation()).isEmpty();
   }
 
   @ParameterizedTest
@@ -121,6 +123,7 @@ class MultiplexerTest {
     new Multiplexer(() -> {}).receive(new ByteArrayInputStream(frames), accepted::add);
 
     assertThat(accepted).hasSize(1);
+    assertThatThrownBy(accepted.element().input()::read).isInstanceOf(ProtocolException.class).hasMessageContaining("violated");
   }
 
   @Test
@@ -132,6 +135,8 @@ class MultiplexerTest {
 
     new Multiplexer(() -> {}).receive(new ByteArrayInputStream(frames.array()), accepted::add);
 
-    assertThat(accepted.take().input().readAllBytes().length).isEqualTo(Multiplexer.WINDOW);
+    InputStream kept = accepted.take().input();
+    kept.skipNBytes(Multiplexer.WINDOW);
+    assertThatThrownBy(kept::read).hasMessageEndingWith("data without credit");
   }
 }

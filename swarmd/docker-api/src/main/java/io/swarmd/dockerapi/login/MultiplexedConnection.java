@@ -14,12 +14,16 @@ import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.util.BufferUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves each stream of a {@link Multiplexer} as an HTTP connection from the same peer. Its requests pass through all handlers,
  * so each is authenticated, authorized and audited like any other.
  */
 final class MultiplexedConnection extends UpgradedConnection {
+
+  private static final Logger log = LoggerFactory.getLogger(MultiplexedConnection.class);
 
   private final Connector connector;
   private final Semaphore freeStreams;
@@ -40,8 +44,14 @@ final class MultiplexedConnection extends UpgradedConnection {
   @Override
   public void onOpen() {
     super.onOpen();
-    Thread.ofVirtual().name("streams-in").start(() -> streams.receive(input(), this::accept));
+    Thread.ofVirtual().name("streams-in").start(this::receive);
     Thread.ofVirtual().name("streams-out").start(() -> streams.send(new SinkOutputStream(this::write)));
+  }
+
+  private void receive() {
+    SocketAddress peer = getEndPoint().getRemoteSocketAddress();
+    streams.receive(input(), this::accept);
+    streams.violation().ifPresent(reason -> log.warn("closed the connection of client {}: {}", peer, reason));
   }
 
   private void accept(Substream stream) {

@@ -16,6 +16,7 @@ import io.swarmd.compose.variables.EnvFile;
 import io.swarmd.gossip.wire.Envelopes;
 import io.swarmd.gossip.wire.Malformed;
 import io.swarmd.http.HttpMessages;
+import io.swarmd.http.Multiplexer;
 import io.swarmd.model.access.PolicyRules;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.route.Route;
@@ -29,13 +30,16 @@ import io.swarmd.swarmctl.command.CommandException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,6 +60,7 @@ public enum Target {
       (AccessPolicy) invokeNonPublic("io.swarmd.swarmctl.access.PolicyFile", "read", input, "policy.yml"))),
   TAR(IOException.class, input ->
       invokeNonPublic("io.swarmd.images.TarFile", "write", new ByteArrayInputStream(input), Path.of("/dev/null"))),
+  MULTIPLEXER(ProtocolException.class, Target::multiplexer),
   GOSSIP(Malformed.class, input -> input.length % 2 == 0 ? Envelopes.datagram(input) : Envelopes.stream(input)),
   HTTP(IOException.class, input -> http(new ByteArrayInputStream(input)));
 
@@ -111,6 +116,21 @@ public enum Target {
         return path.endsWith("compose.yaml") || path.endsWith("b.yaml");
       }
     };
+  }
+
+  /** Every third stream is rejected, as by a busy server. The others must all end with the connection. */
+  private static Object multiplexer(byte[] input) throws IOException {
+    List<Multiplexer.Substream> streams = new ArrayList<>();
+    new Multiplexer(() -> {}).receive(new ByteArrayInputStream(input), stream -> {
+      streams.add(stream);
+      if (streams.size() % 3 == 0) {
+        stream.close();
+      }
+    });
+    for (Multiplexer.Substream stream : streams) {
+      stream.input().transferTo(OutputStream.nullOutputStream());
+    }
+    return streams;
   }
 
   private static Object template(String text) {
