@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Connects the features of a node with its {@link Agent}. A feature may register before the agent exists, or long after it has
@@ -39,7 +40,7 @@ public final class NodeFeatures {
   private volatile Optional<NetworkListener> networks = Optional.empty();
   private volatile Optional<Path> savedLogs = Optional.empty();
   private volatile Optional<Path> measuredState = Optional.empty();
-  private volatile Supplier<Optional<Path>> engineData = Optional::empty;
+  private volatile Supplier<List<Path>> engineData = List::of;
   private volatile Watchdog watchdog = Watchdog.NONE;
   private volatile Supplier<Map<String, String>> labels = Map::of;
   private volatile Predicate<String> keptVolumes = _ -> false;
@@ -82,14 +83,14 @@ public final class NodeFeatures {
     measuredState = Optional.of(stateDirectory);
   }
 
-  /** Includes the disk of images and volumes in the machine's usage. */
-  public void measureEngineDisk(Supplier<Optional<Path>> directory) {
-    engineData = directory;
+  /** Includes the disks of images and volumes in the machine's usage. */
+  public void measureEngineDisks(Supplier<List<Path>> directories) {
+    engineData = directories;
   }
 
   Optional<HostMeter> hostMeter() {
     return measuredState.map(state ->
-        new HostMeter(KernelFiles.OF_MACHINE, () -> List.of(state, engineData.get().orElse(state))));
+        new HostMeter(KernelFiles.OF_MACHINE, () -> Stream.concat(Stream.of(state), engineData.get().stream()).toList()));
   }
 
   /** Adds engine labels to each description of the node. The executor's own labels take precedence. */

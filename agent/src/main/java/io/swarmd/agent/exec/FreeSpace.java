@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Reports the free disk space where tasks keep their files. The value is rounded to large steps, because every change is sent to
@@ -35,10 +36,28 @@ public final class FreeSpace {
    * Adds the free space of a directory's disk to the description. Returns the description unchanged if the space cannot be read.
    */
   public NodeDescription addTo(NodeDescription node, Path directory) {
+    return addTo(node, List.of(directory));
+  }
+
+  /** Reports the least free space among the directories, and the usage of the first one, which holds the images. */
+  public NodeDescription addTo(NodeDescription node, List<Path> directories) {
+    if (directories.isEmpty()) {
+      return node;
+    }
     try {
-      FileStore disk = Files.getFileStore(directory);
+      FileStore disk = Files.getFileStore(directories.getFirst());
       long free = disk.getUsableSpace();
-      NodeDescription described = addTo(node, free, directory.toString());
+      // Directories on one disk must not take turns in the label.
+      Path fullest = directories.getFirst();
+      long least = free;
+      for (Path directory : directories.stream().skip(1).filter(Files::exists).toList()) {
+        FileStore other = Files.getFileStore(directory);
+        if (!other.equals(disk) && other.getUsableSpace() < least) {
+          fullest = directory;
+          least = other.getUsableSpace();
+        }
+      }
+      NodeDescription described = addTo(node, least, fullest.toString());
       return Boolean.getBoolean(NEVER_NEARLY_FULL) ? described
           : addUse(described, disk.getTotalSpace() - disk.getUnallocatedSpace(), free);
     } catch (IOException unseen) {

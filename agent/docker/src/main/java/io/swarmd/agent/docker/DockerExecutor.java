@@ -223,7 +223,7 @@ public final class DockerExecutor implements TaskExecutor {
    * @param networks may pass images directly between nodes
    */
   public DockerExecutor register(NodeFeatures features, TaskNetworks networks) {
-    features.measureEngineDisk(engineInfo::dataDirectory);
+    features.measureEngineDisks(engineInfo::dataDirectories);
     features.withAttachments(this::setAttachments);
     setImages(networks.images(new ManagersImages(features.managers())));
     setVolumes(new ManagersVolumes(features.managers()));

@@ -14,7 +14,7 @@ public final class DiskLabels {
   /** Why the node accepts no new tasks for lack of disk space; absent while it does. */
   public static final String FULL = "swarmd.disk.full";
 
-  /** How full that disk is: {@code 85%}, {@code 90%} or {@code 95%}. Absent while it has more room. */
+  /** How full the disk of images is: {@code 85%}, {@code 90%} or {@code 95%}. Absent while it has more room. */
   public static final String USED = "swarmd.disk.used";
 
   /** As {@link #USED}, for the disk of the state directory. */

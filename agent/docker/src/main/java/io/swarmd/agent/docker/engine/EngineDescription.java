@@ -3,7 +3,6 @@ package io.swarmd.agent.docker.engine;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.model.Info;
-import io.swarmd.agent.exec.FreeSpace;
 import io.swarmd.agent.exec.MachineDescription;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Platform;
@@ -11,7 +10,6 @@ import io.swarmd.api.PluginDescription;
 import io.swarmd.api.Resources;
 import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -30,17 +28,8 @@ public final class EngineDescription {
 
   private EngineDescription() {}
 
-  /**
-   * @param info as the Engine reports it
-   * @param space reads the free space of the Engine's disk if that is on this machine
-   */
-  static NodeDescription of(Engine engine, Info info, FreeSpace space) {
-    NodeDescription node = describe(engine, info);
-    return engine.isOnThisMachine() && info.getDockerRootDir() != null
-        ? space.addTo(node, Path.of(info.getDockerRootDir())) : node;
-  }
-
-  private static NodeDescription describe(Engine engine, Info info) {
+  /** @param info as the Engine reports it */
+  static NodeDescription describe(Engine engine, Info info) {
     NodeDescription.Builder node = of(info, plugins(engine)).toBuilder();
     engine.api().ifPresent(api -> node.getEngineBuilder().putLabels(EngineApi.LABEL, api.toString()));
     node.getEngineBuilder().putLabels(NodeRequirement.RUNTIMES,

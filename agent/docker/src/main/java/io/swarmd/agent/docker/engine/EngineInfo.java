@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker.engine;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.Info;
 import io.swarmd.agent.docker.device.EngineDevices;
@@ -12,6 +13,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +43,8 @@ public final class EngineInfo implements AutoCloseable {
   private final FreeSpace space = new FreeSpace();
   private final EngineDevices devices = new EngineDevices();
   private final CompletableFuture<NodeDescription> first = new CompletableFuture<>();
+  private final EngineDisks disks = new EngineDisks();
+  private volatile List<Path> directories = List.of();
   private volatile boolean closed;
   private volatile CachedInfo cachedInfo;
 
@@ -158,8 +162,10 @@ public final class EngineInfo implements AutoCloseable {
       last = new CachedInfo(podman, engine.ask(client -> client.infoCmd().exec()));
       cachedInfo = last;
     }
-    // The client library has no device fields.
-    return devices.addTo(EngineDescription.of(engine, last.info(), space), JSON.valueToTree(last.info().getRawValues()), podman,
+    // The client library has no fields for devices and containerd.
+    JsonNode info = JSON.valueToTree(last.info().getRawValues());
+    directories = engine.isOnThisMachine() ? disks.directories(info) : List.of();
+    return devices.addTo(space.addTo(EngineDescription.describe(engine, last.info()), directories), info, podman,
         engine.isOnThisMachine());
   }
 
@@ -170,9 +176,8 @@ public final class EngineInfo implements AutoCloseable {
   }
 
   /** Where the Engine stores images and volumes; empty until it has responded, or if it is on another machine. */
-  public Optional<Path> dataDirectory() {
-    return Optional.ofNullable(cachedInfo).filter(_ -> engine.isOnThisMachine()).map(last -> last.info().getDockerRootDir())
-        .map(Path::of);
+  public List<Path> dataDirectories() {
+    return directories;
   }
 
   /** The devices of the latest description. */
