@@ -7,6 +7,7 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.images.Blob;
 import io.swarmd.images.Manifest;
 import io.swarmd.images.SavedImages;
+import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.image.ImageName;
 import java.io.File;
 import java.io.IOException;
@@ -41,6 +42,7 @@ final class EngineImages {
   /** Engines treat a name such as {@code db} as an id prefix, and anyone can craft an image with such an id. */
   private static final Pattern ID_PREFIX = Pattern.compile("[0-9a-f]{1,11}");
   private static final String NO_SPACE = "no space left on device";
+  private static final EngineApi IDENTITY_API = new EngineApi(53);
   private static final long PODMAN_MIN_FREE_BYTES = 1 << 20;
 
   private final Engine engine;
@@ -117,12 +119,24 @@ final class EngineImages {
     return names;
   }
 
+  /**
+   * The registry references that an inspected image was pulled from or pushed to, here or on its source node. The containerd
+   * image store has a digest for each name, also of a built or loaded image.
+   */
+  Set<String> pulledNames(JsonNode image) {
+    Set<String> names = registryNames(image);
+    if (image.has("Descriptor") && !isOfUnknownOrigin(image)) {
+      List<ImageName> pulled =
+          image.at("/Identity/Pull").valueStream().map(pull -> ImageName.of(pull.path("Repository").asText())).toList();
+      names.removeIf(name -> !saved.registryNames().of(id(image)).contains(name)
+          && pulled.stream().noneMatch(ImageName.of(name)::isOfRepository));
+    }
+    return names;
+  }
+
   /** False for an image that was only retagged into another repository. Ids and digests do not count as names. */
   boolean isFromRegistry(String reference, JsonNode image) {
-    // The containerd image store has a digest for each name. From API 1.53 on it says whether it built or pulled the image.
-    JsonNode origin = image.path("Identity");
-    boolean isOnlyBuilt = !origin.path("Build").isEmpty() && origin.path("Pull").isEmpty();
-    return !isOnlyBuilt && registryNames(image).stream().anyMatch(name ->
+    return pulledNames(image).stream().anyMatch(name ->
         reference.startsWith("sha256:") || ImageName.of(name).isOfRepository(ImageName.of(reference)));
   }
 
@@ -137,9 +151,10 @@ final class EngineImages {
             .anyMatch(pull -> !TemporaryName.isTemporary(pull.path("Repository").asText())));
   }
 
-  /** True for the containerd image store before API 1.53. */
-  static boolean isOfUnknownOrigin(JsonNode image) {
-    return image.has("Descriptor") && !image.has("Identity");
+  /** True for the containerd image store before API 1.53. Later Engines omit the identity of a loaded image. */
+  boolean isOfUnknownOrigin(JsonNode image) {
+    return image.has("Descriptor") && !image.has("Identity")
+        && engine.api().filter(api -> api.minor() >= IDENTITY_API.minor()).isEmpty();
   }
 
   /** The build time of an inspected image; the epoch if unknown. */

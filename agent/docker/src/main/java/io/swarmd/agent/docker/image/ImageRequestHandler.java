@@ -93,9 +93,9 @@ final class ImageRequestHandler implements OfferedImages {
     JsonNode image = found.get();
     ImageDescription.Builder described = ImageDescription.newBuilder().setReference(request.getReference())
         .setId(EngineImages.id(image)).setOs(image.path("Os").asText()).setArchitecture(image.path("Architecture").asText())
-        .setVariant(image.path("Variant").asText()).addAllRegistryNames(images.registryNames(image))
+        .setVariant(image.path("Variant").asText()).addAllRegistryNames(images.pulledNames(image))
         .setFromRegistry(images.isFromRegistry(request.getReference(), image)).addAllNames(EngineImages.names(image))
-        .addAllArchitectures(images.architectures(image)).setOriginUnknown(EngineImages.isOfUnknownOrigin(image))
+        .addAllArchitectures(images.architectures(image)).setOriginUnknown(images.isOfUnknownOrigin(image))
         .addAllVolumes(image.at("/Config/Volumes").propertyStream().map(Map.Entry::getKey).toList())
         .setTaggedBySwarmd(names.isOwnTag(request.getReference()))
         .setCreatedSeconds(Math.max(0, EngineImages.created(image).getEpochSecond()));

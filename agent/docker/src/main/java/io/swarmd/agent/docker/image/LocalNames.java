@@ -62,7 +62,7 @@ final class LocalNames {
   /** For a tag that managers could not resolve, one node pulls for all. */
   private boolean isLikePull(ImageReference wanted, ImageDescription offered, JsonNode holder) {
     return !wanted.isPinned() && offered.getFromRegistry() && !offered.getOriginUnknown()
-        && images.isFromRegistry(wanted.text(), holder) && !EngineImages.isOfUnknownOrigin(holder);
+        && images.isFromRegistry(wanted.text(), holder) && !images.isOfUnknownOrigin(holder);
   }
 
   /** With the word sha256 in it, this is not mistaken for a tag that ends in a commit's hash. */
