@@ -22,6 +22,7 @@ import io.swarmd.dockerapi.shape.Member;
 import io.swarmd.dockerapi.shape.Shape;
 import io.swarmd.dockerapi.shape.Values;
 import io.swarmd.dockerapi.shape.Words;
+import io.swarmd.model.address.Nameservers;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -78,7 +79,8 @@ final class ContainerShapes {
       .field("Retries", "retries").build();
 
   private static final Shape NAMES = Shape.of(ContainerSpec.DNSConfig.getDefaultInstance())
-      .field("Nameservers", "nameservers")
+      .member(new ValidNameservers(Shape.of(ContainerSpec.DNSConfig.getDefaultInstance())
+          .field("Nameservers", "nameservers").build()))
       .field("Search", "search")
       .field("Options", "options").build();
 
@@ -120,6 +122,23 @@ final class ContainerShapes {
 
   static BodyFault configFault(String what) {
     return new BodyFault("invalid Config: " + what);
+  }
+
+  /** Older releases stored any text as a DNS server, which Docker CLI 29 cannot decode. */
+  record ValidNameservers(Shape all) implements Member.Located {
+
+    @Override
+    public void write(Message message, ObjectNode json) {
+      ContainerSpec.DNSConfig.Builder valid = ContainerSpec.DNSConfig.newBuilder();
+      ((ContainerSpec.DNSConfig) message).getNameserversList().stream().filter(Nameservers::isValid)
+          .forEach(valid::addNameservers);
+      json.setAll(all.toJson(valid.build()));
+    }
+
+    @Override
+    public void read(JsonNode json, Message.Builder builder, FieldLocation place) {
+      ((ContainerSpec.DNSConfig.Builder) builder).clearNameservers().mergeFrom((Message) all.read(json, place));
+    }
   }
 
   /** A config is either a file in the container or data for its runtime, never both. */

@@ -72,6 +72,9 @@ public final class StoredSpecs {
 
   /** Avoids the zero value of enums, unless fields may be unset. */
   private Object value(Message.Builder builder, FieldDescriptor field) {
+    if (field.getName().equals("nameservers")) {
+      return "2001:db8::" + texts++;
+    }
     int least = whole ? 1 : 0;
     return switch (field.getJavaType()) {
       case INT -> least + chance.nextInt(1 << 20);
