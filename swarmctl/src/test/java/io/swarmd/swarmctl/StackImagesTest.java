@@ -142,6 +142,22 @@ class StackImagesTest {
         + "no such manifest\n");
   }
 
+  @Test
+  void warnsIfANodesImageReplacesTheRegistrys() throws IOException {
+    useEngine();
+    engine.createContext("/distribution/acme/", exchange -> {
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().write(
+          "{\"Descriptor\": {\"digest\": \"sha256:1\"}, \"RegistryError\": \"denied\"}".getBytes(StandardCharsets.UTF_8));
+      exchange.close();
+    });
+
+    deploy(file("image: acme/app:1"));
+
+    assertThat(line.err)
+        .isEqualTo("Warning: service shop_web uses a node's own image acme/app:1, as the registry lookup failed: denied\n");
+  }
+
   private void installDocker() throws IOException {
     Files.writeString(directory.resolve("docker"), DOCKER).toFile().setExecutable(true);
     Files.writeString(directory.resolve("source"), "one");

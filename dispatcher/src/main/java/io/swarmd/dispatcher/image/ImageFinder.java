@@ -41,6 +41,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the source of each image that a node needs, during one leadership term (docs/reference/dispatch/images.md, 13.1). Its
@@ -48,6 +50,7 @@ import java.util.stream.Collectors;
  */
 public final class ImageFinder implements AutoCloseable {
 
+  private static final Logger log = LoggerFactory.getLogger(ImageFinder.class);
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
   /** A node may have to save the image first. */
   private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(10);
@@ -145,7 +148,7 @@ public final class ImageFinder implements AutoCloseable {
     KnownImage known = search.known.withoutTransfer(requester.taskId());
     boolean isPulling = known.registry() instanceof RegistryState.Pulling pulling && pulling.taskId().equals(requester.taskId());
     if (!request.getRegistryError().isEmpty() && (isPulling || !(known.registry() instanceof RegistryState.Pulling))) {
-      known = known.with(SourceRules.failure(known.registry(), request.getRegistryError(), environment.monotonicNanos()));
+      known = known.with(SourceRules.failure(known.registry(), request, environment.monotonicNanos()));
     } else if (isPulling) {
       known = known.with(new RegistryState.NotQueried());
     }
@@ -182,6 +185,10 @@ public final class ImageFinder implements AutoCloseable {
       }
       case Step.UseSpare spare -> {
         search.known = search.known.withCopies(TagChoice.preferred(search.known.spare(), view)).queried(Map.of(), now);
+        if (search.known.registry() instanceof RegistryState.Failed failure) {
+          log.warn("cannot pull image {}, using the copy on {}: {}", search.wanted.reference(),
+              names(search.known.copies().keySet().stream().sorted().toList(), view), failure.reason());
+        }
         proceed(search, requester);
       }
       case Step.Wait wait -> respond(requester, waiting(wait.waitsFor().isEmpty() ? wait.reason()

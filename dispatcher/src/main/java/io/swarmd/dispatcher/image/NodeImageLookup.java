@@ -15,6 +15,7 @@ import io.swarmd.dispatcher.assignment.ClusterLogins;
 import io.swarmd.dispatcher.image.NodeQuery.Outcome;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.image.ImageFallback;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.PullFailureKind;
 import io.swarmd.model.image.RegistryLogin;
@@ -65,9 +66,9 @@ public final class NodeImageLookup implements ImageLookup {
   }
 
   @Override
-  public CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew) {
-    return search(spec, managerId, isNew).map(search -> search.resolve(Optional.empty()).thenApply(Resolution::image))
-        .orElseGet(NodeImageLookup::nothing);
+  public CompletableFuture<Resolution> resolve(ServiceSpec spec, String managerId, boolean isNew) {
+    return search(spec, managerId, isNew).map(search -> search.resolve(Optional.empty()))
+        .orElseGet(() -> CompletableFuture.completedFuture(Resolution.of(Optional.empty())));
   }
 
   @Override
@@ -182,30 +183,37 @@ public final class NodeImageLookup implements ImageLookup {
       return queryRegistry(container.getImage()).thenCompose(response -> {
         RegistryAnswer answer = response.orElse(RegistryAnswer.getDefaultInstance());
         if (!answer.getDigest().isEmpty()) {
-          return result(byDigest(answer.getDigest())).thenApply(Resolution::of);
+          return CompletableFuture.completedFuture(ofRegistry(answer.getDigest(), own, running));
         }
         // Empty for a node that queries no registries, such as one with Podman.
         String failure = response.isEmpty() ? "the registry did not respond in time" : answer.getError();
         CompletableFuture<Boolean> keeps = running.isEmpty() || failure.isEmpty() ? CompletableFuture.completedFuture(false)
-            : isFromRegistry(running.get(), failure);
+            : isFromRegistry(running.get(), isDenied(answer));
         return keeps.thenCompose(isKept -> isKept ? CompletableFuture.completedFuture(keep(running.get(), failure))
-            : resolveWithoutRegistry(own, !answer.getError().isEmpty()).thenApply(Resolution::of));
+            : resolveWithoutRegistry(own, !answer.getError().isEmpty(), failure));
       });
     }
 
+    /** If the Engine does not know where its image came from, that may be a build which should have come first. */
+    private Resolution ofRegistry(String digest, ImageDescription own, Optional<String> running) {
+      Resolution resolution = Resolution.of(Optional.of(byDigest(digest)));
+      boolean mayHideBuild = own.getOriginUnknown() && !own.getTaggedBySwarmd() && ImageName.of(container.getImage()).isPlain()
+          && !own.getId().equals(digest) && running.filter(image -> image.endsWith(own.getId())).isEmpty();
+      return mayHideBuild ? resolution.withWarning(ImageFallback.toRegistry(spec)) : resolution;
+    }
+
     /** A digest that a client wrote into the spec may be that of a build, which the next build must replace. */
-    private CompletableFuture<Boolean> isFromRegistry(String running, String failure) {
+    private CompletableFuture<Boolean> isFromRegistry(String running, boolean isDenied) {
       if (ResolvedImages.of(container).isPresent()) {
         return CompletableFuture.completedFuture(true);
       }
-      boolean isDenied = PullFailureKind.of(failure) == PullFailureKind.DENIED;
       return queryAllNodes(running).thenApply(outcomes -> TagChoice.found(outcomes).values().stream()
           .anyMatch(image -> image.getFromRegistry() && !(isDenied && image.getOriginUnknown())));
     }
 
     /** An outage of the registry must not bring an unpushed build or an outdated copy into the service. */
     private Resolution keep(String running, String failure) {
-      return new Resolution(Optional.of(byDigest(ImageName.of(running).digest())), Optional.of(failure));
+      return new Resolution(Optional.of(byDigest(ImageName.of(running).digest())), Optional.of(failure), Optional.empty());
     }
 
     private ResolvedImage byDigest(String digest) {
@@ -213,15 +221,30 @@ public final class NodeImageLookup implements ImageLookup {
     }
 
     /** @param isRejected false if the registry did not respond, so a task may still pull the image */
-    private CompletableFuture<Optional<ResolvedImage>> resolveWithoutRegistry(ImageDescription own, boolean isRejected) {
+    private CompletableFuture<Resolution> resolveWithoutRegistry(ImageDescription own, boolean isRejected, String failure) {
       if (TagChoice.isOwnBuild(own)) {
-        return result(byId(own));
+        return CompletableFuture.completedFuture(fallBack(Optional.of(byId(own)), List.of(own), failure));
       }
       boolean wasOfNode = ResolvedImages.id(container).isPresent();
       if (isRegistryOnly() || !isRejected && !wasOfNode) {
-        return nothing();
+        return CompletableFuture.completedFuture(fallBack(Optional.empty(), List.of(own), failure));
       }
-      return queryAllNodes(container.getImage()).thenApply(TagChoice::found).thenApply(this::chooseAmong);
+      return queryAllNodes(container.getImage()).thenApply(TagChoice::found)
+          .thenApply(found -> fallBack(chooseAmong(found), found.values(), failure));
+    }
+
+    /** Users cannot push to a plain name, so a build with such a name is what they expect. */
+    private Resolution fallBack(Optional<ResolvedImage> chosen, Collection<ImageDescription> copies, String failure) {
+      Resolution resolution = Resolution.of(chosen);
+      if (failure.isEmpty()) {
+        return resolution;
+      }
+      if (chosen.isEmpty()) {
+        return copies.stream().anyMatch(ImageDescription::getFromRegistry)
+            ? resolution.withWarning(ImageFallback.toPulledCopy(spec, failure)) : resolution;
+      }
+      return ImageName.of(container.getImage()).isPlain() ? resolution
+          : resolution.withWarning(ImageFallback.toBuild(spec, failure));
     }
 
     private Optional<ResolvedImage> chooseAmong(Map<String, ImageDescription> found) {
@@ -274,11 +297,14 @@ public final class NodeImageLookup implements ImageLookup {
         if (first.getError().isEmpty()) {
           return nothing();
         }
-        Missing missing = new Missing("no node has it, and the registry answered: " + first.getError(),
-            PullFailureKind.of(first.getError()) == PullFailureKind.DENIED);
+        Missing missing = new Missing("no node has it, and the registry answered: " + first.getError(), isDenied(first));
         return registryQuery(reference, ALL_NODES_TIMEOUT).queryAll(others, nodes)
             .thenApply(outcomes -> Optional.of(missing).filter(_ -> outcomes.values().stream().allMatch(Search::isRejection)));
       });
+    }
+
+    private static boolean isDenied(RegistryAnswer answer) {
+      return PullFailureKind.reported(answer.getReason(), answer.getError()) == PullFailureKind.DENIED;
     }
 
     private static boolean isRejection(Outcome<RegistryAnswer> outcome) {

@@ -49,7 +49,7 @@ final class RegistryOnly {
     }
     String reason = "the registry answered: " + error + " (other nodes are not asked, because of the label "
         + ServiceOption.REGISTRY_ONLY.label() + ")";
-    if (SourceRules.failure(new RegistryState.NotQueried(), error, 0).isFinal()) {
+    if (SourceRules.failure(new RegistryState.NotQueried(), request, 0).isFinal()) {
       answer.completeExceptionally(Status.NOT_FOUND.withDescription(reason).asRuntimeException());
     } else {
       answer.complete(FindImageResponse.newBuilder()

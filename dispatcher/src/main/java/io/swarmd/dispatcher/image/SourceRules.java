@@ -1,5 +1,6 @@
 package io.swarmd.dispatcher.image;
 
+import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.dispatcher.image.KnownImage.RegistryState;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
 import io.swarmd.model.image.PullFailureKind;
@@ -181,12 +182,12 @@ final class SourceRules {
   }
 
   /** The registry's state after a failure. A rate limit causes a longer backoff. */
-  static RegistryState.Failed failure(RegistryState before, String reason, long nowNanos) {
+  static RegistryState.Failed failure(RegistryState before, FindImageRequest report, long nowNanos) {
     int failures = 1 + failures(before);
-    PullFailureKind refusal = PullFailureKind.of(reason);
+    PullFailureKind refusal = PullFailureKind.reported(report.getRegistryReason(), report.getRegistryError());
     Duration first = refusal == PullFailureKind.LIMIT ? INITIAL_RATE_LIMIT_BACKOFF : INITIAL_BACKOFF;
     Duration pause = first.multipliedBy(1L << Math.min(failures - 1, 10));
-    return new RegistryState.Failed(reason, failures, refusal == PullFailureKind.DENIED,
+    return new RegistryState.Failed(report.getRegistryError(), failures, refusal == PullFailureKind.DENIED,
         nowNanos + (pause.compareTo(MAX_BACKOFF) < 0 ? pause : MAX_BACKOFF).toNanos());
   }
 

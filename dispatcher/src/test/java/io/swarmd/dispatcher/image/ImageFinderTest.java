@@ -417,4 +417,14 @@ class ImageFinderTest {
     task("t1", "arm", PINNED);
     assertThat(source("t1")).isEqualTo("n1");
   }
+
+  @ParameterizedTest
+  @CsvSource({"LIMIT, not found, false, 60", "DENIED, expired, true, 10", "OTHER, denied, false, 10", "NEWER, denied, false, 10",
+      "'', denied, true, 10"})
+  void theTextOfAPullErrorCountsOnlyWithoutACode(String code, String text, boolean isFinal, int seconds) {
+    FindImageRequest report = FindImageRequest.newBuilder().setRegistryReason(code).setRegistryError(text).build();
+
+    assertThat(SourceRules.failure(KnownImage.NOTHING.registry(), report, 0))
+        .isEqualTo(new KnownImage.RegistryState.Failed(text, 1, isFinal, Duration.ofSeconds(seconds).toNanos()));
+  }
 }

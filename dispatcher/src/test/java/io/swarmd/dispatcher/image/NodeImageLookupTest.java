@@ -43,7 +43,7 @@ class NodeImageLookupTest {
   }
 
   private ServiceSpec resolved(ServiceSpec spec) {
-    return ResolvedImages.with(spec, lookup.resolve(spec, "n1", false).resultNow());
+    return ResolvedImages.with(spec, lookup.resolve(spec, "n1", false).resultNow().image());
   }
 
   private String resolution(ServiceSpec spec) {
@@ -69,7 +69,8 @@ class NodeImageLookupTest {
     assertThat(resolution(spec(TAG))).isEqualTo("sha256:id-newer");
     nodes.put("n1", TAG, ScriptedNodes.image("older", false, 1));
     assertThat(resolution(spec(TAG))).isEqualTo("sha256:id-older");
-    assertThat(lookup.resolve(spec(TAG), "n2", false).resultNow()).map(ResolvedImage::getId).contains("sha256:id-newer");
+    assertThat(lookup.resolve(spec(TAG), "n2", false).resultNow().image()).map(ResolvedImage::getId)
+        .contains("sha256:id-newer");
     registryResponds("n1");
     assertThat(resolution(spec(TAG))).isEqualTo(TAG + "@sha256:pushed");
   }
@@ -133,11 +134,11 @@ class NodeImageLookupTest {
 
   @Test
   void createsWaitForASilentRegistryOnceAMinute() {
-    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isEmpty();
+    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow().image()).isEmpty();
     registryResponds("n1");
-    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isEmpty();
+    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow().image()).isEmpty();
     environment.runFor(Duration.ofSeconds(61));
-    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow()).isPresent();
+    assertThat(lookup.resolve(spec(TAG), "n1", true).resultNow().image()).isPresent();
   }
 
   @Test
@@ -172,5 +173,33 @@ class NodeImageLookupTest {
     nodes.away.remove("n3");
     nodes.put("n3", TAG, ScriptedNodes.image("pulled", true, 1).toBuilder().addVolumes("/data").build());
     assertThat(lookup.findVolumes(spec(TAG), "n1").resultNow().paths()).containsExactly("/data");
+  }
+
+  private String warning(String image) {
+    return lookup.resolve(spec(image), "n1", false).resultNow().warning().orElse("");
+  }
+
+  @Test
+  void fallbacksToAnotherImageHaveAWarning() {
+    registryFails("connection refused");
+    assertThat(warning(TAG)).as("there is no other image").isEmpty();
+    nodes.put("n2", TAG, ScriptedNodes.image("pulled", true, 1));
+    assertThat(warning(TAG)).contains("outdated copy of " + TAG, "connection refused");
+    nodes.put("n1", TAG, ScriptedNodes.image("built", false, 1));
+    assertThat(warning(TAG)).contains("a node's own image " + TAG, "connection refused");
+    nodes.put("n2", "app", ScriptedNodes.image("built", false, 1));
+    assertThat(warning("app")).as("nobody can push to it").isEmpty();
+
+    registryResponds("n1");
+    assertThat(warning(TAG)).isEmpty();
+    nodes.put("n1", "redis", ScriptedNodes.image("loaded", true, 1).toBuilder().setOriginUnknown(true).build());
+    assertThat(warning("redis")).contains("differs from the manager's");
+  }
+
+  @Test
+  void theReasonCodeOverridesTheText() {
+    registryFails("not found");
+    nodes.registry.put("n1", RegistryAnswer.newBuilder().setError("not found").setReason("OTHER").build());
+    assertThat(missing()).map(ImageLookup.Missing::isFinal).contains(false);
   }
 }

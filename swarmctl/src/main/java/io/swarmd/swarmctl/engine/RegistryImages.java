@@ -27,8 +27,11 @@ public final class RegistryImages {
   /** Engines time out on an unresponsive registry after half a minute. */
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(40);
 
-  /** @param platforms those the image was built for */
-  public record RegistryImage(String digest, List<Platform> platforms) {}
+  /**
+   * @param platforms those the image was built for
+   * @param registryError empty unless the manager has fallen back to a node's image
+   */
+  public record RegistryImage(String digest, List<Platform> platforms, String registryError) {}
 
   /** The image could not be resolved; the message says why. */
   public static final class UnknownImageException extends Exception {
@@ -108,7 +111,8 @@ public final class RegistryImages {
     List<Value> platforms = json.getFieldsOrDefault("Platforms", Value.getDefaultInstance()).getListValue().getValuesList();
     return new RegistryImage(digest, platforms.stream().map(Value::getStructValue).map(platform -> Platform.newBuilder()
         .setOs(DockerContext.text(platform, "os"))
-        .setArchitecture(architecture(DockerContext.text(platform, "architecture"))).build()).toList());
+        .setArchitecture(architecture(DockerContext.text(platform, "architecture"))).build()).toList(),
+        DockerContext.text(json, "RegistryError"));
   }
 
   /** Nodes report ARM variants in several ways, so docker omits this architecture. */

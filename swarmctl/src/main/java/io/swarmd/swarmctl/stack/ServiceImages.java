@@ -8,6 +8,7 @@ import io.swarmd.api.Platform;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
+import io.swarmd.model.image.ImageFallback;
 import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
@@ -103,6 +104,9 @@ final class ServiceImages {
       Optional<RegistryImage> found = registryImage(wanted);
       String image = wanted.getTask().getContainer().getImage();
       if (found.isPresent()) {
+        if (!found.get().registryError().isEmpty()) {
+          in.warn(List.of(ImageFallback.toBuild(wanted, found.get().registryError())));
+        }
         return DeploySpecs.withImage(wanted, image.contains("@") ? image : image + "@" + found.get().digest(),
             found.get().platforms());
       }

@@ -17,7 +17,6 @@ import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.PlanMountsRequest;
 import io.swarmd.api.v1.PlanMountsResponse;
-import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.api.v1.StackMountsGrpc;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
@@ -48,7 +47,7 @@ class GeneratedMountsTest {
   private List<String> warnings = List.of();
   private final ControlFixture control = new ControlFixture(new ImageLookup() {
     @Override
-    public CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew) {
+    public CompletableFuture<Resolution> resolve(ServiceSpec spec, String managerId, boolean isNew) {
       return NONE.resolve(spec, managerId, isNew);
     }
 

@@ -3,6 +3,7 @@ package io.swarmd.controlapi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.BoolValue;
+import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Node;
@@ -37,13 +38,15 @@ class ResolvedTagsTest {
   private Optional<ImageLookup.Missing> missing = Optional.empty();
   private CompletableFuture<Void> answered = CompletableFuture.completedFuture(null);
   private String askedManager = "";
+  private Optional<String> warning = Optional.empty();
 
   private final ControlFixture control = new ControlFixture(new ImageLookup() {
     @Override
-    public CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew) {
+    public CompletableFuture<Resolution> resolve(ServiceSpec spec, String managerId, boolean isNew) {
       askedManager = managerId;
       return answered.thenApply(_ -> Optional.of(tagged).filter(id -> !id.isEmpty())
-          .map(id -> ResolvedImage.newBuilder().setReference(spec.getTask().getContainer().getImage()).setId(id).build()));
+          .map(id -> ResolvedImage.newBuilder().setReference(spec.getTask().getContainer().getImage()).setId(id).build()))
+          .thenApply(image -> new Resolution(image, Optional.empty(), warning));
     }
 
     @Override
@@ -88,6 +91,18 @@ class ResolvedTagsTest {
     assertThat(List.of(read().getSpec(), read().getPreviousSpec())).containsOnly(sent);
     assertThat(control.call(stub -> stub.listServices(ListServicesRequest.getDefaultInstance())).getServicesList())
         .containsExactly(read());
+  }
+
+  @Test
+  void aFallbackIsReportedToTheClient() {
+    warning = Optional.of("another image");
+    CreateServiceRequest create = CreateServiceRequest.newBuilder().setSpec(ControlFixture.spec("new")).build();
+    assertThat(control.call(stub -> stub.createService(create)).getAdvice().getWarningsList()).contains("another image");
+    for (String id : List.of("sha256:one", "sha256:two", "")) {
+      tagged = id;
+      UpdateServiceRequest update = request().build();
+      assertThat(control.call(stub -> stub.updateService(update)).getAdvice().getWarningsList()).contains("another image");
+    }
   }
 
   @Test

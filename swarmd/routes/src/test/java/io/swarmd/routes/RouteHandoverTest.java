@@ -102,4 +102,15 @@ class RouteHandoverTest {
     assertThat(served()).containsExactly("a.test shop_b", "b.test shop_a");
     assertThat(isHeldAfter(10)).isFalse();
   }
+
+  @Test
+  void aHandoverThatIsTooLargeIsReported() {
+    Service.Builder web = deploy("shop_web", "a.test").toBuilder();
+    web.getSpecBuilder().getAnnotationsBuilder().putLabels("notes", "x".repeat(256 << 10));
+    control.store.commit(web.build());
+
+    assertThat(control.call(stub -> stub.removeService(RemoveServiceRequest.newBuilder().setServiceId(web.getId()).build()))
+        .getWarningsList()).singleElement().asString().contains("shop_web gives up end at once");
+    assertThat(served()).isEmpty();
+  }
 }

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.model.AuthConfig;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.engine.MissingImage;
+import io.swarmd.agent.docker.engine.PullFailure;
 import io.swarmd.agent.docker.image.Download;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.image.ImageTransfer;
@@ -140,9 +141,9 @@ final class ImagePull {
 
   private LocalImage local(RuntimeException failure) {
     if (!isHere()) {
-      throw new IllegalStateException(MissingImage.text(image, reason(failure)), failure);
+      throw new IllegalStateException(MissingImage.text(image, PullFailure.of(failure).text()), failure);
     }
-    log.info("cannot pull image {}, using the local copy: {}", image.text(), failure.getMessage());
+    log.warn("cannot pull image {}, using the local copy: {}", image.text(), PullFailure.of(failure).text());
     return asNamed();
   }
 
@@ -154,7 +155,7 @@ final class ImagePull {
     }
     pause();
     Set<String> failedNodes = new LinkedHashSet<>();
-    String registryError = "";
+    Optional<PullFailure> registryError = Optional.empty();
     while (true) {
       Optional<FindImageResponse> found = ask(images, failedNodes, registryError);
       if (found.isEmpty()) {
@@ -183,10 +184,10 @@ final class ImagePull {
             throw passing;
           } catch (RuntimeException failure) {
             requireSpace(failure);
-            if (!registryError.isEmpty()) {
+            if (registryError.isPresent()) {
               return local(failure);
             }
-            registryError = MissingImage.reason(reason(failure));
+            registryError = Optional.of(PullFailure.of(failure));
           }
         }
         case WAIT -> {
@@ -201,18 +202,18 @@ final class ImagePull {
     }
   }
 
-  private Optional<FindImageResponse> ask(ImageExchange images, Set<String> failedNodes, String registryError) {
-    FindImageRequest question = FindImageRequest.newBuilder().setTaskId(taskId)
-        .addAllFailedNodes(failedNodes).setRegistryError(registryError).build();
+  private Optional<FindImageResponse> ask(ImageExchange images, Set<String> failedNodes, Optional<PullFailure> registryError) {
+    FindImageRequest.Builder question = FindImageRequest.newBuilder().setTaskId(taskId).addAllFailedNodes(failedNodes);
+    registryError.ifPresent(error -> question.setRegistryError(error.text()).setRegistryReason(error.kind().name()));
     // The leader may take some seconds to answer, and a task that is removed does not wait for it.
     CompletableFuture<Optional<FindImageResponse>> answer = CompletableFuture.supplyAsync(
-        () -> images.find(question), work -> Thread.ofVirtual().name("find-image").start(work));
+        () -> images.find(question.build()), work -> Thread.ofVirtual().name("find-image").start(work));
     begin(() -> answer.cancel(false));
     try {
       return answer.join();
     } catch (CompletionException failure) {
       if (failure.getCause() instanceof IllegalStateException nowhere) {
-        throw new IllegalStateException(MissingImage.textWith(image, nowhere.getMessage()), nowhere);
+        throw new IllegalStateException(MissingImage.text(image, nowhere.getMessage()), nowhere);
       }
       throw failure.getCause() instanceof RuntimeException unchecked ? unchecked : failure;
     }

@@ -1,27 +1,60 @@
 package io.swarmd.model.image;
 
-import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Classifies why a pull failed, from the error text: Engines report nothing else. Pure. */
+/** Why a pull or a digest lookup failed. Nodes send the name as a reason code (docs/reference/dispatch/images.md, 13.9). Pure. */
 public enum PullFailureKind {
 
   /** Too many requests. */
-  LIMIT("toomanyrequests|too many requests|(?<![\\w:./-])429(?![\\w./-])"),
+  LIMIT,
   /** The registry lacks the image, or hides it from this login. Many do not distinguish the two. */
-  DENIED("manifest unknown|not found|repository does not exist|name unknown|no such image|denied|invalid reference|unauthorized"
-      + "|no basic auth credentials|authentication required|authorization failed|forbidden|no matching manifest"),
+  DENIED,
   /** It was not reached, or failed itself. */
-  OTHER("");
+  OTHER;
 
-  private final Pattern pattern;
+  private static final String LIMIT_CODES = "toomanyrequests|too many requests|(?<![\\w:./-])429(?![\\w./-])";
+  private static final String DENIAL_CODES = "manifest unknown|not found|repository does not exist|name unknown|no such image"
+      + "|denied|invalid reference|unauthorized|no basic auth credentials|authentication required|authorization failed|forbidden"
+      + "|no matching manifest";
+  /** The containerd image store passes on a registry's message without its code. */
+  private static final String LIMIT_TEXTS = "|rate limit|(rate|data limit) exceeded";
+  private static final String DENIAL_TEXTS = "|token has expired|not authorized|unauthenticated";
+  /** URLs and image names may contain any of those words, and a local "permission denied" is not the registry's. */
+  private static final Pattern IRRELEVANT = Pattern.compile("dial (tcp|udp).*|(?<!\\S)[^\\s/<]*/\\S*( permission denied)?");
 
-  PullFailureKind(String pattern) {
-    this.pattern = Pattern.compile(pattern);
+  /**
+   * Classifies an error of the local Engine.
+   *
+   * @param status the Engine's HTTP status, which is 500 for many registry errors, and 200 once a pull has started
+   * @param message complete
+   */
+  public static PullFailureKind of(int status, String message) {
+    PullFailureKind byText =
+        match(IRRELEVANT.matcher(message).replaceAll(""), LIMIT_CODES + LIMIT_TEXTS, DENIAL_CODES + DENIAL_TEXTS);
+    return switch (status) {
+      case 429 -> LIMIT;
+      case 401, 403, 404 -> byText == LIMIT ? LIMIT : DENIED;
+      default -> byText;
+    };
   }
 
-  public static PullFailureKind of(String reason) {
-    String text = reason.toLowerCase(Locale.ROOT);
-    return LIMIT.pattern.matcher(text).find() ? LIMIT : DENIED.pattern.matcher(text).find() ? DENIED : OTHER;
+  /** Reads a node's report. The text counts only if the node is too old to send a code. */
+  public static PullFailureKind reported(String code, String text) {
+    return code.isEmpty() ? ofLegacyText(text)
+        : Stream.of(values()).filter(kind -> kind.name().equals(code)).findFirst().orElse(OTHER);
+  }
+
+  /** How releases before 0.6 classify a node's shortened error. */
+  public static PullFailureKind ofLegacyText(String text) {
+    return match(text, LIMIT_CODES, DENIAL_CODES);
+  }
+
+  private static PullFailureKind match(String text, String limit, String denial) {
+    return contains(text, limit) ? LIMIT : contains(text, denial) ? DENIED : OTHER;
+  }
+
+  private static boolean contains(String text, String pattern) {
+    return Pattern.compile(pattern, Pattern.CASE_INSENSITIVE).matcher(text).find();
   }
 }

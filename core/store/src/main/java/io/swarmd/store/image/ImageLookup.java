@@ -16,8 +16,8 @@ public interface ImageLookup {
   /** For managers that cannot call nodes. */
   ImageLookup NONE = new ImageLookup() {
     @Override
-    public CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew) {
-      return CompletableFuture.completedFuture(Optional.empty());
+    public CompletableFuture<Resolution> resolve(ServiceSpec spec, String managerId, boolean isNew) {
+      return CompletableFuture.completedFuture(Resolution.of(Optional.empty()));
     }
 
     @Override
@@ -34,23 +34,28 @@ public interface ImageLookup {
   record Missing(String reason, boolean isFinal) {}
 
   /**
-   * Resolves the spec's tag; empty if unknown.
+   * Resolves the spec's tag. The result has no image if that is unknown.
    *
    * @param spec with the previously resolved image, if any
    * @param managerId the node that the client called
    * @param isNew whether the service is being created
    */
-  CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew);
+  CompletableFuture<Resolution> resolve(ServiceSpec spec, String managerId, boolean isNew);
 
   /**
-   * What an update does with its tag.
+   * What a create or an update does with its tag.
    *
    * @param registryFailure present if the service keeps its digest because the registry failed
+   * @param warning present if it may get another image than the user expects
    */
-  record Resolution(Optional<ResolvedImage> image, Optional<String> registryFailure) {
+  record Resolution(Optional<ResolvedImage> image, Optional<String> registryFailure, Optional<String> warning) {
 
     public static Resolution of(Optional<ResolvedImage> image) {
-      return new Resolution(image, Optional.empty());
+      return new Resolution(image, Optional.empty(), Optional.empty());
+    }
+
+    public Resolution withWarning(String text) {
+      return new Resolution(image, registryFailure, Optional.of(text));
     }
   }
 
@@ -60,7 +65,7 @@ public interface ImageLookup {
    * @param running the image's name with that digest
    */
   default CompletableFuture<Resolution> resolveAgain(ServiceSpec spec, String managerId, String running) {
-    return resolve(spec, managerId, false).thenApply(Resolution::of);
+    return resolve(spec, managerId, false);
   }
 
   /** Returns empty if the spec's image is available, or if that is unknown. */

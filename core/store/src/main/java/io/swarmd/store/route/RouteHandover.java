@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the routes that a stack's service gives up, since the same deploy may yet write their next owner
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
  */
 public final class RouteHandover {
 
+  private static final Logger log = LoggerFactory.getLogger(RouteHandover.class);
   /** Clients may query a registry between two services. */
   private static final Duration HOLD = Duration.ofSeconds(10);
   private static final int MAX_RECORD_BYTES = 256 << 10;
@@ -59,26 +62,35 @@ public final class RouteHandover {
    * Call this before the service is written.
    *
    * @param next an empty spec for a removal
+   * @return a warning if the routes cannot be kept
    */
-  public static void release(Transaction all, Service service, ServiceSpec next, Instant now) {
+  public static List<String> release(Transaction all, Service service, ServiceSpec next, Instant now) {
     Annotations labels = service.getSpec().getAnnotations();
     if (Stack.of(labels).isEmpty() || !labels.containsLabels(Route.LABEL)) {
-      return;
+      return List.of();
     }
     Set<String> dropped = new HashSet<>(Route.names(labels));
     dropped.removeAll(Route.names(next.getAnnotations()));
     if (dropped.isEmpty() || !UpgradeGate.isOpen(all, Release.FIFTH)) {
-      return;
+      return List.of();
     }
     List<String> names = UnreadableRecordException.skipping(() -> RouteTable.of(all).served()).orElse(List.of()).stream()
         .filter(entry -> entry.service().getId().equals(service.getId())).map(entry -> entry.route().name())
         .filter(dropped::contains).toList();
+    if (names.isEmpty()) {
+      return List.of();
+    }
     ReleasedService release = ReleasedService.newBuilder().setServiceId(service.getId()).setSpec(routingPart(service.getSpec()))
         .setReleasedAt(WireTime.timestamp(now)).addAllNames(names).build();
     Secret record = toRecord(Stream.concat(Stream.of(release), released(all).stream()).toList(), all);
-    if (!names.isEmpty() && record.getSerializedSize() <= MAX_RECORD_BYTES) {
+    if (record.getSerializedSize() <= MAX_RECORD_BYTES) {
       Records.put(all, Table.SECRET, record);
+      return List.of();
     }
+    String warning = "the routes that service " + labels.getName() + " gives up end at once, with their access rules: "
+        + "recently changed services have over " + (MAX_RECORD_BYTES >> 10) + " KiB of labels";
+    log.warn("route handover skipped: {}", warning);
+    return List.of(warning);
   }
 
   private static ServiceSpec routingPart(ServiceSpec spec) {

@@ -6,7 +6,6 @@ import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Version;
-import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.home.DataRules;
 import io.swarmd.controlapi.network.Ingress;
@@ -27,7 +26,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.release.UpgradeGate;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -62,15 +60,16 @@ public final class ServiceCreation {
       RequestedReplicas count = UpgradeGate.isOpen(snapshot, Release.THIRD) ? RequestedReplicas.first(spec, request.getCountSource())
           : RequestedReplicas.unscaled(spec);
       Service service = PreservedMounts.in(count.applyTo(EffectiveService.withRuns(asked)).build(), snapshot);
+      SpecRules.checkNewNameservers(spec, Services.parentOfOneOff(spec, snapshot).orElse(ServiceSpec.getDefaultInstance()));
       NetworkUse.checkNotIngress(snapshot, spec);
       PortUse.check(snapshot, spec, service.getId());
       if (Ingress.neededBy(spec.getEndpoint())) {
         NetworkUse.checkIngressThere(Ingress.find(snapshot).isPresent(), spec);
       }
       PlacementAdvice.log(snapshot, spec);
-      CompletableFuture<Optional<ResolvedImage>> lookup = new TagResolution(images).ofNew(spec, snapshot);
+      CompletableFuture<ImageLookup.Resolution> lookup = new TagResolution(images).ofNew(spec, snapshot);
       boolean waited = !lookup.isDone();
-      return lookup.thenApply(image -> tx -> {
+      return lookup.thenApply(resolution -> tx -> {
         if (waited) {
           PortUse.check(tx, spec, service.getId());
         }
@@ -78,9 +77,10 @@ public final class ServiceCreation {
         References.checkExist(tx, resolved.getTask().getContainer());
         SpecRules.checkStartOrder(tx, spec);
         Service stored = RouteUse.checkService(tx, ServiceSpec.getDefaultInstance(),
-            store(tx, service.toBuilder().setSpec(ResolvedImages.with(resolved, image)).build()));
+            store(tx, service.toBuilder().setSpec(ResolvedImages.with(resolved, resolution.image())).build()));
         return CreateServiceResponse.newBuilder().setService(ResolvedImages.forClients(stored)).setCountWarning(count.warning())
-            .setAdvice(DataRules.check(tx, ServiceSpec.getDefaultInstance(), stored)).build();
+            .setAdvice(DataRules.check(tx, ServiceSpec.getDefaultInstance(), stored).toBuilder()
+                .addAllWarnings(resolution.warning().stream().toList())).build();
       });
     };
   }

@@ -33,6 +33,7 @@ import io.swarmd.store.Transaction;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.route.RouteHandover;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -86,6 +87,9 @@ public final class ServiceUpdate {
       NetworkUse.checkNotIngress(snapshot, spec);
       Service seen = Services.find(snapshot, request.getServiceId());
       SpecRules.checkNewConstraints(spec, seen.getSpec());
+      if (request.getRollbackTo() == 0 && !goesBack(seen, request)) {
+        SpecRules.checkNewNameservers(spec, seen.getSpec());
+      }
       checkChangedPorts(snapshot, spec, seen);
       boolean ingressThere = Ingress.find(snapshot).isPresent();
       PlacementAdvice.log(snapshot, spec);
@@ -143,13 +147,15 @@ public final class ServiceUpdate {
       return response(tx, stored, stored, count, image).setSkippedAt(WireTime.timestamp(environment.now())).build();
     }
     Versions.keep(tx, stored, changed, environment.now());
-    RouteHandover.release(Calls.unfiltered(tx), stored, changed.getSpec(), environment.now());
+    List<String> handoverWarnings = RouteHandover.release(Calls.unfiltered(tx), stored, changed.getSpec(), environment.now());
     Service written = RouteUse.checkService(tx, stored.getSpec(), tx.update(Table.SERVICE, changed));
     image.missing().flatMap(missing -> BlockedUpdate.of(stored, written, missing, environment.now())).ifPresent(blocked -> {
       Versions.keep(tx, written, blocked, environment.now());
       tx.update(Table.SERVICE, blocked);
     });
-    return response(tx, stored, written, count, image).build();
+    UpdateServiceResponse.Builder response = response(tx, stored, written, count, image);
+    response.getAdviceBuilder().addAllWarnings(handoverWarnings);
+    return response.build();
   }
 
   private static Service withoutVersions(Service service) {

@@ -28,6 +28,7 @@ import io.swarmd.controlapi.listing.Runtimes;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.service.ServiceMode;
@@ -43,6 +44,7 @@ import io.swarmd.store.route.RouteHandover;
 import io.swarmd.store.stack.StoredStacks;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -85,8 +87,8 @@ public final class Services {
     Function<Transaction, RemoveServiceResponse> removal = remove(request);
     return tx -> {
       Service removed = find(tx, request.getServiceId());
-      RouteHandover.release(Calls.unfiltered(tx), removed, ServiceSpec.getDefaultInstance(), now);
-      RemoveServiceResponse response = removal.apply(tx);
+      List<String> warnings = RouteHandover.release(Calls.unfiltered(tx), removed, ServiceSpec.getDefaultInstance(), now);
+      RemoveServiceResponse response = removal.apply(tx).toBuilder().addAllWarnings(warnings).build();
       StoredStacks.deleteIfEmpty(Calls.unfiltered(tx), Stack.of(removed.getSpec().getAnnotations()));
       return response;
     };
@@ -101,6 +103,12 @@ public final class Services {
       Versions.deleteHistory(tx, request.getServiceId());
       return RemoveServiceResponse.newBuilder().addAllWarnings(DataRules.ofRemoval(tx, removed).getWarningsList()).build();
     };
+  }
+
+  /** The spec that a one-off command was copied from. */
+  static Optional<ServiceSpec> parentOfOneOff(ServiceSpec spec, StoreView view) {
+    return Optional.ofNullable(spec.getAnnotations().getLabelsMap().get(OneOff.LABEL))
+        .flatMap(name -> view.byName(Table.SERVICE, name).stream().findFirst()).map(Service::getSpec);
   }
 
   static Service find(StoreView view, String id) {

@@ -18,6 +18,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.call.Spans;
 import io.swarmd.controlapi.listing.Names;
 import io.swarmd.controlapi.network.Ingress;
+import io.swarmd.model.address.Nameservers;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.constraint.InvalidConstraintException;
@@ -66,6 +67,16 @@ final class SpecRules {
           .filter(constraint -> !before.contains(constraint)).toList()));
     } catch (InvalidConstraintException unknown) {
       throw Refusal.invalidArgument(unknown.getMessage());
+    }
+  }
+
+  /** Accepts invalid DNS servers that an older release has stored, so that their service can still be updated. */
+  static void checkNewNameservers(ServiceSpec spec, ServiceSpec stored) {
+    List<String> before = stored.getTask().getContainer().getDnsConfig().getNameserversList();
+    for (String server : spec.getTask().getContainer().getDnsConfig().getNameserversList()) {
+      if (!Nameservers.isValid(server) && !before.contains(server)) {
+        throw Refusal.invalidArgument("ContainerSpec: DNS server \"" + server + "\" must be an IP address without a port");
+      }
     }
   }
 

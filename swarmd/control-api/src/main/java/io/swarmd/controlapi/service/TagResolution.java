@@ -9,7 +9,6 @@ import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.identity.Caller;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.ResolvedImages;
-import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
@@ -17,8 +16,8 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.image.ImageLookup.Resolution;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Optional;
@@ -36,22 +35,14 @@ public final class TagResolution {
   /** The manager that the client called. That forwards a call from its own socket under its own name. */
   private final String managerId = Caller.current().forwardedBy().orElse(Caller.current().nodeId());
 
-  /**
-   * The resolved image that an update stores, and why the update must not start, if so.
-   *
-   * @param registryFailure present if the service keeps its digest because the registry failed
-   */
-  record Decision(Optional<ResolvedImage> resolved, Optional<ImageLookup.Missing> missing, Optional<String> registryFailure) {
-
-    Decision(Optional<ResolvedImage> resolved, Optional<ImageLookup.Missing> missing) {
-      this(resolved, missing, Optional.empty());
-    }
+  /** The resolved image that an update stores, and why the update must not start, if so. */
+  record Decision(Resolution resolution, Optional<ImageLookup.Missing> missing) {
 
     /** After a failed lookup, docker sends the tag without its digest and platforms. That alone must replace no task. */
     ServiceSpec applyTo(ServiceSpec requested, ServiceSpec stored) {
       String image = stored.getTask().getContainer().getImage();
-      if (registryFailure.isEmpty() || !ImageName.of(image).hasDigest()) {
-        return ResolvedImages.with(requested, resolved);
+      if (resolution.registryFailure().isEmpty() || !ImageName.of(image).hasDigest()) {
+        return ResolvedImages.with(requested, resolution.image());
       }
       ServiceSpec.Builder kept = ResolvedImages.without(requested).toBuilder();
       kept.getTaskBuilder().getContainerBuilder().setImage(image);
@@ -62,9 +53,9 @@ public final class TagResolution {
     }
 
     List<String> warnings(ServiceSpec stored) {
-      return registryFailure.map(reason -> "service " + stored.getAnnotations().getName() + " keeps the image "
+      return resolution.registryFailure().map(reason -> "service " + stored.getAnnotations().getName() + " keeps the image "
           + ResolvedImages.pullReference(stored.getTask().getContainer()) + ", as its tag cannot be resolved: " + reason)
-          .stream().toList();
+          .or(resolution::warning).stream().toList();
     }
   }
 
@@ -73,17 +64,15 @@ public final class TagResolution {
     this.lookup = lookup;
   }
 
-  CompletableFuture<Optional<ResolvedImage>> ofNew(ServiceSpec spec, StoreView view) {
+  CompletableFuture<Resolution> ofNew(ServiceSpec spec, StoreView view) {
     Optional<ResolvedImage> inherited = ofOneOff(spec, view);
     return inherited.isEmpty() && isResolvable(spec, view) ? lookup.resolve(ResolvedImages.without(spec), managerId, true)
-        : CompletableFuture.completedFuture(inherited);
+        : CompletableFuture.completedFuture(Resolution.of(inherited));
   }
 
   /** A one-off command runs the image of its service. */
   private static Optional<ResolvedImage> ofOneOff(ServiceSpec spec, StoreView view) {
-    return Optional.ofNullable(spec.getAnnotations().getLabelsMap().get(OneOff.LABEL))
-        .flatMap(name -> view.byName(Table.SERVICE, name).stream().findFirst())
-        .flatMap(service -> ResolvedImages.of(service.getSpec()));
+    return Services.parentOfOneOff(spec, view).flatMap(ResolvedImages::of);
   }
 
   /** @param requested the spec that the request leads to */
@@ -103,27 +92,29 @@ public final class TagResolution {
       Optional<ResolvedImage> resolved = resolution.image();
       if (resolution.registryFailure().isPresent()) {
         return checked(stored, ResolvedImages.with(kept, resolved), view)
-            .thenApply(decision -> new Decision(resolved, decision.missing(), resolution.registryFailure()));
+            .thenApply(decision -> new Decision(resolution, decision.missing()));
       }
       if (resolved.isPresent() && !resolved.equals(ResolvedImages.of(kept))) {
-        return CompletableFuture.completedFuture(new Decision(resolved, Optional.empty()));
+        return CompletableFuture.completedFuture(new Decision(resolution, Optional.empty()));
       }
       // If the tag is unresolved, new tasks query the registry themselves. That alone is no reason to replace any.
-      return checked(stored, replacesTasks ? ResolvedImages.with(kept, resolved) : kept, view);
+      return checked(stored, replacesTasks ? ResolvedImages.with(kept, resolved) : kept, view).thenApply(decision ->
+          new Decision(new Resolution(decision.resolution().image(), Optional.empty(), resolution.warning()),
+              decision.missing()));
     });
   }
 
-  private CompletableFuture<ImageLookup.Resolution> resolve(Service stored, ServiceSpec spec) {
+  private CompletableFuture<Resolution> resolve(Service stored, ServiceSpec spec) {
     String running = ResolvedImages.pullReference(stored.getSpec().getTask().getContainer());
     return ImageName.of(running).isPinnedVersionOf(ImageName.of(spec.getTask().getContainer().getImage()))
         ? lookup.resolveAgain(spec, managerId, running)
-        : lookup.resolve(spec, managerId, false).thenApply(ImageLookup.Resolution::of);
+        : lookup.resolve(spec, managerId, false);
   }
 
   private CompletableFuture<Decision> checked(Service stored, ServiceSpec spec, StoreView view) {
     CompletableFuture<Optional<ImageLookup.Missing>> missing = hasImage(spec) && stopsTasksForImage(stored, spec, view)
         ? lookup.findMissing(spec, managerId) : CompletableFuture.completedFuture(Optional.empty());
-    return missing.thenApply(found -> new Decision(ResolvedImages.of(spec), found));
+    return missing.thenApply(found -> new Decision(Resolution.of(ResolvedImages.of(spec)), found));
   }
 
   /** Jobs and schedules have no update that could be paused. */

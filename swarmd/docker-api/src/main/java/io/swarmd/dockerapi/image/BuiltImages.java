@@ -1,10 +1,12 @@
 package io.swarmd.dockerapi.image;
 
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.image.ImageFallback;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.service.ServiceOption;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * Remembers recently resolved images that exist only on nodes. Services that use one get a label that keeps them off Docker
@@ -15,18 +17,24 @@ public final class BuiltImages {
   private static final int MAX_ENTRIES = 1000;
   private static final String LABEL = ServiceOption.BUILT_IMAGE.label();
 
-  /** Keyed by digest; the oldest is evicted first. */
-  private final SequencedSet<String> digests = new LinkedHashSet<>();
+  /** The error of the registry that each replaces, keyed by digest; the oldest is evicted first. */
+  private final SequencedMap<String, Optional<String>> digests = new LinkedHashMap<>();
 
-  synchronized void add(String digest) {
-    digests.add(digest);
+  synchronized void add(String digest, Optional<String> registryError) {
+    digests.put(digest, registryError);
     if (digests.size() > MAX_ENTRIES) {
-      digests.removeFirst();
+      digests.pollFirstEntry();
     }
   }
 
   private synchronized boolean has(String digest) {
-    return digests.contains(digest);
+    return digests.containsKey(digest);
+  }
+
+  /** docker prints no warning of a digest lookup, so the create or update that follows it has one. */
+  public synchronized Optional<String> fallbackWarning(ServiceSpec spec) {
+    return digests.getOrDefault(ImageName.of(spec.getTask().getContainer().getImage()).digest(), Optional.empty())
+        .map(error -> ImageFallback.toBuild(spec, error));
   }
 
   /** @param before the previous spec; empty for a new service */

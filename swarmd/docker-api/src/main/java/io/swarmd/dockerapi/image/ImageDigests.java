@@ -72,7 +72,7 @@ public final class ImageDigests {
         .flatMap(image -> findOnNodes(name, node.standing().nodeId()))
         .filter(image -> !image.getFromRegistry() && !image.getTaggedBySwarmd());
     if (own.isPresent()) {
-      return reply(own.get());
+      return reply(own.get(), Optional.empty());
     }
     CompletableFuture<Optional<Reply>> registry = CompletableFuture.supplyAsync(
         () -> queryRegistry(call, name), Thread::startVirtualThread);
@@ -80,7 +80,8 @@ public final class ImageDigests {
     CompletableFuture<Optional<Reply>> awaited = !ImageName.of(name).isPlain() ? registry
         : registry.copy().completeOnTimeout(Optional.empty(), registryTimeout.toMillis(), TimeUnit.MILLISECONDS);
     Optional<Reply> answer = awaited.exceptionally(refused -> Optional.empty()).join();
-    return answer.filter(ImageDigests::isFound).or(() -> findBuild(name, answer).map(this::reply))
+    Optional<String> registryError = answer.filter(_ -> !ImageName.of(name).isPlain()).map(ImageDigests::message);
+    return answer.filter(ImageDigests::isFound).or(() -> findBuild(name, answer).map(build -> reply(build, registryError)))
         .or(() -> awaitRegistry(registry)).orElseThrow(() -> Failure.notFound("this node cannot query a registry for " + name));
   }
 
@@ -93,7 +94,7 @@ public final class ImageDigests {
     boolean isGone = answer.filter(reply -> status(reply) == 404).isPresent();
     // Docker Hub denies access to unknown names. Its official images need no login, so such an image was built on a node.
     boolean isInNoRegistry = isGone || !name.contains("/")
-        && answer.filter(reply -> PullFailureKind.of(message(reply)) == PullFailureKind.DENIED).isPresent();
+        && answer.filter(ImageDigests::isDenied).isPresent();
     return findOnNodes(name, "")
         .map(image -> isInNoRegistry && image.getOriginUnknown() ? image.toBuilder().setFromRegistry(false).build() : image)
         .filter(image -> !image.getFromRegistry())
@@ -114,7 +115,7 @@ public final class ImageDigests {
     Optional<String> ofSwarm = node.registryLogin(name);
     Optional<String> ofClient = call.header("X-Registry-Auth");
     Optional<Reply> first = engine.askRegistry(call.target(), ofSwarm.or(() -> ofClient));
-    boolean isDenied = first.filter(reply -> PullFailureKind.of(message(reply)) == PullFailureKind.DENIED).isPresent();
+    boolean isDenied = first.filter(ImageDigests::isDenied).isPresent();
     // Podman lacks this endpoint.
     return (isDenied && ofSwarm.isPresent() && ofClient.isPresent() ? engine.askRegistry(call.target(), ofClient) : first)
         .filter(reply -> !(status(reply) == 404 && message(reply).matches("Path .* is not supported")));
@@ -126,6 +127,11 @@ public final class ImageDigests {
 
   private static String message(Reply reply) {
     return reply instanceof Reply.Json json ? json.body().path("message").asText() : "";
+  }
+
+  /** The reply is from this node's own Engine. */
+  private static boolean isDenied(Reply reply) {
+    return PullFailureKind.of(status(reply), message(reply)) == PullFailureKind.DENIED;
   }
 
   private static boolean isFound(Reply reply) {
@@ -155,11 +161,13 @@ public final class ImageDigests {
     }
   }
 
-  private Reply reply(ImageDescription image) {
-    built.add(image.getDigest());
+  private Reply reply(ImageDescription image, Optional<String> registryError) {
+    built.add(image.getDigest(), registryError);
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.putObject("Descriptor").put("mediaType", image.getMediaType().isEmpty() ? DEFAULT_MEDIA_TYPE : image.getMediaType())
         .put("digest", image.getDigest()).put("size", image.getManifest().size());
+    // For swarmctl, which does not create its services through this API.
+    registryError.ifPresent(error -> json.put("RegistryError", error));
     ArrayNode platforms = json.putArray("Platforms");
     List<String> architectures =
         image.getArchitecturesCount() > 0 ? image.getArchitecturesList() : List.of(image.getArchitecture());

@@ -42,6 +42,7 @@ public final class Services {
   private final Managers managers;
   private final References references;
   private final ServiceRequest requests;
+  private final BuiltImages built;
   private final DeployKeepAlive deploys;
 
   public Services(Managers managers) {
@@ -52,6 +53,7 @@ public final class Services {
   public Services(Managers managers, BuiltImages built) {
     this.managers = managers;
     this.references = new References(managers);
+    this.built = built;
     this.requests = new ServiceRequest(managers, built);
     this.deploys = new DeployKeepAlive(managers);
   }
@@ -118,7 +120,7 @@ public final class Services {
     Service created = answer.getService();
     deploys.written(call, created);
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("ID", created.getId());
-    json.set("Warnings", warnings(answer.getCountWarning(),
+    json.set("Warnings", warnings(created, answer.getCountWarning(),
         answer.hasAdvice() ? answer.getAdvice().getWarningsList() : askOlderLeader(created)));
     return new Reply.Json(201, json);
   }
@@ -147,7 +149,7 @@ public final class Services {
     UpdateServiceResponse answer = managers.control().updateService(request.setCheckCluster(true).build());
     deploys.written(call, answer.getService());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.set("Warnings", warnings(answer.getCountWarning(),
+    json.set("Warnings", warnings(answer.getService(), answer.getCountWarning(),
         answer.hasAdvice() ? answer.getAdvice().getWarningsList() : askOlderLeader(answer.getService())));
     return Reply.ok(json);
   }
@@ -159,9 +161,10 @@ public final class Services {
   }
 
   /** Returns null when there are none, as Engines do. */
-  private static JsonNode warnings(String ofCount, List<String> others) {
+  private JsonNode warnings(Service service, String ofCount, List<String> others) {
     ArrayNode list = JsonNodeFactory.instance.arrayNode();
     Stream.concat(Stream.of(ofCount).filter(text -> !text.isEmpty()), others.stream()).forEach(list::add);
+    built.fallbackWarning(service.getSpec()).ifPresent(list::add);
     return list.isEmpty() ? JsonNodeFactory.instance.nullNode() : list;
   }
 

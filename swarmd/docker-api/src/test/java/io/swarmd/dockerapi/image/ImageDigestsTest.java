@@ -348,4 +348,17 @@ class ImageDigestsTest {
     assertThat(find("private/web:1")).contains("sha256:new");
     assertThat(asked).containsExactly("private/web:1 with login", "private/web:1 with e30=");
   }
+
+  @Test
+  void aBuildThatReplacesTheRegistrysImageHasAWarning() throws IOException {
+    onNode("/team/app:1", "sha256:unpushed", false);
+    onNode("/app:1", "sha256:plain", false);
+    failures.add(new Failure(404, "manifest unknown"));
+    assertThat(find("team/app:1")).contains("\"RegistryError\":\"manifest unknown\"");
+    find("app:1");
+
+    assertThat(built.fallbackWarning(service("team/app:1@sha256:unpushed")).orElseThrow())
+        .endsWith("own image team/app:1, as the registry lookup failed: manifest unknown");
+    assertThat(built.fallbackWarning(service("app:1@sha256:plain"))).isEmpty();
+  }
 }

@@ -9,7 +9,6 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.AdviseOnServiceResponse;
-import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.api.v1.RevisionService;
 import io.swarmd.api.v1.User;
@@ -42,8 +41,8 @@ public final class ServiceWriter {
   private record Resolver(BiFunction<ServiceSpec, Optional<String>, ImageLookup.Resolution> resolver) implements ImageLookup {
 
     @Override
-    public CompletableFuture<Optional<ResolvedImage>> resolve(ServiceSpec spec, String managerId, boolean isNew) {
-      return CompletableFuture.completedFuture(resolver.apply(spec, Optional.empty()).image());
+    public CompletableFuture<Resolution> resolve(ServiceSpec spec, String managerId, boolean isNew) {
+      return CompletableFuture.completedFuture(resolver.apply(spec, Optional.empty()));
     }
 
     @Override
@@ -77,7 +76,7 @@ public final class ServiceWriter {
   public List<String> resolveAndPut(RevisionService wanted, ImageLookup images, String managerId) {
     boolean isNew = stack.service(Specs.name(wanted.getSpec())).isEmpty();
     return write(wanted, new Resolver((spec, running) -> running.map(image -> images.resolveAgain(spec, managerId, image))
-        .orElseGet(() -> images.resolve(spec, managerId, isNew).thenApply(ImageLookup.Resolution::of)).join()));
+        .orElseGet(() -> images.resolve(spec, managerId, isNew)).join()));
   }
 
   /** Creates or updates the service, with the resolved image that its spec has. Returns the warnings. */

@@ -36,6 +36,10 @@ public final class EngineRefusal extends RuntimeException {
     }
   }
 
+  int status() {
+    return status;
+  }
+
   /** The Engine's original message. */
   public String answer() {
     return answer;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.AuthConfig;
+import io.swarmd.agent.docker.engine.PullFailure;
 import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.http.CredentialHelper;
@@ -45,8 +46,7 @@ public final class RegistryLogins {
         pull.accept(login);
         return true;
       } catch (RuntimeException failure) {
-        if (failure instanceof TemporaryFailure
-            || PullFailureKind.of(String.valueOf(failure.getMessage())) != PullFailureKind.DENIED) {
+        if (failure instanceof TemporaryFailure || PullFailure.of(failure).kind() != PullFailureKind.DENIED) {
           throw failure;
         }
         refusals.add(failure);
@@ -55,6 +55,10 @@ public final class RegistryLogins {
     };
     if (taskLogins.stream().filter(login -> !login.equals(new AuthConfig())).distinct().anyMatch(isTaken)
         || of(registry(image.repository()), System.getenv()).filter(isTaken).isPresent()) {
+      if (!refusals.isEmpty()) {
+        log.warn("the registry rejected the first login for {}, and accepted another: {}", image.repository(),
+            PullFailure.of(refusals.getFirst()).text());
+      }
       return;
     }
     if (!refusals.isEmpty()) {

@@ -5,7 +5,7 @@ import com.github.dockerjava.api.model.AuthConfig;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.docker.engine.EngineRefusal;
-import io.swarmd.agent.docker.engine.MissingImage;
+import io.swarmd.agent.docker.engine.PullFailure;
 import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.api.v1.RegistryAnswer;
@@ -37,7 +37,8 @@ public final class RegistryLookup {
       RegistryLogins.tryEach(ImageReference.parse(query.getReference()), TaskContainer.logins(query.getRegistryAuth()),
           login -> answer.setDigest(digest(query.getReference(), login)));
     } catch (EngineRefusal refused) {
-      answer.setError(MissingImage.reason(refused.answer().replaceAll("\\s+", " ")));
+      PullFailure failure = PullFailure.of(refused);
+      answer.setError(failure.text()).setReason(failure.kind().name());
     }
     return answer.build();
   }

@@ -274,7 +274,9 @@ public record TaskContainer(
       try {
         String standard = encoded.replace('+', '-').replace('/', '_');
         byte[] json = Base64.getUrlDecoder().decode(standard.getBytes(StandardCharsets.US_ASCII));
-        return JSON.readValue(json, AuthConfig.class);
+        // The library's default address is Docker Hub's. The containerd image store would use the login only there.
+        AuthConfig login = JSON.readerForUpdating(new AuthConfig().withRegistryAddress("")).readValue(json);
+        return login.equals(new AuthConfig().withRegistryAddress("")) ? new AuthConfig() : login;
       } catch (JacksonException | IllegalArgumentException unreadable) {
         throw new IllegalArgumentException("pull_options.registry_auth is not the base64 form of a JSON object");
       } catch (IOException impossible) {

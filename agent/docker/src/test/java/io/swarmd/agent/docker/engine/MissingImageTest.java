@@ -24,7 +24,7 @@ class MissingImageTest {
       "initializing source docker://web:1: pinging container registry r.example: Get \"https://r.example/v2/\": dial tcp: "
           + "lookup r.example: no such host | r.example: no such host"})
   void shortensReason(String refusal, String reason) {
-    assertThat(MissingImage.reason(refusal)).isEqualTo(reason);
+    assertThat(PullFailure.of(500, refusal).text()).isEqualTo(reason);
   }
 
   @ParameterizedTest
