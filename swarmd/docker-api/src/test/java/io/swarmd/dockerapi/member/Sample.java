@@ -25,7 +25,7 @@ record Sample(JsonNode value, boolean isRefused) {
   /** By type: one value, and one that counts as empty. */
   private static final Map<String, List<String>> KINDS = Map.ofEntries(
       entry("name", List.of("'other'")), entry("network", List.of("'one'")), entry("text", List.of("'a text'", "''")),
-      entry("texts", List.of("['b','a']", "[]")), entry("truth", List.of("true", "false")),
+      entry("texts", List.of("['192.0.2.2','192.0.2.1']", "[]")), entry("truth", List.of("true", "false")),
       entry("number", List.of("7", "0")), entry("fraction", List.of("0.25", "0")),
       entry("names", List.of("{'b':'1','a':''}", "{}")), entry("bytes", List.of("'Ynl0ZXM='", "''")),
       entry("lists", List.of("[['exec'],['size','1m']]", "[]")), entry("object", List.of("{}")),
