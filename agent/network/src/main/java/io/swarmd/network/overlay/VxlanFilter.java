@@ -70,31 +70,38 @@ public final class VxlanFilter {
 
   private RuleTable table(String family, Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes) {
     boolean isIpv4 = family.equals(IPV4);
-    // Other programs may use the same port for networks of their own.
-    String ours = "udp dport " + set(networks.stream().map(network -> network.port().orElse(LocalOverlay.DEFAULT_PORT)))
-        + " " + VXLAN_ID + " " + set(networks.stream().flatMap(network -> network.vxlanIds().stream()));
+    String port = "udp dport " + set(networks.stream().map(network -> network.port().orElse(LocalOverlay.DEFAULT_PORT)));
+    // Other programs may use the same port for networks of their own. Packets to other nodes are checked whatever their id,
+    // because those nodes have networks that this one does not know.
+    String ours = port + " " + VXLAN_ID + " " + set(networks.stream().flatMap(network -> network.vxlanIds().stream()));
+    List<String> routed = new ArrayList<>();
     List<String> arriving = new ArrayList<>();
     List<String> masqueraded = new ArrayList<>();
     allowed.stream().filter(subnet -> subnet.isIpv4() == isIpv4).forEach(subnet -> {
       arriving.add(family + " saddr " + subnet + " accept");
+      routed.add(family + " saddr " + subnet + " accept");
       masqueraded.add("ct original " + family + " saddr " + subnet + " accept");
     });
     if (address.isIpv4() == isIpv4) {
       String senders = set(Stream.concat(Stream.of(address), nodes.stream().filter(node -> node.isIpv4() == isIpv4)));
       arriving.add(family + " daddr " + address + " " + family + " saddr " + senders + " goto from_node");
+      routed.add(family + " daddr " + senders + " fib saddr . iif oif missing drop");
       masqueraded.add("ct original " + family + " saddr " + senders + " accept");
       masqueraded.add(family + " daddr " + senders + " drop");
     }
     arriving.add("drop");
     return new RuleTable(family, TABLE, Map.of(), Map.of(
         "c_arriving", new Chain(Optional.of("type filter hook prerouting priority -300"),
-            networks.isEmpty() ? List.of() : List.of(ours + " fib daddr type != unicast goto arriving")),
+            networks.isEmpty() ? List.of()
+                : List.of(port + " fib daddr type unicast goto routed", ours + " goto arriving")),
+        // The next node would get a forged packet on the right interface.
+        "routed", new Chain(Optional.empty(), routed),
         "arriving", new Chain(Optional.empty(), arriving),
         // A source address can be forged. The interface must have this node's address, or lead back to the sender.
         "from_node", Chain.of("fib daddr . iif type local accept", "fib saddr . iif oif missing drop"),
         // After NAT, other nodes would take the packets of any container here for this node's.
         "c_leaving", new Chain(Optional.of("type filter hook postrouting priority 300"),
-            networks.isEmpty() ? List.of() : List.of(ours + " ct status snat goto masqueraded")),
+            networks.isEmpty() ? List.of() : List.of(port + " ct status snat goto masqueraded")),
         "masqueraded", new Chain(Optional.empty(), masqueraded)));
   }
 
