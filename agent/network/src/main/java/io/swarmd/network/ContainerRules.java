@@ -3,6 +3,7 @@ package io.swarmd.network;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.mesh.GatewayBridge;
 import io.swarmd.network.names.NameServer;
 import io.swarmd.network.vip.VirtualIps;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ public final class ContainerRules {
     try (NetworkNamespace container = kernel.open(namespace)) {
       NameServer.removeRules(container);
       VirtualIps.removeRules(container);
+      GatewayBridge.disconnect(container);
     } catch (KernelException stopped) {
       log.debug("no rules were removed from {}: {}", namespace, stopped.getMessage());
     }

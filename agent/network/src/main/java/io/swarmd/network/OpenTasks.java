@@ -165,7 +165,7 @@ final class OpenTasks {
   /** Opens the network of a container, whose interfaces may be added later. */
   void open(Task task, ContainerNetwork container) {
     OutsideLink given = new OutsideLink(container.gatewayLink(), container.gatewayAddresses().stream()
-        .flatMap(address -> IpAddress.parse(address).stream()).toList());
+        .flatMap(address -> IpAddress.parse(address).stream()).toList(), container.policy());
     Optional<OpenTask> existing = get(task.getId())
         .filter(known -> known.namespace().path().equals(container.namespace())
             && RequiredNetworks.overlayIds(known.task()).equals(RequiredNetworks.overlayIds(task)));
@@ -191,12 +191,12 @@ final class OpenTasks {
     reportReady(opened);
   }
 
-  /** Adds an IPv6 address for published ports. On failure, the container keeps the link that its runtime created. */
+  /** Adds an IPv6 address where one is needed. On failure, the container keeps the link that its runtime created. */
   private OutsideLink complete(NetworkNamespace namespace, Task task, OutsideLink known) {
     try {
       return helpers.outside().complete(namespace, task, known);
     } catch (RuntimeException rejection) {
-      log.warn("published ports do not reach task {} over IPv6: {}", TaskName.of(task), rejection.getMessage());
+      log.warn("task {} has no IPv6 for published ports and outbound connections: {}", TaskName.of(task), rejection.getMessage());
       return known;
     }
   }

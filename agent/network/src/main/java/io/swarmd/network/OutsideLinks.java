@@ -18,7 +18,7 @@ public interface OutsideLinks {
   OutsideLink attach(NetworkNamespace namespace, Task task);
 
   /**
-   * Gives a container an IPv6 address for published ports if its runtime provides none. Called at each start, when its interfaces
+   * Gives a container an IPv6 address, if it needs one and its runtime provides none. Called at each start, when its interfaces
    * move, and after a restart of the daemon.
    *
    * @param link the connection that the runtime made; nothing is done while its gateway is unknown

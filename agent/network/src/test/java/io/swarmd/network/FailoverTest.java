@@ -62,7 +62,7 @@ class FailoverTest extends OverlayMachines {
   @Test
   void unansweredConnectionsMoveAndEstablishedOnesSurviveAOneWayFault() throws IOException {
     SocketChannel established = connectToRemote();
-    machines.drop("ip saddr 192.0.2.2 udp dport 4789");
+    machines.drop("ip saddr 10.0.1.2 udp dport 4789");
     for (int request = 0; request < 20; request++) {
       assertThat(Greeter.query(client, VIRTUAL)).isEqualTo("5");
     }

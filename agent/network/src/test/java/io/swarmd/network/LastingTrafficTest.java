@@ -161,7 +161,7 @@ class LastingTrafficTest extends OverlayMachines {
   @Test
   void flowStartedBeforeServiceReachesIt() throws IOException {
     NetworkNamespace client = run(1, 5);
-    nodes.get(1).update(new Cluster().with(Cluster.network(7)).node(machines.id(1), "192.0.2.1", true).message());
+    nodes.get(1).update(new Cluster().with(Cluster.network(7)).node(machines.id(1), "10.0.1.1", true).message());
     await().untilAsserted(() -> assertThat(recorder.calls()).contains("ready task5"));
     // This rule enables connection tracking, so the kernel records where the datagrams went. The rules of the name service do the
     // same.

@@ -12,7 +12,6 @@ import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.testtools.engine.Output;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -20,15 +19,10 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 
-/**
- * Machines on a common network, each a network namespace with the address 192.0.2.N on eth0. {@link Site} adds machines behind a
- * router.
- */
+/** Machines at a {@link Provider}, whose nodes use the private network. {@link Site} adds machines behind a router. */
 final class Machines implements AutoCloseable {
 
   private static final int MTU = 1500;
-  private static final int LARGE_MTU = 9000;
-  private static final String LAN = "lan";
   private static final Pattern PACKETS = Pattern.compile("\"packets\": *(\\d+)");
   private static final int CLEAR = 0;
   private static final int FRAGMENTS = 1;
@@ -37,10 +31,10 @@ final class Machines implements AutoCloseable {
   private final String mark = UUID.randomUUID().toString().substring(0, 6);
   private final Queue<NetworkNamespace> handles = new ConcurrentLinkedQueue<>();
   private final NetworkNamespace wire = create("overlay-test-" + mark + "-wire");
+  private final Provider provider = new Provider(wire);
   private final Set<String> nodes = new HashSet<>();
 
   Machines() {
-    addCable(LAN);
     // All packets between machines pass here, so it shows what an eavesdropper could read.
     wire.filter("""
         table bridge watched {
@@ -114,18 +108,19 @@ final class Machines implements AutoCloseable {
   }
 
   static IpAddress address(int number) {
-    return IpAddress.parse("192.0.2." + number).orElseThrow();
+    return Provider.privateAddress(number);
   }
 
   /** Adds a machine to the network. */
   Kernel plugIn(int number) {
-    return new MachineKernel(plugIn(number, LAN, address(number)), kernel);
+    NetworkNamespace machine = machine(number);
+    provider.plugIn(machine, number);
+    return kernel(machine);
   }
 
   /** Adds a machine to one of the networks. */
   NetworkNamespace plugIn(int number, String cable, IpAddress address) {
-    nodes.add(id(number));
-    NetworkNamespace machine = create("overlay-test-" + mark + "-" + number);
+    NetworkNamespace machine = machine(number);
     plugIn(machine, "port" + number, cable, "eth0", address);
     return machine;
   }
@@ -138,10 +133,22 @@ final class Machines implements AutoCloseable {
         new Link(link, 0, Optional.of(MacAddress.of(address)), Optional.empty()), new LinkAddress(link, address, 24)));
   }
 
+  /** Adds a machine that has only public addresses. */
+  NetworkNamespace outsider(int number) {
+    NetworkNamespace machine = machine(number);
+    provider.plugIntoPublic(machine, number);
+    return machine;
+  }
+
+  private NetworkNamespace machine(int number) {
+    nodes.add(id(number));
+    return create("overlay-test-" + mark + "-" + number);
+  }
+
   /** Lets a machine send larger packets to others with the same setting. Those for other machines are dropped. */
-  void raiseMtu(int number, Kernel machine) {
-    wire.change(List.of(), List.of(new Link("port" + number, LARGE_MTU, Optional.empty(), Optional.of(LAN))));
-    machine.own().change(List.of(), List.of(new Link("eth0", LARGE_MTU, Optional.empty(), Optional.empty())));
+  void raiseMtu(int number, Kernel machine, int mtu) {
+    provider.setMtu(number, mtu);
+    machine.own().change(List.of(), List.of(new Link("eth0", mtu, Optional.empty(), Optional.empty())));
   }
 
   /** Runs nft on a machine as another process, whose changes a node does not take for its own. */
@@ -156,8 +163,7 @@ final class Machines implements AutoCloseable {
 
   /** Has the common network drop packets to a machine that are larger than this. */
   void limitMtu(int number, int mtu) {
-    wire.setIfSupported(Map.of("bridge/bridge-nf-call-iptables", "0")); // otherwise the bridge fragments them
-    wire.change(List.of(), List.of(new Link("port" + number, mtu, Optional.empty(), Optional.of("lan"))));
+    provider.setMtu(number, mtu);
   }
 
   /**
@@ -166,7 +172,7 @@ final class Machines implements AutoCloseable {
    */
   Kernel replace(int number) {
     kernel.delete("overlay-test-" + mark + "-" + number);
-    wire.change(List.of(new Link("port" + number, 0, Optional.empty(), Optional.empty())), List.of());
+    provider.unplug(number);
     return plugIn(number);
   }
 

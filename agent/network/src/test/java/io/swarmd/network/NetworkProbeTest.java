@@ -49,7 +49,7 @@ class NetworkProbeTest extends OverlayMachines {
   void tasksOnBothNodesAnswerSmallAndLargePackets() throws IOException {
     NetworkProbeResult result = probe("10.0.7.6", "10.0.7.7", "fd00:7::6");
 
-    assertThat(result.getMtu()).isEqualTo(1450);
+    assertThat(result.getMtu()).isEqualTo(1400);
     assertThat(result.getAnswersList()).extracting(ProbeAnswer::getTaskId)
         .containsExactlyInAnyOrder("to 10.0.7.6", "to 10.0.7.7", "to fd00:7::6");
     assertThat(result.getAnswersList()).allSatisfy(answer -> {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Machines behind a router with NAT. They have the addresses 10.207.SITE.N. The others see them as 192.0.2.SITE, and cannot open
+ * Machines behind a router with NAT. They have the addresses 10.207.SITE.N. The others see them as 10.0.1.SITE, and cannot open
  * connections to them.
  */
 final class Site {
@@ -25,7 +25,7 @@ final class Site {
     this.machines = machines;
     this.number = number;
     machines.addCable("site" + number);
-    router = machines.plugIn(number, "lan", outside());
+    router = machines.plugIn(number).own();
     machines.plugIn(router, "inner" + number, "site" + number, "eth1", inside(1));
     router.set(FORWARD, "1");
     translate("masquerade");
@@ -59,6 +59,10 @@ final class Site {
           }
         }
         """.formatted(how));
+  }
+
+  void raiseMtu(int mtu) {
+    machines.raiseMtu(number, machines.kernel(router), mtu);
   }
 
   /** Forwards a UDP port to the tunnel of a machine. */

@@ -192,10 +192,12 @@ class SitesTest extends TunnelMachines {
   void fragmentsLargePacketsToOtherSites() throws Exception {
     for (int number = 1; number <= 2; number++) {
       Kernel machine = machines.plugIn(number);
-      machines.raiseMtu(number, machine);
+      machines.raiseMtu(number, machine, Provider.MAX_MTU);
       node(number, machine, Machines.address(number), Machines.address(number), "");
     }
-    node(11, site(101));
+    Site site = site(101);
+    site.raiseMtu(1500);
+    node(11, site);
     NetworkNamespace near = run(5, 1, PLAIN);
     NetworkNamespace neighbour = run(6, 2, PLAIN);
     NetworkNamespace far = run(7, 11, PLAIN);

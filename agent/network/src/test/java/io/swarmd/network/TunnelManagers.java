@@ -90,7 +90,7 @@ final class TunnelManagers implements AutoCloseable {
         String last = number / 250 + "." + (1 + number % 250);
         NetworkNode.Builder node = NetworkNode.newBuilder().setNodeId("crowd" + number).setReady(true);
         node.getTunnelBuilder().setPublicKey(ByteString.copyFrom(key)).setAddress("100.65." + last)
-            .setInsideEndpoint("192.0.2.250:" + (10_000 + number));
+            .setInsideEndpoint("10.0.1.250:" + (10_000 + number));
         others.add(node.build());
         tasks.put(1000 + number, new TaskLocation(node.getNodeId(), network));
       }

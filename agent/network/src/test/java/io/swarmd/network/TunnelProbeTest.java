@@ -35,9 +35,9 @@ class TunnelProbeTest extends TunnelMachines {
     awaitResponse(encrypted, ENCRYPTED, 6);
     awaitResponse(plain, PLAIN, 8);
 
-    assertThat(probe(ENCRYPTED, 5, 6).getMtu()).isEqualTo(1370);
+    assertThat(probe(ENCRYPTED, 5, 6).getMtu()).isEqualTo(1320);
     assertThat(probe(ENCRYPTED, 5, 6).getAnswersList()).allMatch(ProbeAnswer::getLargeAnswered).hasSize(1);
-    assertThat(probe(PLAIN, 7, 8).getMtu()).isEqualTo(1450);
+    assertThat(probe(PLAIN, 7, 8).getMtu()).isEqualTo(1400);
     assertThat(probe(PLAIN, 7, 8).getAnswersList()).allMatch(ProbeAnswer::getLargeAnswered).hasSize(1);
 
     site.connect(false);

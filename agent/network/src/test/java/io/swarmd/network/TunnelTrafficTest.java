@@ -75,12 +75,12 @@ class TunnelTrafficTest extends TunnelMachines {
     try (DatagramChannel server = other.datagram(to);
         DatagramChannel client = one.datagram(new InetSocketAddress("0.0.0.0", 0))) {
       client.setOption(ExtendedSocketOptions.IP_DONTFRAGMENT, true);
-      client.send(ByteBuffer.allocate(1370 - IPV4_AND_UDP_BYTES), to);
+      client.send(ByteBuffer.allocate(1320 - IPV4_AND_UDP_BYTES), to);
       ByteBuffer received = ByteBuffer.allocate(2000);
       server.receive(received);
-      assertThat(received.position()).isEqualTo(1370 - IPV4_AND_UDP_BYTES);
+      assertThat(received.position()).isEqualTo(1320 - IPV4_AND_UDP_BYTES);
       assertThat(machines.fragments()).isZero();
-      assertThatThrownBy(() -> client.send(ByteBuffer.allocate(1371 - IPV4_AND_UDP_BYTES), to)).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> client.send(ByteBuffer.allocate(1321 - IPV4_AND_UDP_BYTES), to)).isInstanceOf(IOException.class);
     }
   }
 

@@ -3,6 +3,7 @@ package io.swarmd.network;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.NetworkAttachment;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.Forwarding;
@@ -20,11 +21,13 @@ import java.nio.channels.DatagramChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who can reach a task on node 1 with VXLAN packets of their own. */
 @Tag("longer")
@@ -33,7 +36,6 @@ class VxlanSendersTest extends OverlayMachines {
   private static final int PORT = 9999;
   private static final IpAddress TASK = address("10.0.7.5");
   private static final IpAddress NODE = Machines.address(1);
-  private static final IpAddress PUBLIC = address("203.0.113.1");
 
   private DatagramChannel receiver;
   private NetworkNamespace peerTask;
@@ -53,16 +55,16 @@ class VxlanSendersTest extends OverlayMachines {
 
   /** Gives a machine an interface in the task's network, as anybody can who guesses its id and addresses. */
   private static NetworkNamespace joinUninvited(NetworkNamespace machine, IpAddress source, IpAddress destination) {
-    machine.addVxlan(new Vxlan("vx0", 4007, 4789, source, 1450), machine);
+    machine.addVxlan(new Vxlan("vx0", 4007, 4789, source, 1400), machine);
     machine.change(List.of(), List.of(new Link("vx0", 0, Optional.empty(), Optional.empty()),
         new LinkAddress("vx0", address("10.0.7.99"), 24), new Neighbour("vx0", TASK, MacAddress.of(TASK)),
         new Forwarding("vx0", MacAddress.of(TASK), destination)));
     return machine;
   }
 
-  private static void routeThrough(NetworkNamespace machine, IpAddress router) {
-    machine.change(List.of(), List.of(new Neighbour("eth0", router, MacAddress.of(router)),
-        new Route(Route.MAIN, new Subnet(NODE, 32), Optional.of(router), "eth0")));
+  private static void routeThrough(NetworkNamespace machine, String link, IpAddress router) {
+    machine.change(List.of(), List.of(new Neighbour(link, router, MacAddress.of(router)),
+        new Route(Route.MAIN, new Subnet(NODE, 32), Optional.of(router), link)));
   }
 
   private NetworkNamespace neighbor() {
@@ -111,31 +113,41 @@ class VxlanSendersTest extends OverlayMachines {
   }
 
   @ParameterizedTest
-  @CsvSource({"203.0.113.3, 203.0.113.1", "203.0.113.3, 192.0.2.1", "192.0.2.2, 203.0.113.1", "192.0.2.2, 192.0.2.1",
-      "203.0.113.3, 203.0.113.255"})
-  void thePublicInterfaceIsClosedAlsoToForgedAddresses(String source, String destination) throws IOException {
-    machines.addCable("public");
-    NetworkNamespace node = kernels.get(1).own();
-    machines.plugIn(node, "public1", "public", "eth1", PUBLIC);
-    node.setIfSupported(Map.of("ipv4/conf/all/rp_filter", "0", "ipv4/conf/eth1/rp_filter", "0"));
-    NetworkNamespace outsider = machines.plugIn(3, "public", address("203.0.113.3"));
-    outsider.change(List.of(), List.of(new LinkAddress("eth0", Machines.address(2), 32)));
-    routeThrough(outsider, PUBLIC);
+  @CsvSource({"192.0.2.3, 192.0.2.1, 1", "192.0.2.3, 10.0.1.1, 1", "10.0.1.2, 192.0.2.1, 1", "10.0.1.2, 10.0.1.1, 1",
+      "192.0.2.3, 192.0.2.255, 1", "10.0.1.4, 10.0.1.1, 2"})
+  void thePublicInterfaceIsClosedAlsoToForgedAddresses(String source, String destination, int entry) throws IOException {
+    kernels.put(4, machines.plugIn(4));
+    update(5, 6);
+    Stream.of(1, 2).map(kernels::get).forEach(node ->
+        await().until(() -> node.own().listTable("ip", "swarmd_vxlan").contains("10.0.1.4")));
+    kernels.get(entry).own().setIfSupported(
+        Map.of("ipv4/ip_forward", "1", "ipv4/conf/all/rp_filter", "0", "ipv4/conf/up0/rp_filter", "0"));
+    NetworkNamespace outsider = machines.outsider(3);
+    outsider.change(List.of(), Stream.of(2, 4).map(node -> new LinkAddress("up0", Machines.address(node), 32)).toList());
+    routeThrough(outsider, Provider.PUBLIC_LINK, Provider.publicIpv4(entry));
 
     assertDroppedUnlessAllowed(joinUninvited(outsider, address(source), address(destination)), address(source));
   }
 
-  @Test
-  void aContainerCannotSendWithTheAddressOfItsNode() throws IOException {
+  /** Node 4 has only another network than the task's. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4})
+  void aContainerCannotSendWithTheAddressOfItsNode(int number) throws IOException {
+    kernels.put(4, machines.plugIn(4));
+    nodes.put(4, machines.start(4, kernels.get(4), recorder));
+    nodes.get(4).open(task(9).toBuilder().setNetworks(0,
+        NetworkAttachment.newBuilder().setNetwork(Cluster.network(8)).addAllAddresses(Cluster.addresses(8, 9))).build());
+    update(5, 6);
+    kernels.values().forEach(kernel -> await().until(() -> kernel.own().listTable("ip", "swarmd_vxlan").contains("10.0.1.4")));
     machines.addCable("docker");
-    NetworkNamespace node = kernels.get(2).own();
+    NetworkNamespace node = kernels.get(number).own();
     IpAddress gateway = address("198.51.100.1");
     machines.plugIn(node, "docker2", "docker", "docker0", gateway);
     node.set("ipv4/ip_forward", "1");
     node.filter("table ip nat { chain leaving { type nat hook postrouting priority 100; masquerade; }; }\n");
     IpAddress source = address("198.51.100.3");
     NetworkNamespace container = machines.plugIn(3, "docker", source);
-    routeThrough(container, gateway);
+    routeThrough(container, "eth0", gateway);
 
     assertDroppedUnlessAllowed(joinUninvited(container, source, NODE), source);
   }

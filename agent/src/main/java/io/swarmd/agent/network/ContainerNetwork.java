@@ -11,4 +11,9 @@ import java.util.List;
  *     known yet
  * @param gatewayAddresses the container's addresses on that bridge, at which this node reaches it
  */
-public record ContainerNetwork(Path namespace, String gatewayLink, List<String> gatewayAddresses) {}
+public record ContainerNetwork(Path namespace, String gatewayLink, List<String> gatewayAddresses, BridgePolicy policy) {
+
+  public ContainerNetwork(Path namespace, String gatewayLink, List<String> gatewayAddresses) {
+    this(namespace, gatewayLink, gatewayAddresses, BridgePolicy.CUSTOM);
+  }
+}

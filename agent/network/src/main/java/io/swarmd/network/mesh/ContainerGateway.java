@@ -1,8 +1,10 @@
 package io.swarmd.network.mesh;
 
+import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.Task;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.network.OutsideLink;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.KernelObject;
@@ -14,13 +16,13 @@ import io.swarmd.network.kernel.Route;
 import io.swarmd.network.rules.Listing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Gives containers an IPv6 address on swarmd's own bridge when their Docker Engine connects them by IPv4 only, so that published
- * ports reach them by IPv6. The address serves only to answer clients and to call published ports. It gives no access to the
- * outside world or to other containers, which the Engine isolates too. Everything disappears with the container's namespace.
+ * ports reach them by IPv6. In an IPv6 network, a container also reaches the outside world with it, but never other containers,
+ * which the Engine isolates too. Everything disappears with the container's namespace.
  */
 final class ContainerGateway {
 
@@ -32,8 +34,8 @@ final class ContainerGateway {
   private static final String LOOPBACK_LINK = "lo";
 
   private static final String TABLE = "swarmd_containers";
-  /** In each of the two tables. */
-  private static final int RULES = 4;
+  /** The number of rules by the table's family. */
+  private static final Map<String, Integer> RULES = Map.of("ip6", 7, "bridge", 4);
 
   private final Kernel kernel;
 
@@ -42,23 +44,29 @@ final class ContainerGateway {
   }
 
   /**
-   * Returns whether a container needs the address: it publishes ingress ports and its Engine has connected it by IPv4 only. The
+   * Returns whether a container needs the address: it has a use for IPv6, and its Engine has connected it by IPv4 only. The
    * connection is known once the container runs; before that, the Engine would disable IPv6 again.
    */
   static boolean isNeededBy(Task task, OutsideLink link) {
     return !link.gateway().isEmpty() && link.addresses().stream().allMatch(IpAddress::isIpv4)
-        && task.getEndpoint().getPortsList().stream().anyMatch(Publication::isIngress);
+        && (isOutbound(task) || task.getEndpoint().getPortsList().stream().anyMatch(Publication::isIngress));
+  }
+
+  /** Other containers get no outbound IPv6, which would bypass a firewall that limits only their IPv4. */
+  private static boolean isOutbound(Task task) {
+    return task.getNetworksList().stream().map(NetworkAttachment::getNetwork)
+        .anyMatch(network -> NetworkTraits.ipv6(network) && !NetworkTraits.ingress(network) && !network.getSpec().getInternal());
   }
 
   /** @return the container's new address */
-  IpAddress connect(NetworkNamespace container) {
+  IpAddress connect(NetworkNamespace container, Task task) {
     NetworkNamespace node = kernel.own();
     // Removes an interface without its address: either a daemon stopped halfway, or the Engine has disabled IPv6 since.
-    container.change(List.of(new Link(GatewayBridge.INSIDE, 0, Optional.empty(), Optional.empty())), List.of());
+    GatewayBridge.disconnect(container);
     GatewayBridge.bringUp(node, List.of(GatewaySubnet.IPV6));
     isolate();
     int number = GatewayBridge.attachPort(node, node.links(), container, PORT_PREFIX);
-    IpAddress address = GatewaySubnet.address(GatewaySubnet.CONTAINERS, number);
+    IpAddress address = GatewaySubnet.address(isOutbound(task) ? GatewaySubnet.OUTBOUND : GatewaySubnet.PORTS_ONLY, number);
     configure(container, address);
     GatewayBridge.removeNeighbours(node, List.of(address));
     return address;
@@ -67,7 +75,8 @@ final class ContainerGateway {
   /** Writes the rules that keep containers apart, unless all of them are there. Returns whether any was missing. */
   boolean isolate() {
     NetworkNamespace node = kernel.own();
-    boolean missing = Stream.of("bridge", "ip6").anyMatch(family -> Listing.rulesIn(node.listTable(family, TABLE)) != RULES);
+    boolean missing = RULES.entrySet().stream()
+        .anyMatch(table -> Listing.rulesIn(node.listTable(table.getKey(), TABLE)) != table.getValue());
     if (missing) {
       node.filter(none() + rules());
     }
@@ -114,7 +123,10 @@ final class ContainerGateway {
             type filter hook forward priority -10;
             ct status dnat accept
             ct direction reply accept
-            ip6 saddr %2$s reject with icmpv6 no-route
+            ip6 saddr %4$s reject with icmpv6 no-route
+            ip6 saddr %2$s oifname "swarmd-*" reject with icmpv6 no-route
+            ip6 saddr %2$s oifname "docker*" reject with icmpv6 no-route
+            ip6 saddr %2$s oifname "br-*" ip6 daddr fc00::/7 reject with icmpv6 no-route
             ip6 daddr %2$s drop
           }
         }
@@ -127,6 +139,6 @@ final class ContainerGateway {
             oifname "%3$s*" ip6 daddr { fe80::/10, ff00::/8 } drop
           }
         }
-        """.formatted(TABLE, GatewaySubnet.CONTAINERS, PORT_PREFIX);
+        """.formatted(TABLE, GatewaySubnet.CONTAINERS, PORT_PREFIX, GatewaySubnet.PORTS_ONLY);
   }
 }

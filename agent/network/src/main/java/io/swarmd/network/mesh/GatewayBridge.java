@@ -60,7 +60,7 @@ public final class GatewayBridge implements OutsideLinks {
       List<IpAddress> there = addresses(namespace);
       if (!there.isEmpty() && !namespace.leadsTo(kernel.own())) {
         // The interface leads to a network namespace that this machine had before.
-        namespace.change(List.of(new Link(INSIDE, 0, Optional.empty(), Optional.empty())), List.of());
+        disconnect(namespace);
         there = List.of();
       }
       return new OutsideLink(LINK, there.isEmpty() ? connect(namespace) : there);
@@ -69,14 +69,23 @@ public final class GatewayBridge implements OutsideLinks {
 
   @Override
   public OutsideLink complete(NetworkNamespace namespace, Task task, OutsideLink link) {
+    if (task.getSpec().hasAttachment() && link.gateway().isEmpty() && isInternalOnly(task)) {
+      // A running container may have left its other networks.
+      disconnect(namespace);
+    }
     if (!ContainerGateway.isNeededBy(task, link) || !Families.ofThisMachine().ipv6()) {
       return link;
     }
     synchronized (lock) {
       List<IpAddress> all = new ArrayList<>(link.addresses());
-      all.add(addresses(namespace).stream().findFirst().orElseGet(() -> containers.connect(namespace)));
-      return new OutsideLink(link.gateway(), all);
+      all.add(addresses(namespace).stream().findFirst().orElseGet(() -> containers.connect(namespace, task)));
+      return new OutsideLink(link.gateway(), all, link.policy());
     }
+  }
+
+  /** Removes the interface of a task, if it has one. */
+  public static void disconnect(NetworkNamespace task) {
+    task.change(List.of(new Link(INSIDE, 0, Optional.empty(), Optional.empty())), List.of());
   }
 
   /** Returns whether all networks of the task are internal and it publishes no ports. */

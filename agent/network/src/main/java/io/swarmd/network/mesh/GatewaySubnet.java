@@ -18,7 +18,11 @@ final class GatewaySubnet {
 
   static final Subnet IPV6 = Subnet.parse("fd73:7764:6777::/64").orElseThrow();
   /** The part of the IPv6 subnet that containers use. */
-  static final Subnet CONTAINERS = Subnet.parse("fd73:7764:6777::c:0/112").orElseThrow();
+  static final Subnet CONTAINERS = Subnet.parse("fd73:7764:6777::c:0/111").orElseThrow();
+  /** For containers that only serve and call published ports. */
+  static final Subnet PORTS_ONLY = Subnet.parse("fd73:7764:6777::c:0/112").orElseThrow();
+  /** For containers with outbound IPv6. */
+  static final Subnet OUTBOUND = Subnet.parse("fd73:7764:6777::d:0/112").orElseThrow();
   private static final int LAST = 31;
   private static final int FIRST = 16;
 

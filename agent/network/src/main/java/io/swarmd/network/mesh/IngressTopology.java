@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 record IngressTopology(Optional<IngressPeer> self, Set<IngressPeer> peers, Set<String> gateways,
     Set<OutsideLink> containers, boolean engines) {
 
-  /** @param ownGateways the bridges of tasks that publish ports in host mode */
+  /** @param ownGateways further bridges, such as those of tasks that publish ports in host mode */
   static IngressTopology of(ClusterNetworks state, Node node, Collection<LocalTask> tasks, Set<String> ownGateways) {
     Optional<IngressPeer> self = node.getAttachmentsList().stream()
         .filter(attachment -> attachment.getNetwork().getSpec().getIngress())

@@ -1,5 +1,6 @@
 package io.swarmd.network.mesh;
 
+import io.swarmd.agent.network.BridgePolicy;
 import io.swarmd.api.Node;
 import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.api.PortStatus;
@@ -45,6 +46,8 @@ public final class Mesh implements PublishedPorts {
   private final DatagramFlows senders;
   /** Containers that are about to start and that publish ports in host mode. */
   private final Map<String, Task> starting = new HashMap<>();
+  /** The runtime's bridges. They stay after their last task, because the next container runs before its bridge is known. */
+  private final Map<String, BridgePolicy> bridges = new HashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
   private Last last = new Last(ClusterNetworks.NOTHING, Node.getDefaultInstance(), List.of());
   private Optional<IngressTopology> topology = Optional.empty();
@@ -157,6 +160,7 @@ public final class Mesh implements PublishedPorts {
       }
       MeshRouting.Applied applied = routing.apply(topology.get());
       gateways = applied.gateways();
+      bridges.keySet().removeIf(bridge -> !gateways.exists(bridge));
       restored.addAll(applied.missing());
       write();
       senders.compare();
@@ -185,7 +189,10 @@ public final class Mesh implements PublishedPorts {
   }
 
   private void write() {
-    IngressTopology now = IngressTopology.of(last.state, last.node, last.tasks, hostPorts.gateways());
+    last.tasks.stream().map(LocalTask::outside).forEach(link -> bridges.put(link.gateway(), link.policy()));
+    bridges.values().removeIf(BridgePolicy.CUSTOM::equals);
+    IngressTopology now = IngressTopology.of(last.state, last.node, last.tasks,
+        Stream.concat(hostPorts.gateways().stream(), bridges.keySet().stream()).collect(Collectors.toSet()));
     if (!topology.equals(Optional.of(now))) {
       boolean onlyContainers = topology.filter(now::differsOnlyInContainers).isPresent();
       topology = Optional.empty();
@@ -198,7 +205,8 @@ public final class Mesh implements PublishedPorts {
     // Done once for both address families, so that a port reserved for one is not released for the other.
     Set<PortKey> free = reservedPorts.reserveOnly(without(containerPorts(), published), alone.keySet());
     List<IpAddress> nodes = last.state.nodes().values().stream()
-        .flatMap(other -> IpAddress.parse(other.getDataAddress()).stream()).toList();
+        .flatMap(other -> Stream.concat(Stream.of(other.getDataAddress()), other.getAddressesList().stream()))
+        .flatMap(address -> IpAddress.parse(address).stream()).toList();
     Map<PortKey, PortTargets> byIpv4 = publication.targets(Family.IPV4, published);
     Map<PortKey, Set<IpAddress>> validTargets = new HashMap<>();
     for (Family family : Family.values()) {
@@ -213,7 +221,9 @@ public final class Mesh implements PublishedPorts {
           targets.all().forEach(target -> all.add(target.address()));
         }
       });
-      rules.write(new PublishedTable(family, new MeshRules(family, gateways, now.peers(), nodes).common(), ports));
+      RuleTable common = new MeshRules(family, gateways, now.peers(), nodes).common()
+          .with(List.of(new BoundaryRules(family, gateways, bridges, last.tasks).table()));
+      rules.write(new PublishedTable(family, common, ports));
     }
     alone.keySet().forEach(key -> validTargets.putIfAbsent(key, hostPorts.targetsOf(key)));
     reached.update(last.tasks, publication, gateways);
@@ -241,6 +251,7 @@ public final class Mesh implements PublishedPorts {
     locked(() -> {
       rules.erase();
       routing.erase();
+      bridges.clear();
       topology = Optional.empty();
       return null;
     });

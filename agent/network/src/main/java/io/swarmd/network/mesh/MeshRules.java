@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param gateways the bridges that lead to this node's tasks
  * @param peers the other nodes
- * @param nodes the addresses of all nodes on the network between the machines
+ * @param nodes all known addresses of all nodes
  */
 record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers, Collection<IpAddress> nodes) {
 
@@ -35,7 +35,6 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   private static final String MARK_REPLIES = "ct direction reply ct mark & " + MARK_MASK + " == " + MARK
       + " meta mark set ct mark";
 
-  private static final String UNPUBLISHED = "unpublished";
   private static final String KEY = "meta l4proto . th dport vmap @";
   private static final String FROM_PEERS = "iifname \"" + Mesh.INGRESS_LINK + "\" ";
 
@@ -56,21 +55,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
         "c_arriving", Chain.at("type nat hook prerouting priority -110", arriving()),
         "c_own", Chain.at("type nat hook output priority -110",
             loopback + "fib daddr type local " + KEY + PortRules.PUBLISHED),
-        "c_forwarding", Chain.at("type filter hook forward priority -10", forwarding()),
-        UNPUBLISHED, Chain.of("tcp flags & (syn | ack) == syn reject with tcp reset", "drop"),
         "c_leaving", Chain.at("type nat hook postrouting priority 90", leaving()));
-  }
-
-  /**
-   * Other nodes trust whatever arrives through the ingress network, and processes listen on their bridge's addresses. So only
-   * connections to published ports are routed there, and replies to processes.
-   */
-  private static String[] forwarding() {
-    return new String[] {
-        "ct status dnat accept",
-        "oifname \"" + Mesh.INGRESS_LINK + "\" goto " + UNPUBLISHED,
-        "ct state established,related accept",
-        "iifname != \"" + GatewayBridge.LINK + "\" oifname \"" + GatewayBridge.LINK + "\" goto " + UNPUBLISHED};
   }
 
   /** Packets from outside to a loopback address must not be forwarded. */
@@ -87,7 +72,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
    */
   private String[] first() {
     Stream<String> foreign = family == Family.IPV4
-        ? Stream.of("iifname " + links() + " ip daddr 127.0.0.0/8 drop") : Stream.of();
+        ? Stream.of("iifname " + links(gateways) + " ip daddr 127.0.0.0/8 drop") : Stream.of();
     return Stream.concat(foreign, ofPeers("ct original zone set ", IngressPeer::index)).toArray(String[]::new);
   }
 
@@ -110,7 +95,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   private String[] leaving() {
     Stream<String> local = family == Family.IPV4 ? Stream.of("ct status dnat ip saddr 127.0.0.0/8 masquerade") : Stream.of();
     Stream<String> tasks = gateways.subnets(family).stream().map(subnet ->
-        "ct status dnat " + family.table() + " saddr " + subnet + " oifname " + links() + " masquerade");
+        "ct status dnat " + family.table() + " saddr " + subnet + " oifname " + links(gateways) + " masquerade");
     Stream<String> outside = gateways.ofProcesses(family).stream().map(subnet ->
         family.table() + " saddr " + subnet + " oifname != { \"" + GatewayBridge.LINK + "\", \"" + Mesh.INGRESS_LINK
             + "\" } masquerade");
@@ -138,7 +123,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
   }
 
   /** Returns all interfaces on which traffic for published ports arrives from tasks and other nodes. */
-  private String links() {
+  static String links(Gateways gateways) {
     Set<String> links = new TreeSet<>(gateways.links());
     links.add(Mesh.INGRESS_LINK);
     return links.stream().map(link -> '"' + link + '"').collect(Collectors.joining(", ", "{ ", " }"));

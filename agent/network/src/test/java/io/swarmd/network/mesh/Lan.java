@@ -1,6 +1,7 @@
 package io.swarmd.network.mesh;
 
 import io.swarmd.model.address.Subnet;
+import io.swarmd.network.Provider;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
@@ -16,24 +17,21 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/**
- * Machines as network namespaces. Each has the addresses 192.0.2.N and 2001:db8::N on a common network. Nodes also have the
- * address 10.0.0.N in the ingress network, which is a plain bridge here.
- */
+/** Machines at a {@link Provider}. Nodes also have the address 10.0.0.N in the ingress network, which is a plain bridge here. */
 final class Lan implements AutoCloseable {
 
-  static final String UPLINK = "up0";
-  private static final int MTU = 1500;
+  static final String UPLINK = Provider.PUBLIC_LINK;
+  private static final int INGRESS_MTU = Provider.PRIVATE_MTU - 50;
 
   private final Kernel kernel = new LinuxKernel();
   private final String prefix = "mesh-test-" + UUID.randomUUID().toString().substring(0, 8) + "-";
   private final Queue<NetworkNamespace> handles = new ConcurrentLinkedQueue<>();
   private final NetworkNamespace wires = create(prefix + "wires");
+  private final Provider provider = new Provider(wires);
 
   Lan() {
-    wires.addBridge("lan");
     wires.addBridge("ingress");
-    wires.change(List.of(), List.of(up("lan"), up("ingress")));
+    wires.change(List.of(), List.of(up("ingress")));
   }
 
   private static Link up(String name) {
@@ -43,17 +41,14 @@ final class Lan implements AutoCloseable {
   /** Creates a machine that is not a node. */
   NetworkNamespace machine(int number) {
     NetworkNamespace machine = create(prefix + "m" + number);
-    plug(machine, number, "lan", UPLINK, Optional.empty());
-    machine.change(List.of(), List.of(
-        new LinkAddress(UPLINK, Samples.address("192.0.2." + number), 24),
-        new LinkAddress(UPLINK, Samples.address("2001:db8::" + number), 64)));
+    provider.plugIn(machine, number);
     return machine;
   }
 
   /** Creates a machine with an interface in the ingress network, and returns the kernel as its daemon sees it. */
   Kernel node(int number) {
     NetworkNamespace machine = machine(number);
-    plug(machine, number, "ingress", Mesh.INGRESS_LINK, Optional.of(MacAddress.of(Samples.address("10.0.0." + number))));
+    plugIntoIngress(machine, "ingress" + number, Mesh.INGRESS_LINK, number);
     return new MachineKernel(machine, kernel);
   }
 
@@ -63,19 +58,16 @@ final class Lan implements AutoCloseable {
    */
   NetworkNamespace engine(int number, int node) {
     NetworkNamespace engine = create(prefix + "e" + number);
-    plug(engine, "vx0", "ingress", "eth0", Optional.of(MacAddress.of(Samples.address("10.0.0." + number))));
+    plugIntoIngress(engine, "vx0", "eth0", number);
     engine.change(List.of(), List.of(new LinkAddress("eth0", Samples.address("10.0.0." + number), 24)));
     wires.filter(EngineAddresses.rules(List.of("10.0.0." + node + "/24")));
     return engine;
   }
 
-  private void plug(NetworkNamespace machine, int number, String bridge, String link, Optional<MacAddress> mac) {
-    plug(machine, bridge + number, bridge, link, mac);
-  }
-
-  private void plug(NetworkNamespace machine, String port, String bridge, String link, Optional<MacAddress> mac) {
-    wires.addVeth(port, machine, link, MTU);
-    wires.change(List.of(), List.of(new Link(port, 0, Optional.empty(), Optional.of(bridge))));
+  private void plugIntoIngress(NetworkNamespace machine, String port, String link, int number) {
+    Optional<MacAddress> mac = Optional.of(MacAddress.of(Samples.address("10.0.0." + number)));
+    wires.addVeth(port, machine, link, INGRESS_MTU);
+    wires.change(List.of(), List.of(new Link(port, 0, Optional.empty(), Optional.of("ingress"))));
     machine.change(List.of(), List.of(new Link(link, 0, mac, Optional.empty())));
   }
 

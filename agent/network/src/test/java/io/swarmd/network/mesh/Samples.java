@@ -10,6 +10,7 @@ import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.LocalTask;
 import io.swarmd.network.OutsideLink;
+import io.swarmd.network.Provider;
 import io.swarmd.network.state.ClusterNetworks;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +27,8 @@ final class Samples {
 
   static NetworkNode node(int number, boolean ready) {
     return NetworkNode.newBuilder().setNodeId("n" + number).addIngressAddresses("10.0.0." + number + "/24")
-        .setDataAddress("192.0.2." + number).setReady(ready).build();
+        .addAddresses(Provider.publicIpv4(number).toString()).addAddresses(Provider.publicIpv6(number).toString())
+        .setDataAddress(Provider.privateAddress(number).toString()).setReady(ready).build();
   }
 
   static List<IngressPeer> peers(int... numbers) {

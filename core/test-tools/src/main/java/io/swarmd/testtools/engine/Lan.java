@@ -20,11 +20,28 @@ public final class Lan implements AutoCloseable {
         add chain ip nat leaving { type nat hook postrouting priority 100; }
         add rule ip nat leaving oifname eth0 masquerade'
       """;
+  private static final String PROVIDER = """
+      echo 1 > /proc/sys/net/ipv4/ip_forward
+      ip link add private0 address 02:00:0a:00:00:01 type bridge
+      ip address add 10.0.0.1/16 dev private0
+      ip link set private0 up
+      nft 'add table bridge provider
+        add chain bridge provider leaving { type filter hook postrouting priority 0; }
+        add rule bridge provider leaving ip protocol icmp drop
+        add rule bridge provider leaving icmpv6 type { destination-unreachable, packet-too-big, echo-request } drop'
+      """;
+  private static final String PRIVATE_INTERFACE = """
+      ip address add "$0/32" dev eth1
+      ip link set eth1 mtu 1450 up
+      ip route add 10.0.0.1 dev eth1
+      ip route add 10.0.0.0/16 via 10.0.0.1
+      """;
 
   private final Path directory;
   private final Machine hub;
   private final String prefix;
   private final Map<Machine, Integer> machines = new LinkedHashMap<>();
+  private boolean hasPrivateNetwork;
 
   /** @param directory for the files of its machines */
   public Lan(Path directory) {
@@ -38,6 +55,14 @@ public final class Lan implements AutoCloseable {
     inHub("ip", "link", "add", "bridge0", "type", "bridge");
     inHub("ip", "address", "add", prefix + "1/24", "dev", "bridge0");
     inHub("ip", "link", "set", "bridge0", "up");
+  }
+
+  /** As at a hosting provider: ICMP is filtered, and each machine also has a routed {@link #privateAddress} with MTU 1450. */
+  public static Lan atProvider(Path directory) {
+    Lan lan = new Lan(directory);
+    lan.inHub("bash", "-e", "-c", PROVIDER);
+    lan.hasPrivateNetwork = true;
+    return lan;
   }
 
   /**
@@ -81,17 +106,30 @@ public final class Lan implements AutoCloseable {
     Machine again = Machine.start(closed.name(), directory);
     machines.put(again, machines.remove(closed));
     // The kernel removes the old veth some time after the machine stops. This fails if it has.
-    hub.run("ip", "link", "delete", port(again));
+    ports(again).forEach(port -> hub.run("ip", "link", "delete", port));
     plugIn(again);
     return again;
   }
 
   private void plugIn(Machine machine) {
+    addCable(machine, "eth0", port(machine), "bridge0");
+    machine.useCable(address(machine), prefix + "1");
+    if (hasPrivateNetwork) {
+      addCable(machine, "eth1", ports(machine).getLast(), "private0");
+      machine.run("bash", "-e", "-c", PRIVATE_INTERFACE, privateAddress(machine)).orFail();
+    }
+  }
+
+  private void addCable(Machine machine, String link, String port, String bridge) {
     // Enters only the network namespace of the switch, so that the pid of the machine's first process stays valid.
     Output.of(new ProcessBuilder("nsenter", "--target", Long.toString(hub.firstProcess()), "--net", "ip", "link", "add",
-        port(machine), "type", "veth", "peer", "name", "eth0", "netns", Long.toString(machine.firstProcess()))).orFail();
-    inHub("ip", "link", "set", port(machine), "master", "bridge0", "up");
-    machine.useCable(address(machine), prefix + "1");
+        port, "type", "veth", "peer", "name", link, "netns", Long.toString(machine.firstProcess()))).orFail();
+    inHub("ip", "link", "set", port, "master", bridge, "up");
+  }
+
+  /** The same as {@link #address} if there is no private network. */
+  public synchronized String privateAddress(Machine machine) {
+    return hasPrivateNetwork ? "10.0.1." + machines.get(machine) : address(machine);
   }
 
   public synchronized String address(Machine machine) {
@@ -106,13 +144,17 @@ public final class Lan implements AutoCloseable {
     return "port" + machines.get(machine);
   }
 
+  private List<String> ports(Machine machine) {
+    return hasPrivateNetwork ? List.of(port(machine), port(machine) + "p") : List.of(port(machine));
+  }
+
   /** Disconnects the machine from the network in both directions. */
   public void unplug(Machine machine) {
-    inHub("ip", "link", "set", port(machine), "down");
+    ports(machine).forEach(port -> inHub("ip", "link", "set", port, "down"));
   }
 
   public void plug(Machine machine) {
-    inHub("ip", "link", "set", port(machine), "up");
+    ports(machine).forEach(port -> inHub("ip", "link", "set", port, "up"));
   }
 
   private void inHub(String... command) {

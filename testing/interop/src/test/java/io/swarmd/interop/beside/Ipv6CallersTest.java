@@ -7,6 +7,7 @@ import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Lan;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ class Ipv6CallersTest {
   static void start() throws IOException {
     Machine.needPrograms();
     engines = new Engines(machine -> Engine.program());
-    machines = MachineSwarm.start(1, 2, engines);
+    machines = MachineSwarm.start(1, 2, engines, Lan::atProvider);
   }
 
   @AfterAll

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -46,10 +47,10 @@ public final class MachineSwarm implements AutoCloseable {
     }
   }
 
-  private MachineSwarm(Executors executors, Folder folder) {
+  private MachineSwarm(Executors executors, Folder folder, Function<Path, Lan> network) {
     this.executors = executors;
     this.folder = folder;
-    this.lan = new Lan(folder.path());
+    this.lan = network.apply(folder.path());
     this.client = plugged(lan.machine("client"));
   }
 
@@ -59,7 +60,13 @@ public final class MachineSwarm implements AutoCloseable {
   }
 
   public static MachineSwarm start(int managers, int machines, Executors executors) throws IOException {
-    MachineSwarm swarm = new MachineSwarm(executors, Folder.create());
+    return start(managers, machines, executors, Lan::new);
+  }
+
+  /** @param network such as {@link Lan#atProvider}. The swarm uses its private addresses */
+  public static MachineSwarm start(int managers, int machines, Executors executors, Function<Path, Lan> network)
+      throws IOException {
+    MachineSwarm swarm = new MachineSwarm(executors, Folder.create(), network);
     try {
       swarm.startNodes(managers, machines);
       return swarm;
@@ -93,7 +100,8 @@ public final class MachineSwarm implements AutoCloseable {
     List<String> flags = new ArrayList<>(executors.prepare(machine, directory));
     flags.addAll(List.of("--hostname", machine.name(), "--listen-engine-api",
         "unix://" + directory.resolve("docker.sock")));
-    return new Swarmd(executors.program(), machine, ipv4(machine), directory, flags.toArray(String[]::new));
+    return new Swarmd(executors.program(), machine, lan(machine).privateAddress(machine), directory,
+        flags.toArray(String[]::new));
   }
 
   /**

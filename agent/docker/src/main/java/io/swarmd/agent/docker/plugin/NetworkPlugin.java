@@ -7,6 +7,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskLabels;
 import io.swarmd.agent.network.Attachments;
+import io.swarmd.agent.network.BridgePolicy;
 import io.swarmd.agent.network.ContainerNetwork;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.api.Task;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -272,19 +274,24 @@ public final class NetworkPlugin implements AutoCloseable {
           Optional<Network> bridge = find(engine, own.getNetworkID()).filter(network -> "bridge".equals(network.getDriver()));
           if (bridge.isPresent()) {
             return new ContainerNetwork(
-                namespace, link(bridge.get()), nonEmpty(own.getIpAddress(), own.getGlobalIPv6Address()));
+                namespace, link(bridge.get()), nonEmpty(own.getIpAddress(), own.getGlobalIPv6Address()), policy(bridge.get()));
           }
         }
       }
       return find(engine, DEFAULT_GATEWAY_BRIDGE)
           .flatMap(bridge -> Optional.ofNullable(bridge.getContainers().get(container.getId()))
           .map(place -> new ContainerNetwork(
-              namespace, link(bridge), nonEmpty(place.getIpv4Address(), place.getIpv6Address()))))
+              namespace, link(bridge), nonEmpty(place.getIpv4Address(), place.getIpv6Address()), policy(bridge))))
           .orElseGet(() -> new ContainerNetwork(namespace, "", List.of()));
     }
 
     private static Optional<Network> find(Engine engine, String network) {
       return EngineRefusal.ifFound(() -> engine.read(client -> client.inspectNetworkCmd().withNetworkId(network).exec()));
+    }
+
+    private static BridgePolicy policy(Network bridge) {
+      return Boolean.TRUE.equals(bridge.getInternal()) ? BridgePolicy.CUSTOM : BridgeOptions.policy(
+          Objects.requireNonNullElse(bridge.getOptions(), Map.of()), DEFAULT_GATEWAY_BRIDGE.equals(bridge.getName()));
     }
 
     private static String link(Network bridge) {
