@@ -153,6 +153,14 @@ public final class Swarmd implements AutoCloseable {
     daemon.kill();
   }
 
+  public void pause() {
+    daemon.pause();
+  }
+
+  public void resume() {
+    daemon.resume();
+  }
+
   @Override
   public void close() {
     channel.shutdownNow();

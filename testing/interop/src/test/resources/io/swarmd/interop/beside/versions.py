@@ -24,6 +24,8 @@ def serve(version, port):
     signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
     if version == "crashing":
         sys.exit("the configuration is invalid")
+    if version == "short-lived":
+        threading.Timer(10, os._exit, [1]).start()
     time.sleep(5 if version == "slow-start" else 0)
     socketserver.ThreadingTCPServer.request_queue_size = 128
     socketserver.ThreadingTCPServer(("", int(port)), Handler).serve_forever()
@@ -46,4 +48,19 @@ def call(interval, *urls):
         time.sleep(float(interval))
 
 
-{"serve": serve, "call": call}[sys.argv[1]](*sys.argv[2:])
+def registry():
+    """Takes longer than the quiet period of a deploy to say that it lacks an image."""
+    class Handler(BaseHTTPRequestHandler):
+        timeout = 1  # Engines try TLS first
+
+        def do_GET(self):
+            time.sleep(0 if self.path == "/v2/" else 7)
+            self.send_response(200 if self.path == "/v2/" else 404)
+            self.end_headers()
+
+        do_HEAD = do_GET
+
+    socketserver.ThreadingTCPServer(("127.0.0.1", 5000), Handler).serve_forever()
+
+
+{"serve": serve, "call": call, "registry": registry}[sys.argv[1]](*sys.argv[2:])
