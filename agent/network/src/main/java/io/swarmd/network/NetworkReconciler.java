@@ -1,6 +1,7 @@
 package io.swarmd.network;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.EventLoop;
@@ -91,6 +92,7 @@ final class NetworkReconciler {
   private Node node = Node.getDefaultInstance();
   private final Set<Consumer<ClusterNetworks>> proxies = new HashSet<>();
   private final Set<Deletion> deletions = new HashSet<>();
+  private volatile List<NetworkFault> serverFaults = List.of();
   private boolean restoring;
   private int foreignChanges;
   private boolean writeScheduled;
@@ -311,6 +313,13 @@ final class NetworkReconciler {
     loop.schedule(COMPARE_INTERVAL, this::compare);
     repair();
     BestEffort.of("remove unclaimed interfaces", () -> unclaimedLinks.sweep(overlays.ports()));
+    BestEffort.of("check the servers of published ports",
+        () -> serverFaults = Ipv4OnlyServers.find(underlay.report().getAddressesList(), tasks.all()));
+  }
+
+  /** As of the last comparison. Thread-safe. */
+  List<NetworkFault> serverFaults() {
+    return serverFaults;
   }
 
   private void repair() {

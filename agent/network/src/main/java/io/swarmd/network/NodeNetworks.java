@@ -148,6 +148,7 @@ public final class NodeNetworks implements TaskNetworks {
     NodeDescription.Builder carrying =
         NetworkCapabilities.overlay(underlay.current().address(), tunnel.missing()).addTo(described).toBuilder();
     carrying.setNetwork(underlay.report());
+    carrying.getNetworkBuilder().addAllFaults(helpers.ports().faults()).addAllFaults(reconciler.serverFaults());
     tunnel.report().ifPresent(carrying::setTunnel);
     helpers.ports().problem().lines().findFirst()
         .ifPresent(words -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_MISSING, words));

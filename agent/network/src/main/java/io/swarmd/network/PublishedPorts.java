@@ -3,6 +3,7 @@ package io.swarmd.network;
 import io.swarmd.api.Node;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.PortKey;
 import java.util.Collection;
@@ -60,6 +61,11 @@ public interface PublishedPorts extends AutoCloseable {
    */
   default String problem() {
     return "";
+  }
+
+  /** Returns what {@link #repair} has found and cannot restore. Thread-safe; does not block. */
+  default List<NetworkFault> faults() {
+    return List.of();
   }
 
   /** Returns the published ports that other programs use. Thread-safe; does not block. */

@@ -189,6 +189,9 @@ public interface NetworkNamespace extends AutoCloseable {
    */
   boolean isServed(boolean datagrams, int port);
 
+  /** Returns the TCP ports on which programs here listen by IPv4 but not by IPv6. */
+  Set<Integer> ipv4OnlyPorts();
+
   /** Returns whether a program here has an open TCP connection with one of these addresses. */
   boolean isConnected(Set<IpAddress> peers);
 

@@ -27,6 +27,7 @@ final class ForwardChain {
   private final Function<List<String>, Optional<String>> commandRunner;
   private final AtomicBoolean repairPending = new AtomicBoolean();
   private volatile String problem = "";
+  private volatile EngineRules engineRules = EngineRules.NEVER_SEEN;
   /** The bridges that need rules now. Empty once the rules are erased. */
   private volatile Optional<Set<String>> wanted = Optional.of(Set.of());
   /** All bridges that have had rules. */
@@ -66,7 +67,12 @@ final class ForwardChain {
     for (String program : PROGRAMS) {
       Optional<List<String>> ofDocker = list(program, DOCKER);
       String chain = ofDocker.isPresent() ? DOCKER : FORWARD;
-      Optional<List<String>> listed = ofDocker.or(() -> list(program, FORWARD).filter(ForwardChain::drops));
+      Optional<List<String>> found = ofDocker.or(() -> list(program, FORWARD));
+      Optional<List<String>> listed = ofDocker.or(() -> found.filter(ForwardChain::drops));
+      // A failure of iptables itself says nothing about the rules.
+      if (program.equals(PROGRAMS.getFirst()) && found.isPresent()) {
+        engineRules = engineRules.after(ofDocker.isPresent());
+      }
       for (String rule : listed.map(lines -> missing(lines, chain, bridges)).orElse(List.of())) {
         if (iptables(program, "-I", chain, rule).isPresent()) {
           added = true;
@@ -94,6 +100,10 @@ final class ForwardChain {
   /** Returns the command that failed, which means that traffic to published ports is dropped, or an empty string. */
   String problem() {
     return problem;
+  }
+
+  EngineRules engineRules() {
+    return engineRules;
   }
 
   /** Deletes the rules, also those of an earlier daemon. */

@@ -5,6 +5,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
 import io.swarmd.network.LocalTask;
@@ -171,6 +172,11 @@ public final class Mesh implements PublishedPorts {
   @Override
   public String problem() {
     return routing.problem();
+  }
+
+  @Override
+  public List<NetworkFault> faults() {
+    return routing.faults();
   }
 
   @Override

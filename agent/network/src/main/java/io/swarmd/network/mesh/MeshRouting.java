@@ -1,6 +1,7 @@
 package io.swarmd.network.mesh;
 
 import io.swarmd.agent.system.ProgramOutput;
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.KernelObject;
@@ -108,6 +109,10 @@ final class MeshRouting {
     return Stream.of(firewall.problem(), dockerTable.problem()).filter(words -> !words.isEmpty()).findFirst().orElse("");
   }
 
+  List<NetworkFault> faults() {
+    return EngineRules.faults(List.of(firewall.engineRules(), dockerTable.engineRules));
+  }
+
   /** Returns whether anything was missing that this machine can have. */
   private boolean route(Set<KernelObject> wanted, Set<KernelObject> present) {
     List<KernelObject> spent =
@@ -133,6 +138,7 @@ final class MeshRouting {
     private static final String OURS = "swarmd";
 
     private volatile String rejection = "";
+    private volatile EngineRules engineRules = EngineRules.NEVER_SEEN;
 
     /** Accepts traffic of published ports and of processes. Does nothing without Docker's table. Returns whether it had to. */
     boolean allow(Set<String> gateways) {
@@ -170,7 +176,11 @@ final class MeshRouting {
 
     private boolean allow(Family family, Set<String> gateways) {
       String listed = node.listTable(family.table(), TABLE);
-      if (!listed.contains('"' + FORWARDED + '"')) {
+      boolean present = listed.contains('"' + FORWARDED + '"');
+      if (family == Family.IPV4) {
+        engineRules = engineRules.after(present);
+      }
+      if (!present) {
         return false;
       }
       boolean hasJump = listed.matches("(?s).*\"target\": *\"" + OURS + "\".*");

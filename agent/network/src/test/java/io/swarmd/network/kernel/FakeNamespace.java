@@ -331,6 +331,11 @@ public final class FakeNamespace implements NetworkNamespace {
   }
 
   @Override
+  public Set<Integer> ipv4OnlyPorts() {
+    return Set.of();
+  }
+
+  @Override
   public boolean isServed(boolean datagrams, int port) {
     return false;
   }

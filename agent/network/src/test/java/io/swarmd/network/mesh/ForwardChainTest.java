@@ -96,4 +96,25 @@ class ForwardChainTest {
     assertThat(rules.repair().join()).isFalse();
     assertThat(forward).hasSize(1);
   }
+
+  @Test
+  void noticesThatDockersRulesAreDeletedUntilTheyReturn() {
+    chain("iptables FORWARD", "-P FORWARD ACCEPT");
+    assertThat(engineRules()).isEqualTo(EngineRules.NEVER_SEEN);
+    chain("iptables DOCKER-USER", "-N DOCKER-USER");
+    assertThat(engineRules()).isEqualTo(EngineRules.PRESENT);
+    chains.clear();
+    assertThat(engineRules()).as("iptables fails").isEqualTo(EngineRules.PRESENT);
+    chain("iptables FORWARD", "-P FORWARD ACCEPT");
+    assertThat(engineRules()).isEqualTo(EngineRules.DELETED);
+    assertThat(EngineRules.faults(List.of(engineRules(), EngineRules.NEVER_SEEN))).hasSize(1);
+    assertThat(EngineRules.faults(List.of(engineRules(), EngineRules.PRESENT))).as("another backend").isEmpty();
+    chain("iptables DOCKER-USER", "-N DOCKER-USER");
+    assertThat(engineRules()).isEqualTo(EngineRules.PRESENT);
+  }
+
+  private EngineRules engineRules() {
+    rules.repair().join();
+    return rules.engineRules();
+  }
 }

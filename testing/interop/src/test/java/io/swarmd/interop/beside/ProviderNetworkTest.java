@@ -3,6 +3,7 @@ package io.swarmd.interop.beside;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
@@ -130,5 +131,11 @@ class ProviderNetworkTest {
     assertContainersCallOut();
     assertIsolated("web", "docker_gwbridge");
     assertIsolated("alone", "bridge");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(machines.swarm().nodes("m1").getFirst().getDescription().getNetwork().getFaultsList())
+            .extracting(NetworkFault::getCode).contains(NetworkFault.Code.ENGINE_RULES_MISSING));
+
+    create("later", "--network=six");
+    awaitResponse(() -> call("later", machines.ipv4(machines.client()), 80), machines.ipv4(host));
   }
 }

@@ -7,6 +7,7 @@ import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
+import io.swarmd.testtools.engine.Lan;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class WorkerContainersSoakTest {
   @Test
   void theyJoinARecreatedNetworkAndLoseTheirNamesWhenTheWorkerLeaves() throws IOException {
     Engines engines = new Engines(_ -> Engine.program());
-    try (MachineSwarm machines = MachineSwarm.start(1, 2, engines)) {
+    try (MachineSwarm machines = MachineSwarm.start(1, 2, engines, Lan::atProvider)) {
       Swarmd manager = machines.nodes().getFirst();
       Swarmd worker = machines.nodes().getLast();
       docker(manager, "network create -d overlay --attachable front");

@@ -344,6 +344,15 @@ final class LinuxNamespace implements NetworkNamespace {
   }
 
   @Override
+  public Set<Integer> ipv4OnlyPorts() {
+    try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
+      return ProgramSockets.ipv4OnlyPorts(sockets);
+    } catch (KernelException unknown) {
+      return Set.of();
+    }
+  }
+
+  @Override
   public boolean isConnected(Set<IpAddress> peers) {
     try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
       return ProgramSockets.isConnected(sockets, peers);

@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -76,6 +77,12 @@ final class ProgramSockets {
     int states = protocol == Connections.TCP ? LISTENING : UNCONNECTED;
     return Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, protocol, states).stream())
         .anyMatch(open -> open.ends().ownPort() == port);
+  }
+
+  static Set<Integer> ipv4OnlyPorts(NetlinkSocket socket) {
+    Map<Boolean, Set<Integer>> byIpv4 = tcp(socket, LISTENING).map(Open::ends).collect(Collectors.partitioningBy(
+        ends -> ends.own().isIpv4(), Collectors.mapping(ConnectionTuple::ownPort, Collectors.toSet())));
+    return byIpv4.get(true).stream().filter(port -> !byIpv4.get(false).contains(port)).collect(Collectors.toSet());
   }
 
   static boolean isConnected(NetlinkSocket socket, Set<IpAddress> peers) {
