@@ -73,11 +73,11 @@ public final class DataPathPin {
       if (saved.matches()) {
         return IpAddress.parse(saved.group(1)).map(address -> new Underlay(address, Integer.parseInt(saved.group(2))));
       }
-      log.warn("ignoring {}: it is damaged", file);
+      log.warn("ignoring the data path address in {}: {}", file, "it is damaged");
     } catch (NoSuchFileException neverSaved) {
       return Optional.empty();
     } catch (IOException failure) {
-      log.warn("ignoring {}: {}", file, FileFailure.of(failure));
+      log.warn("ignoring the data path address in {}: {}", file, FileFailure.of(failure));
     }
     return Optional.empty();
   }
