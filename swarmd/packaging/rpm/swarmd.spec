@@ -6,7 +6,6 @@ License: Apache-2.0
 Requires: bash, shadow-utils, util-linux, glibc >= 2.17, libstdc++
 Recommends: nftables
 Recommends: haproxy
-Recommends: perl-interpreter
 Recommends: restic >= 0.14
 Suggests: (docker-ce or podman)
 # What it needs is told above, and libraries of its own Java are nobody else's.

@@ -12,13 +12,13 @@ import java.util.Arrays;
 import java.util.Collections;
 
 /**
- * Calls a function of a C library with up to five integer or pointer arguments. On all 64-bit Linux systems these are passed in
+ * Calls a function of a C library with up to six integer or pointer arguments. On all 64-bit Linux systems these are passed in
  * registers, and a function reads only those it declares. So one signature fits all functions, and the JVM generates code for one
  * instead of for each, which takes a tenth of a second at the start.
  */
 public final class NativeFunction {
 
-  private static final int ARGUMENTS = 5;
+  private static final int ARGUMENTS = 6;
   private static final Linker.Option CAPTURE_ERRNO = Linker.Option.captureCallState("errno");
   private static final MemoryLayout ERRNO = Linker.Option.captureStateLayout();
   private static final FunctionDescriptor SIGNATURE = FunctionDescriptor.of(ValueLayout.JAVA_LONG,
@@ -55,7 +55,7 @@ public final class NativeFunction {
     long[] all = Arrays.copyOf(arguments, ARGUMENTS);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment errno = arena.allocate(ERRNO);
-      long value = (long) handle.invokeExact(errno, all[0], all[1], all[2], all[3], all[4]);
+      long value = (long) handle.invokeExact(errno, all[0], all[1], all[2], all[3], all[4], all[5]);
       return new Result(value, errno.get(ValueLayout.JAVA_INT, 0));
     } catch (Throwable impossible) {
       throw new IllegalStateException(name + " cannot be called", impossible);

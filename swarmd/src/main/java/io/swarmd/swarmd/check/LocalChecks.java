@@ -82,7 +82,7 @@ final class LocalChecks {
   private static Finding standbyDns() {
     return StandbyProcess.probe()
         .map(reason -> Finding.warn("DNS", "tasks cannot resolve names while swarmd restarts: " + reason,
-            "install perl-base or perl-interpreter, and use Linux 5.6 or later"))
+            "install bash and util-linux"))
         .orElseGet(() -> Finding.ok("DNS", "a standby server can answer while swarmd restarts"));
   }
 

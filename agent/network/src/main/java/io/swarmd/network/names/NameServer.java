@@ -13,6 +13,7 @@ import io.swarmd.network.names.outside.Forwarder;
 import io.swarmd.network.names.outside.Origin;
 import io.swarmd.network.names.outside.ResolvConf;
 import io.swarmd.network.names.outside.Upstream;
+import io.swarmd.network.names.outside.Upstreams;
 import io.swarmd.network.names.rule.Directory;
 import io.swarmd.network.names.rule.QueryContext;
 import io.swarmd.network.names.standby.Standby;
@@ -49,6 +50,8 @@ public final class NameServer implements NameService {
   /** How long a stopping daemon waits for the answers to queries that it has forwarded. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final Duration STANDBY_TIMEOUT = Duration.ofSeconds(10);
+
   /**
    * A task that uses this server.
    *
@@ -60,7 +63,7 @@ public final class NameServer implements NameService {
 
   private final Environment environment;
   private final ResolvConf machine;
-  private final Supplier<List<InetSocketAddress>> servers;
+  private final Upstreams servers;
   private final SavedNames savedNames;
   private final ChangeSignal changeSignal = new ChangeSignal();
   private final QueryHandler queryHandler;
@@ -85,10 +88,10 @@ public final class NameServer implements NameService {
   NameServer(Environment environment, ResolvConf machine, Supplier<List<InetSocketAddress>> servers, SavedNames savedNames) {
     this.environment = environment;
     this.machine = machine;
-    this.servers = servers;
+    this.servers = new Upstreams(environment, Origin.NODE, servers);
     this.savedNames = savedNames;
     this.queryHandler = new QueryHandler(environment, changeSignal);
-    this.standby = new Standby(environment, queryHandler::directory, servers, ready::contains);
+    this.standby = new Standby(environment, STANDBY_TIMEOUT, savedNames.file, servers, ready::contains, receiver::awaitTurn);
     this.containers = new Containers();
     ClusterNetworks saved = savedNames.load();
     queryHandler.update(saved);
@@ -98,7 +101,6 @@ public final class NameServer implements NameService {
   @Override
   public void update(ClusterNetworks state) {
     queryHandler.update(state);
-    standby.changed();
     savedNames.save(state);
   }
 
@@ -123,8 +125,8 @@ public final class NameServer implements NameService {
         return known;
       }
       if (known != null) {
-        receiver.close(known.listening().channels());
         standby.remove(id);
+        receiver.close(known.listening().channels());
       }
       return begin(namespace, task);
     });
@@ -146,7 +148,8 @@ public final class NameServer implements NameService {
     Attached begun = new Attached(
         namespace, listening, context, new QueryQuota(new EngineUpstream(engine(namespace), upstream)), new QueryQuota(upstream));
     new Responder(queryHandler, client -> source(task.getId(), begun, begun.quota())).open(listening, receiver);
-    standby.add(task.getId(), new Standby.ServedTask(namespace, listening.address().getPort(), context, ownServers(context)));
+    standby.add(
+        new Standby.ServedTask(task, namespace.path(), listening.address(), listening.packets(), listening.connections()));
     return begun;
   }
 
@@ -178,11 +181,11 @@ public final class NameServer implements NameService {
    */
   private Upstream upstream(QueryContext context, NetworkNamespace namespace) {
     List<InetSocketAddress> ownServers = ownServers(context);
-    return ownServers.isEmpty() ? new Forwarder(environment, Origin.NODE, servers)
+    return ownServers.isEmpty() ? new Forwarder(environment, servers)
         : new Forwarder(environment, Origin.in(namespace), () -> ownServers);
   }
 
-  private static List<InetSocketAddress> ownServers(QueryContext context) {
+  static List<InetSocketAddress> ownServers(QueryContext context) {
     return context.servers().stream().filter(server -> !server.equals(Interception.ADDRESS))
         .flatMap(server -> ResolvConf.server(server).stream()).toList();
   }
@@ -199,8 +202,8 @@ public final class NameServer implements NameService {
   public void detach(String taskId) {
     ready.remove(taskId);
     tasks.computeIfPresent(taskId, (id, attached) -> {
-      receiver.close(attached.listening().channels());
       standby.remove(id);
+      receiver.close(attached.listening().channels());
       return null;
     });
   }
@@ -212,7 +215,7 @@ public final class NameServer implements NameService {
 
   @Override
   public void attachNetwork(NetworkNamespace overlay, String networkId, Collection<IpAddress> gateways) {
-    QueryQuota unknownClientQuota = new QueryQuota(new Forwarder(environment, Origin.NODE, servers));
+    QueryQuota unknownClientQuota = new QueryQuota(new Forwarder(environment, servers));
     containers.attach(overlay, networkId, gateways, client -> sourceAt(client, networkId, unknownClientQuota));
   }
 
@@ -233,28 +236,32 @@ public final class NameServer implements NameService {
   /** Keeps the redirect rules: the standby answers until the next daemon does. */
   @Override
   public void close() {
+    savedNames.write();
     standby.close();
     tasks.values().forEach(task -> receiver.ignore(task.listening().channels()));
     long deadline = environment.monotonicNanos() + DRAIN_TIMEOUT.toNanos();
     tasks.values().forEach(task -> task.quota().awaitIdle(deadline - environment.monotonicNanos()));
     tasks.clear();
     receiver.close();
-    savedNames.write();
   }
 
   /**
    * Saves the cluster's network state across a restart of the daemon. Tasks keep running meanwhile, and it may take long until a
-   * manager sends the state again.
+   * manager sends the state again. The standby server reads the same file.
    */
   static final class SavedNames {
 
     private static final Logger LOG = LoggerFactory.getLogger(SavedNames.class);
 
     /** Changes within this time are written together. If the daemon is killed before, managers send them again. */
-    private static final Duration WRITE_DELAY = Duration.ofSeconds(1);
+    private static final Duration WRITE_DELAY = Duration.ofMillis(100);
+
+    /** The delay grows with the size of the file, to limit the CPU time in large networks. */
+    private static final Duration DELAY_PER_BYTE = Duration.ofNanos(2_000);
 
     private final Path file;
     private final AtomicReference<ClusterNetworks> unwritten = new AtomicReference<>();
+    private volatile int writtenBytes;
 
     SavedNames(Path file) {
       this.file = file;
@@ -279,7 +286,7 @@ public final class NameServer implements NameService {
     /** Writes the state after a delay, or a newer one if there is any by then. */
     void save(ClusterNetworks state) {
       if (unwritten.getAndSet(state) == null) {
-        CompletableFuture.delayedExecutor(WRITE_DELAY.toNanos(), TimeUnit.NANOSECONDS,
+        CompletableFuture.delayedExecutor(WRITE_DELAY.toNanos() + DELAY_PER_BYTE.toNanos() * writtenBytes, TimeUnit.NANOSECONDS,
             writing -> Thread.ofVirtual().name("names-memory").start(writing)).execute(this::write);
       }
     }
@@ -292,7 +299,9 @@ public final class NameServer implements NameService {
       }
       try {
         Files.createDirectories(file.getParent());
-        Path draft = Files.write(file.resolveSibling(file.getFileName() + ".new"), message(state).toByteArray());
+        byte[] bytes = message(state).toByteArray();
+        writtenBytes = bytes.length;
+        Path draft = Files.write(file.resolveSibling(file.getFileName() + ".new"), bytes);
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException failed) {
         LOG.warn("after a restart, cluster DNS names will be unknown until a manager sends them: {}", failed.toString());

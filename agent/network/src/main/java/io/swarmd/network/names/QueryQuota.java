@@ -21,6 +21,10 @@ record QueryQuota(Upstream outside, Semaphore waiting) {
     this(outside, new Semaphore(MAX_WAITING));
   }
 
+  boolean isIdle() {
+    return waiting.availablePermits() == MAX_WAITING;
+  }
+
   /** Waits until no query waits for its answer, or for the timeout. */
   void awaitIdle(long nanos) {
     try {

@@ -63,7 +63,12 @@ final class Receiver implements AutoCloseable {
   /** Stops reading from sockets, which stay open for answers. */
   void ignore(Collection<? extends SelectableChannel> channels) {
     channels.stream().map(channel -> channel.keyFor(selector)).filter(Objects::nonNull).forEach(key -> key.interestOps(0));
-    close(List.of()); // waits for a read in progress
+    awaitTurn();
+  }
+
+  /** Waits until the thread has finished the read in progress. */
+  void awaitTurn() {
+    close(List.of());
   }
 
   /** Closes sockets. Their addresses are then free, unless a child process that is just starting still has copies of them. */

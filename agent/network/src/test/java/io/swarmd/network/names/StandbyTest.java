@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.http.Closeables;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.address.IpAddress;
@@ -22,23 +23,22 @@ import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.kernel.linux.Namespaces;
 import io.swarmd.network.names.NameServer.SavedNames;
 import io.swarmd.network.names.outside.ResolvConf;
-import io.swarmd.network.names.rule.Directory;
-import io.swarmd.network.names.rule.QueryContext;
 import io.swarmd.network.names.standby.Standby;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channel;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +52,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /** Runs the real standby process against real namespaces. */
-@Needs({"perl", "dig"})
+@Needs({"setpriv", "dig"})
 class StandbyTest {
 
   private static final Task TASK = taskIn("t", overlay("front", false));
@@ -81,10 +81,13 @@ class StandbyTest {
   private final Environment environment = new RealEnvironment();
   private final OtherServer world = OtherServer.start(Replies.of("192.0.2.7"));
   private final List<NameServer> daemons = new ArrayList<>();
+  private final List<Channel> channels = new ArrayList<>();
+  private final List<ProcessHandle> earlierProcesses = ProcessHandle.current().children().toList();
 
   @AfterEach
   void stop() {
     daemons.forEach(NameServer::close);
+    channels.forEach(Closeables::closeQuietly);
     world.close();
   }
 
@@ -126,36 +129,45 @@ class StandbyTest {
     return Stream.of(output.split("Got answer")).map(response -> response.lines().sorted().toList()).toList();
   }
 
-  /** Waits for the one child process that has the namespace open. */
-  private static ProcessHandle standbyOf(Client client) {
-    return await().until(() -> ProcessHandle.current().children().filter(child -> holds(child, client)).toList(),
+  /** Waits until this test has exactly one standby process. */
+  private ProcessHandle standby() {
+    return await().until(() -> ProcessHandle.current().children().filter(child -> !earlierProcesses.contains(child))
+        .filter(child -> child.info().commandLine().orElse("").endsWith(StandbyServer.class.getName())).toList(),
         found -> found.size() == 1).getFirst();
   }
 
-  private static boolean holds(ProcessHandle process, Client client) {
-    try (Stream<Path> files = Files.list(Path.of("/proc/" + process.pid(), "fd"))) {
-      for (Path file : files.toList()) {
-        if (Files.isSameFile(file, client.namespace().path())) {
-          return Files.readString(Path.of("/proc/" + process.pid(), "comm")).equals("dns-standby\n");
-        }
-      }
-      return false;
-    } catch (IOException | UncheckedIOException exited) {
-      return false;
-    }
+  private static String program(ProcessHandle process) {
+    return process.info().command().orElse("");
+  }
+
+  /** Returns a standby for sockets that nobody reads. */
+  private Standby unread(Duration timeout, Client client, Runnable awaitReading) throws IOException {
+    QuerySockets sockets = Interception.listen(client.namespace(), OptionalInt.empty());
+    channels.addAll(sockets.channels());
+    Interception.redirect(client.namespace(), sockets);
+    SavedNames names = new SavedNames(directory.resolve("memory"));
+    names.save(SHOP);
+    names.write();
+    Standby standby = new Standby(environment, timeout, directory.resolve("memory"), List::of, _ -> true, awaitReading);
+    standby.add(
+        new Standby.ServedTask(TASK, client.namespace().path(), sockets.address(), sockets.packets(), sockets.connections()));
+    return standby;
   }
 
   @Test
-  void answersLikeTheDaemon() throws IOException {
+  void answersLikeTheDaemonWithoutPrivileges() throws IOException {
     NameServer server = daemon(SHOP);
     List<Client> clients = List.of(attach(server, startingTask()), attach(server, taskIn("internal", overlay("back", true))),
         attach(server, taskIn("both", overlay("front", false), overlay("back", true))));
     var expected = clients.stream().map(StandbyTest::responses).toList();
+    await().until(() -> program(standby()).endsWith("/bash"));
 
     server.close();
 
     assertThat(clients.stream().map(StandbyTest::responses).toList()).isEqualTo(expected);
     assertThat(clients.getFirst().dig("starting", "db.back")).containsExactly("10.0.1.99", "192.0.2.7");
+    assertThat(Files.readString(Path.of("/proc/" + standby().pid(), "status")))
+        .contains("Uid:\t65534\t65534\t65534\t65534", "CapPrm:\t0000000000000000", "NoNewPrivs:\t1");
   }
 
   @Test
@@ -170,34 +182,43 @@ class StandbyTest {
     NetworkNamespace namespace = client.namespace();
     try (DatagramChannel silent = namespace.datagram(new InetSocketAddress("127.0.0.4", 53));
         var _ = new OtherServer(namespace.datagram(second), namespace.listen(second), Replies.of("192.0.2.8"),
-            Replies.of("192.0.2.9"))) {
+            Replies.of("192.0.2.8"))) {
       byte[] query = Message.newQuery(Record.newRecord(Name.fromConstantString("web."), Type.A, DClass.IN)).toWire();
       for (int length = 0; length < query.length; length++) {
         silent.send(ByteBuffer.wrap(Arrays.copyOf(query, length)), Interception.ENGINE);
       }
-      assertThat(client.dig("example.com", "example.com", "+tcp")).containsExactly("192.0.2.8", "192.0.2.9");
+      assertThat(client.dig("a.example", "b.example", "c.example", "d.example", "e.example", "+tcp"))
+          .as("more queries than prepared sockets").hasSize(5).containsOnly("192.0.2.8");
     }
   }
 
   @Test
-  void answersWhatAFrozenDaemonLeavesUnreadAndIsRestartedWhenKilled() throws IOException {
+  void answersWhatAFrozenDaemonLeavesUnreadUntilItContinues() throws IOException {
     Client client = client("t");
-    QuerySockets unread = Interception.listen(client.namespace(), OptionalInt.empty());
-    Interception.redirect(client.namespace(), unread);
-    AtomicReference<Directory> names = new AtomicReference<>(Directory.of(SHOP));
-    try (var _ = unread.packets(); var _ = unread.connections().configureBlocking(false);
-        Standby standby = new Standby(environment, names::get, List::of, _ -> true)) {
-      standby.add("t", new Standby.ServedTask(client.namespace(), unread.address().getPort(), QueryContext.of(TASK), List.of()));
+    CompletableFuture<Void> thawed = new CompletableFuture<>();
+    try (var _ = unread(Duration.ofHours(1), client, thawed::join)) {
       assertThat(client.dig("tasks.web")).containsExactly("10.0.1.8", "10.0.1.9");
+      assertThat(client.dig("+tcp", "web")).containsExactly("10.0.1.2");
+      ProcessHandle server = standby();
+      assertThat(program(server)).endsWith("/java");
 
-      names.set(names.get().after(withoutSecondNode()));
-      standby.changed();
-      await().untilAsserted(() -> assertThat(client.dig("tasks.web")).containsExactly("10.0.1.8"));
+      thawed.complete(null);
 
-      ProcessHandle killed = standbyOf(client);
-      killed.destroyForcibly();
-      await().until(() -> !killed.isAlive());
-      assertThat(client.dig("+tcp", "tasks.web")).containsExactly("10.0.1.8");
+      await().until(() -> !server.isAlive() && program(standby()).endsWith("/bash"));
+    }
+  }
+
+  @Test
+  void stalledStandbyIsReplaced() throws IOException, InterruptedException {
+    try (Standby standby = unread(Duration.ofSeconds(2), client("t"), () -> { })) {
+      ProcessHandle stalled = standby();
+      new ProcessBuilder("sh", "-c", "kill -STOP " + stalled.pid()).start().waitFor();
+
+      await().until(() -> {
+        standby.changed();
+        return !stalled.isAlive();
+      });
+      assertThat(standby()).isNotEqualTo(stalled);
     }
   }
 
@@ -206,7 +227,8 @@ class StandbyTest {
     NameServer first = daemon(SHOP);
     Client client = attach(first, TASK);
     first.close();
-    ProcessHandle standby = standbyOf(client);
+    assertThat(client.dig("tasks.web")).hasSize(2);
+    ProcessHandle standby = standby();
 
     daemon(withoutSecondNode()).attach(client.namespace(), TASK);
 
@@ -219,9 +241,12 @@ class StandbyTest {
     NameServer server = daemon(SHOP);
     Client leaving = attach(server, startingTask());
     Client ending = attach(server, TASK);
-    ProcessHandle standby = standbyOf(attach(server, TASK.toBuilder().setId("detached").build()));
+    attach(server, TASK.toBuilder().setId("detached").build());
+    await().until(() -> program(standby()).endsWith("/bash"));
     server.detach("detached");
     server.close();
+    assertThat(ending.dig("web")).containsExactly("10.0.1.2");
+    ProcessHandle standby = standby();
 
     leaving.namespace().change(List.of(OWN_ADDRESS), List.of());
     new LinuxKernel().delete(ending.namespace().path().getFileName().toString());

@@ -61,6 +61,7 @@ public enum Target {
   TAR(IOException.class, input ->
       invokeNonPublic("io.swarmd.images.TarFile", "write", new ByteArrayInputStream(input), Path.of("/dev/null"))),
   MULTIPLEXER(ProtocolException.class, Target::multiplexer),
+  DNS(IOException.class, DnsMessages::answer),
   GOSSIP(Malformed.class, input -> input.length % 2 == 0 ? Envelopes.datagram(input) : Envelopes.stream(input)),
   HTTP(IOException.class, input -> http(new ByteArrayInputStream(input)));
 

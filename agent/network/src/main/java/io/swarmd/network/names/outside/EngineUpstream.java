@@ -20,7 +20,7 @@ public record EngineUpstream(Upstream engine, Upstream external) implements Upst
       return engine.query(question).or(() -> external.query(question));
     }
     Optional<byte[]> answer = external.query(question);
-    return answer.filter(bytes -> NegativeAnswers.code(bytes) != Rcode.NXDOMAIN)
+    return answer.filter(bytes -> AnswerCache.code(bytes) != Rcode.NXDOMAIN)
         .or(() -> engine.query(question)).or(() -> answer);
   }
 }

@@ -30,6 +30,11 @@ public interface Origin {
   /** Opens a UDP socket for queries to a server. */
   DatagramChannel datagram(InetAddress to) throws IOException;
 
+  /** Ends the use of a socket from {@link #datagram}. */
+  default void release(InetAddress to, DatagramChannel channel) throws IOException {
+    channel.close();
+  }
+
   /** Opens a TCP socket for queries to a server. */
   SocketChannel stream(InetAddress to) throws IOException;
 

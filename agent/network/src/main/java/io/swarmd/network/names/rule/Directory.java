@@ -86,11 +86,7 @@ public final class Directory {
         .flatMap(network -> in(network.id()).nameOf(address).map(name -> name + "." + network.name()).stream()).findFirst();
   }
 
-  ClusterNetworks state() {
-    return state;
-  }
-
-  NetworkNames in(String networkId) {
+  private NetworkNames in(String networkId) {
     NetworkMembers members = state.members(networkId);
     return names.compute(networkId, (id, known) ->
         known != null && known.members() == members ? known : new NetworkNames(members));

@@ -62,23 +62,6 @@ final class NetworkNames {
     return Stream.concat(Stream.of(service.getName()), service.getAliasesList().stream()).map(NetworkNames::lowerCase).distinct();
   }
 
-  /** Returns every name for which {@link #find} may have a target. */
-  Stream<String> candidates() {
-    return Stream.concat(services.keySet().stream().flatMap(name -> Stream.of(name, TASKS + name, NEXT + name)),
-        endpoints.keySet().stream()).distinct();
-  }
-
-  Stream<IpAddress> allAddresses() {
-    return Stream.concat(endpointsByAddress.keySet().stream(), servicesByAddress.keySet().stream())
-        .flatMap(text -> IpAddress.parse(text).stream());
-  }
-
-  /** Returns the names for which a task gets its own address. */
-  Stream<String> ownNames(Requester task) {
-    return Stream.ofNullable(members.services().get(task.serviceId())).flatMap(NetworkNames::namesOf)
-        .filter(name -> resolvesToSelf(name, task));
-  }
-
   /** Returns the members that this index was built from. */
   NetworkMembers members() {
     return members;

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -65,6 +66,14 @@ public record QueryContext(List<VisibleNetwork> networks, boolean internalOnly, 
     return new QueryContext(context.networks(), context.internalOnly() && dns.getNameserversCount() == 0,
         dns.getOptionsList().stream().anyMatch(QueryContext::setsNdots), dns.getNameserversList(),
         Optional.of(Requester.of(task)));
+  }
+
+  /** Returns the context without the networks in which the task has one of these addresses. */
+  public QueryContext withoutNetworksOf(Predicate<IpAddress> lost) {
+    Map<String, List<IpAddress>> addresses = requester.map(Requester::addresses).orElse(Map.of());
+    return new QueryContext(
+        networks.stream().filter(network -> addresses.getOrDefault(network.id(), List.of()).stream().noneMatch(lost)).toList(),
+        internalOnly, keepsSingleNames, servers, requester);
   }
 
   /** Returns the context of a client of which only the networks are known. */

@@ -1,187 +1,198 @@
 package io.swarmd.network.names.standby;
 
+import io.swarmd.agent.system.Descriptors;
+import io.swarmd.api.Task;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
-import io.swarmd.network.kernel.NetworkNamespace;
-import io.swarmd.network.names.rule.Directory;
-import io.swarmd.network.names.rule.NameTables;
-import io.swarmd.network.names.rule.QueryContext;
-import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.kernel.linux.NamespaceVisit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.NetworkChannel;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs the standby DNS server and keeps it up to date (docs/reference/data-plane.md, 5). Each daemon has its own, so the commands
- * may change between releases. Methods are thread-safe, and only {@link #close} blocks.
- */
+/** Keeps a standby process ready to take over the DNS sockets of tasks (docs/reference/data-plane.md, 5). Thread-safe. */
 public final class Standby implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Standby.class);
 
-  /** Changes are sent in batches. The delay grows with the size of the last batch, to limit the CPU time in large networks. */
   private static final Duration BATCH_DELAY = Duration.ofMillis(100);
-  private static final Duration DELAY_PER_BYTE = Duration.ofNanos(1_000);
-
   private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
   private static final Duration START_RETRY_DELAY = Duration.ofMinutes(1);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-  private static final int MAX_SERVERS = 3;
 
-  /**
-   * A task whose queries the daemon answers.
-   *
-   * @param port where the daemon listens in the namespace
-   * @param servers the task's own name servers; empty for those of the node
-   */
-  public record ServedTask(NetworkNamespace namespace, int port, QueryContext context, List<InetSocketAddress> servers) {}
+  /** A task whose queries the daemon answers. Its sockets must stay open until it is removed. */
+  public record ServedTask(Task task, Path namespace, InetSocketAddress address, NetworkChannel udp, NetworkChannel tcp) {}
+
+  private record Described(Handover.Entry entry, List<Integer> sockets) {}
 
   private final EventLoop loop;
-  private final Supplier<Directory> directory;
+  private final Duration timeout;
+  private final Path names;
   private final Supplier<List<InetSocketAddress>> nodeServers;
   private final Predicate<String> isReady;
-  private final Map<String, ServedTask> tasks = new HashMap<>();
-  private final Map<String, String> sentTasks = new HashMap<>();
-  private final AtomicBoolean closed = new AtomicBoolean();
-  private Directory sentDirectory = Directory.of(ClusterNetworks.NOTHING);
+  private final Runnable awaitReading;
+  private final Map<String, ServedTask> added = new HashMap<>();
+  private final Map<String, Described> tasks = new TreeMap<>();
   private Optional<StandbyProcess> process = Optional.empty();
-  private Duration delay = BATCH_DELAY;
+  private Optional<Handover> deposited = Optional.empty();
   private boolean scheduled;
+  private boolean pinging;
   private boolean warned;
+  private boolean closed;
 
-  /** @param isReady whether virtual IPs work for a task; the standby cannot delay its answers until they do */
-  public Standby(Environment environment, Supplier<Directory> directory, Supplier<List<InetSocketAddress>> nodeServers,
-      Predicate<String> isReady) {
+  /**
+   * Starts no process until there is a task.
+   *
+   * @param timeout for the process to respond or to stop
+   * @param names the file with the cluster's network state
+   * @param isReady whether virtual IPs work for a task; the standby cannot delay its answers until they do
+   * @param awaitReading returns as soon as the daemon reads queries
+   */
+  public Standby(Environment environment, Duration timeout, Path names, Supplier<List<InetSocketAddress>> nodeServers,
+      Predicate<String> isReady, Runnable awaitReading) {
     this.loop = environment.newLoop("names-standby");
-    this.directory = directory;
+    this.timeout = timeout;
+    this.names = names;
     this.nodeServers = nodeServers;
     this.isReady = isReady;
+    this.awaitReading = awaitReading;
   }
 
-  public void add(String taskId, ServedTask task) {
-    loop.execute(() -> {
-      tasks.put(taskId, task);
-      scheduleUpdate();
-    });
+  public synchronized void add(ServedTask task) {
+    added.put(task.task().getId(), task);
+    changed();
   }
 
-  /** Is sent at once: the standby's copies of closed sockets would take queries away from new ones. */
-  public void remove(String taskId) {
-    loop.execute(() -> {
-      tasks.remove(taskId);
-      if (sentTasks.remove(taskId) != null) {
-        send(List.of("drop\t" + taskId));
-      }
-    });
+  /** Takes effect at once: copies of closed sockets would take queries away from new ones. */
+  public synchronized void remove(String taskId) {
+    added.remove(taskId);
+    if (tasks.remove(taskId) != null && process.isPresent()) {
+      update();
+    }
   }
 
-  /** Reports that the names, the node's servers or the readiness of a task may have changed. */
-  public void changed() {
-    loop.execute(this::scheduleUpdate);
+  /** Reports that the node's servers or the readiness of a task may have changed. Also checks that the process responds. */
+  public synchronized void changed() {
+    scheduleUpdate(BATCH_DELAY);
   }
 
-  private void scheduleUpdate() {
-    if (!scheduled && !tasks.isEmpty()) {
+  private void scheduleUpdate(Duration delay) {
+    if (!scheduled) {
       scheduled = true;
-      loop.schedule(delay, () -> {
+      later(delay, () -> {
         scheduled = false;
         update();
+        process.filter(_ -> !pinging).ifPresent(this::ping);
       });
     }
   }
 
-  private void update() {
-    if (!tasks.isEmpty() && (process.isPresent() || start())) {
-      List<String> commands = takeChanges();
-      delay = BATCH_DELAY.plus(DELAY_PER_BYTE.multipliedBy(commands.stream().mapToLong(String::length).sum()));
-      send(commands);
-    }
-  }
-
-  private List<String> takeChanges() {
-    Directory latest = directory.get();
-    NameTables tables = new NameTables(latest);
-    List<String> commands = new ArrayList<>(List.of("servers\t" + format(nodeServers.get())));
-    tables.changedSince(sentDirectory).forEach(id -> commands.add("names\t" + id + "\t" + tables.network(id)));
-    sentDirectory = latest;
-    tasks.forEach((id, task) -> {
-      if (isReady.test(id) && tables.covers(task.context())) {
-        String command = String.join("\t", "task", id, task.namespace().path().toString(), task.namespace().identity().toString(),
-            Integer.toString(task.port()), format(task.servers()), tables.view(task.context()));
-        if (!command.equals(sentTasks.put(id, command))) {
-          commands.add(command);
+  private void later(Duration delay, Runnable work) {
+    loop.schedule(delay, () -> {
+      synchronized (this) {
+        if (!closed) {
+          work.run();
         }
       }
     });
-    return commands;
   }
 
-  private static String format(List<InetSocketAddress> servers) {
-    return servers.stream().limit(MAX_SERVERS).map(server -> server.getAddress().getHostAddress() + "#" + server.getPort())
-        .collect(Collectors.joining(" "));
-  }
-
-  private boolean start() {
+  private void update() {
     try {
-      StandbyProcess started = StandbyProcess.start();
-      started.onExit(() -> loop.execute(this::restart));
-      process = Optional.of(started);
-      return true;
-    } catch (IOException unsupported) {
+      for (String id : added.keySet().stream().filter(isReady).toList()) {
+        describe(added.get(id)).ifPresent(task -> tasks.put(id, task));
+        added.remove(id);
+      }
+      if (process.isEmpty() && !tasks.isEmpty()) {
+        start();
+      }
+      Handover handover = new Handover(names, nodeServers.get(), tasks.values().stream().map(Described::entry).toList());
+      if (process.isPresent() && !deposited.equals(Optional.of(handover))) {
+        process.get().deposit(handover, tasks.values().stream().flatMap(task -> task.sockets().stream()).toList());
+        deposited = Optional.of(handover);
+      }
+    } catch (IOException | NoSuchElementException unsupported) { // old C libraries lack functions
       if (!warned) {
         log.warn("tasks cannot resolve names while swarmd restarts: {}", unsupported.getMessage());
       }
       warned = true;
-      delay = START_RETRY_DELAY;
-      scheduleUpdate();
-      return false;
+      retire();
+      scheduleUpdate(START_RETRY_DELAY);
     }
   }
 
-  private void restart() {
-    log.warn("restarting the standby DNS server, which has exited");
-    process = Optional.empty();
-    sentTasks.clear();
-    sentDirectory = Directory.of(ClusterNetworks.NOTHING);
-    delay = RESTART_DELAY;
-    scheduleUpdate();
-  }
-
-  private void send(List<String> commands) {
-    try {
-      process.orElseThrow().send(commands);
-    } catch (IOException broken) {
-      log.debug("cannot update the standby DNS server: {}", broken.getMessage());
-      process.orElseThrow().kill();
+  private static Optional<Described> describe(ServedTask task) throws IOException {
+    int udp = Descriptors.of(task.udp());
+    int tcp = Descriptors.of(task.tcp());
+    try (NamespaceTables tables = NamespaceVisit.run(task.namespace(), NamespaceTables::new)) {
+      Handover.Entry entry = new Handover.Entry(Handover.forQueries(task.task()), task.namespace(), task.address().getPort(),
+          Descriptors.inode(udp), Descriptors.inode(tcp), tables.listeners(task.address()));
+      return Optional.of(new Described(entry, List.of(udp, tcp)));
+    } catch (IOException ended) {
+      log.debug("no standby for task {}, which may have ended: {}", task.task().getId(), ended.getMessage());
+      return Optional.empty();
     }
   }
 
-  /** Sends the last changes and leaves the queries to the standby. The daemon's sockets must still be open. */
-  @Override
-  public void close() {
-    if (closed.getAndSet(true)) {
-      return;
-    }
-    CompletableFuture<Void> disconnected = new CompletableFuture<>();
-    loop.execute(() -> {
+  private void start() throws IOException {
+    StandbyProcess started = StandbyProcess.start(awaitReading);
+    process = Optional.of(started);
+    started.onServing(() -> whileCurrent(started, () -> {
+      log.info("the standby DNS server was started while swarmd did not respond");
+      retire();
       update();
-      process.ifPresent(StandbyProcess::disconnect);
-      disconnected.complete(null);
-      loop.close();
+    }));
+    started.onExit(() -> whileCurrent(started, () -> {
+      log.warn("restarting the standby DNS server, which has exited");
+      retire();
+      scheduleUpdate(RESTART_DELAY);
+    }));
+  }
+
+  private void whileCurrent(StandbyProcess expected, Runnable work) {
+    later(Duration.ZERO, () -> process.filter(expected::equals).ifPresent(_ -> work.run()));
+  }
+
+  private void retire() {
+    process.ifPresent(retired -> {
+      retired.stop();
+      later(timeout, retired::kill);
     });
-    disconnected.completeOnTimeout(null, CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    process = Optional.empty();
+    deposited = Optional.empty();
+  }
+
+  private void ping(StandbyProcess current) {
+    pinging = true;
+    current.ping();
+    later(timeout, () -> {
+      pinging = false;
+      if (!current.hasResponded() && process.equals(Optional.of(current))) {
+        log.warn("the standby DNS server does not respond");
+        current.kill();
+      }
+    });
+  }
+
+  /** Leaves the queries to the standby. The daemon's sockets must still be open. */
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      update();
+      process.ifPresent(last -> last.disconnect(tasks.values().stream().map(task -> task.entry().namespace()).toList()));
+      process = Optional.empty();
+      loop.close();
+    }
   }
 }

@@ -1,116 +1,187 @@
 package io.swarmd.network.names.standby;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.swarmd.agent.process.Programs;
-import java.io.BufferedWriter;
-import java.io.File;
+import io.swarmd.agent.system.Descriptors;
+import io.swarmd.agent.system.NativeProcesses;
+import io.swarmd.agent.system.SystemCalls;
 import java.io.IOException;
-import java.io.InputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of the standby DNS server. It is a Perl program, because it has to hold sockets of many namespaces in a few MiB,
- * and most Linux systems have Perl. Methods block.
+ * The daemon's side of the standby process. While it is a shell (wait.sh), copies of the DNS sockets wait unread in a Unix
+ * socket, the mailbox. So they outlive the daemon, together with their queries. No method waits for the process.
  */
 public final class StandbyProcess {
 
   private static final Logger log = LoggerFactory.getLogger(StandbyProcess.class);
 
-  private static final List<String> SOURCES = List.of("loop.pl", "kernel.pl", "answers.pl", "forward.pl", "main.pl");
+  /** The descriptor of the mailbox in the process. */
+  public static final int MAILBOX = 3;
 
-  /** The number of the system call by architecture. Perl has no function for it. */
-  private static final Map<String, String> SETNS = Map.of("amd64", "308", "aarch64", "268");
+  private static final int MAX_LINE_BYTES = 4_096;
 
-  private static final String ACKNOWLEDGED = "ok ";
+  private final ProcessHandle process;
+  private final int control;
+  private final Descriptors.Pair mailbox;
+  private final int poll;
+  private final CompletableFuture<Void> serving = new CompletableFuture<>();
+  private final CompletableFuture<Void> exited = new CompletableFuture<>();
+  private volatile boolean responded = true;
+  private int messages;
+  private boolean closed;
 
-  private final Process process;
-
-  private StandbyProcess(Process process) {
+  private StandbyProcess(ProcessHandle process, int control, Descriptors.Pair mailbox, int poll) {
     this.process = process;
+    this.control = control;
+    this.mailbox = mailbox;
+    this.poll = poll;
   }
 
   /** Returns why this machine cannot run the standby, or empty if it can. */
   public static Optional<String> probe() {
     try {
-      start().disconnect();
+      var _ = StandbyCommand.arguments();
       return Optional.empty();
     } catch (IOException unsupported) {
       return Optional.of(unsupported.getMessage());
     }
   }
 
-  /** Starts the process in its own session, so that signals to the daemon's process group do not reach it. */
-  static StandbyProcess start() throws IOException {
-    String architecture = System.getProperty("os.arch");
-    if (!SETNS.containsKey(architecture)) {
-      throw new IOException("the architecture " + architecture + " is not supported");
+  /** @param awaitReading returns as soon as the daemon reads queries */
+  static StandbyProcess start(Runnable awaitReading) throws IOException {
+    List<Integer> unused = new ArrayList<>();
+    try {
+      Descriptors.Pair control = Descriptors.socketPair();
+      unused.addAll(List.of(control.near(), control.far()));
+      Descriptors.Pair mailbox = Descriptors.socketPair();
+      unused.addAll(List.of(mailbox.near(), mailbox.far()));
+      int poll = Descriptors.newPoll();
+      unused.add(poll);
+      ProcessHandle process = NativeProcesses.spawn(StandbyCommand.arguments(), StandbyCommand.environment(),
+          List.of(control.far(), control.far(), control.far(), mailbox.far(), poll));
+      unused.retainAll(List.of(control.far()));
+      StandbyProcess started = new StandbyProcess(process, control.near(), mailbox, poll);
+      Thread.ofPlatform().name("names-standby-output").daemon().start(() -> started.readOutput(awaitReading));
+      return started;
+    } finally {
+      unused.forEach(SystemCalls::close);
     }
-    // The sources are passed in the environment, which needs no files and keeps the output of ps short.
-    List<String> command = List.of(find("setsid"), find("perl"), "-e", "eval $ENV{PROGRAM}; die $@", SETNS.get(architecture));
-    ProcessBuilder builder = new ProcessBuilder(command).directory(new File("/")).redirectErrorStream(true);
-    builder.environment().clear();
-    builder.environment().put("PROGRAM", program());
-    StandbyProcess started = new StandbyProcess(builder.start());
-    started.awaitAcknowledgement();
-    return started;
   }
 
-  private static String find(String program) throws IOException {
-    return Programs.find(program, Programs.DEFAULT_PATH).orElseThrow(() -> new IOException(program + " is not installed"))
-        .toString();
-  }
-
-  private static String program() throws IOException {
-    List<String> parts = new ArrayList<>();
-    for (String name : SOURCES) {
-      try (InputStream source = StandbyProcess.class.getResourceAsStream(name)) {
-        parts.add("#line 1 " + name + "\n" + new String(source.readAllBytes(), UTF_8));
+  /** The shell writes each line at once. */
+  private void readOutput(Runnable awaitReading) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment buffer = arena.allocate(MAX_LINE_BYTES);
+      for (int read = SystemCalls.receive(control, buffer); read > 0; read = SystemCalls.receive(control, buffer)) {
+        new String(buffer.asSlice(0, read).toArray(ValueLayout.JAVA_BYTE), StandardCharsets.UTF_8).lines()
+            .forEach(line -> handle(line, awaitReading));
       }
     }
-    return String.join("", parts);
+    close();
+    SystemCalls.close(control);
+    NativeProcesses.reap(process);
+    exited.complete(null);
   }
 
-  /** Returns when the commands are in effect. */
-  void send(List<String> commands) throws IOException {
-    BufferedWriter input = process.outputWriter(UTF_8);
-    for (String command : commands) {
-      input.append(command).append('\n');
+  private void handle(String line, Runnable awaitReading) {
+    switch (line) {
+      case "ping" -> {
+        awaitReading.run();
+        tell("!");
+      }
+      case "waiting" -> responded = true;
+      case "serving" -> serving.complete(null);
+      default -> log.warn("the standby DNS server reports: {}", line);
     }
-    input.append("sync\n").flush();
-    awaitAcknowledgement();
   }
 
-  private void awaitAcknowledgement() throws IOException {
-    String line = process.inputReader(UTF_8).readLine();
-    if (line == null || !line.startsWith(ACKNOWLEDGED)) {
+  private synchronized void tell(String command) {
+    try {
+      if (!closed) {
+        Descriptors.send(control, command.getBytes(StandardCharsets.UTF_8), List.of());
+      }
+    } catch (IOException broken) {
+      log.debug("cannot reach the standby DNS server: {}", broken.getMessage());
       kill();
-      throw new IOException(line == null ? "its process has exited" : line);
     }
-    if (!line.equals(ACKNOWLEDGED)) {
-      log.warn("the standby DNS server reports: {}", line.substring(ACKNOWLEDGED.length()).strip());
+  }
+
+  /** Replaces the content of the mailbox. The old one is removed last, so a crash at any point leaves a complete one. */
+  synchronized void deposit(Handover handover, List<Integer> sockets) throws IOException {
+    if (closed) {
+      return;
     }
+    for (int socket : sockets) {
+      Descriptors.addToPoll(poll, socket);
+    }
+    int outdated = messages;
+    int file = Descriptors.inMemory(handover.toBytes());
+    try {
+      List<Integer> all = Stream.concat(sockets.stream(), Stream.of(file)).toList();
+      for (int first = 0; first < all.size(); first += Descriptors.MAX_PER_MESSAGE) {
+        int end = Math.min(all.size(), first + Descriptors.MAX_PER_MESSAGE);
+        Descriptors.send(mailbox.near(), new byte[1], all.subList(first, end));
+        messages++;
+      }
+    } finally {
+      SystemCalls.close(file);
+    }
+    for (int i = 0; i < outdated; i++) {
+      Descriptors.receive(mailbox.far()).forEach(SystemCalls::close);
+      messages--;
+    }
+  }
+
+  /** Asks the shell for a sign of life; see {@link #hasResponded}. */
+  void ping() {
+    responded = false;
+    tell("?");
+  }
+
+  boolean hasResponded() {
+    return responded;
+  }
+
+  void onServing(Runnable action) {
+    var _ = serving.thenRun(action);
   }
 
   void onExit(Runnable action) {
-    var _ = process.onExit().thenRun(action);
+    var _ = exited.thenRun(action);
   }
 
-  /** Leaves all queries to the process. It exits when its last task has ended or has a new daemon. */
-  void disconnect() {
-    try {
-      process.getOutputStream().close();
-    } catch (IOException exited) {
-      log.debug("the standby DNS server has already exited: {}", exited.getMessage());
-    }
+  /** Leaves the queries in these namespaces to the process. It exits when its last task has ended or has a new daemon. */
+  void disconnect(List<Path> namespaces) {
+    tell(namespaces.stream().map(Path::toString).collect(Collectors.joining("\t", ".", "\n")));
+    close();
+  }
+
+  /** The server first answers the queries that it has read. */
+  void stop() {
+    process.destroy();
+    close();
   }
 
   void kill() {
     process.destroyForcibly();
+  }
+
+  private synchronized void close() {
+    if (!closed) {
+      closed = true;
+      IntStream.of(mailbox.near(), mailbox.far(), poll).forEach(SystemCalls::close);
+    }
   }
 }

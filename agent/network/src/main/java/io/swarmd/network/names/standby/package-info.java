@@ -1,2 +1,2 @@
-/** A small process that answers the DNS queries of tasks while the daemon is down or stalled. */
+/** Starts the DNS server in a process of its own while the daemon is stopped or frozen. */
 package io.swarmd.network.names.standby;

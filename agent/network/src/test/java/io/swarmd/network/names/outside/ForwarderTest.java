@@ -8,8 +8,11 @@ import io.swarmd.network.names.OtherServer;
 import io.swarmd.network.names.Replies;
 import io.swarmd.network.names.wire.Received;
 import io.swarmd.network.names.wire.Received.Question;
+import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,19 +76,67 @@ class ForwarderTest {
   }
 
   @Test
-  void deprioritizesServerAfterTimeout() throws IOException {
+  void asksTheNextServerBeforeTheFirstTimesOut() throws IOException {
     try (OtherServer silent = OtherServer.start(question -> NOTHING);
         OtherServer knowing = OtherServer.start(replying(Rcode.NOERROR, 1))) {
-      Forwarder forwarder = to(silent, knowing);
+      Upstreams servers = new Upstreams(environment, Origin.NODE, () -> List.of(silent.address(), knowing.address()));
 
-      assertThat(addresses(forwarder.query(question("one.example")))).isEqualTo(1);
-      await().until(() -> silent.questions().size() > 1); // a packet may be lost
-      int asked = silent.distinctQuestions();
-      assertThat(addresses(forwarder.query(question("two.example")))).isEqualTo(1);
-      assertThat(silent.distinctQuestions()).isEqualTo(asked);
-      environment.runFor(Duration.ofSeconds(31));
-      assertThat(addresses(forwarder.query(question("three.example")))).isEqualTo(1);
-      assertThat(silent.distinctQuestions()).isGreaterThan(asked);
+      assertThat(addresses(new Forwarder(environment, servers).query(question("one.example")))).isEqualTo(1);
+      assertThat(servers.isSuspect(silent.address())).as("has timed out").isFalse();
+    }
+  }
+
+  @Test
+  void missingNameWaitsForAnEarlierServerThatIsSlow() throws IOException {
+    try (OtherServer world = OtherServer.start(replying(Rcode.NXDOMAIN, 0));
+        OtherServer slow = OtherServer.start(query -> world.questions().isEmpty() ? NOTHING : reply(query, Rcode.NOERROR, 2))) {
+      assertThat(addresses(to(slow, world).query(question("intranet.example")))).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void deadServerComesLastAndIsReportedUntilATestSucceeds() throws IOException {
+    InetSocketAddress dead = new InetSocketAddress("127.0.0.1", Ports.free());
+    try (OtherServer knowing = OtherServer.start(replying(Rcode.NOERROR, 1))) {
+      Upstreams servers = new Upstreams(environment, Origin.NODE, () -> List.of(dead, knowing.address()));
+      assertThat(new Forwarder(environment, servers).query(question("one.example"))).isPresent();
+      assertThat(servers.unresponsive()).as("one failed query proves nothing").isEmpty();
+
+      awaitUnresponsive(servers, List.of(dead));
+      assertThat(servers.inOrder()).containsExactly(knowing.address(), dead);
+
+      try (var _ = new OtherServer(DatagramChannel.open().bind(dead), ServerSocketChannel.open().bind(dead),
+          replying(Rcode.REFUSED, 0), _ -> NOTHING)) {
+        awaitUnresponsive(servers, List.of());
+        assertThat(servers.inOrder()).containsExactly(dead, knowing.address());
+      }
+    }
+  }
+
+  private void awaitUnresponsive(Upstreams servers, List<InetSocketAddress> expected) {
+    await().until(() -> {
+      environment.runFor(Upstreams.RETEST_INTERVAL);
+      servers.retest();
+      return servers.unresponsive().equals(expected);
+    });
+  }
+
+  @Test
+  void cachesAnswersForTheirTtlExceptThoseOfTheEngine() throws IOException {
+    try (OtherServer server = OtherServer.start(replying(Rcode.NOERROR, 2))) {
+      Forwarder forwarder = to(server);
+      forwarder.query(question("example.com"));
+      environment.runFor(Duration.ofSeconds(59));
+      assertThat(new Message(forwarder.query(question("example.com")).orElseThrow()).getSection(Section.ANSWER))
+          .extracting(Record::getTTL).containsExactly(1L, 1L);
+      environment.runFor(Duration.ofSeconds(1));
+      forwarder.query(question("example.com"));
+      assertThat(server.distinctQuestions()).isEqualTo(2);
+
+      Forwarder engine = Forwarder.toOptional(environment, Origin.NODE, server.address());
+      engine.query(question("box"));
+      engine.query(question("box"));
+      assertThat(server.distinctQuestions()).isEqualTo(4);
     }
   }
 
@@ -185,9 +236,8 @@ class ForwarderTest {
     try (OtherServer silent = OtherServer.start(question -> NOTHING)) {
       Forwarder forwarder = Forwarder.toOptional(environment, Origin.NODE, silent.address());
       assertThat(forwarder.query(question("one"))).isEmpty();
-      int asked = silent.distinctQuestions();
       assertThat(forwarder.query(question("two"))).isEmpty();
-      assertThat(silent.distinctQuestions()).isEqualTo(asked);
+      assertThat(silent.questions()).noneMatch(query -> query.getQuestion().getName().toString().equals("two."));
     }
   }
 
