@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
+import io.swarmd.model.service.Stack;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.NetworkNamespace;
@@ -42,11 +43,11 @@ final class NamespacePool {
   private static final Logger log = LoggerFactory.getLogger(NamespacePool.class);
 
   /** Tasks that can use the same pre-created namespace. */
-  private record Kind(List<String> networkIds, boolean published) {
+  private record Kind(List<String> networkIds, boolean published, String stack) {
 
     static Kind of(Task task) {
       return new Kind(task.getNetworksList().stream().map(attachment -> attachment.getNetwork().getId()).toList(),
-          task.getEndpoint().getPortsCount() > 0);
+          task.getEndpoint().getPortsCount() > 0, Stack.of(task.getServiceAnnotations()));
     }
   }
 
@@ -139,7 +140,7 @@ final class NamespacePool {
       }
       helpers.outside().attach(spare.namespace(), template);
       helpers.names().prepare(spare.namespace());
-      virtualIps.add(id, spare.namespace(), RequiredNetworks.overlayIds(template));
+      virtualIps.add(id, spare.namespace(), RequiredNetworks.overlayIds(template), kind.stack());
       ready.put(kind, spare);
       loop.execute(() -> virtualIps.writeRules(id));
     } catch (RuntimeException rejected) {

@@ -10,6 +10,7 @@ import io.swarmd.api.Task;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.KernelObject;
@@ -205,7 +206,8 @@ final class OpenTasks {
   private void add(OpenTask opened) {
     String id = opened.task().getId();
     open.put(id, opened);
-    virtualIps.add(id, opened.namespace(), RequiredNetworks.overlayIds(opened.task()));
+    virtualIps.add(id, opened.namespace(), RequiredNetworks.overlayIds(opened.task()),
+        Stack.of(opened.task().getServiceAnnotations()));
   }
 
   private void reportReady(OpenTask task) {

@@ -19,6 +19,7 @@ import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.route.RouteProxy;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import java.util.LinkedHashSet;
@@ -55,6 +56,7 @@ record AttachedTask(
         && RunningMessage.of(task.getStatus()).phase() == RunningMessage.Phase.SERVING;
     Standby standby = runs ? sets.standby(task) : Standby.NONE;
     boolean serving = runs && standby == Standby.NONE;
+    String startingIn = isStarting(task) && sets.standby(task) == Standby.NONE ? Stack.of(task.getServiceAnnotations()) : "";
     boolean onEngine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;
     Map<Boolean, List<NetworkEndpoint>> endpoints = task.getNetworksList().stream()
         .filter(attachment -> NetworkKind.isOverlay(attachment.getNetwork()))
@@ -62,9 +64,19 @@ record AttachedTask(
             Collectors.mapping(attachment -> onEngine ? EngineItems.endpoint(task, attachment, node, serving)
                 : with(standby, sets.isSuperseded(task), endpoint(task, attachment, node, serving)), Collectors.toList())));
     List<IngressPort> ports = ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations());
-    AttachedTask attached = new AttachedTask(
-        task.getNodeId(), task.getServiceId(), endpoints.get(false), endpoints.get(true), ports, serving, RouteProxy.is(task));
+    AttachedTask attached = new AttachedTask(task.getNodeId(), task.getServiceId(),
+        starting(startingIn, endpoints.get(false)), endpoints.get(true), ports, serving, RouteProxy.is(task));
     return Optional.of(attached).filter(some -> !some.networkIds().isEmpty() || !ports.isEmpty());
+  }
+
+  private static boolean isStarting(Task task) {
+    return TaskStates.wanted(task) && (task.getStatus().getState() == TaskState.STARTING
+        || RunningMessage.of(task.getStatus()).phase() == RunningMessage.Phase.RESTARTING);
+  }
+
+  private static List<NetworkEndpoint> starting(String stack, List<NetworkEndpoint> endpoints) {
+    return stack.isEmpty() ? endpoints
+        : endpoints.stream().map(endpoint -> endpoint.toBuilder().setStartingInStack(stack).build()).toList();
   }
 
   /**
@@ -94,6 +106,7 @@ record AttachedTask(
         .setNetworkId(attachment.getNetwork().getId())
         .setServiceId(task.getServiceId())
         .setNodeId(task.getNodeId())
+        .setSlot(task.getSlot())
         .addAllAddresses(attachment.getAddressesList())
         .addAllNames(isClient ? List.of() : EndpointNames.of(task, attachment, node))
         .setServing(serving && !isClient)

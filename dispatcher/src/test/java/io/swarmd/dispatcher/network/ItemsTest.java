@@ -21,6 +21,7 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.service.Stack;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -228,5 +229,13 @@ class ItemsTest {
     Task.Builder task = task(TaskState.RUNNING);
     task.getNetworksBuilder(0).addAddresses("fd00::7/64");
     assertThat(endpoint(task).getAddressesList()).containsExactly("10.0.1.7/24");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PREPARING, RUNNING, ''", "STARTING, RUNNING, shop", "STARTING, SHUTDOWN, ''", "RUNNING, RUNNING, ''"})
+  void startingTaskNamesItsStack(TaskState observed, TaskState desired, String stack) {
+    Task.Builder task = task(observed).setDesiredState(desired);
+    task.getServiceAnnotationsBuilder().putLabels(Stack.LABEL, "shop");
+    assertThat(endpoint(task).getStartingInStack()).isEqualTo(stack);
   }
 }

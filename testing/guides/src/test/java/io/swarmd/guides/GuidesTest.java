@@ -62,6 +62,9 @@ class GuidesTest {
           if (page.steps().stream().anyMatch(step -> step.command().startsWith("swarmctl backup target"))) {
             Tools.need("restic");
           }
+          if (page.steps().stream().anyMatch(step -> step.command().equals("bring-etcd"))) {
+            Tools.need("etcd", "etcdctl");
+          }
           reading.begin(page);
           if (writes) {
             reading.write(page);

@@ -131,6 +131,12 @@ public interface NetworkNamespace extends AutoCloseable {
    */
   void endConnections(Collection<IpAddress> sentTo);
 
+  /** Ends the TCP connections that any of these addresses opened to programs in this namespace, if the kernel supports that. */
+  void endConnectionsFrom(Collection<IpAddress> clients);
+
+  /** Returns the client addresses of all tracked TCP connections that are established. */
+  Set<IpAddress> trackedSources();
+
   /** Returns the target addresses of all tracked connections. */
   Set<IpAddress> trackedDestinations();
 

@@ -33,18 +33,27 @@ final class Backends {
    * @param before the previous backends of those that existed
    * @param leaving the addresses that no longer take new connections
    * @param gone the addresses without a task, whose connections are lost
+   * @param abandoned the addresses whose tasks will not return, so that the connections from them are lost too
    */
-  record Change(
-      Set<IpAddress> virtual, Map<IpAddress, List<IpAddress>> before, Set<IpAddress> leaving, Set<IpAddress> gone) {}
+  record Change(Set<IpAddress> virtual, Map<IpAddress, List<IpAddress>> before, Set<IpAddress> leaving, Set<IpAddress> gone,
+      Set<IpAddress> abandoned) {}
 
   private final Set<String> networkIds;
+  private final String stack;
   private final Map<ServiceKey, Map<String, List<IpAddress>>> tasks = new HashMap<>();
+  private final Map<ServiceKey, Map<String, List<IpAddress>>> starting = new HashMap<>();
   private final Map<IpAddress, List<IpAddress>> serving = new HashMap<>();
   /** The number of tasks on ready nodes per address. For a moment, two tasks may have the same one. */
   private final Map<IpAddress, Integer> present = new HashMap<>();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
+  private LostTasks lost = LostTasks.NONE;
 
-  Backends(Set<String> networkIds) {
+  /** The addresses of lost tasks that are treated as virtual IPs without backends, which refuse connections. */
+  private final Set<IpAddress> refusing = new HashSet<>();
+
+  /** @param stack that of the callers; empty if they have none */
+  Backends(Set<String> networkIds, String stack) {
+    this.stack = stack;
     this.networkIds = networkIds;
   }
 
@@ -73,11 +82,15 @@ final class Backends {
       Differences.between(old.services(), now.services(), service -> false, (was, is) ->
           touched.add(new ServiceKey(id, is.or(() -> was).orElseThrow().getServiceId())));
     }
+    Set<IpAddress> absent = new HashSet<>(lost.mayReturn());
+    lost = LostTasks.of(next, networkIds);
     Set<IpAddress> virtual = new HashSet<>();
     Map<IpAddress, List<IpAddress>> before = updateBackends(touched, next, virtual);
     state = next;
     left.removeIf(address -> present.containsKey(address) || isGateway(address));
-    return new Change(virtual, before, leaving(before), left);
+    absent.addAll(left);
+    absent.removeIf(address -> present.containsKey(address) || lost.mayReturn().contains(address));
+    return new Change(virtual, before, leaving(before), left, absent);
   }
 
   private Set<String> nodesThatChanged(ClusterNetworks next) {
@@ -93,9 +106,10 @@ final class Backends {
       });
     }
     ServiceKey serviceKey = new ServiceKey(task.getNetworkId(), task.getServiceId());
-    if (tasks.getOrDefault(serviceKey, Map.of()).containsKey(task.getTaskId())) {
-      tasks.get(serviceKey).remove(task.getTaskId());
-      tasks.remove(serviceKey, Map.of());
+    Map<ServiceKey, Map<String, List<IpAddress>>> group = task.getServing() ? tasks : starting;
+    if (group.getOrDefault(serviceKey, Map.of()).containsKey(task.getTaskId())) {
+      group.get(serviceKey).remove(task.getTaskId());
+      group.remove(serviceKey, Map.of());
       touched.add(serviceKey);
     }
   }
@@ -104,15 +118,15 @@ final class Backends {
     if (next.isReady(task.getNodeId())) {
       List<IpAddress> addresses = addresses(task);
       addresses.forEach(address -> present.merge(address, 1, Integer::sum));
-      if (task.getServing()) {
+      if (task.getServing() || (!stack.isEmpty() && stack.equals(task.getStartingInStack()))) {
         ServiceKey serviceKey = new ServiceKey(task.getNetworkId(), task.getServiceId());
-        tasks.computeIfAbsent(serviceKey, any -> new HashMap<>()).put(task.getTaskId(), addresses);
+        (task.getServing() ? tasks : starting).computeIfAbsent(serviceKey, _ -> new HashMap<>()).put(task.getTaskId(), addresses);
         touched.add(serviceKey);
       }
     }
   }
 
-  private static List<IpAddress> addresses(NetworkEndpoint endpoint) {
+  static List<IpAddress> addresses(NetworkEndpoint endpoint) {
     return endpoint.getAddressesList().stream().map(Subnet::parseAddress).flatMap(Optional::stream).toList();
   }
 
@@ -122,13 +136,19 @@ final class Backends {
    */
   private Map<IpAddress, List<IpAddress>> updateBackends(Set<ServiceKey> touched, ClusterNetworks next, Set<IpAddress> virtual) {
     Map<IpAddress, List<IpAddress>> before = new HashMap<>();
+    refusing.forEach(address -> before.put(address, serving.remove(address)));
+    refusing.clear();
     touched.forEach(serviceKey -> virtual(state, serviceKey).filter(serving::containsKey)
         .forEach(address -> before.put(address, serving.remove(address))));
     touched.forEach(serviceKey -> {
-      List<IpAddress> all = tasks.getOrDefault(serviceKey, Map.of()).values().stream().flatMap(List::stream).toList();
+      List<IpAddress> all = tasks.getOrDefault(serviceKey, starting.getOrDefault(serviceKey, Map.of())).values().stream()
+          .flatMap(List::stream).toList();
       virtual(next, serviceKey).forEach(address -> serving.put(address, sameFamily(address, all)));
       virtual(next, serviceKey).forEach(virtual::add);
     });
+    lost.all().stream().filter(address -> !present.containsKey(address) && !serving.containsKey(address)).forEach(refusing::add);
+    refusing.forEach(address -> serving.put(address, List.of()));
+    virtual.addAll(refusing);
     virtual.addAll(before.keySet());
     virtual.removeIf(address -> serving.containsKey(address) && serving.get(address).equals(before.get(address)));
     before.keySet().retainAll(virtual);
@@ -165,6 +185,11 @@ final class Backends {
     List<Subnet> subnets = configs().flatMap(config -> Subnet.parse(config.getSubnet()).stream()).toList();
     return known.stream().filter(address -> !present.containsKey(address) && !isGateway(address))
         .filter(address -> subnets.stream().anyMatch(subnet -> subnet.contains(address))).collect(Collectors.toSet());
+  }
+
+  /** Returns those of the given addresses whose tasks are gone and will not return. */
+  Set<IpAddress> abandoned(Collection<IpAddress> known) {
+    return gone(known.stream().filter(address -> !lost.mayReturn().contains(address)).toList());
   }
 
   private boolean isGateway(IpAddress address) {

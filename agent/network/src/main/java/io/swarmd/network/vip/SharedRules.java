@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The virtual IP rules shared by all tasks with the same networks. They are computed once and written to each task's namespace.
+ * The virtual IP rules shared by all tasks with the same networks and stack. They are computed once and written to each task's
+ * namespace.
  */
 final class SharedRules {
 
@@ -30,10 +31,10 @@ final class SharedRules {
   private final Set<IpAddress> retired = new HashSet<>();
 
   /** @param families the address families to write rules for: true for IPv4, false for IPv6 */
-  SharedRules(List<Boolean> families, Set<String> networkIds, Executor background) {
+  SharedRules(List<Boolean> families, Set<String> networkIds, String stack, Executor background) {
     this.background = background;
     this.families = families;
-    this.backends = new Backends(networkIds);
+    this.backends = new Backends(networkIds, stack);
   }
 
   /** Adds a task. If the namespace already has rules under another id, the task takes them over. */
@@ -86,7 +87,7 @@ final class SharedRules {
       each(task -> task.retryUnanswered(suspects));
     }
     Set<IpAddress> spent = toRedirect(change);
-    each(task -> task.resetConnections(spent, change.gone(), backends::gone));
+    each(task -> task.resetConnections(spent, change, backends));
   }
 
   /** Returns the destinations whose datagram flows must pick a backend again. That can wait until there is one. */

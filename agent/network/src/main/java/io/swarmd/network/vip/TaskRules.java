@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The virtual IP rules in the namespace of one task. */
@@ -24,6 +23,7 @@ final class TaskRules {
   private final NetworkNamespace namespace;
   private final FlowResets datagrams;
   private final FlowResets connections;
+  private final FlowResets clients;
   /** Whether the rules in the namespace are known. */
   private boolean certain;
   /** Whether connections from before this daemon's start have been checked. */
@@ -35,6 +35,7 @@ final class TaskRules {
   TaskRules(NetworkNamespace namespace, Executor background) {
     this.datagrams = new FlowResets(namespace::forgetDatagrams, background);
     this.connections = new FlowResets(namespace::endConnections, background);
+    this.clients = new FlowResets(namespace::endConnectionsFrom, background);
     this.namespace = namespace;
   }
 
@@ -118,17 +119,17 @@ final class TaskRules {
 
   /**
    * Resets flows and connections to addresses that have changed. A steady one-way stream of datagrams would otherwise go to a
-   * removed backend forever. Open TCP connections may finish, and are cut only when their backend no longer exists.
+   * removed backend forever. Open TCP connections may finish, and are cut only when their peer no longer exists.
    *
    * @param retired the addresses that should get no more datagrams
-   * @param gone the addresses without a task since the last update
-   * @param lost selects those of the given addresses that no longer have a task
    */
-  void resetConnections(Set<IpAddress> retired, Set<IpAddress> gone, Function<Set<IpAddress>, Set<IpAddress>> lost) {
+  void resetConnections(Set<IpAddress> retired, Backends.Change change, Backends backends) {
     datagrams.add(retired);
     // An address may belong to a new task by now.
-    connections.retain(lost);
-    connections.add(connectionsChecked ? gone : lost.apply(namespace.trackedDestinations()));
+    connections.retain(backends::gone);
+    connections.add(connectionsChecked ? change.gone() : backends.gone(namespace.trackedDestinations()));
+    clients.retain(backends::abandoned);
+    clients.add(connectionsChecked ? change.abandoned() : backends.abandoned(namespace.trackedSources()));
     connectionsChecked = true;
   }
 

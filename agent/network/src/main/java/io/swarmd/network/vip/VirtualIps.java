@@ -16,9 +16,12 @@ import java.util.stream.Collectors;
  */
 public final class VirtualIps {
 
+  /** Tasks that have the same rules. */
+  private record Callers(Set<String> networkIds, String stack) {}
+
   private final List<Boolean> families;
   private final Executor background;
-  private final Map<Set<String>, SharedRules> byNetworks = new HashMap<>();
+  private final Map<Callers, SharedRules> byCallers = new HashMap<>();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
 
   /** @param ipv6 whether this machine supports IPv6 */
@@ -35,25 +38,28 @@ public final class VirtualIps {
   /**
    * Adds a task. Its rules are written with the next update: with many services, this takes longer than the rest of the task's
    * start. A known task moves to the new namespace. If the namespace was added under another id, the task takes over its rules.
+   *
+   * @param stack the task's stack, whose starting tasks it may reach; empty if it has none
    */
-  public void add(String taskId, NetworkNamespace namespace, Set<String> networkIds) {
+  public void add(String taskId, NetworkNamespace namespace, Set<String> networkIds, String stack) {
     remove(taskId);
-    byNetworks.computeIfAbsent(networkIds, ids -> new SharedRules(families, ids, background)).add(taskId, namespace);
+    byCallers.computeIfAbsent(new Callers(networkIds, stack), _ -> new SharedRules(families, networkIds, stack, background))
+        .add(taskId, namespace);
   }
 
   /** Writes the rules of a task now, if managers have sent the network state. */
   public void writeRules(String taskId) {
-    byNetworks.values().stream().filter(rules -> rules.has(taskId)).forEach(this::write);
+    byCallers.values().stream().filter(rules -> rules.has(taskId)).forEach(this::write);
   }
 
   /** Removes a task, but not the rules in its namespace. */
   public void remove(String taskId) {
-    byNetworks.values().removeIf(rules -> rules.has(taskId) && !rules.remove(taskId));
+    byCallers.values().removeIf(rules -> rules.has(taskId) && !rules.remove(taskId));
   }
 
   /** Removes all tasks of a namespace that is about to be closed. */
   public void remove(NetworkNamespace namespace) {
-    byNetworks.values().removeIf(rules -> !rules.remove(namespace));
+    byCallers.values().removeIf(rules -> !rules.remove(namespace));
   }
 
   /** Deletes the rules in a namespace that no task has any more. */
@@ -66,9 +72,9 @@ public final class VirtualIps {
     ClusterNetworks before = state;
     state = latest;
     boolean sameNodes = ready(before).equals(ready(latest));
-    byNetworks.forEach((networkIds, rules) -> {
+    byCallers.forEach((callers, rules) -> {
       if (!sameNodes || rules.areUncertain()
-          || networkIds.stream().anyMatch(id -> before.members(id) != latest.members(id))) {
+          || callers.networkIds().stream().anyMatch(id -> before.members(id) != latest.members(id))) {
         write(rules);
       }
     });
@@ -90,6 +96,6 @@ public final class VirtualIps {
 
   /** Compares the rules with the kernel's actual ones, and repairs them. Returns the number of repaired namespaces. */
   public int repair() {
-    return hasState() ? byNetworks.values().stream().mapToInt(SharedRules::repair).sum() : 0;
+    return hasState() ? byCallers.values().stream().mapToInt(SharedRules::repair).sum() : 0;
   }
 }

@@ -40,6 +40,7 @@ public final class FakeNamespace implements NetworkNamespace {
   private final Map<String, String> settings = new HashMap<>();
   private final List<IpAddress> forgottenDatagrams = new ArrayList<>();
   private final List<IpAddress> ended = new ArrayList<>();
+  private final List<IpAddress> endedClients = new ArrayList<>();
   private final List<KernelObject> changes = new ArrayList<>();
   private final Set<String> claimed = new HashSet<>();
 
@@ -242,6 +243,20 @@ public final class FakeNamespace implements NetworkNamespace {
   @Override
   public synchronized void endConnections(Collection<IpAddress> sentTo) {
     ended.addAll(sentTo);
+  }
+
+  @Override
+  public synchronized void endConnectionsFrom(Collection<IpAddress> clients) {
+    endedClients.addAll(clients);
+  }
+
+  public synchronized List<IpAddress> endedClients() {
+    return List.copyOf(endedClients);
+  }
+
+  @Override
+  public Set<IpAddress> trackedSources() {
+    return Set.of();
   }
 
   @Override

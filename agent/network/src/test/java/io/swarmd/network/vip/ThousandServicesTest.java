@@ -73,7 +73,7 @@ class ThousandServicesTest {
 
   private VirtualIps started() {
     VirtualIps virtualIps = new VirtualIps(false);
-    virtualIps.add("t", namespace, Set.of("net"));
+    virtualIps.add("t", namespace, Set.of("net"), "");
     virtualIps.update(all());
     return virtualIps;
   }

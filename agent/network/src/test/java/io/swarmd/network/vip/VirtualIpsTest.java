@@ -2,6 +2,9 @@ package io.swarmd.network.vip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.v1.NetworkChange;
+import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.Cluster;
 import io.swarmd.network.kernel.FakeKernel;
@@ -9,9 +12,12 @@ import io.swarmd.network.kernel.FakeNamespace;
 import io.swarmd.network.kernel.MapEntry;
 import io.swarmd.network.kernel.MapEntry.ToChain;
 import io.swarmd.network.kernel.MapEntry.ToTarget;
+import io.swarmd.network.state.ClusterNetworks;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VirtualIpsTest {
 
@@ -39,7 +45,7 @@ class VirtualIpsTest {
 
   @Test
   void connectionsAreSpreadOverTasksThatServeOnNodesThatAreReady() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).task(7, "web", "b", 6, true)
         .task(7, "web", "b", 7, false).task(7, "web", "silent", 8, true).task(7, "db", "a", 9, true).state());
 
@@ -51,7 +57,7 @@ class VirtualIpsTest {
 
   @Test
   void serviceWithoutBackendsFailsFast() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     virtualIps.update(cluster().service(7, "web", 100).state());
 
     assertThat(map("idle")).containsExactly(new ToChain("idle", VIRTUAL, "refuse"));
@@ -62,7 +68,7 @@ class VirtualIpsTest {
 
   @Test
   void updateTouchesOnlyChangedService() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     virtualIps.update(many().state());
     int texts = namespace.filtered().size();
 
@@ -82,7 +88,7 @@ class VirtualIpsTest {
 
   @Test
   void aServiceOfManyTasksHasRulesOfItsOwn() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     virtualIps.update(cluster().service(7, "web", 100).state());
     Cluster large = cluster().service(7, "web", 100);
     IntStream.range(10, 30).forEach(host -> large.task(7, "web", "a", host, true));
@@ -95,7 +101,7 @@ class VirtualIpsTest {
 
   @Test
   void aVirtualIpThatGoesToAnotherServiceLeadsThere() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).service(7, "db", 101)
         .task(7, "db", "a", 6, true).state());
 
@@ -107,7 +113,7 @@ class VirtualIpsTest {
 
   @Test
   void datagramsForgetABackendThatLeavesAndConnectionsOneThatIsGone() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).state());
 
     virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, false).state());
@@ -123,7 +129,7 @@ class VirtualIpsTest {
 
   @Test
   void aTaskHasTheServicesOfItsOwnNetworks() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     virtualIps.update(cluster().service(7, "web", 100).service(8, "db", 100).state());
 
     assertThat(map("idle")).extracting(MapEntry::address).containsExactly(VIRTUAL);
@@ -131,14 +137,14 @@ class VirtualIpsTest {
 
   @Test
   void keepsInheritedRulesUntilFirstUpdate() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     assertThat(virtualIps.repair()).isZero();
     assertThat(namespace.filtered()).isEmpty();
   }
 
   @Test
   void rewritesExternallyChangedRules() {
-    virtualIps.add("t", namespace, Set.of("net7"));
+    virtualIps.add("t", namespace, Set.of("net7"), "");
     virtualIps.update(cluster().service(7, "web", 100).task(7, "web", "a", 5, true).state());
     assertThat(virtualIps.repair()).isZero();
 
@@ -147,5 +153,55 @@ class VirtualIpsTest {
     assertThat(virtualIps.repair()).isEqualTo(1);
     assertThat(namespace.listTable("ip", "swarmd")).contains("10.0.7.5");
     assertThat(virtualIps.repair()).isZero();
+  }
+
+  private static ClusterNetworks with(ClusterNetworks state, NetworkEndpoint.Builder task) {
+    return state.after(NetworksMessage.newBuilder().addChanges(NetworkChange.newBuilder().setEndpoint(task)).build());
+  }
+
+  private static NetworkEndpoint.Builder replica(int slot, String node, int host) {
+    return NetworkEndpoint.newBuilder().setTaskId("task" + host).setNetworkId("net7").setServiceId("web").setNodeId(node)
+        .setSlot(slot).addAddresses("10.0.7." + host + "/24");
+  }
+
+  @Test
+  void onlyItsStackReachesAStartingTaskAndOnlyWhileNoneIsHealthy() {
+    FakeNamespace stranger = kernel.create("stranger");
+    virtualIps.add("t", namespace, Set.of("net7"), "shop");
+    virtualIps.add("stranger", stranger, Set.of("net7"), "blog");
+    ClusterNetworks starting = with(cluster().service(7, "web", 100).state(), replica(1, "a", 5).setStartingInStack("shop"));
+
+    virtualIps.update(starting);
+    assertThat(map("backends")).containsExactly(backend(0, "10.0.7.5"));
+    assertThat(stranger.readMap("swarmd", true, "backends")).isEmpty();
+
+    virtualIps.update(with(starting, replica(2, "b", 6).setServing(true)));
+    assertThat(map("backends")).containsExactly(backend(0, "10.0.7.6"));
+
+    virtualIps.update(with(starting, replica(1, "a", 5)));
+    assertThat(map("backends")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"replacement starts", "shut down", "removed"})
+  void lostTaskRefusesCallersAndKeepsItsOwnConnectionsUntilItCannotReturn(String end) {
+    ClusterNetworks up = with(with(cluster().state(), replica(1, "b", 6).setServing(true)), replica(2, "a", 5));
+    ClusterNetworks down = up.after(new Cluster().node("b", "192.0.2.2", false).message().toBuilder().clearComplete().build());
+    virtualIps.add("t", namespace, Set.of("net7"), "");
+    virtualIps.update(up);
+
+    virtualIps.update(down);
+    assertThat(map("idle")).containsExactly(new ToChain("idle", address("10.0.7.6"), "refuse"));
+    virtualIps.update(up);
+    assertThat(map("idle")).isEmpty();
+    virtualIps.update(down);
+    assertThat(namespace.endedClients()).isEmpty();
+
+    virtualIps.update(switch (end) {
+      case "replacement starts" -> with(down, replica(1, "a", 7));
+      case "shut down" -> with(down, replica(1, "b", 6));
+      default -> with(cluster().state(), replica(2, "a", 5));
+    });
+    assertThat(namespace.endedClients()).containsExactly(address("10.0.7.6"));
   }
 }

@@ -70,6 +70,16 @@ final class Connections {
     return found;
   }
 
+  /** Returns the established TCP connections of some clients. */
+  static List<Tracked> establishedFrom(NetlinkSocket socket, List<Integer> families, Predicate<IpAddress> clients) {
+    List<Tracked> found = new ArrayList<>();
+    for (int family : families) {
+      each(socket, family, (_, connection) -> connection.nested(CTA_TUPLE_ORIG).nested(CTA_TUPLE_IP).address(source(family))
+          .filter(clients).map(_ -> read(connection, family)).filter(Tracked::waiting).ifPresent(found::add));
+    }
+    return found;
+  }
+
   /**
    * Returns datagram flows to ports of this machine that were translated to no target or to an invalid one. Of SCTP associations,
    * it returns only those without a target, because established ones must end properly.

@@ -40,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -238,6 +239,20 @@ final class LinuxNamespace implements NetworkNamespace {
       LostConnections.end(this, tracking, sentTo);
       return null;
     });
+  }
+
+  @Override
+  public void endConnectionsFrom(Collection<IpAddress> clients) {
+    netfilter(tracking -> {
+      LostConnections.endFrom(this, tracking, Set.copyOf(clients));
+      return null;
+    });
+  }
+
+  @Override
+  public Set<IpAddress> trackedSources() {
+    return netfilter(tracking -> Connections.establishedFrom(tracking, List.of(Family.IPV4, Family.IPV6), _ -> true)).stream()
+        .map(connection -> connection.original().own()).collect(Collectors.toSet());
   }
 
   @Override

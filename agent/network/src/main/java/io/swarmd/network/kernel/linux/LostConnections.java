@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Terminates connections to addresses that no longer exist, and notifies waiting endpoints. */
+/** Terminates connections to and from addresses that no longer exist, and notifies waiting endpoints. */
 final class LostConnections {
 
   private static final Logger log = LoggerFactory.getLogger(LostConnections.class);
@@ -29,13 +29,22 @@ final class LostConnections {
       return;
     }
     Set<ConnectionTuple> original = lost.stream().map(Connections.Tracked::original).collect(Collectors.toSet());
-    Set<IpAddress> gone = Set.copyOf(sentTo);
-    closeSockets(namespace, ends -> original.contains(ends) || gone.contains(ends.other()));
+    closeSockets(namespace, original::contains);
     Connections.forget(tracking, lost);
     List<ConnectionTuple> waiting =
         lost.stream().filter(Connections.Tracked::waiting).map(Connections.Tracked::original).toList();
     if (!waiting.isEmpty()) {
       namespace.inside(() -> StrayAcknowledgement.sendToAll(waiting));
+    }
+  }
+
+  /** A server would otherwise keep the sessions of these clients, and their locks, until its keepalive fails after hours. */
+  static void endFrom(LinuxNamespace namespace, NetlinkSocket tracking, Set<IpAddress> clients) {
+    List<Connections.Tracked> lost =
+        Connections.establishedFrom(tracking, clients.stream().map(Family::of).distinct().toList(), clients::contains);
+    if (!lost.isEmpty()) {
+      closeSockets(namespace, ends -> clients.contains(ends.other()));
+      Connections.forget(tracking, lost);
     }
   }
 

@@ -19,8 +19,8 @@ public final class Directory {
   private final Map<String, NetworkNames> names;
   private final Map<NameKey, NameTarget> found = new ConcurrentHashMap<>();
 
-  /** A name in a network. Only names that exist are kept, which limits their number. */
-  private record NameKey(String networkId, String name) {}
+  /** A name in a network, as the tasks of one stack see it. Only names that exist are kept, which limits their number. */
+  private record NameKey(String networkId, String name, String stack) {}
 
   private Directory(ClusterNetworks state, Map<String, NetworkNames> names) {
     this.state = state;
@@ -65,7 +65,7 @@ public final class Directory {
    */
   Optional<NameTarget> find(String name, List<VisibleNetwork> networks, Optional<Requester> requester) {
     List<NameTarget> all = networks.stream().flatMap(network -> requester.flatMap(task -> ownAddresses(task, name, network.id()))
-        .or(() -> find(new NameKey(network.id(), name))).stream()).toList();
+        .or(() -> find(new NameKey(network.id(), name, requester.map(Requester::stack).orElse("")))).stream()).toList();
     return all.stream().filter(found -> !found.addresses().isEmpty()).findFirst().or(() -> all.stream().findFirst());
   }
 
@@ -77,7 +77,7 @@ public final class Directory {
 
   private Optional<NameTarget> find(NameKey key) {
     return Optional.ofNullable(found.computeIfAbsent(
-        key, name -> in(name.networkId()).find(name.name(), state::isReady).orElse(null)));
+        key, name -> in(name.networkId()).find(name.name(), name.stack(), state::isReady).orElse(null)));
   }
 
   /** Returns the name of the member that has an address, with the network's name appended. */

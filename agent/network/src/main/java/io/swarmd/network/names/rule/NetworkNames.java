@@ -32,6 +32,7 @@ final class NetworkNames {
   private final Map<String, List<NetworkEndpoint>> endpoints = new HashMap<>();
   private final Map<String, List<NetworkEndpoint>> tasks = new HashMap<>();
   private final Map<String, List<NetworkEndpoint>> nextTasks = new HashMap<>();
+  private final Map<String, List<NetworkEndpoint>> startingTasks = new HashMap<>();
   private final Map<String, NetworkEndpoint> endpointsByAddress = new HashMap<>();
   private final Map<String, NetworkService> servicesByAddress = new HashMap<>();
 
@@ -52,6 +53,9 @@ final class NetworkNames {
     if (endpoint.getServing() && !endpoint.getServiceId().isEmpty()) {
       tasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
     }
+    if (!endpoint.getStartingInStack().isEmpty()) {
+      startingTasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
+    }
     if (endpoint.getStandby() == NetworkEndpoint.Standby.NEXT) {
       nextTasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
     }
@@ -70,16 +74,18 @@ final class NetworkNames {
   /**
    * Returns the target of a name, or empty when the network does not know it. A service has priority over a container with the
    * same name.
+   *
+   * @param stack that of the client
    */
-  Optional<NameTarget> find(String name, Predicate<String> nodeIsReady) {
+  Optional<NameTarget> find(String name, String stack, Predicate<String> nodeIsReady) {
     List<NetworkService> named = services.getOrDefault(name, List.of());
     if (!named.isEmpty()) {
-      return Optional.of(addressesOf(named, nodeIsReady));
+      return Optional.of(addressesOf(named, stack, nodeIsReady));
     }
     if (name.startsWith(TASKS) && services.containsKey(name.substring(TASKS.length()))) {
       return Optional.of(new NameTarget(
-          services.get(name.substring(TASKS.length())).stream()
-              .flatMap(service -> tasksOf(service, nodeIsReady)).distinct().toList(), false));
+          withServingTasks(services.get(name.substring(TASKS.length()))).stream()
+              .flatMap(service -> tasksOf(service, stack, nodeIsReady)).distinct().toList(), false));
     }
     List<NetworkEndpoint> next = name.startsWith(NEXT) ? nextTasksOf(name.substring(NEXT.length())) : List.of();
     if (!next.isEmpty()) {
@@ -99,7 +105,7 @@ final class NetworkNames {
     List<NetworkService> named = services.getOrDefault(name, List.of());
     return named.stream().anyMatch(service -> service.getServiceId().equals(requester.serviceId()))
         && named.stream().allMatch(service -> tasks.getOrDefault(service.getServiceId(), List.of()).stream()
-            .allMatch(serving -> requester.ofStack() && serving.getTaskId().equals(requester.taskId())));
+            .allMatch(serving -> !requester.stack().isEmpty() && serving.getTaskId().equals(requester.taskId())));
   }
 
   /**
@@ -107,13 +113,13 @@ final class NetworkNames {
    * A virtual IP is returned even without tasks: it refuses connections until the next task starts, while programs cache a
    * missing name for long.
    */
-  private NameTarget addressesOf(List<NetworkService> named, Predicate<String> nodeIsReady) {
-    List<NetworkService> working = preferred(named, service -> tasks.containsKey(service.getServiceId()));
+  private NameTarget addressesOf(List<NetworkService> named, String stack, Predicate<String> nodeIsReady) {
+    List<NetworkService> working = withServingTasks(named);
     List<NetworkService> alive = preferred(working, service -> tasks.getOrDefault(service.getServiceId(), List.of()).stream()
         .anyMatch(task -> nodeIsReady.test(task.getNodeId()) && !members.suspects().contains(task.getTaskId())));
     return new NameTarget(
         alive.stream().flatMap(service -> service.getVirtualAddressesCount() == 0
-            ? tasksOf(service, nodeIsReady)
+            ? tasksOf(service, stack, nodeIsReady)
             : service.getVirtualAddressesList().stream().flatMap(text -> IpAddress.parse(text).stream()))
             .distinct().toList(),
         alive.stream().anyMatch(service -> service.getVirtualAddressesCount() > 0));
@@ -125,9 +131,16 @@ final class NetworkNames {
         .flatMap(service -> nextTasks.getOrDefault(service.getServiceId(), List.of()).stream()).toList();
   }
 
-  private Stream<IpAddress> tasksOf(NetworkService service, Predicate<String> nodeIsReady) {
-    return addresses(preferred(
-        tasks.getOrDefault(service.getServiceId(), List.of()), task -> nodeIsReady.test(task.getNodeId())));
+  private List<NetworkService> withServingTasks(List<NetworkService> named) {
+    return preferred(named, service -> tasks.containsKey(service.getServiceId()));
+  }
+
+  /** The members of a cluster may need each other to become healthy, so starting tasks stand in while there is no other. */
+  private Stream<IpAddress> tasksOf(NetworkService service, String stack, Predicate<String> nodeIsReady) {
+    List<NetworkEndpoint> candidates = Stream.concat(tasks.getOrDefault(service.getServiceId(), List.of()).stream(),
+        startingTasks.getOrDefault(service.getServiceId(), List.of()).stream()
+            .filter(task -> task.getStartingInStack().equals(stack))).toList();
+    return addresses(preferred(preferred(candidates, task -> nodeIsReady.test(task.getNodeId())), NetworkEndpoint::getServing));
   }
 
   /**

@@ -32,12 +32,13 @@ public record QueryContext(List<VisibleNetwork> networks, boolean internalOnly, 
   /**
    * A task that may look up its own service.
    *
+   * @param stack empty if it has none
    * @param addresses by network id
    */
-  public record Requester(String taskId, String serviceId, boolean ofStack, Map<String, List<IpAddress>> addresses) {
+  public record Requester(String taskId, String serviceId, String stack, Map<String, List<IpAddress>> addresses) {
 
     private static Requester of(Task task) {
-      return new Requester(task.getId(), task.getServiceId(), !Stack.of(task.getServiceAnnotations()).isEmpty(),
+      return new Requester(task.getId(), task.getServiceId(), Stack.of(task.getServiceAnnotations()),
           task.getNetworksList().stream().collect(Collectors.toMap(attachment -> attachment.getNetwork().getId(),
               attachment -> attachment.getAddressesList().stream().flatMap(text -> Subnet.parseAddress(text).stream()).toList(),
               (first, _) -> first)));

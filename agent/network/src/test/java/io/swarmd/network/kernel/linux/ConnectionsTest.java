@@ -18,11 +18,13 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the kernel keeps the target of translated traffic until the entry is deleted. */
 @Tag("longer")
@@ -129,6 +131,30 @@ class ConnectionsTest {
         Waits.await().until(() -> server.clients().getFirst().hasRequestInFlight());
         accepted.write(ByteBuffer.allocate(1));
         Waits.await().until(() -> !server.clients().getFirst().hasRequestInFlight());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10.0.1.2", "::"})
+  void endsOnlyTheConnectionsFromALostClient(String listenAddress) throws IOException {
+    InetSocketAddress target = new InetSocketAddress("10.0.1.2", PORT);
+    try (NetworkNamespace client = place("client", 24, "10.0.1.1", "10.0.1.3");
+        NetworkNamespace server = place("server", 24, "10.0.1.2");
+        ServerSocketChannel listening = server.listen(new InetSocketAddress(listenAddress, PORT));
+        SocketChannel lost = client.stream(new InetSocketAddress("10.0.1.1", 0));
+        SocketChannel other = client.stream(new InetSocketAddress("10.0.1.3", 0))) {
+      sendOn(server, "ip", "10.0.1.9", "10.0.1.1"); // turns connection tracking on, as the rules of every task do
+      lost.connect(target);
+      try (SocketChannel session = listening.accept()) {
+        other.connect(target);
+        Waits.await().until(() -> server.trackedSources().size() == 2);
+
+        server.endConnectionsFrom(List.of(ip("10.0.1.1")));
+
+        session.configureBlocking(false);
+        assertThatThrownBy(() -> session.read(ByteBuffer.allocate(1))).isInstanceOf(IOException.class);
+        assertThat(server.isConnected(Set.of(ip("10.0.1.3")))).isTrue();
       }
     }
   }

@@ -13,6 +13,7 @@ import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.NetworkMembers;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,5 +83,27 @@ class DirectoryTest {
 
     assertThat(resolve("etcd", directory)).map(IpAddress::toString).containsExactly("10.0.1.3");
     assertThat(resolve("a", directory)).map(IpAddress::toString).containsExactly("10.0.1.2");
+  }
+
+  private static List<IpAddress> resolveIn(String stack, String name, Directory directory) {
+    return directory.find(name, REQUESTER.networks(), Optional.of(new QueryContext.Requester("t", "other", stack, Map.of())))
+        .orElseThrow().addresses();
+  }
+
+  @Test
+  void startingTaskResolvesWithinItsStackWhileNoneIsHealthy() {
+    NetworkChange db = NetworkStateFixtures.service("front", List.of("db"));
+    NetworkChange.Builder starting = task("front", "db", List.of("new"), "10.0.1.12/24").toBuilder();
+    starting.getEndpointBuilder().setServing(false).setStartingInStack("shop");
+    Directory first = Directory.of(NetworkStateFixtures.of(network("front"), db, starting.build()));
+    Directory update = Directory.of(
+        NetworkStateFixtures.of(network("front"), db, starting.build(), task("front", "db", List.of("old"), "10.0.1.11/24")));
+
+    for (String name : List.of("db", "tasks.db")) {
+      assertThat(resolveIn("shop", name, first)).map(IpAddress::toString).containsExactly("10.0.1.12");
+      assertThat(resolveIn("blog", name, first)).isEmpty();
+      assertThat(resolveIn("", name, first)).isEmpty();
+      assertThat(resolveIn("shop", name, update)).map(IpAddress::toString).containsExactly("10.0.1.11");
+    }
   }
 }
