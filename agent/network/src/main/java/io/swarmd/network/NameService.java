@@ -1,11 +1,13 @@
 package io.swarmd.network;
 
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.state.ClusterNetworks;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /** Resolves names in the cluster's networks. Methods are thread-safe. */
 public interface NameService extends AutoCloseable {
@@ -33,6 +35,11 @@ public interface NameService extends AutoCloseable {
 
   /** Returns the resolv.conf lines that make a process use this name service. */
   List<String> resolvConf(Task task);
+
+  /** Returns a problem with the node's name servers, and has those that failed tested again. Does not block. */
+  default Optional<NetworkFault> checkServers() {
+    return Optional.empty();
+  }
 
   /** Stops answering for a task. Unknown tasks are ignored. */
   void detach(String taskId);

@@ -150,6 +150,7 @@ public final class NodeNetworks implements TaskNetworks {
     carrying.setNetwork(underlay.report());
     carrying.getNetworkBuilder().addAllFaults(helpers.ports().faults()).addAllFaults(reconciler.serverFaults());
     tunnel.report().ifPresent(carrying::setTunnel);
+    helpers.names().checkServers().ifPresent(carrying.getNetworkBuilder()::addFaults);
     helpers.ports().problem().lines().findFirst()
         .ifPresent(words -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_MISSING, words));
     BusyPorts.toLabel(helpers.ports().busy())

@@ -3,6 +3,7 @@ package io.swarmd.network.names;
 import io.swarmd.api.ContainerSpec.DNSConfig;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkChange;
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.address.IpAddress;
@@ -110,6 +111,12 @@ public final class NameServer implements NameService {
       changeSignal.announce();
       standby.changed();
     }
+  }
+
+  @Override
+  public Optional<NetworkFault> checkServers() {
+    servers.retest();
+    return servers.fault();
   }
 
   @Override

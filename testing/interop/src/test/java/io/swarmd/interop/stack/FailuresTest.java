@@ -210,6 +210,8 @@ class FailuresTest {
       in(node, "ip netns add foreign; ip link add foreign0 type dummy; nft add table ip foreign; nft add chain ip foreign c");
 
       node.kill();
+      assertThat(in(node, "nsenter --target " + process + " --net dig +timeout=30 @127.0.0.11 talk"))
+          .as("the standby DNS server starts from the built jars").contains("status:");
       in(node, "kill -9 -- -" + process);
       Restarts.start(List.of(node));
 

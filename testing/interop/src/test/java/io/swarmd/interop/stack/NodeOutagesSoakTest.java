@@ -42,7 +42,7 @@ class NodeOutagesSoakTest {
   @BeforeAll
   void start() throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(1, 3);
+    machines = MachineSwarm.start(1, 3, (_, _) -> List.of("--executor", "process", "--live-restore"));
     node(1).docker("network", "create", "--driver", "overlay", "back").orFail();
   }
 
@@ -80,7 +80,7 @@ class NodeOutagesSoakTest {
 
     loseClient(db);
     machines.lan().plug(node(3).machine());
-    machines.awaitReady();
+    machines.swarm().awaitReady("m3");
     await("the same session").until(holder, first::equals);
 
     loseClient(db);
@@ -110,14 +110,13 @@ class NodeOutagesSoakTest {
       default -> node.machine().run("kill", "-STOP", daemon).orFail();
     }
     String answer = in(node, task, query);
-    System.out.println("MEASURE " + signal + answer.lines().filter(l -> l.contains("time:")).toList() + node.machine().run("ps", "-eo", "pid,user,rss,pss,time,comm").text() + node.machine().run("sh", "-c", "cat /proc/$(pgrep -u nobody)/stat /proc/loadavg | cut -d' ' -f1,14,15").text());
-    assertThat(answer).contains("ANSWER: 1");
 
     if (node.isAlive()) {
       node.machine().run("kill", "-CONT", daemon).orFail();
     } else {
       Restarts.start(List.of(node));
     }
+    assertThat(answer).contains("ANSWER: 1");
     await("the standby server exits").until(() -> {
       assertThat(in(node, task, query)).contains("ANSWER: 1");
       return !node.machine().run("pgrep", "-u", "65534", "-f", "StandbyServer").succeeded();

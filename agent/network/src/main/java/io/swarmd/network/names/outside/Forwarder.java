@@ -24,6 +24,9 @@ public final class Forwarder implements Upstream {
   private static final int MAX_PENDING = 256;
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
+  /** An optional server is skipped for this time after a failure. It is not tested, because it may only forward the test. */
+  private static final Duration SUSPENSION = Duration.ofSeconds(30);
+
   private static final Duration MAX_CACHE_AGE = Duration.ofMinutes(5);
 
   private final Upstreams servers;
@@ -94,8 +97,11 @@ public final class Forwarder implements Upstream {
     }
     StaggeredQuery query = new StaggeredQuery(servers, question);
     try {
+      if (optional) {
+        return query.run(servers.inOrder().stream().filter(server -> !servers.hasFailedWithin(server, SUSPENSION)).toList());
+      }
       servers.retest();
-      return query.run(servers.inOrder().stream().filter(server -> !optional || !servers.isSuspect(server)).toList());
+      return query.run(servers.inOrder());
     } finally {
       query.whenFinished(permits::release);
     }

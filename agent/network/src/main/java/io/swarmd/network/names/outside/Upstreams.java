@@ -1,5 +1,6 @@
 package io.swarmd.network.names.outside;
 
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.loop.Environment;
 import io.swarmd.network.names.wire.Received.Question;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.DClass;
@@ -26,7 +28,7 @@ public final class Upstreams {
 
   private static final Logger log = LoggerFactory.getLogger(Upstreams.class);
 
-  public static final Duration RETEST_INTERVAL = Duration.ofSeconds(5);
+  static final Duration RETEST_INTERVAL = Duration.ofSeconds(5);
 
   private static final int MAX_SERVERS = 3;
 
@@ -37,6 +39,7 @@ public final class Upstreams {
   private static final class Health {
     long responses;
     boolean suspect;
+    long failedAt;
     int failedTests;
     boolean testing;
     OptionalLong testedAt = OptionalLong.empty();
@@ -46,18 +49,12 @@ public final class Upstreams {
   private final Origin origin;
   private final Supplier<List<InetSocketAddress>> configured;
   private final Map<InetSocketAddress, Health> health = new HashMap<>();
-  private volatile Runnable onFailure = () -> { };
 
   /** @param configured in the order to try them */
   public Upstreams(Environment environment, Origin origin, Supplier<List<InetSocketAddress>> configured) {
     this.environment = environment;
     this.origin = origin;
     this.configured = configured;
-  }
-
-  /** The listener is called after each query without a response, and must not block. */
-  public void onFailure(Runnable listener) {
-    onFailure = listener;
   }
 
   /** Returns the servers to try, the dead ones last. */
@@ -69,14 +66,31 @@ public final class Upstreams {
     return of(server).suspect;
   }
 
+  synchronized boolean hasFailedWithin(InetSocketAddress server, Duration period) {
+    return isSuspect(server) && environment.monotonicNanos() - of(server).failedAt < period.toNanos();
+  }
+
   synchronized boolean isDead(InetSocketAddress server) {
     return of(server).failedTests > 0;
   }
 
   /** Returns the servers that keep failing. A machine on which none has ever responded is taken to be offline on purpose. */
-  public synchronized List<InetSocketAddress> unresponsive() {
+  synchronized List<InetSocketAddress> unresponsive() {
     return health.values().stream().allMatch(known -> known.responses == 0) ? List.of()
         : inOrder().stream().filter(server -> of(server).failedTests >= REPORTED_FAILURES).distinct().toList();
+  }
+
+  /** Returns the problem to report if these are the node's servers. */
+  public synchronized Optional<NetworkFault> fault() {
+    List<InetSocketAddress> down = unresponsive();
+    if (down.isEmpty()) {
+      return Optional.empty();
+    }
+    String addresses = down.stream().map(server -> server.getAddress().getHostAddress()).collect(Collectors.joining(", "));
+    return Optional.of(NetworkFault.newBuilder().setCode(NetworkFault.Code.NAME_SERVERS_DOWN)
+        .setText("no response from name server " + addresses
+            + (down.containsAll(inOrder()) ? ": tasks cannot resolve external names" : ""))
+        .setNextStep("check /etc/resolv.conf and the firewall on that node").build());
   }
 
   private Health of(InetSocketAddress server) {
@@ -93,7 +107,6 @@ public final class Upstreams {
     } catch (IOException silent) {
       log.debug("the name server {} does not respond: {}", server, silent.toString());
       failed(server, before);
-      onFailure.run();
       return Optional.empty();
     }
   }
@@ -111,6 +124,7 @@ public final class Upstreams {
 
   private synchronized void failed(InetSocketAddress server, long responsesBefore) {
     of(server).suspect |= of(server).responses == responsesBefore;
+    of(server).failedAt = environment.monotonicNanos();
   }
 
   /** Tests the suspect servers in the background, unless that was done recently. */

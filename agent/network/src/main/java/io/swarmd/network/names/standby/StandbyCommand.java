@@ -19,8 +19,9 @@ final class StandbyCommand {
   private static final Pattern INHERITED = Pattern.compile("-XX:[+-]?(AOTCache=.*|UseCompactObjectHeaders"
       + "|UnlockDiagnosticVMOptions|ArchiveRelocationMode=.*|AOTAdapterCaching|AOTStubCaching)");
 
+  /** Java exits if the objects of the cache do not fit into the initial heap, so that is as large as the daemon's. */
   private static final List<String> OPTIONS = List.of("--enable-native-access=ALL-UNNAMED",
-      "--sun-misc-unsafe-memory-access=allow", "-XX:+UseSerialGC", "-Xms8m", "-Xmx512m", "-XX:TieredStopAtLevel=1",
+      "--sun-misc-unsafe-memory-access=allow", "-XX:+UseSerialGC", "-Xms48m", "-Xmx512m", "-XX:TieredStopAtLevel=1",
       "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData", "-XX:+DisableAttachMechanism", "-Xlog:disable",
       "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider", "-Dslf4j.internal.verbosity=ERROR");
 

@@ -3,6 +3,7 @@ package io.swarmd.network.names.outside;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.network.names.OtherServer;
 import io.swarmd.network.names.Replies;
@@ -104,6 +105,7 @@ class ForwarderTest {
 
       awaitUnresponsive(servers, List.of(dead));
       assertThat(servers.inOrder()).containsExactly(knowing.address(), dead);
+      assertThat(servers.fault()).map(NetworkFault::getText).contains("no response from name server 127.0.0.1");
 
       try (var _ = new OtherServer(DatagramChannel.open().bind(dead), ServerSocketChannel.open().bind(dead),
           replying(Rcode.REFUSED, 0), _ -> NOTHING)) {
