@@ -96,6 +96,8 @@ public final class VirtualIps {
 
   /** Compares the rules with the kernel's actual ones, and repairs them. Returns the number of repaired namespaces. */
   public int repair() {
+    // The rules of a new task know no services yet. Repaired to that, they would count as written.
+    byCallers.values().stream().filter(SharedRules::areUncertain).forEach(this::write);
     return hasState() ? byCallers.values().stream().mapToInt(SharedRules::repair).sum() : 0;
   }
 }

@@ -204,4 +204,16 @@ class VirtualIpsTest {
     });
     assertThat(namespace.endedClients()).containsExactly(address("10.0.7.6"));
   }
+
+  @Test
+  void repairRightAfterATaskWasAddedLeavesNoEmptyRules() {
+    ClusterNetworks state = cluster().service(7, "web", 100).task(7, "web", "a", 5, true).state();
+    virtualIps.update(state);
+    virtualIps.add("t", namespace, Set.of("net7"), "");
+
+    assertThat(virtualIps.repair()).isZero();
+    virtualIps.update(state);
+
+    assertThat(map("backends")).containsExactly(backend(0, "10.0.7.5"));
+  }
 }

@@ -102,17 +102,16 @@ class NodeOutagesSoakTest {
     Task task = run(signal, "==m2", "exec sleep 1000");
     String query = "dig +tries=1 +timeout=20 tasks." + signal;
     await().during(Duration.ofSeconds(2)).until(() -> in(node, task, query).contains("ANSWER: 1"));
-    String daemon = node.machine().run("ps", "-o", "ppid=", "-C", "dns-standby").orFail().strip();
 
     switch (signal) {
       case "TERM" -> node.stop();
       case "KILL" -> node.kill();
-      default -> node.machine().run("kill", "-STOP", daemon).orFail();
+      default -> node.pause();
     }
     String answer = in(node, task, query);
 
     if (node.isAlive()) {
-      node.machine().run("kill", "-CONT", daemon).orFail();
+      node.resume();
     } else {
       Restarts.start(List.of(node));
     }

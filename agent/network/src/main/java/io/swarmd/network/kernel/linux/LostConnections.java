@@ -44,7 +44,6 @@ final class LostConnections {
         Connections.establishedFrom(tracking, clients.stream().map(Family::of).distinct().toList(), clients::contains);
     if (!lost.isEmpty()) {
       closeSockets(namespace, ends -> clients.contains(ends.other()));
-      Connections.forget(tracking, lost);
     }
   }
 
