@@ -11,6 +11,7 @@ import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.RaftMemberStatus;
 import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +57,8 @@ class StartUpCache {
       work.tasks(times(1000));
       work.tasks(times(1000));
       joining.start("--join-addr", founder.address(), "--join-token", tokens.getManager());
-      await().atMost(PATIENCE).until(() -> managers(founder) == 2);
+      await().atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(managers(founder)).as(Files.readString(base.resolve("m2.log"))).isEqualTo(2));
       work.services(times(500), 16);
       elect(founder, joining);
       assertThat(founder.end()).as("see rehearsal.log in target/start").isZero();

@@ -48,12 +48,6 @@ class RealRegistryTest {
 
   private static final String APP = "127.0.0.1:5000/app:1";
   private static final String HOSTED = "127.0.0.1:5001";
-  private static final String REGISTRY = """
-      version: 0.1
-      storage: {inmemory: {}}
-      http: {addr: "127.0.0.1:5000"}
-      auth: {htpasswd: {realm: test, path: %s}}
-      """;
   private static final String PROXY = """
       listen hosted
         mode http
@@ -88,7 +82,13 @@ class RealRegistryTest {
     Output.of(new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=300m", "tmpfs", imageDisk.toString())).orFail();
     machine = Machine.start("node", directory.path());
     String users = write("users", "ci:" + machine.run("perl", "-e", "print crypt('hush', '$2b$04$' . 'e' x 22)").orFail());
-    machine.daemon(file("registry.log"), List.of("docker-registry", "serve", write("registry.yml", REGISTRY.formatted(users))));
+    String config = """
+        version: 0.1
+        storage: {inmemory: {}}
+        http: {addr: "127.0.0.1:5000"}
+        auth: {htpasswd: {realm: test, path: %s}}
+        """.formatted(users);
+    machine.daemon(file("registry.log"), List.of("docker-registry", "serve", write("registry.yml", config)));
     machine.daemon(file("proxy.log"), List.of("haproxy", "-f", write("proxy.cfg", PROXY)));
     Waits.await().until(() -> machine.run("curl", "-sf", "-u", "ci:hush", HOSTED + "/v2/").succeeded());
   }
