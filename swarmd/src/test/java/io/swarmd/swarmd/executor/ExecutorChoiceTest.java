@@ -30,7 +30,7 @@ class ExecutorChoiceTest {
 
   private TaskExecutor open(String choice) throws Exception {
     Networks none = new Networks(new RealEnvironment(), new DataPath(DataPath.OFF, List.of()), new TunnelOptions(),
-        new KnownManagers(new Random(1), List.of(), managers -> { }), Optional.empty());
+        new KnownManagers(new Random(1), List.of(), managers -> { }), Optional.empty(), state);
     return ExecutorChoice.parse(choice).resolveChoice(named(nowhere()))
         .open(state, LocalEngine.of(named(nowhere())), "n", none, new NodeFeatures(_ -> {
           throw new IllegalStateException("no manager is known");

@@ -59,6 +59,7 @@ public final class VisibleFields {
       IndexEntry key val
       IssuanceStatus err
       LimitedRun exceeded
+      MachineNetwork addresses routes
       ManagerStatus addr
       Mount source target
       Mount.VolumeOptions subpath
@@ -68,6 +69,7 @@ public final class VisibleFields {
       NetworkAttachment addresses aliases
       NetworkAttachmentConfig target aliases addresses
       NetworkAttachmentSpec container_id
+      NetworkFault text next_step
       NetworkSpec network
       Node id
       NodeCSIInfo plugin_name node_id
