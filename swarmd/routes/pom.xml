@@ -12,6 +12,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.swarmd</groupId>
       <artifactId>leader</artifactId>
       <version>${project.version}</version>
