@@ -7,6 +7,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
@@ -89,7 +90,19 @@ public final class BackedUpVolumes {
    * @param name empty for the only one, or the only one that is not read-only
    */
   public static Optional<BackupTarget> target(String volume, String name, StoreView view) {
-    List<BackupTarget> found = Targets.ofTeam(Targets.team(volume, view), view).stream()
+    return targetOf(Targets.team(volume, view), name, view);
+  }
+
+  /** A restore that an admin began may also use the admins' targets, which have the backups from before a team got the volume. */
+  static Optional<BackupTarget> target(String volume, VolumeRun run, StoreView view) {
+    String name = run.getPlan().getTarget();
+    return target(volume, name, view)
+        .or(() -> targetOf("", name, view).filter(_ -> VolumeBackup.isRestore(run) && !name.isEmpty()));
+  }
+
+  /** @param team empty for the admins */
+  static Optional<BackupTarget> targetOf(String team, String name, StoreView view) {
+    List<BackupTarget> found = Targets.ofTeam(team, view).stream()
         .filter(target -> name.isEmpty() || target.getName().equals(name)).toList();
     List<BackupTarget> chosen = found.size() == 1 ? found : found.stream().filter(target -> !target.getReadOnly()).toList();
     return chosen.size() == 1 ? Optional.of(chosen.getFirst()) : Optional.empty();

@@ -92,7 +92,7 @@ final class Runs {
   static Optional<String> reasonToCancel(String volume, VolumeRun run, StoreView view, Instant now) {
     String target = run.getPlan().getTarget();
     boolean needsTarget = !VolumeBackup.isRestore(run) || run.getStep() == Step.FETCH;
-    if (needsTarget && BackedUpVolumes.target(volume, target, view).isEmpty()) {
+    if (needsTarget && BackedUpVolumes.target(volume, run, view).isEmpty()) {
       return Optional.of(BackedUpVolumes.noTarget(volume, target, view));
     }
     if (VolumeBackup.isRestore(run)) {

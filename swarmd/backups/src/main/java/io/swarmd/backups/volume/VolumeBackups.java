@@ -284,7 +284,7 @@ public final class VolumeBackups extends Reconciler<String> {
     // An older node would start the step again if any field of the run changed.
     VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume(volume).setSwarmId(BackedUpVolumes.swarmId(view))
         .setRun(BackedUpVolumes.isOlder(node) ? VolumeBackup.stepOf(run) : run).setClaim(Runs.claim(volume, view));
-    BackedUpVolumes.target(volume, run.getPlan().getTarget(), view)
+    BackedUpVolumes.target(volume, run, view)
         .filter(target -> VolumeBackup.isRestore(run) || !target.getReadOnly()).ifPresent(call::setTarget);
     VolumeTasks.of(volume, node.getId(), view).forDump().ifPresent(task -> call.setTaskId(task.getId()));
     if (run.getStep() == Step.SAVE && run.hasStopDeadline()) {

@@ -26,6 +26,7 @@ import io.swarmd.controlapi.call.DryRun;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.SnapshotHistory;
 import io.swarmd.model.backup.SnapshotTags;
@@ -106,11 +107,16 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     return request.getSourceVolume().isEmpty() ? request.getVolume() : request.getSourceVolume();
   }
 
-  private static BackupTarget target(VolumeBackupRequest request, StoreView view) {
+  private boolean isAdmin() {
+    return policy.rightsOf(CallingUser.current(), store.view()).admin();
+  }
+
+  /** @param adminReads whether the admins' targets count too. They have the backups from before a team got the volume. */
+  private static BackupTarget target(VolumeBackupRequest request, boolean adminReads, StoreView view) {
     String volume = request.getVolume();
     String name = !request.getTarget().isEmpty() ? request.getTarget()
         : BackedUpVolumes.plan(source(request), view).map(VolumeBackupPlan::getTarget).orElse("");
-    return BackedUpVolumes.target(volume, name, view)
+    return BackedUpVolumes.target(volume, name, view).or(() -> BackedUpVolumes.targetOf("", name, view).filter(_ -> adminReads))
         .orElseThrow(() -> Refusal.failedPrecondition(BackedUpVolumes.noTarget(volume, name, view)));
   }
 
@@ -125,7 +131,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     return tx -> {
       Transaction all = Calls.unfiltered(tx);
       VolumeBackupPlan plan = BackedUpVolumes.plan(request.getVolume(), all).map(VolumeBackupPlan::toBuilder)
-          .orElse(VolumeBackupPlan.newBuilder().setHow(BackupLabels.STOP)).setTarget(target(request, all).getName()).build();
+          .orElse(VolumeBackupPlan.newBuilder().setHow(BackupLabels.STOP))
+          .setTarget(target(request, false, all).getName()).build();
       Optional<String> lostHome = BackedUpVolumes.home(request.getVolume(), all).filter(NodeFitness::down)
           .map(home -> "node " + NodeName.of(home) + " is down");
       BackedUpVolumes.obstacle(request.getVolume(), plan, all).or(() -> lostHome).ifPresent(why -> {
@@ -177,8 +184,9 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     calls.writeAsync(observer, () -> {
       checkOwn(request);
       VolumeRun.Builder run = newRestore(request);
+      boolean isAdmin = isAdmin();
       return visible -> {
-        BackupTarget target = target(request, store.view());
+        BackupTarget target = target(request, isAdmin, store.view());
         RestoreNode.of(request, store.view(), visible);
         return CompletableFuture.supplyAsync(() -> list(request, target), workers)
             .thenApply(list -> tx -> restore(request, run, list, tx));
@@ -214,15 +222,17 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
       Function<Transaction, VolumeRun> backup = backUp(request);
       return visible -> {
         StoreView state = store.view();
-        DryRun copy = new DryRun(environment, state, user.orElse(CallingUser.UNKNOWN), policy.rightsOf(user, state));
+        Rights rights = policy.rightsOf(user, state);
+        DryRun copy = new DryRun(environment, state, user.orElse(CallingUser.UNKNOWN), rights);
         RunPlan plan = new RunPlan(request.getVolume(), visible);
-        return request.getSnapshot().isEmpty() ? plan.backup(copy.write(backup)) : planRestore(request, copy, plan);
+        return request.getSnapshot().isEmpty() ? plan.backup(copy.write(backup))
+            : planRestore(request, target(request, rights.admin(), state), copy, plan);
       };
     });
   }
 
-  private ChangePlan planRestore(VolumeBackupRequest request, DryRun copy, RunPlan plan) {
-    ListVolumeBackupsResponse list = list(request, target(request, copy.unfiltered()));
+  private ChangePlan planRestore(VolumeBackupRequest request, BackupTarget target, DryRun copy, RunPlan plan) {
+    ListVolumeBackupsResponse list = list(request, target);
     if (list.getSnapshotsList().stream().anyMatch(one -> one.getId().equals(request.getSnapshot()) && SnapshotTags.isDump(one))) {
       throw Refusal.failedPrecondition("this backup is a dump: pipe \"swarmctl volume restore\" into the database client");
     }
@@ -340,7 +350,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   public void listVolumeBackups(VolumeBackupRequest request, StreamObserver<ListVolumeBackupsResponse> observer) {
     calls.read(observer, () -> {
       checkOwn(request);
-      return _ -> list(request, target(request, store.view()));
+      boolean isAdmin = isAdmin();
+      return _ -> list(request, target(request, isAdmin, store.view()));
     });
   }
 
@@ -350,7 +361,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     workers.execute(Context.current().wrap(() -> {
       try {
         checkOwn(request);
-        BackupTarget target = target(request, store.view());
+        BackupTarget target = target(request, isAdmin(), store.view());
         String snapshot = snapshot(request, list(request, target), true).getId();
         BackupTargetsService.withRestic(dumpPermits, () -> {
           new Restic(target, directories).read(reader, List.of("dump", "--quiet", snapshot, VolumeBackup.DUMP));

@@ -96,6 +96,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
 
   private static List<String> warnings(Policy policy, StoreView view) {
     List<String> warnings = new ArrayList<>(PolicyRisks.of(policy));
+    StoppedBackups.warnings(policy, view).forEach(warnings::add);
     StoredObjects objects = new StoredObjects(view);
     List<String> broken = view.all(Table.SERVICE).stream().map(Service::getSpec)
         .flatMap(spec -> policy.ownerOf(spec.getAnnotations()).flatMap(team -> MemberRules.rejection(policy, team, spec, objects))
