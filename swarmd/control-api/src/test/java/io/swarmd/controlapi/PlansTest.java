@@ -46,6 +46,7 @@ class PlansTest {
     spec.getReplicatedBuilder().setReplicas(replicas);
     spec.getTaskBuilder().setForceUpdate(1);
     spec.getAnnotationsBuilder().putLabels(Stack.LABEL, "shop");
+    spec.getTaskBuilder().getContainerBuilder().getHealthcheckBuilder().addTest("CMD").addTest("true");
     // The first object of a store has version 0, which an update would not raise.
     control.ingress();
     Service service = control.create(spec);
@@ -67,6 +68,13 @@ class PlansTest {
     assertThat(plan.getChangesList()).contains("Adds variable KEY.", "Changes image from busybox:latest to web:2.",
         "Replaces 3 tasks, 1 at a time. An old task stops before its replacement starts.", "No downtime is expected.");
     assertThat(plan.getWarningsList()).singleElement().asString().startsWith("The next deploy of stack shop overwrites");
+  }
+
+  @Test
+  void withoutAHealthCheckDowntimeIsPossible() {
+    ChangePlan plan = plan(2, spec -> spec.getTaskBuilder().getContainerBuilder().clearHealthcheck());
+    assertThat(plan.getChangesList()).doesNotContain("No downtime is expected.");
+    assertThat(plan.getWarnings(0)).startsWith("Downtime is possible");
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.update.HealthChecks;
 import io.swarmd.model.update.ServiceAction;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.model.update.UpdateRule;
@@ -173,6 +174,9 @@ final class ServicePlan {
     long serving = tasks.stream().filter(Outage::serves).count();
     if (stopsFirst && serving > 0 && Math.min(rule.parallelism(), outdated.stream().filter(Outage::serves).count()) == serving) {
       plan.addWarnings(new Outage(view).of(before, "a new task runs"));
+    } else if (serving > 0 && !HealthChecks.isDefinedIn(after.getSpec())) {
+      plan.addWarnings("Downtime is possible: unless the image has a health check, a new task counts as working once it starts, "
+          + "even if it then fails.");
     } else if (serving > 0) {
       plan.addChanges("No downtime is expected.");
     }

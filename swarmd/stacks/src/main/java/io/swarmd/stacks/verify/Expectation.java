@@ -3,6 +3,7 @@ package io.swarmd.stacks.verify;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.update.HealthChecks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.store.stack.TaskProbes.Served;
 import java.util.List;
@@ -24,7 +25,7 @@ record Expectation(Set<Integer> ports, Set<String> routes, boolean needsAnyPort,
 
   /** @param isRollback then the baseline is of a version that may listen on wrong ports */
   static Expectation of(Baseline old, ServiceSpec next, List<Route> nextRoutes, boolean isRollback) {
-    if (hasHealthCheck(next)) {
+    if (HealthChecks.isDefinedIn(next)) {
       return NOTHING;
     }
     Set<Integer> declared = Specs.declaredPorts(next, nextRoutes);
@@ -40,11 +41,6 @@ record Expectation(Set<Integer> ports, Set<String> routes, boolean needsAnyPort,
     routes.retainAll(nextRoutes.stream().map(Route::name).toList());
     boolean wasBroken = !old.getPortsList().containsAll(old.getDeclaredPortsList());
     return new Expectation(ports, routes, isRollback && old.getPortsCount() > 0, wasBroken ? declared : Set.of());
-  }
-
-  private static boolean hasHealthCheck(ServiceSpec spec) {
-    List<String> test = spec.getTask().getContainer().getHealthcheck().getTestList();
-    return !test.isEmpty() && !test.getFirst().equals("NONE");
   }
 
   /** What the task certainly does wrong. */
