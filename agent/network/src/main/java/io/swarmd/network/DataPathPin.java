@@ -4,6 +4,7 @@ import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.identity.file.FileFailure;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.network.overlay.MachineAddresses;
 import io.swarmd.network.overlay.Underlay;
 import java.io.IOException;
@@ -64,7 +65,7 @@ public final class DataPathPin {
   public static NetworkFault missing(IpAddress address) {
     return NetworkFault.newBuilder().setCode(NetworkFault.Code.ADDRESS_MISSING)
         .setText("no interface has its data path address " + address + ": its tasks cannot reach tasks on other nodes")
-        .setNextStep("bring that interface up, or start swarmd with another --data-path-addr").build();
+        .setNextStep(NextStep.RESTORE_INTERFACE.text()).build();
   }
 
   private Optional<Underlay> load() {

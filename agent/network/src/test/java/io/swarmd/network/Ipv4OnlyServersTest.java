@@ -33,7 +33,7 @@ class Ipv4OnlyServersTest {
       List<OpenTask> tasks = List.of(new OpenTask(task.build(), namespace, OutsideLink.NONE, Optional.empty()));
 
       assertThat(Ipv4OnlyServers.find(List.of("2001:db8::1"), tasks)).extracting(NetworkFault::getText)
-          .containsExactly("published port 8080 refuses clients: the node has only IPv6, and service web listens only on IPv4");
+          .containsExactly("published port 8080 refuses clients: the node has only IPv6, and its task listens only on IPv4");
       assertThat(Ipv4OnlyServers.find(List.of("2001:db8::1", "192.0.2.1"), tasks)).isEmpty();
       assertThat(Ipv4OnlyServers.find(List.of(), tasks)).isEmpty();
     }

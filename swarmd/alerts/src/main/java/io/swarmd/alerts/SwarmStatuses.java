@@ -13,6 +13,7 @@ import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.status.ClusterVolumeStatuses;
 import io.swarmd.model.status.ManagerStatuses;
 import io.swarmd.model.status.NetworkStatuses;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.store.Index;
@@ -41,7 +42,7 @@ final class SwarmStatuses {
             visible.find(Index.UNREADABLE_RESOURCE, Index.UNREADABLE).stream().map(Table.RESOURCE::id),
             visible.find(Index.UNREADABLE_SECRET, Index.UNREADABLE).stream().map(Table.SECRET::id))
         .map(id -> ProblemRules.of(StatusRules.RECORD, "record " + id, id, UnreadableRecordException.message(id)).build())
-        .map(problem -> StateName.DAMAGED.of(problem, "see docs/reference/messages.md#internal-records"));
+        .map(problem -> StateName.DAMAGED.of(problem, NextStep.REPLACE_RECORD.text()));
     return Stream.concat(features.stream().flatMap(feature ->
         UnreadableRecordException.skipping(() -> feature.statuses(all, visible, now).toList()).orElse(List.of()).stream()),
             records);
@@ -51,10 +52,10 @@ final class SwarmStatuses {
     Collection<Node> nodes = view.all(Table.NODE);
     return Stream.of(ofManagers(view, managers).stream(),
             nodes.stream().flatMap(node -> ManagerStatuses.of(node).stream()),
-        ProblemRules.ofUpgrade(nodes).map(problem -> StateName.INCOMPLETE.of(problem, "upgrade swarmd on these nodes")).stream(),
+        ProblemRules.ofUpgrade(nodes).map(problem -> StateName.INCOMPLETE.of(problem, NextStep.UPGRADE_NODES.text())).stream(),
         NetworkStatuses.of(nodes, visible.all(Table.NETWORK)),
         PathProblems.of(nodes).stream()
-            .map(problem -> StateName.UNREACHABLE.of(problem, "test it: swarmctl network check NETWORK")))
+            .map(problem -> StateName.UNREACHABLE.of(problem, NextStep.CHECK_PATHS.text())))
         .flatMap(statuses -> statuses);
   }
 
@@ -62,7 +63,7 @@ final class SwarmStatuses {
     List<Node> unreachable = managers.stream().filter(member -> !member.reachable())
         .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList();
     String next = unreachable.stream().flatMap(node -> ManagerStatuses.nextStep(node).stream()).findFirst()
-        .orElse("start the manager, or demote it and promote another node");
+        .orElse(NextStep.START_MANAGER.text());
     // It is not grouped under a node that is down, where the risk to the quorum would be hidden.
     return ProblemRules.ofManagers(managers.size(), unreachable)
         .map(problem -> StateName.UNREACHABLE.of(problem, next));
@@ -76,7 +77,7 @@ final class SwarmStatuses {
         + " managers are needed" + (unreachable.isEmpty() ? "" : ", and it cannot reach " + unreachable);
     ObjectStatus.Builder status = StateName.NO_LEADER.with(Level.CRITICAL, reason).setKind(ProblemRules.QUORUM)
         .setId(ProblemRules.QUORUM + " " + nodeId).setName(name(nodeId, view))
-        .setNextStep("start the other managers; if they are permanently lost, see docs/operate/recovery.md");
+        .setNextStep(NextStep.RESTORE_QUORUM.text());
     return status.addAlerts(StatusRules.alert(status, "has no leader: " + reason).setGrave(true)).build();
   }
 

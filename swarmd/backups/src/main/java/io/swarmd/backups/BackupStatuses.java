@@ -10,6 +10,7 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.store.StoreView;
@@ -40,7 +41,7 @@ final class BackupStatuses {
     // A problem lasts until the next run has succeeded.
     ObjectStatus.Builder status = state.hasRun() ? inProgress(state, now).setLevel(Level.WARNING)
         : StateName.BACKUP_PROBLEM.with(Level.WARNING, "")
-            .setNextStep("fix the cause, then: swarmctl volume backup " + state.getVolume());
+            .setNextStep(NextStep.RETRY_BACKUP.text(state.getVolume()));
     status.setReason(ProblemRules.line(String.join("; ", problems.values())));
     problems.forEach((id, text) ->
         status.addAlerts(ProblemRules.of(StatusRules.BACKUP, id, "volume " + state.getVolume(), text)));
@@ -59,6 +60,6 @@ final class BackupStatuses {
             .filter(stored -> !InternalRecord.isUnreadable(stored))).getPlacesList().stream()
         .flatMap(place -> SwarmBackupRecord.problem(place, now).stream()
             .map(text -> ProblemRules.of(StatusRules.BACKUP, "swarm " + SwarmBackupRecord.id(place), "the swarm", text).build()))
-        .map(problem -> StateName.BACKUP_PROBLEM.of(problem, "check that the destination is reachable and has free space"));
+        .map(problem -> StateName.BACKUP_PROBLEM.of(problem, NextStep.CHECK_DESTINATION.text()));
   }
 }

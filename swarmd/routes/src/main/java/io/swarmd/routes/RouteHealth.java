@@ -149,8 +149,11 @@ public final class RouteHealth {
           : RouteChecks.failed(ReasonCode.ROUTE_WITHOUT_TASK + "see \"docker service ps " + status.getServiceName() + "\""));
     } else {
       TaskPortCheck port = portCheck(entry, tasks);
-      add(status, TASK_PORT, port.isClosed() ? ReasonCode.ROUTE_PORT_CLOSED : ReasonCode.OTHER,
-          port.of(status.getName(), status.getServiceName()));
+      RouteCheck check = port.of(status.getName(), status.getServiceName());
+      if (check.getState() == RouteCheck.State.FAILED && status.getProblem().isEmpty()) {
+        port.failingSince(status.getName()).ifPresent(status::setSince);
+      }
+      add(status, TASK_PORT, port.reason(), check);
     }
   }
 

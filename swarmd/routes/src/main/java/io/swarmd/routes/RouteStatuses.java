@@ -8,6 +8,7 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusList;
 import io.swarmd.model.status.StatusRules;
@@ -21,6 +22,9 @@ final class RouteStatuses {
     ObjectStatus.Builder status = state(route).setKind(StatusRules.ROUTE).setId(route.getServiceId() + " " + route.getName())
         .setName(route.getTarget().isEmpty() ? route.getServiceName() : route.getName()).setServiceId(route.getServiceId())
         .setStack(Stack.of(service.getSpec().getAnnotations()));
+    if (route.hasSince()) {
+      status.setSince(route.getSince());
+    }
     // A service without tasks has an alert of its own.
     if (StatusRules.isProblem(status) && !StateName.NO_TASKS.isStateOf(status)) {
       status.addAlerts(StatusRules.alert(status, route.getProblem()));
@@ -35,15 +39,17 @@ final class RouteStatuses {
           .orElseGet(() -> StateName.SERVING.with(Level.OK, ""));
     }
     String service = route.getServiceName();
-    String checks = "see its checks: swarmctl route ls --format json";
-    String logs = "check which port it listens on: swarmctl service logs " + service;
-    return switch (ReasonCode.valueOf(route.getReason())) {
+    String checks = NextStep.LIST_ROUTE_CHECKS.text();
+    String logs = NextStep.CHECK_PORT.text(service);
+    return switch (ReasonCode.named(route.getReason())) {
       case ROUTE_WITHOUT_TASK -> StatusList.routeWithoutTasks(service);
       case ROUTE_NOT_SERVED ->
           StateName.NOT_SERVED.with(Level.CRITICAL, problem.substring(ReasonCode.ROUTE_NOT_SERVED.toString().length()))
-              .setNextStep("correct the route of service " + service);
+              .setNextStep(NextStep.CORRECT_ROUTE.text(service));
       case ROUTE_PORT_CLOSED ->
           StateName.PORT_CLOSED.with(Level.CRITICAL, problem).setCause(StatusRules.causedByService(service)).setNextStep(logs);
+      case ROUTE_FAILING -> StateName.UNHEALTHY.with(Level.CRITICAL, problem).setCause(StatusRules.causedByService(service))
+          .setNextStep(NextStep.RESTART_IF_HUNG.text(service));
       case CERTIFICATE -> StateName.CERTIFICATE_PROBLEM.with(Level.WARNING, problem).setCause(StatusRules.causedByError(problem))
           .setNextStep(checks);
       default -> failsAtTasks(route)

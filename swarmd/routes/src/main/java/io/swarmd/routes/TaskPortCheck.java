@@ -1,15 +1,20 @@
 package io.swarmd.routes;
 
+import com.google.protobuf.Timestamp;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.ProxyChecks;
 import io.swarmd.api.v1.ProxyChecks.Port;
 import io.swarmd.api.v1.RouteCheck;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -43,15 +48,35 @@ record TaskPortCheck(List<Task> tasks, int port, List<ProxyChecks> reports, Inst
       return RouteChecks.failed("all recent requests have failed" + logs);
     }
     if (count(Port.NO_RESPONSE) > 0) {
-      return RouteChecks.unknown(share(count(Port.NO_RESPONSE)) + " did not respond on port " + port + " in time");
+      String silence = share(count(Port.NO_RESPONSE)) + " did not respond on port " + port + " in time";
+      return isSilent() ? RouteChecks.failed(silence + logs) : RouteChecks.unknown(silence);
     }
     long unchecked = tasks.stream().filter(task -> reports.isEmpty() || results(task).count() < reports.size()).count();
     return unchecked > 0 ? RouteChecks.unknown("port " + port + " of " + share(unchecked) + " is not checked yet")
         : RouteChecks.ok(share(tasks.size()) + " accept connections on port " + port);
   }
 
+  /** The code of a failed check. */
+  ReasonCode reason() {
+    if (isClosed()) {
+      return ReasonCode.ROUTE_PORT_CLOSED;
+    }
+    return count(Port.EXPECTS_TLS) > 0 ? ReasonCode.OTHER : ReasonCode.ROUTE_FAILING;
+  }
+
+  Optional<Timestamp> failingSince(String routeName) {
+    return reports.stream().map(report -> report.getFailingSinceMap().get(routeName)).filter(Objects::nonNull)
+        .min(Comparator.comparing(WireTime::instant));
+  }
+
+  /** Whether no proxy can connect to any task. Requests have the same timeout as probes, so they fail too. */
+  private boolean isSilent() {
+    return tasks.stream().allMatch(task -> results(task).filter(Port.NO_RESPONSE::equals).count() == reports.size()
+        && runningSince(task).isBefore(now.minus(START_PERIOD)));
+  }
+
   /** Whether a task refuses connections although it is not starting. */
-  boolean isClosed() {
+  private boolean isClosed() {
     Instant latestStart = now.minus(count(Port.OPEN) > 0 ? START_PERIOD_WITH_OTHERS : START_PERIOD);
     return count(Port.CLOSED) > 0 || tasks.stream()
         .anyMatch(task -> results(task).anyMatch(Port.REFUSED::equals) && runningSince(task).isBefore(latestStart));

@@ -22,7 +22,9 @@ class TaskPortCheckTest {
       OPEN REFUSED            | 119 | UNKNOWN | may still be starting
       OPEN REFUSED            | 121 | FAILED  | 1 of 2 tasks refuse port 80: see
       OPEN CLOSED             | 15  | FAILED  | 1 of 2 tasks refuse port 80: see
-      NO_RESPONSE             | 999 | UNKNOWN | did not respond
+      NO_RESPONSE OPEN        | 999 | UNKNOWN | 1 of 2 tasks did not respond
+      NO_RESPONSE NO_RESPONSE | 29  | UNKNOWN | 2 of 2 tasks did not respond
+      NO_RESPONSE NO_RESPONSE | 31  | FAILED  | 2 of 2 tasks did not respond
       EXPECTS_TLS             | 1   | FAILED  | expect TLS
       """)
   void addsUpTheRunningTasks(String results, int ageSeconds, RouteCheck.State state, String detail) {

@@ -5,6 +5,7 @@ import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.MachineRoutes;
 import io.swarmd.model.status.NetworkStatuses;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.network.DataPathPin;
 import io.swarmd.network.NodeNetworks;
 import io.swarmd.network.overlay.MachineAddresses;
@@ -39,6 +40,7 @@ final class NetworkChecks {
   private static Optional<Finding> overlap(Network network, List<Subnet> routes) {
     String name = network.getSpec().getAnnotations().getName();
     return MachineRoutes.overlap(network, routes).map(overlap ->
-        Finding.warn(SUBJECT, name + " " + NetworkStatuses.overlapText(overlap, "this machine"), NetworkStatuses.OVERLAP_FIX));
+        Finding.warn(SUBJECT, name + " " + NetworkStatuses.overlapText(overlap, "this machine"),
+            NextStep.CHANGE_SUBNET.text()));
   }
 }

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.stack.RevisionText;
 import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.time.WireTime;
@@ -39,8 +40,7 @@ final class DeployStatuses {
 
   private static ObjectStatus.Builder failed(StackView stack, StackRevision revision, String text) {
     ObjectStatus.Builder status = about(stack, StateName.FAILED.with(Level.WARNING, text), revision.getEndedAt())
-        .setNextStep("deploy a version that works, or " + (revision.getRestored() ? "keep" : "return to")
-            + " the last good one: swarmctl stack rollback " + stack.name());
+        .setNextStep(NextStep.ROLL_BACK_STACK.text(revision.getRestored() ? "keep" : "return to", stack.name()));
     return status.addAlerts(StatusRules.alert(status, "failed in " + text));
   }
 

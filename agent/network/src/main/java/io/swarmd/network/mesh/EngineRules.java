@@ -1,6 +1,7 @@
 package io.swarmd.network.mesh;
 
 import io.swarmd.api.v1.NetworkFault;
+import io.swarmd.model.status.NextStep;
 import java.util.List;
 
 /** Whether the Docker Engine's rules are in one of the places where Engines keep them. */
@@ -20,6 +21,6 @@ enum EngineRules {
         .setCode(NetworkFault.Code.ENGINE_RULES_MISSING)
         .setText("Docker's firewall rules were deleted: containers outside overlay networks may have lost outbound access and "
             + "isolation")
-        .setNextStep("restart Docker on that node, and remove \"flush ruleset\" from its firewall configuration").build());
+        .setNextStep(NextStep.RESTART_ENGINE.text()).build());
   }
 }

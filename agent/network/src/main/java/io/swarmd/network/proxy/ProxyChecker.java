@@ -7,8 +7,10 @@ import io.swarmd.api.v1.ProxyChecks;
 import io.swarmd.api.v1.RouteCheck;
 import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.route.RouteProxy;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.network.proxy.ProxyPlan.Server;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +71,8 @@ final class ProxyChecker {
         plan.servers().get(route.getName()).stream().filter(ports::hasEverPassed)
             .forEach(server -> speaksTls.computeIfAbsent(server, this::tryTls));
       }
-      if (after.isFailing() != before.isFailing() || after.rejected() != before.rejected()) {
+      if (after.isFailing() != before.isFailing() || after.rejected() != before.rejected()
+          || after.hasErrors() != before.hasErrors()) {
         outdated.set(true);
       }
     });
@@ -101,6 +104,9 @@ final class ProxyChecker {
       if (streak.isFailing()) {
         all.addFailing(name);
       }
+      if (streak.hasErrors() || hasFailedProbe(name)) {
+        all.putFailingSince(name, checks.getFailingSinceOrDefault(name, WireTime.timestamp(Instant.now())));
+      }
       for (Server server : plan.servers().get(name)) {
         String key = RouteProxy.portKey(server.taskId(), server.port());
         if (streak.rejected() && speaksTls.containsKey(server) && speaksTls.get(server).getNow(false)) {
@@ -111,6 +117,10 @@ final class ProxyChecker {
       }
     }
     return all.build();
+  }
+
+  private boolean hasFailedProbe(String route) {
+    return !plan.servers().get(route).stream().flatMap(task -> ports.result(task).stream()).allMatch(ProbeResult.PASSED::equals);
   }
 
   private Optional<ProxyChecks.Port> portCheck(Server server) {

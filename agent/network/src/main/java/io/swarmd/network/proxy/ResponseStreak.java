@@ -41,6 +41,10 @@ record ResponseStreak(List<Long> answers, long serverErrors, boolean rejected, l
     return latest.get(index) - answers.get(index);
   }
 
+  boolean hasErrors() {
+    return serverErrors > 0;
+  }
+
   boolean isFailing() {
     return serverErrors >= MIN_FAILURES;
   }

@@ -98,6 +98,21 @@ class ProxyRequestsTest {
   }
 
   @Test
+  void clientThatGivesUpOnAHungTaskIsAFailure() throws IOException {
+    proxy.serve(route("h1.hung.test").setPlain(true), route("h2c.hung.test").setPlain(true));
+    proxy.machine.run("bash", "-c", """
+        for request in {'--http1.1 http','--http1.1 https','--http2 https'}://{h1,h2c}.hung.test/stall; do
+          curl -sk -m 4 --connect-to ::127.0.0.1: $request &
+        done
+        wait""");
+    for (String host : List.of("h1.hung.test", "h2c.hung.test")) {
+      await().untilAsserted(() ->
+          assertThat(proxy.counters(host).getRoutes(0).getAnswersList()).as("%s", logOf(host))
+              .containsExactly(0L, 0L, 0L, 0L, 3L));
+    }
+  }
+
+  @Test
   void headersStayText() throws IOException {
     String odd = "a; show info %[src] \"b\" \\1 $HOME #c, d << " + "x".repeat(3900);
     proxy.serve(route("headers.test").addAllRequestHeaders(List.of(header("X-Odd", odd), header("User-Agent", ""),

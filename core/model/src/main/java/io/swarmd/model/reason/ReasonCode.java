@@ -54,6 +54,7 @@ public enum ReasonCode {
   ROUTE_NOT_SERVED("not served: ", String::startsWith),
   ROUTE_WITHOUT_TASK("no task runs: ", String::startsWith),
   ROUTE_PORT_CLOSED("no task takes connections on port ", String::startsWith),
+  ROUTE_FAILING("", (_, _) -> false),
   CERTIFICATE("certificate", String::contains),
   DUMP_FAILED("the dump command ended with ", String::contains);
 
@@ -69,7 +70,7 @@ public enum ReasonCode {
   }
 
   /** A later release may send codes that this one does not know. */
-  static ReasonCode named(String name) {
+  public static ReasonCode named(String name) {
     return BY_NAME.getOrDefault(name, OTHER);
   }
 

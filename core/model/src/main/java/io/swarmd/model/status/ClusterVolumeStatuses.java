@@ -19,7 +19,7 @@ public final class ClusterVolumeStatuses {
     // It has a reason only while something does not work.
     ObjectStatus.Builder status = shown.reason().isEmpty() ? healthy(volume)
         : StateName.UNAVAILABLE.with(Level.WARNING, shown.toString())
-            .setNextStep("check the CSI plugin " + volume.getSpec().getDriver().getName());
+            .setNextStep(NextStep.CHECK_PLUGIN.text(volume.getSpec().getDriver().getName()));
     status.setKind(StatusRules.VOLUME).setId(volume.getId()).setName(labels.getName()).setStack(Stack.of(labels));
     return (StatusRules.isProblem(status) ? status.addAlerts(StatusRules.alert(status, "is " + shown)) : status).build();
   }

@@ -17,7 +17,7 @@ public final class DamagedFileRules {
     return Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(LABEL)).map(files -> {
       String text = "has replaced damaged files: " + files;
       ObjectStatus.Builder status = StateName.DAMAGED.with(ObjectStatus.Level.WARNING, text)
-          .setNextStep("check the disk of " + NodeName.of(node) + ", then delete damaged/ in its state directory");
+          .setNextStep(NextStep.DELETE_DAMAGED_FILES.text(NodeName.of(node)));
       return NodeStatuses.withAlert(node, status, text);
     });
   }

@@ -21,14 +21,12 @@ public final class ManagerStatuses {
   private static ObjectStatus of(Node node, ManagerCondition condition) {
     Problem problem = ProblemRules.of(ProblemRules.MANAGERS, "store " + node.getId(), NodeName.of(node), condition.reason())
         .setGrave(condition.kind() != ManagerCondition.Kind.REPAIRED).build();
-    String checkDisk = "check the disk of " + NodeName.of(node);
     return switch (condition.kind()) {
-      case DISK_FAILURE -> StateName.DISK_FAILURE.of(problem, checkDisk);
-      case DAMAGED -> StateName.DAMAGED.of(problem, "see docs/operate/recovery.md#corrupt-manager-data");
-      case REPAIRING -> StateName.REPAIRING.of(problem, "wait, and keep the other managers running");
-      case REPAIRED -> StateName.REPAIRED.of(problem, "unless a snapshot was restored, " + checkDisk + "; shown for an hour");
-      case SUPERSEDED -> StateName.SUPERSEDED.of(problem,
-          "to rejoin, rename raft/ in its state directory and restart it; or: swarmctl node rm --force " + NodeName.of(node));
+      case DISK_FAILURE -> StateName.DISK_FAILURE.of(problem, NextStep.CHECK_DISK.text(NodeName.of(node)));
+      case DAMAGED -> StateName.DAMAGED.of(problem, NextStep.RECOVER_STORE.text());
+      case REPAIRING -> StateName.REPAIRING.of(problem, NextStep.AWAIT_REPAIR.text());
+      case REPAIRED -> StateName.REPAIRED.of(problem, NextStep.CHECK_REPAIRED_DISK.text(NodeName.of(node)));
+      case SUPERSEDED -> StateName.SUPERSEDED.of(problem, NextStep.REJOIN.text(NodeName.of(node)));
     };
   }
 

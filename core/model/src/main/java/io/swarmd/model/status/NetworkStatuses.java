@@ -11,15 +11,15 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.problem.ProblemRules;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The problems that follow from what nodes report about their machines' networks. Pure. */
 public final class NetworkStatuses {
-
-  public static final String OVERLAP_FIX = "recreate the network with another subnet: docs/operate/provider-networks.md";
 
   private NetworkStatuses() {}
 
@@ -32,10 +32,16 @@ public final class NetworkStatuses {
     return nodes.stream().filter(node -> !NodeFitness.down(node)).flatMap(node ->
         node.getDescription().getNetwork().getFaultsList().stream()
             .filter(fault -> nodes.size() > 1 || fault.getCode() != NetworkFault.Code.ADDRESS_MISSING)
-            .map(fault -> NodeStatuses.withOwnAlert(node,
-                StateName.NETWORK_PROBLEM.with(ObjectStatus.Level.WARNING, fault.getText())
-                    .setNextStep(ProblemRules.line(fault.getNextStep())),
-                "network-" + fault.getCodeValue(), "has a network problem: " + fault.getText())));
+            .collect(Collectors.groupingBy(NetworkFault::getCodeValue, TreeMap::new, Collectors.toList()))
+            .values().stream().map(faults -> ofOneCode(node, faults)));
+  }
+
+  private static ObjectStatus ofOneCode(Node node, List<NetworkFault> faults) {
+    String text = faults.stream().map(NetworkFault::getText).collect(Collectors.joining("; "));
+    ObjectStatus.Builder status = StateName.NETWORK_PROBLEM.with(ObjectStatus.Level.WARNING, text)
+        .setNextStep(ProblemRules.line(faults.getFirst().getNextStep()));
+    return NodeStatuses.withOwnAlert(node, status, "network-" + faults.getFirst().getCodeValue(),
+        "has a network problem: " + text);
   }
 
   private static Stream<ObjectStatus> overlaps(Collection<Node> nodes, Collection<Network> networks) {
@@ -47,7 +53,8 @@ public final class NetworkStatuses {
     return networks.stream().flatMap(network -> MachineRoutes.overlap(network, routes.keySet()).stream().map(overlap -> {
       String text = overlapText(overlap, routes.get(overlap.route()));
       String name = network.getSpec().getAnnotations().getName();
-      return StateName.OVERLAPPING.of(ProblemRules.of(StatusRules.NETWORK, network.getId(), name, text).build(), OVERLAP_FIX);
+      return StateName.OVERLAPPING.of(ProblemRules.of(StatusRules.NETWORK, network.getId(), name, text).build(),
+          NextStep.CHANGE_SUBNET.text());
     }));
   }
 

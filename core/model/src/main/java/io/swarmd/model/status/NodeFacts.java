@@ -13,14 +13,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** All that the status of a service reads of the nodes. Other changes of nodes leave it equal. */
-public record NodeFacts(Map<String, String> names, Set<String> down) {
+public record NodeFacts(Map<String, String> names, Set<String> down, Set<String> inactive) {
 
   public static NodeFacts of(Collection<Node> nodes) {
     return new NodeFacts(nodes.stream().collect(Collectors.toMap(Node::getId, node -> NodeName.of(node))),
-        nodes.stream().filter(NodeFitness::down).map(Node::getId).collect(Collectors.toCollection(TreeSet::new)));
+        ids(nodes, NodeFitness::down), ids(nodes, node -> NodeFitness.drained(node) || NodeFitness.paused(node)));
+  }
+
+  private static Set<String> ids(Collection<Node> nodes, Predicate<Node> condition) {
+    return nodes.stream().filter(condition).map(Node::getId).collect(Collectors.toCollection(TreeSet::new));
   }
 
   String name(String id) {
@@ -31,14 +36,14 @@ public record NodeFacts(Map<String, String> names, Set<String> down) {
     return names.containsKey(id) && !down.contains(id);
   }
 
-  /** A node that is down, and that the task waits for or names in its unmet constraints. */
-  Optional<String> downNodeBlocking(Task task, TaskReason reason) {
+  /** One of these nodes that the task waits for or names in its unmet constraints. */
+  Optional<String> blocking(Set<String> ids, Task task, TaskReason reason) {
     List<String> named = new ArrayList<>();
     if (reason.blocker().hasNode()) {
       named.add(reason.blocker().getNode());
     } else if (reason.is(ReasonCode.CONSTRAINTS_UNMET)) {
       task.getSpec().getPlacement().getConstraintsList().forEach(one -> named.addAll(List.of(one.split("[^\\w.-]+"))));
     }
-    return down.stream().filter(id -> named.contains(id) || named.contains(name(id))).findFirst();
+    return ids.stream().filter(id -> named.contains(id) || named.contains(name(id))).findFirst();
   }
 }

@@ -40,7 +40,7 @@ public final class NodeStatuses {
     ObjectStatus.Builder status =
         StateName.DOWN.with(Level.CRITICAL, failure.orElse("the managers receive no heartbeats from it"))
         .setCause(StatusRules.causedByNode(node.getId()))
-        .setNextStep(failure.isPresent() ? "check the container engine on " + NodeName.of(node) : checkMachine(node));
+        .setNextStep(failure.isPresent() ? NextStep.CHECK_ENGINE.text(NodeName.of(node)) : checkMachine(node));
     if (node.getStatus().hasDownSince()) {
       status.setSince(node.getStatus().getDownSince());
     }
@@ -58,11 +58,11 @@ public final class NodeStatuses {
   }
 
   private static String checkMachine(Node node) {
-    return "check that " + NodeName.of(node) + " is on, runs swarmd and can reach the managers";
+    return NextStep.CHECK_MACHINE.text(NodeName.of(node));
   }
 
   private static Optional<ObjectStatus> diskProblem(Node node) {
-    String next = "free disk space on " + NodeName.of(node);
+    String next = NextStep.FREE_DISK_SPACE.text(NodeName.of(node));
     return DiskLabels.full(node.getDescription()).map(why -> "accepts no new tasks: " + why)
         .map(text -> withAlert(node, StateName.DISK_FULL.with(Level.WARNING, text).setNextStep(next), text))
         .or(() -> Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(DiskLabels.STATE_USED))

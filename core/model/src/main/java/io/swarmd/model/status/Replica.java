@@ -1,5 +1,6 @@
 package io.swarmd.model.status;
 
+import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.reason.ReasonCode;
@@ -103,6 +104,18 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   /** The node of the last task that had one, if it is down. */
   Optional<String> lostNode(NodeFacts nodes) {
     return tasks.stream().map(Task::getNodeId).filter(id -> !id.isEmpty()).findFirst().filter(nodes.down()::contains);
+  }
+
+  /** The node on which it last ran with a mount that keeps data, whether or not that is pinned. */
+  Optional<String> nodeWithData() {
+    return tasks.stream().filter(task -> !task.getNodeId().isEmpty() && task.getStatus().getState() != TaskState.REJECTED)
+        .filter(task -> task.getSpec().getContainer().getMountsList().stream().anyMatch(Replica::keepsData))
+        .map(Task::getNodeId).findFirst();
+  }
+
+  private static boolean keepsData(Mount mount) {
+    return !mount.getReadonly() && !mount.getSource().isEmpty()
+        && (mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND);
   }
 
   boolean failedHealthCheck() {

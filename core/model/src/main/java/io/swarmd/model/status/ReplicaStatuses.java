@@ -60,15 +60,15 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
         .setSince(WireTime.timestamp(Replica.time(replica.failures().getLast())));
     if (failed.getStatus().getState() == TaskState.REJECTED) {
       return status.setCause(StatusRules.causedByError(status.getReason())).setAction("edit")
-          .setNextStep("check the image and the mounts: node " + nodes.name(failed.getNodeId()) + " cannot start the task");
+          .setNextStep(NextStep.CHECK_IMAGE.text(nodes.name(failed.getNodeId())));
     }
     status.setTaskId(failed.getId());
     if (TaskReason.of(failed).is(ReasonCode.OUT_OF_MEMORY)) {
       return status.setAction("edit")
-          .setNextStep("give it more memory: swarmctl service update " + service + " --limit-memory SIZE");
+          .setNextStep(NextStep.RAISE_MEMORY_LIMIT.text(service));
     }
     return status.setAction(StateName.FAILED.isStateOf(status) ? "restart" : "")
-        .setNextStep("read the logs: swarmctl service logs " + service);
+        .setNextStep(NextStep.READ_LOGS.text(service));
   }
 
   private static StateName failureState(Replica replica) {
@@ -94,7 +94,7 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
       // A backup that fails or is overdue is a problem of its volume.
       return status.setLevel(Level.PROGRESS);
     }
-    Optional<String> down = nodes.downNodeBlocking(task, reason).or(() -> replica.lostNode(nodes));
+    Optional<String> down = nodes.blocking(nodes.down(), task, reason).or(() -> replica.lostNode(nodes));
     if (down.isPresent()) {
       return causedBy(down.get(), status);
     }
@@ -105,23 +105,34 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     String dependency = reason.blocker().getService();
     if (!dependency.isEmpty()) {
       return status.setCause(StatusRules.causedByService(dependency))
-          .setNextStep("check the service that it depends on: " + dependency);
+          .setNextStep(NextStep.CHECK_DEPENDENCY.text(dependency));
     }
     // Services that ask for different amounts lack the same resource.
     String cause = reason.is(ReasonCode.NO_RESOURCES) ? error.replaceAll("[\\d.]+( [KMGT]iB)?", "") : error;
-    return status.setCause(StatusRules.causedByError(cause)).setNextStep(placementAdvice(task, reason));
+    // A group shows one next step, which must not move another member away from its data.
+    String dataNode = reason.isWaiting() ? "" : replica.nodeWithData().orElse("");
+    return status.setCause(StatusRules.causedByError(cause + dataNode)).setNextStep(placementAdvice(replica, reason));
   }
 
-  private static String placementAdvice(Task task, TaskReason reason) {
+  /** It never leads away from the replica's data. */
+  private String placementAdvice(Replica replica, TaskReason reason) {
+    Task task = replica.current();
+    Optional<String> withData = replica.nodeWithData().filter(nodes::isUp);
+    Optional<String> inactive = withData.isPresent() ? withData.filter(nodes.inactive()::contains)
+        : nodes.blocking(nodes.inactive(), task, reason).filter(_ -> reason.isWaiting());
+    if (inactive.isPresent()) {
+      return NextStep.ACTIVATE_NODE.text(nodes.name(inactive.get()));
+    }
+    Optional<String> node = withData.map(nodes::name);
     return switch (reason.code()) {
-      case NO_RESOURCES -> "lower the reservations or the replicas, or add a node";
-      case CONSTRAINTS_UNMET -> "change the constraints, or add or activate a node that meets them";
+      case NO_RESOURCES -> node.map(NextStep.MAKE_ROOM_FOR_DATA::text).orElseGet(NextStep.LOWER_RESERVATIONS::text);
+      case CONSTRAINTS_UNMET -> node.map(NextStep.MATCH_NODE_WITH_DATA::text).orElseGet(NextStep.CHANGE_CONSTRAINTS::text);
       default -> inspect(task);
     };
   }
 
   private ObjectStatus.Builder causedBy(String nodeId, ObjectStatus.Builder status) {
-    return status.setCause(StatusRules.causedByNode(nodeId)).setNextStep("bring node " + nodes.name(nodeId) + " back");
+    return status.setCause(StatusRules.causedByNode(nodeId)).setNextStep(NextStep.BRING_NODE_BACK.text(nodes.name(nodeId)));
   }
 
   private ObjectStatus.Builder starting(Task task) {
@@ -151,6 +162,6 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
   }
 
   private static String inspect(Task task) {
-    return "see the details: swarmctl task inspect " + task.getId();
+    return NextStep.INSPECT_TASK.text(task.getId());
   }
 }

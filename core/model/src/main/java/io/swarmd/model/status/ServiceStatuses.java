@@ -107,14 +107,22 @@ public final class ServiceStatuses {
       return status.setLevel(Level.IDLE).clearCause().clearAction().build();
     }
     boolean lostNode = status.getCause().startsWith(StatusRules.NODE);
-    if (!isJob && !lostNode && PRECEDENCE.contains(status.getState())
-        && UpdateStatuses.isToBlame(service, WireTime.instant(status.getSince()))) {
-      UpdateStatuses.suggestRollback(input, status);
-    } else if (!lostNode && UpdateOutcome.of(service) == UpdateOutcome.ROLLBACK_FAILED) {
-      UpdateStatuses.suggestLastGood(input, status);
+    if (!lostNode) {
+      adviseRollback(status);
     }
     // While other tasks run, the node's alert says it all.
     return (lostNode && StateName.DEGRADED.isStateOf(status) ? status : withAlert(status)).build();
+  }
+
+  private void adviseRollback(ObjectStatus.Builder status) {
+    Instant since = WireTime.instant(status.getSince());
+    boolean tasksFail = !isJob && PRECEDENCE.contains(status.getState());
+    if (tasksFail && UpdateStatuses.isToBlame(service, since)) {
+      UpdateStatuses.suggestRollback(input, status);
+    } else if (UpdateOutcome.of(service) == UpdateOutcome.ROLLBACK_FAILED
+        || (tasksFail && UpdateStatuses.isToBlameDespiteRestarts(input, since))) {
+      UpdateStatuses.suggestLastGood(input, status);
+    }
   }
 
   private ObjectStatus.Builder withAlert(ObjectStatus.Builder status) {
@@ -126,7 +134,7 @@ public final class ServiceStatuses {
 
   private ObjectStatus.Builder state() {
     if (EffectiveService.isStopped(input.service().getSpec())) {
-      return StateName.STOPPED.with(Level.IDLE, "").setNextStep("swarmctl service start " + labels.getName());
+      return StateName.STOPPED.with(Level.IDLE, "").setNextStep(NextStep.START_SERVICE.text(labels.getName()));
     }
     return isJob ? jobState() : serverState();
   }
@@ -181,7 +189,7 @@ public final class ServiceStatuses {
       return Optional.of(StateName.STARTING.with(Level.PROGRESS, "waiting for new tasks").setSince(since));
     }
     return Optional.of(StateName.FAILED.with(Level.WARNING, "tasks have stopped and were not replaced").setSince(since)
-        .setAction("restart").setNextStep("restart it: swarmctl service update --force " + labels.getName()));
+        .setAction("restart").setNextStep(NextStep.RESTART_SERVICE.text(labels.getName())));
   }
 
   private Optional<ObjectStatus.Builder> failedCommand() {
@@ -189,7 +197,7 @@ public final class ServiceStatuses {
         .flatMap(List::stream).filter(command -> command.getEnd().getExitCode() != 0).findFirst()
         .map(command -> StateName.DEGRADED.with(Level.WARNING,
                 "scheduled command " + command.getName() + " failed with exit code " + command.getEnd().getExitCode())
-            .setSince(command.getStarted()).setNextStep("see its runs: swarmctl service inspect " + labels.getName()));
+            .setSince(command.getStarted()).setNextStep(NextStep.INSPECT_RUNS.text(labels.getName())));
   }
 
   private ObjectStatus.Builder jobState() {
@@ -197,7 +205,7 @@ public final class ServiceStatuses {
     if (timeout.isPresent()) {
       return StateName.FAILED.with(Level.WARNING, timeout.get()).setSince(service.getLimitedRun().getExceededAt())
           .setAction("run")
-          .setNextStep("find out why it is slow, or raise the label " + TimeLimit.LABEL);
+          .setNextStep(NextStep.RAISE_TIME_LIMIT.text(TimeLimit.LABEL));
     }
     if (completed < desired) {
       return trouble().map(status -> status.getAction().equals("restart") ? status.setAction("run") : status).orElseGet(() ->

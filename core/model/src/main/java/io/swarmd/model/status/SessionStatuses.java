@@ -26,7 +26,7 @@ public final class SessionStatuses {
     String at = String.join(", ", clones);
     String text = "runs at " + node.getStatus().getAddr() + ", and a clone at " + at + " is rejected";
     return NodeStatuses.withOwnAlert(node, StateName.CLONED.with(Level.WARNING, "it " + text)
-        .setNextStep("stop swarmd at " + at + ", empty its state directory and join again"), "clone", text);
+        .setNextStep(NextStep.STOP_CLONE.text(at)), "clone", text);
   }
 
   /**
@@ -55,7 +55,7 @@ public final class SessionStatuses {
     String amount = size.toDays() >= 2 ? size.plusHours(12).toDays() + " days" : Durations.format(size);
     ObjectStatus.Builder status = StateName.CLOCK_SKEW
         .with(Level.WARNING, "its clock is " + amount + (offset.isNegative() ? " behind " : " ahead of ") + reference)
-        .setNextStep("synchronize the clocks of all nodes: timedatectl set-ntp true");
+        .setNextStep(NextStep.SYNCHRONIZE_CLOCKS.text());
     // Each new text is a new alert, so it leaves out the offset, which drifts.
     return NodeStatuses.withOwnAlert(node, status, "clock", "has a clock that is " + (offset.isNegative() ? "behind" : "ahead"));
   }

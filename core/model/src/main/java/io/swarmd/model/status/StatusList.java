@@ -38,8 +38,15 @@ public final class StatusList {
   }
 
   private static ObjectStatus worse(ObjectStatus one, ObjectStatus other) {
-    return (other.getLevelValue() > one.getLevelValue() ? other : one).toBuilder().clearAlerts()
-        .addAllAlerts(one.getAlertsList()).addAllAlerts(other.getAlertsList()).build();
+    boolean otherIsWorse = other.getLevelValue() > one.getLevelValue();
+    ObjectStatus.Builder shown = (otherIsWorse ? other : one).toBuilder();
+    ObjectStatus lesser = otherIsWorse ? one : other;
+    // The problems of a node are independent of each other.
+    if (lesser.getKind().equals(StatusRules.NODE) && StatusRules.isProblem(lesser)) {
+      shown.setReason(shown.getReason() + "; also: " + lesser.getReason())
+          .setNextStep(shown.getNextStep() + "; also: " + lesser.getNextStep());
+    }
+    return shown.clearAlerts().addAllAlerts(one.getAlertsList()).addAllAlerts(other.getAlertsList()).build();
   }
 
   private List<ObjectStatus> ofKind(String kind) {
@@ -55,21 +62,27 @@ public final class StatusList {
     if (service == null) {
       return;
     }
-    boolean tasksRefuse = StateName.PORT_CLOSED.isStateOf(route) || StateName.DEGRADED.isStateOf(route);
+    boolean tasksFail =
+        Stream.of(StateName.PORT_CLOSED, StateName.UNHEALTHY, StateName.DEGRADED).anyMatch(state -> state.isStateOf(route));
     if (StateName.NO_TASKS.isStateOf(route) && !StatusRules.isProblem(service)) {
       put(route.toBuilder().setLevel(service.getLevel() == Level.PROGRESS ? Level.PROGRESS : Level.IDLE).clearCause());
-    } else if (tasksRefuse && service.getLevel() == Level.OK) {
-      put(service.toBuilder().setState((route.getLevel() == Level.CRITICAL ? StateName.UNHEALTHY : StateName.DEGRADED).toString())
-          .setLevel(route.getLevel()).setReason(route.getReason()).setNextStep(route.getNextStep()));
+    } else if (tasksFail && service.getLevel() == Level.OK) {
+      put(failingWith(route, service.toBuilder()));
     } else if (service.getLevel() == Level.CRITICAL && service.getAlertsCount() > 0 && !StatusRules.isProblem(route)) {
       // Between two crashes the route has a task, and no check has failed yet.
       put(route.toBuilder().mergeFrom(routeWithoutTasks(service.getName()).build()));
     }
   }
 
+  private static ObjectStatus.Builder failingWith(ObjectStatus route, ObjectStatus.Builder service) {
+    service.setState((route.getLevel() == Level.CRITICAL ? StateName.UNHEALTHY : StateName.DEGRADED).toString())
+        .setLevel(route.getLevel()).setReason(route.getReason()).setNextStep(route.getNextStep());
+    return route.hasSince() ? service.setSince(route.getSince()) : service.clearSince();
+  }
+
   public static ObjectStatus.Builder routeWithoutTasks(String service) {
     return StateName.NO_TASKS.with(Level.CRITICAL, "service " + service + " has no working task")
-        .setCause(StatusRules.causedByService(service)).setNextStep("check the service: swarmctl service status " + service);
+        .setCause(StatusRules.causedByService(service)).setNextStep(NextStep.CHECK_SERVICE.text(service));
   }
 
   private static ObjectStatus.Builder stack(String name, List<ObjectStatus> parts) {

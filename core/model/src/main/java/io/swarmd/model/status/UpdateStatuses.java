@@ -1,16 +1,20 @@
 package io.swarmd.model.status;
 
 import io.swarmd.api.Service;
-import io.swarmd.api.TaskSpec;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.history.LastGoodVersion;
+import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.reason.UpdateReason;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateOutcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** What a service's last update adds to its status. Pure. */
@@ -31,10 +35,10 @@ final class UpdateStatuses {
       case IN_PROGRESS -> Optional.of(StateName.UPDATING.with(Level.PROGRESS, update.getMessage()));
       case ROLLING_BACK -> Optional.of(StateName.ROLLING_BACK.with(Level.PROGRESS, update.getMessage()));
       case AWAITING_PROMOTION -> Optional.of(StateName.AWAITING_PROMOTION.with(Level.WARNING, update.getMessage())
-          .setAction("promote").setNextStep("test the new version, then: swarmctl service promote " + name(service)));
+          .setAction("promote").setNextStep(NextStep.PROMOTE.text(name(service))));
       case FAILED -> Optional.of(paused(input));
       case ROLLBACK_FAILED -> Optional.of(suggestLastGood(input, StateName.ROLLBACK_PAUSED.with(Level.WARNING, failure(update))
-          .setAction("edit").setNextStep("deploy a version that works")));
+          .setAction("edit").setNextStep(NextStep.DEPLOY_FIX.text())));
       case NONE, COMPLETED, ROLLED_BACK_AFTER_FAILURE, ROLLED_BACK_ON_REQUEST -> Optional.empty();
     };
     return status.map(found -> found.setSince(update.hasStartedAt() ? update.getStartedAt() : service.getMeta().getUpdatedAt()));
@@ -43,7 +47,7 @@ final class UpdateStatuses {
   private static ObjectStatus.Builder paused(ServiceStatuses.Input input) {
     Service service = input.service();
     ObjectStatus.Builder status = StateName.UPDATE_PAUSED.with(Level.WARNING, failure(service.getUpdateStatus()));
-    return service.hasPreviousSpec() ? suggestRollback(input, status) : status.setNextStep("deploy a version that works");
+    return service.hasPreviousSpec() ? suggestRollback(input, status) : status.setNextStep(NextStep.DEPLOY_FIX.text());
   }
 
   private static String failure(UpdateStatus update) {
@@ -63,26 +67,48 @@ final class UpdateStatuses {
   /** Whether trouble since this time began with an update of the tasks, which a rollback would undo. */
   static boolean isToBlame(Service service, Instant since) {
     UpdateStatus update = service.getUpdateStatus();
-    boolean isRecent = switch (UpdateOutcome.of(service)) {
+    return isRecent(UpdateOutcome.of(service), update, since) && beganBefore(update, since) && service.hasPreviousSpec()
+        && !differsOnlyByRestarts(service.getPreviousSpec(), service.getSpec());
+  }
+
+  /** As {@link #isToBlame}, for an update after which the service has only been restarted. */
+  static boolean isToBlameDespiteRestarts(ServiceStatuses.Input input, Instant since) {
+    Service service = input.service();
+    List<ServiceVersion> versions =
+        UnreadableRecordException.skipping(() -> ServiceHistory.of(service, input.history())).orElse(List.of());
+    List<UpdateStatus> updates = versions.reversed().stream()
+        .takeWhile(version -> differsOnlyByRestarts(version.getSpec(), service.getSpec()))
+        .map(ServiceVersion::getUpdate).toList();
+    return updates.size() > 1 && updates.size() < versions.size() && beganBefore(updates.getLast(), since)
+        && updates.stream().allMatch(update -> isRecent(UpdateOutcome.of(update), update, since));
+  }
+
+  private static boolean isRecent(UpdateOutcome outcome, UpdateStatus update, Instant since) {
+    return switch (outcome) {
       case IN_PROGRESS, AWAITING_PROMOTION, FAILED -> true;
       case COMPLETED -> since.isBefore(WireTime.instant(update.getCompletedAt()).plus(AFTERMATH));
       default -> false;
     };
-    TaskSpec task = service.getSpec().getTask();
-    return isRecent && since.plus(START_TOLERANCE).isAfter(WireTime.instant(update.getStartedAt())) && service.hasPreviousSpec()
-        && !service.getPreviousSpec().getTask().toBuilder().setForceUpdate(task.getForceUpdate()).build().equals(task);
+  }
+
+  private static boolean beganBefore(UpdateStatus update, Instant since) {
+    return since.plus(START_TOLERANCE).isAfter(WireTime.instant(update.getStartedAt()));
+  }
+
+  private static boolean differsOnlyByRestarts(ServiceSpec one, ServiceSpec other) {
+    return one.getTask().toBuilder().setForceUpdate(other.getTask().getForceUpdate()).build().equals(other.getTask());
   }
 
   static ObjectStatus.Builder suggestRollback(ServiceStatuses.Input input, ObjectStatus.Builder status) {
     return suggestLastGood(input,
-        status.setAction("rollback").setNextStep("undo the last update: swarmctl service rollback " + name(input.service())));
+        status.setAction("rollback").setNextStep(NextStep.ROLL_BACK.text(name(input.service()))));
   }
 
   /** Replaces the advice if a plain rollback would not restore the last good version. */
   static ObjectStatus.Builder suggestLastGood(ServiceStatuses.Input input, ObjectStatus.Builder status) {
     LastGoodVersion.unlessPrevious(input.service(), input.history()).ifPresent(version -> status
         .setAction("rollback").setRollbackTo(version)
-        .setNextStep("restore the last good version: swarmctl service rollback --to " + version + " " + name(input.service())));
+        .setNextStep(NextStep.ROLL_BACK_TO.text(version, name(input.service()))));
     return status;
   }
 

@@ -46,6 +46,7 @@ class ReasonCodeTest {
         ROUTE_NOT_SERVED [not served: ]
         ROUTE_WITHOUT_TASK [no task runs: ]
         ROUTE_PORT_CLOSED [no task takes connections on port ]
+        ROUTE_FAILING []
         CERTIFICATE [certificate]
         DUMP_FAILED [the dump command ended with ]
         """.lines().toList());

@@ -9,6 +9,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.sticky.VolumeChecks;
@@ -60,7 +61,7 @@ public final class LocalVolumeStatuses {
     }
     if (NodeFitness.down(node.get())) {
       return unavailable("its node " + nodeName + " is down").setCause(StatusRules.causedByNode(nodeId))
-          .setNextStep("bring node " + nodeName + " back, or restore a backup on another node");
+          .setNextStep(NextStep.RESTORE_ELSEWHERE.text(nodeName));
     }
     if (volume.isCarried(view)) {
       return StateName.MOVING.with(Level.PROGRESS, "its data is being copied from " + nodeName);
@@ -69,6 +70,6 @@ public final class LocalVolumeStatuses {
   }
 
   private static ObjectStatus.Builder unavailable(String reason) {
-    return StateName.UNAVAILABLE.with(Level.WARNING, reason).setNextStep("find its copies and backups: swarmctl volume ls");
+    return StateName.UNAVAILABLE.with(Level.WARNING, reason).setNextStep(NextStep.FIND_COPIES.text());
   }
 }

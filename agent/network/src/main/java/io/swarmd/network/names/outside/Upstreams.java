@@ -2,6 +2,7 @@ package io.swarmd.network.names.outside;
 
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.network.names.wire.Received.Question;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -90,7 +91,7 @@ public final class Upstreams {
     return Optional.of(NetworkFault.newBuilder().setCode(NetworkFault.Code.NAME_SERVERS_DOWN)
         .setText("no response from name server " + addresses
             + (down.containsAll(inOrder()) ? ": tasks cannot resolve external names" : ""))
-        .setNextStep("check /etc/resolv.conf and the firewall on that node").build());
+        .setNextStep(NextStep.CHECK_NAME_SERVERS.text()).build());
   }
 
   private Health of(InetSocketAddress server) {
