@@ -44,6 +44,7 @@ final class TaskContent {
         && one.getVolumesList().equals(other.getVolumesList())
         && one.getGaveWay() == other.getGaveWay()
         && one.getWaitsForOthers() == other.getWaitsForOthers()
+        && one.getEarlyFailures() == other.getEarlyFailures()
         && one.getTaskSet() == other.getTaskSet()
         && one.hasMonitor() == other.hasMonitor() && one.getMonitor().equals(other.getMonitor())
         && one.getCopyFromNodeId().equals(other.getCopyFromNodeId())

@@ -93,6 +93,8 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(NodeDescription.getDescriptor(), "release", FOURTH),
       write(NodeDescription.getDescriptor(), "version", FOURTH),
       write(NodeDescription.getDescriptor(), "network", Release.SIXTH),
+      write(NodeDescription.getDescriptor(), "conditions", Release.SIXTH),
+      drop(Task.getDescriptor(), "early_failures", Release.SIXTH, "a restart backoff"),
       write(OidcProvider.getDescriptor(), "client_secret", FOURTH),
       write(OidcProvider.getDescriptor(), "device_authorization_endpoint", FOURTH),
       write(OidcProvider.getDescriptor(), "trust_email", FOURTH),

@@ -73,6 +73,7 @@ public final class VisibleFields {
       NetworkSpec network
       Node id
       NodeCSIInfo plugin_name node_id
+      NodeCondition error
       NodeDescription hostname csi_controllers version
       NodeStatus message addr
       Placement constraints
@@ -91,6 +92,7 @@ public final class VisibleFields {
       Secret id
       SecretReference secret_id secret_name
       Service id
+      ServiceUsage service_id
       SpreadOver spread_descriptor
       StatusReason code task_id failure
       Task id service_id node_id copy_from_node_id
