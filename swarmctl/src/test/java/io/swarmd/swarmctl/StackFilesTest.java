@@ -284,4 +284,16 @@ class StackFilesTest {
     deploy("web: {image: nginx}");
     assertThat(changes(RemoveConfigRequest.class)).hasSize(1);
   }
+
+  @Test
+  void writerInAnInactiveProfileCountsUnlessTheDirectoryIsAlreadyUploaded() throws IOException {
+    write("www/index", "rw-r--r--", "hello");
+    String reader = web("./www:/www:ro") + "\nshell: {image: sh, profiles: [dev], volumes: ['.:/src', './www:/www:ro']}";
+    String both = reader + "\ncertbot: {image: certbot, profiles: [tools], volumes: ['./www:/www']}";
+
+    assertThat(container(deploy(reader)).getMountsList()).isEmpty();
+    assertThat(container(deploy(both)).getMountsList()).isEmpty();
+    line.control.services.clear();
+    assertThat(container(deploy(both)).getMountsList()).extracting(Mount::getSource).containsExactly(directory + "/www");
+  }
 }

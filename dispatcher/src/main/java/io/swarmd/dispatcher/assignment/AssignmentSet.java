@@ -22,6 +22,7 @@ import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.NewDirectories;
 import io.swarmd.store.home.PinnedVolume;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,7 +75,7 @@ final class AssignmentSet {
       acquire(task.getId(), Dependency.of(task, provided), view);
     }
     if (changed) {
-      Task sent = ResolvedImages.forNodes(withManagerSocket(SlotVolumes.named(task), view));
+      Task sent = ResolvedImages.forNodes(withManagerSocket(SlotVolumes.named(NewDirectories.createdBy(task, view)), view));
       change(new Item(Task.class, task.getId()), AssignmentAction.UPDATE,
           Assignment.newBuilder().setTask(ClusterLogins.addTo(sent, view)).build());
     }

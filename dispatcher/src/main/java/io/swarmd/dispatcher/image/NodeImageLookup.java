@@ -8,6 +8,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageDescription;
+import io.swarmd.api.v1.PullProgress;
 import io.swarmd.api.v1.RegistryAnswer;
 import io.swarmd.api.v1.RegistryQuery;
 import io.swarmd.api.v1.ResolvedImage;
@@ -92,6 +93,20 @@ public final class NodeImageLookup implements ImageLookup {
   public CompletableFuture<DeclaredVolumes> findVolumesOn(ServiceSpec spec, List<String> nodeIds) {
     return queryVolumes(spec, nodeIds.stream().distinct().flatMap(id -> store.view().get(Table.NODE, id).stream()).toList(),
         WARNING_TIMEOUT);
+  }
+
+  @Override
+  public CompletableFuture<PullProgress> pull(ServiceSpec spec, String nodeId) {
+    ContainerSpec container = spec.getTask().getContainer();
+    ImageCall call = ImageCall.newBuilder().setPull(withLogin(container.getImage(), container, store.view())).build();
+    return new NodeQuery<>(call, PullProgress.parser(), TIMEOUT).query(nodeId, nodes)
+        .exceptionally(_ -> PullProgress.newBuilder().setDone(true).setError("the node did not respond").build());
+  }
+
+  private static RegistryQuery withLogin(String reference, ContainerSpec container, StoreView view) {
+    String own = container.getPullOptions().getRegistryAuth();
+    String login = ClusterLogins.find(reference, view).map(ofSwarm -> RegistryLogin.withFallback(ofSwarm, own)).orElse(own);
+    return RegistryQuery.newBuilder().setReference(reference).setRegistryAuth(login).build();
   }
 
   private CompletableFuture<DeclaredVolumes> queryVolumes(ServiceSpec spec, Collection<Node> candidates, Duration timeout) {
@@ -333,9 +348,7 @@ public final class NodeImageLookup implements ImageLookup {
     }
 
     private NodeQuery<RegistryAnswer> registryQuery(String reference, Duration timeout) {
-      String own = container.getPullOptions().getRegistryAuth();
-      String login = ClusterLogins.find(reference, view).map(ofSwarm -> RegistryLogin.withFallback(ofSwarm, own)).orElse(own);
-      RegistryQuery query = RegistryQuery.newBuilder().setReference(reference).setRegistryAuth(login).build();
+      RegistryQuery query = withLogin(reference, container, view);
       return new NodeQuery<>(ImageCall.newBuilder().setRegistry(query).build(), RegistryAnswer.parser(), timeout);
     }
   }

@@ -36,6 +36,7 @@ import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.volume.RequestedVolume;
 import io.swarmd.model.volume.VolumeSource;
@@ -186,7 +187,7 @@ final class ServiceAdvice {
       capable = passing;
     }
     List<Node> left = capable;
-    return ofResources(Available.reservedBy(task), left).or(() -> ofDirectories(asking, left, view));
+    return ofResources(Available.reservedBy(task), left).or(() -> ofDirectories(service.getSpec(), asking, left, view));
   }
 
   /** After a leader change, a node's state is unknown until it has found the new leader. */
@@ -231,12 +232,21 @@ final class ServiceAdvice {
   }
 
   /** Engines refuse to mount a directory that their machine does not have. */
-  private static Optional<String> ofDirectories(Task task, List<Node> nodes, StoreView view) {
+  private static Optional<String> ofDirectories(ServiceSpec spec, Task task, List<Node> nodes, StoreView view) {
+    if (nodes.size() < 2 || !Homes.of(task.toBuilder().setSlot(1).build(), view).isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Mount> data = task.getSpec().getContainer().getMountsList().stream()
+        .filter(mount -> mount.getType() == Mount.Type.BIND && VolumeNames.holdsData(mount, spec)).findFirst();
+    if (data.isPresent() && !Sticky.isOn(spec) && !Sticky.hasSeveralSlots(spec)) {
+      return Optional.of("choose a node for the data in " + data.get().getSource() + " (--constraint node.hostname==NAME): "
+          + "a task on another node starts without it. If all nodes share it, set the label " + VolumeNames.UNPINNED + "=true");
+    }
     Predicate<Mount> isMade = mount -> STANDARD_DIRECTORIES.stream()
         .noneMatch(directory -> mount.getSource().equals("/") || (mount.getSource() + "/").startsWith(directory + "/"));
-    return nodes.size() < 2 ? Optional.empty() : task.getSpec().getContainer().getMountsList().stream()
+    return task.getSpec().getContainer().getMountsList().stream()
         .filter(mount -> mount.getType() == Mount.Type.BIND && !mount.getBindOptions().getCreatemountpoint())
-        .filter(mount -> Homes.of(task, mount, view).isEmpty())
+        .filter(mount -> !VolumeNames.hasOptedOut(mount, spec))
         .filter(isMade).findFirst().map(mount -> "have " + mount.getSource() + " on all " + nodes.size()
             + " nodes that may run this, or choose one (--constraint node.hostname==NAME): a mount uses the directory of the "
             + "machine where the task runs");

@@ -162,7 +162,9 @@ class PlacementAdviceTest {
     assertThat(advice("nginx", task -> bind(task, "/srv/data"))).isEmpty();
     node("w2", "docker", State.READY);
     assertThat(advice("nginx", task -> bind(task, "/srv/data")).orElseThrow())
-        .startsWith("have /srv/data on all 2 nodes that may run this, or choose one ");
+        .startsWith("choose a node for the data in /srv/data ");
+    assertThat(advice("nginx", task -> task.getContainerBuilder().addMountsBuilder().setSource("/srv/data").setReadonly(true))
+        .orElseThrow()).startsWith("have /srv/data on all 2 nodes that may run this, or choose one ");
     assertThat(advice("nginx", task -> bind(task, "/var/run/docker.sock"))).as("is on every machine").isEmpty();
     assertThat(advice("nginx", task -> bind(task, "/"))).isEmpty();
   }

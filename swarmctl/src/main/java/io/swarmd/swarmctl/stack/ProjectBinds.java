@@ -107,7 +107,7 @@ final class ProjectBinds {
   }
 
   private void translate(Bind bind) {
-    Optional<Path> written = written(bind.source());
+    Optional<Path> written = written(bind.source()).or(() -> writtenByInactive(bind));
     if (written.isPresent()) {
       translateData(bind, written.get());
       return;
@@ -137,6 +137,31 @@ final class ProjectBinds {
   private Optional<Path> written(Path source) {
     return binds.stream().filter(other -> !other.mount().getReadonly()).map(Bind::source).filter(source::startsWith)
         .min(Comparator.comparing(Path::getNameCount));
+  }
+
+  /**
+   * A tool in another profile may write there later. A mount of the whole project does not count, as development shells have
+   * one. Services that already get an upload keep it, so that they are not moved.
+   */
+  private Optional<Path> writtenByInactive(Bind bind) {
+    String upload = UploadedFileName.of(project.name(), relative(bind.source()), false);
+    return project.inactiveWrites().stream().filter(path -> new File(path).isAbsolute()).map(Path::of)
+        .filter(path -> path.startsWith(project.directory()) && !path.equals(project.directory()))
+        .flatMap(path -> bind.source().startsWith(path) ? Stream.of(path)
+            : Stream.of(bind.source()).filter(path::startsWith).filter(mayUseInPlace))
+        .filter(_ -> !isUsedSecret(upload) && !isUsedConfig(upload)).min(Comparator.comparing(Path::getNameCount));
+  }
+
+  private Stream<ContainerSpec> storedContainers() {
+    return stored.services.values().stream().map(user -> user.getSpec().getTask().getContainer());
+  }
+
+  private boolean isUsedSecret(String name) {
+    return storedContainers().flatMap(user -> user.getSecretsList().stream()).anyMatch(used -> used.getSecretName().equals(name));
+  }
+
+  private boolean isUsedConfig(String name) {
+    return storedContainers().flatMap(user -> user.getConfigsList().stream()).anyMatch(used -> used.getConfigName().equals(name));
   }
 
   /** Data stays where it is, whether the next deploy runs on a node or elsewhere. */
@@ -296,12 +321,8 @@ final class ProjectBinds {
 
   /** A change of the directory must not restart the services, as it would not reach them. */
   private void keepFirstContent(Bind bind, Path directory, String name) {
-    List<ContainerSpec> users = stored.services.values().stream().map(user -> user.getSpec().getTask().getContainer()).toList();
-    boolean isSecret = users.stream().flatMap(user -> user.getSecretsList().stream())
-        .anyMatch(secret -> secret.getSecretName().equals(name));
-    boolean isConfig = users.stream().flatMap(user -> user.getConfigsList().stream())
-        .anyMatch(config -> config.getConfigName().equals(name));
-    if (isSecret || isConfig) {
+    boolean isSecret = isUsedSecret(name);
+    if (isSecret || isUsedConfig(name)) {
       change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
     }
     if (Files.notExists(directory) || usedSeeds.containsKey(name)) {

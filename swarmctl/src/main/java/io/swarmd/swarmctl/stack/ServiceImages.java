@@ -161,6 +161,13 @@ final class ServiceImages {
     return query;
   }
 
+  ServiceSpec withLogin(ServiceSpec spec) {
+    ServiceSpec.Builder with = spec.toBuilder();
+    login(Registry.of(spec.getTask().getContainer().getImage()))
+        .ifPresent(login -> with.getTaskBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistryAuth(login));
+    return with.build();
+  }
+
   /** Once for each registry, and one at a time, as a credential helper may prompt. */
   private synchronized Optional<String> login(Registry registry) {
     return !in.on(StackCommands.LOGIN.name()) ? Optional.empty()

@@ -117,14 +117,19 @@ final class SettingLabels {
 
   /**
    * Nodes create the directories that {@code docker compose up} would create next to the file. Paths that exist here should have
-   * content there too, and other paths belong to the nodes: an empty directory would hide that one is missing.
+   * content there too. Other directories are created with their homes, unless the file forbids it.
    */
   private static String missingDirectories(Project project, Service service) {
-    return service.storage().volumes().stream()
+    Stream<String> forbidden = service.storage().volumes().stream()
+        .filter(mount -> mount.bind().filter(bind -> !bind.createHostPath()).isPresent())
+        .filter(mount -> mount.source().filter(source -> !Path.of(source).startsWith(project.directory())).isPresent())
+        .map(mount -> mount.target() + ":false");
+    Stream<String> missing = service.storage().volumes().stream()
         .filter(mount -> mount.type().equals("bind") && mount.bind().filter(Storage.Bind::createHostPath).isPresent())
         .filter(mount -> mount.source().map(Path::of)
             .filter(source -> source.startsWith(project.directory()) && Files.notExists(source)).isPresent())
-        .map(Storage.Mount::target).collect(Collectors.joining(","));
+        .map(Storage.Mount::target);
+    return Stream.concat(missing, forbidden).collect(Collectors.joining(","));
   }
 
   private static String flag(boolean isOn) {

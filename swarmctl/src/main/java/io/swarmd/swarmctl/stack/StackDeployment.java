@@ -118,7 +118,7 @@ final class StackDeployment {
 
     wanted.services.replaceAll((name, spec) ->
         images.choose(wanted.source(name), spec, Optional.ofNullable(stored.services.get(name)).map(Service::getSpec)));
-    if (mounts.addAll()) {
+    if (mounts.addAll(images::withLogin)) {
       volumes.check(staying);
     }
     if (isDryRun || wanted.services.values().stream().anyMatch(spec -> !VolumeWriter.mounts(spec).isEmpty())) {
@@ -134,8 +134,10 @@ final class StackDeployment {
       List<String> lines = new ArrayList<>();
       removed.forEach(service -> lines.add("Would remove service " + StoredStack.name(service)));
       lines.addAll(preview.objects());
-      lines.addAll(volumes.plan());
-      lines.addAll(preview.services());
+      lines.addAll(mounts.plannedPulls());
+      List<String> services = preview.services();
+      lines.addAll(volumes.plan(!services.isEmpty()));
+      lines.addAll(services);
       List<String> needed =
           submission.isSupported() && !stored.services.isEmpty() ? submission.preview(preview.withStoredObjects()) : List.of();
       removed.forEach(service -> stored.services.remove(StoredStack.name(service)));

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Gives the local volumes and data directories of a stack their homes
@@ -35,6 +36,7 @@ final class StackVolumes {
   private final Set<String> warned = new HashSet<>();
   private List<PlannedHomes> groups = List.of();
   private List<String> unusable = List.of();
+  private List<String> unpinned = List.of();
 
   /** @param wanted the specs by name */
   StackVolumes(Invocation in, Project project, Map<String, ServiceSpec> wanted, StoredStack stored) {
@@ -54,11 +56,11 @@ final class StackVolumes {
   void check(List<String> orphans) {
     groups = List.of();
     List<String> names = DeployRequests.volumeNames(wanted.values(), stored.values(), mount -> isInProject(project, mount));
-    PlanHomesResponse plan = names.isEmpty() ? PlanHomesResponse.getDefaultInstance() : askManager(names, orphans);
-    String noHomes = plan.getNoHomes();
-    if (names.isEmpty()) {
+    if (!DeployRequests.needsHomePlan(wanted.values(), names)) {
       return;
     }
+    PlanHomesResponse plan = askManager(names, orphans);
+    String noHomes = plan.getNoHomes();
     if (nodes.size() > 1) {
       wanted.values().forEach(spec -> warnOfDirectories(spec, noHomes.isEmpty()));
     }
@@ -76,6 +78,7 @@ final class StackVolumes {
     warn(plan.getWarningsList());
     groups = plan.getGroupsList();
     unusable = plan.getUnusableList();
+    unpinned = plan.getUnpinnedList();
   }
 
   private PlanHomesResponse askManager(List<String> names, List<String> orphans) {
@@ -83,7 +86,8 @@ final class StackVolumes {
         .addAllServices(wanted.values())
         .setKeepData(in.on(StackCommands.KEEP_DATA.name()))
         .setOnManager(in.isOnManager()).build();
-    return LocalVolumes.plan(() -> in.localVolumes().planHomes(request),
+    return LocalVolumes.plan(() -> in.localVolumes().planHomes(request.toBuilder().setHostDirectories(true).build()),
+       
         () -> HomePlan.of(request, stored, nodes, query -> LocalVolumes.list(in, query)
             .orElse(ListLocalVolumesResponse.newBuilder().setNoHomes("the manager's swarmd is too old").build())));
   }
@@ -101,17 +105,20 @@ final class StackVolumes {
   /** Paths next to the Compose file exist on this machine only. Where they get no home, the tasks may run on others. */
   private void warnOfDirectories(ServiceSpec spec, boolean homes) {
     for (Mount mount : mounts(spec)) {
-      if (isInProject(project, mount) && !mount.getReadonly() && !(homes && VolumeNames.followsHome(mount, spec))) {
+      if (isInProject(project, mount) && !mount.getReadonly() && !VolumeNames.hasOptedOut(mount, spec)
+          && !(homes && VolumeNames.followsHome(mount, spec))) {
         warn(List.of(spec.getAnnotations().getName() + " mounts " + mount.getSource()
             + " from the node that runs the task: each node has its own data there"));
       }
     }
   }
 
-  /** What {@link #storeHomes} would do, a line for each new home. */
-  List<String> plan() {
-    return groups.stream().flatMap(group -> group.getNamesList().stream().filter(group.getFreshList()::contains)
-        .map(name -> "Would keep " + place(name, group.getNodeName(), group))).toList();
+  /** A line for each new home. If services change, also one for each other mount with data. */
+  List<String> plan(boolean changesServices) {
+    Stream<String> kept = groups.stream().flatMap(group -> group.getNamesList().stream()
+        .filter(name -> group.getFreshList().contains(name) || (changesServices && !unusable.contains(name)))
+        .map(name -> "Would keep " + place(name, group.getNodeName(), group)));
+    return Stream.concat(kept, unpinned.stream().filter(_ -> changesServices).map(line -> "Would not pin " + line)).toList();
   }
 
   /** Stores the homes. Call this before services are stored, or their first tasks go to any node. */
@@ -120,6 +127,7 @@ final class StackVolumes {
     // Platforms were added to the specs after the check.
     groups.stream().filter(group -> !group.getFreshList().isEmpty()).forEach(group -> request.addGroupsBuilder()
         .addAllNames(group.getNamesList()).setNodeId(group.getNodeId())
+        .addAllPreferredNodeIds(group.getPreferredNodeIdsList()).addAllToCreate(group.getToCreateList())
         .addAllUsers(group.getNodeId().isEmpty() ? group.getUsersList().stream().map(wanted::get).toList() : List.of()));
     Map<String, String> made = request.getGroupsCount() == 0 ? Map.of()
         : in.volumeHomes().createHomes(request.build()).getNodesMap();

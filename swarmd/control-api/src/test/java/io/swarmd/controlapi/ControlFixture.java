@@ -23,6 +23,7 @@ import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.HostPath;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NodeVolumes;
 import io.swarmd.api.v1.User;
@@ -60,6 +61,8 @@ public final class ControlFixture implements AutoCloseable {
   final HeldStreams streams = new HeldStreams();
   /** The local volumes of each node. */
   public final Map<String, List<VolumeCopy>> disks = new HashMap<>();
+  /** What each node has at the path of a {@code STACK:PATH}. Nodes that are not listed inspect no paths. */
+  final Map<String, Map<String, HostPath>> paths = new HashMap<>();
   public final ManagedChannel channel;
   private final Server server;
   private final MutableHandlerRegistry added = new MutableHandlerRegistry();
@@ -113,7 +116,10 @@ public final class ControlFixture implements AutoCloseable {
     for (String id : nodeIds) {
       Map<Boolean, List<VolumeCopy>> named = disks.getOrDefault(id, List.of()).stream()
           .collect(Collectors.partitioningBy(copy -> call.getNamesCount() == 0 || call.getNamesList().contains(copy.getName())));
-      answers.put(id, NodeVolumes.newBuilder().addAllVolumes(named.get(true)).build());
+      NodeVolumes.Builder answer = NodeVolumes.newBuilder().addAllVolumes(named.get(true));
+      call.getPathsList().stream().filter(_ -> paths.containsKey(id)).forEach(name -> answer.addPaths(paths.get(id)
+          .getOrDefault(name, HostPath.newBuilder().setName(name).setState(HostPath.State.MISSING).build())));
+      answers.put(id, answer.build());
       if (call.getRemove()) {
         disks.put(id, named.get(false));
       }

@@ -157,9 +157,10 @@ class DataRulesTest {
       a_db postgres:16                      | a_postgres postgres:17 A=b           | v       | /var/lib/postgresql/data
       a_one postgres                        | b_two postgis/postgis -N 50          | /srv/pg | /var/lib/postgresql/
       a_one own sh -c x; exec postgres -D /p/x | a_two own /usr/bin/postgres -D /p/x | v      | /p
-      a_one own                             | a_two own                            | v       | /var/lib/mysql
+      a_db own                              | a_two own                            | v       | /var/lib/mysql
       a_one own setpriv postgres -D /p      | a_two own nice postgres -D /p        | v       | /p
       a_one redis PGDATA=/p                 | a_two valkey/valkey valkey-server    | v       | /data
+      a_one redis --appendonly yes | a_two redis --appendonly yes --dbfilename 2    | v       | /data
       a_one postgres PGDATA=/p/1            | a_two postgres PGDATA=/p/1/          | v       | /p
       a_one own gosu redis redis-server     | a_two own exec redis-server          | v       | /data
       a_db own:1 serve                      | a_main own:2 serve                   | v       | /srv
@@ -174,12 +175,11 @@ class DataRulesTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      a_web app serve            | a_worker app work                         | /uploads
-      a_web1 app                 | a_web2 app                                | /data
-      a_nginx nginx              | a_php php                                 | /var/www
+      a_one own                  | a_two own                                 | /var/lib/mysql
+      a_one redis --dbfilename 1 | a_two redis --dbfilename 2                | /data
+      a_one elasticsearch        | a_two tool                                | /index
       a_db postgres              | a_dump postgres pg_dump -h postgres -Fc postgres | /var/lib/postgresql/data
       a_db postgres              | a_backup-db pgbackrest                    | /var/lib/postgresql/data
-      a_one postgres             | a_two postgres                            | /var/lib/postgresql/archive
       a_db postgres              | a_copy postgres pg_basebackup -U postgres -D /data | /data
       a_db a-db                  | a_backup a-backup                         | /var/lib/mysql
       a_one postgres PGDATA=/p/1 | a_two postgres PGDATA=/p/2                | /p
@@ -189,6 +189,34 @@ class DataRulesTest {
     ServiceSpec.Builder next = spec(second, "v", target);
     assertThat(create(next)).singleElement().asString().contains("may write to volume v at the same time");
     assertThat(label(next.getAnnotations().getName(), "a", "b")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      a_web app serve | a_worker app work | /uploads
+      a_web1 app      | a_web2 app        | /data
+      a_nginx nginx   | a_php php         | /var/www
+      a_one postgres  | a_two postgres    | /var/lib/postgresql/archive
+      """)
+  void sharingOtherFilesGetsNoWarning(String first, String second, String target) {
+    ServiceSpec.Builder next = spec(second, "v", target);
+    create(spec(first, "v", target));
+
+    assertThat(create(next)).isEmpty();
+    assertThat(scale(next.getAnnotations().getName(), 2)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"data, volume data", "/srv/db, directory /srv/db"})
+  void plainServiceIsNotReleasedFromItsDataSilently(String source, String shown) {
+    ServiceSpec.Builder plain = on("a", spec("my_db postgres", source, FILES));
+    plain.getAnnotationsBuilder().clearLabels();
+    create(plain);
+
+    assertThat(update("my_db", spec -> spec.getTaskBuilder().clearPlacement())).singleElement().asString()
+        .contains("no longer keep it on a, which has its " + shown);
+    assertThat(update("my_db", spec -> on("a", spec))).isEmpty();
+    assertThat(update("my_db", spec -> on("b", spec))).singleElement().asString().contains("rule out a, which has its " + shown);
   }
 
   @Test
@@ -250,8 +278,8 @@ class DataRulesTest {
   }
 
   @Test
-  void replicasOfAWebServerGetOneWarning() {
-    create(spec("shop_web nginx", "uploads", "/data"));
+  void replicasThatMountADatabaseForItsSocketGetOneWarning() {
+    create(spec("shop_web php", "mysql", "/var/lib/mysql"));
     assertThat(scale("shop_web", 2)).singleElement().asString().startsWith("the replicas of shop_web may write to volume");
     assertThat(scale("shop_web", 3)).isEmpty();
   }

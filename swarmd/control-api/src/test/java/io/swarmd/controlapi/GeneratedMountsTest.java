@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.BoolValue;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.ReplicatedJob;
 import io.swarmd.api.Service;
@@ -17,6 +19,7 @@ import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.PlanMountsRequest;
 import io.swarmd.api.v1.PlanMountsResponse;
+import io.swarmd.api.v1.PullProgress;
 import io.swarmd.api.v1.StackMountsGrpc;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
@@ -25,14 +28,19 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.mount.DeclaredVolumes;
 import io.swarmd.model.mount.ServiceMounts;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.Table;
 import io.swarmd.store.image.ImageLookup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,8 +52,15 @@ class GeneratedMountsTest {
   private static final String NAME = "shop_db";
 
   private DeclaredVolumes image = declaring();
+  private final List<String> pulledOn = new ArrayList<>();
   private List<String> warnings = List.of();
   private final ControlFixture control = new ControlFixture(new ImageLookup() {
+    @Override
+    public CompletableFuture<PullProgress> pull(ServiceSpec spec, String nodeId) {
+      pulledOn.add(nodeId);
+      return CompletableFuture.completedFuture(PullProgress.newBuilder().setDone(pulledOn.size() > 1).build());
+    }
+
     @Override
     public CompletableFuture<Resolution> resolve(ServiceSpec spec, String managerId, boolean isNew) {
       return NONE.resolve(spec, managerId, isNew);
@@ -96,6 +111,32 @@ class GeneratedMountsTest {
     assertThat(warnings).singleElement().asString().contains("keeps its volume at " + path);
     remove();
     assertThat(swarmctl(file)).isEqualTo(first);
+  }
+
+  @Test
+  void missingImageIsPulledOnRequestByANodeThatMayRunIt() {
+    for (String name : List.of("a", "b")) {
+      Node.Builder node = Node.newBuilder().setId(name);
+      node.getDescriptionBuilder().setHostname(name).setCanManage(true).setRelease(Release.CURRENT.number()).getEngineBuilder()
+          .putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker").putLabels(Sticky.COPIES_LABEL, "true");
+      node.getStatusBuilder().setState(NodeStatus.State.READY);
+      control.store.commit(node.build());
+    }
+    image = DeclaredVolumes.of(List.of(), List.of());
+    PlanMountsRequest.Builder request = PlanMountsRequest.newBuilder().addServices(file()).setWillPull(true);
+    Supplier<PlanMountsResponse> plan =
+        () -> control.call(_ -> StackMountsGrpc.newFutureStub(control.channel).planMounts(request.build()));
+    assertThat(plan.get().getWarningsList()).as("no registry is known to have it").hasSize(1);
+
+    request.getServicesBuilder(0).getTaskBuilder().getContainerBuilder().setImage("db@sha256:" + "a".repeat(64));
+    request.getServicesBuilder(0).getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==b");
+    assertThat(plan.get().getWarningsList()).isEmpty();
+    assertThat(pulledOn).isEmpty();
+
+    request.setPull(true);
+    assertThat(plan.get().getServices(0).getPullable()).isTrue();
+    assertThat(plan.get().getServices(0).getPullable()).isFalse();
+    assertThat(pulledOn).containsExactly("b", "b");
   }
 
   @Test

@@ -43,7 +43,7 @@ class InternalRecordCallsTest {
 
   @Test
   void volumeHomeIsNeitherRemovedNorChanged() {
-    VolumeHome home = new VolumeHome("db", "w1", "w1", "", "", "", HomeData.NEW);
+    VolumeHome home = new VolumeHome("db", "w1", "w1", "", "", "", HomeData.NEW, false);
     control.store.commit(VolumeHome.EXTENSION, home.resource(Optional.empty()));
     Resource before = stored(home.id());
 

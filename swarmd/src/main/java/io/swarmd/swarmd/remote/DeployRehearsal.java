@@ -152,10 +152,10 @@ final class DeployRehearsal {
   private void planHomes(List<ServiceSpec> specs) {
     List<String> names =
         DeployRequests.volumeNames(specs, stored.values(), mount -> request.getProjectPathsList().contains(mount.getSource()));
-    if (!names.isEmpty()) {
+    if (DeployRequests.needsHomePlan(specs, names)) {
       calls.start(LocalVolumesGrpc.getPlanHomesMethod(), PlanHomesRequest.newBuilder().setStack(stack).addAllNames(names)
           .addAllOrphans(orphans()).addAllServices(specs).setKeepData(request.getKeepData()).setOnManager(request.getOnManager())
-          .build());
+          .setHostDirectories(true).build());
     }
   }
 

@@ -9,10 +9,12 @@ import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.VolumeMounts;
 import io.swarmd.agent.exec.MountedVolume;
 import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.SecretVariables;
+import io.swarmd.model.service.Stack;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -113,6 +115,12 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
       }
       context.engine().create(wanted.name(), request.put("Image", image.name()));
     } catch (EngineRefusal refused) {
+      // Engines have no code for this. Users of Compose expect the directory to be created.
+      if (refused.answer().contains("bind source path does not exist")
+          && !Stack.of(wanted.task().getServiceAnnotations()).isEmpty()) {
+        throw new IllegalStateException(refused.getMessage() + "; put it on this node, or set the service label "
+            + ContainerSetting.CREATE_HOST_PATH.label() + "=true to get an empty directory", refused);
+      }
       if (!refused.isConflict() || find().isEmpty()) {
         throw refused;
       }

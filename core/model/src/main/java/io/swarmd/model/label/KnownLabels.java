@@ -6,6 +6,7 @@ import static io.swarmd.model.label.Label.NeededBy.MANAGERS;
 import static io.swarmd.model.label.Label.NeededBy.NOBODY;
 import static io.swarmd.model.label.Label.NeededBy.NODES;
 import static io.swarmd.model.label.Label.SWITCH;
+import static io.swarmd.model.release.Release.SIXTH;
 import static io.swarmd.model.release.Release.THIRD;
 
 import io.swarmd.api.Annotations;
@@ -119,6 +120,11 @@ public final class KnownLabels {
       settingForNewTasks(ContainerSetting.CREATE_HOST_PATH, "`true`, `/data`",
           "creates missing directories of all bind mounts, or of the one at `/data`").members(FREE).since(THIRD, NOBODY),
 
+      new Label(VolumeNames.UNPINNED, Target.SERVICE, "`true`, `/cache,/logs`",
+          "gives all its mounts, or those at these targets, no [home](../services/local-volumes.md#which-volumes-are-pinned)")
+          .members(FREE).since(SIXTH, NOBODY)
+          .rejectedUnless(value -> value.matches("(?i)true|false|/[^,]*+(, */[^,]*+)*+"),
+              "is not true, false or a list of paths"),
       option(ServiceOption.STOPPED, SWITCH, "stops all tasks until the label is removed")
           .since(THIRD, MANAGERS).unversioned().rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
       schedule(Schedule.LABEL, "`0 3 * * *`", "runs the service [on a schedule](../services/schedules.md)")

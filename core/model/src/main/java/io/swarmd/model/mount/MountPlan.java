@@ -4,6 +4,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.PlanMountsResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The mounts that a deploy gives one service. Pure.
@@ -15,14 +16,20 @@ public record MountPlan(ServiceSpec requested, Optional<ServiceSpec> stored, Lis
 
   /** @param supportsHomes whether all managers do; otherwise no new volumes are generated */
   public static PlanMountsResponse response(List<MountPlan> services, boolean supportsHomes) {
+    return response(services, supportsHomes, _ -> false);
+  }
+
+  /** For a caller who will have the images of the pullable services pulled. */
+  public static PlanMountsResponse response(List<MountPlan> services, boolean supportsHomes, Predicate<MountPlan> isPullable) {
     PlanMountsResponse.Builder response = PlanMountsResponse.newBuilder();
     for (MountPlan plan : services) {
       GeneratedMounts mounts = new GeneratedMounts(plan.requested, plan.stored, plan.homes);
       ServiceSpec completed = supportsHomes ? mounts.generated(plan.image) : mounts.preserved();
-      response.addServicesBuilder().addAllMounts(new ServiceMounts(completed).all());
+      response.addServicesBuilder().addAllMounts(new ServiceMounts(completed).all()).setPullable(isPullable.test(plan));
       response.addAllWarnings(new MountWarnings(plan.requested, completed).ofDeploy(plan.image, plan.stored.isEmpty()));
     }
-    List<String> unknown = services.stream().filter(MountPlan::lacksImage).map(MountPlan::imageName).distinct().toList();
+    List<String> unknown = services.stream().filter(MountPlan::lacksImage).filter(isPullable.negate())
+        .map(MountPlan::imageName).distinct().toList();
     if (!unknown.isEmpty()) {
       response.setHasUnknownImages(true).addWarnings(MountWarnings.ofUnknownImages(unknown));
     }
@@ -39,7 +46,7 @@ public record MountPlan(ServiceSpec requested, Optional<ServiceSpec> stored, Lis
         + "another node, or pause that node");
   }
 
-  private boolean lacksImage() {
+  public boolean lacksImage() {
     return stored.isEmpty() && new ServiceMounts(requested).hasLastingSlots() && image.isMissing();
   }
 

@@ -51,7 +51,7 @@ public final class DeployRequests {
         ListConfigsRequest.Filters.newBuilder().addAllNames(declared).addNamePrefixes(UploadedFileName.prefix(stack))).build();
   }
 
-  /** The volumes and data directories that may need a home. */
+  /** The volumes and project directories that may need a home. Managers add the other directories. */
   public static List<String> volumeNames(Collection<ServiceSpec> wanted, Collection<Service> stored,
       Predicate<Mount> isInProject) {
     Predicate<Mount> holdsData = mount -> mount.getType() == Mount.Type.VOLUME
@@ -59,6 +59,12 @@ public final class DeployRequests {
     return wanted.stream()
         .flatMap(spec -> mounts(spec).filter(holdsData).flatMap(mount -> VolumeNames.mounted(mount, spec).stream()))
         .filter(VolumeNames::isValid).distinct().toList();
+  }
+
+  /** Whether a deploy needs a plan for homes. */
+  public static boolean needsHomePlan(Collection<ServiceSpec> wanted, List<String> volumeNames) {
+    return !volumeNames.isEmpty()
+        || wanted.stream().flatMap(DeployRequests::mounts).anyMatch(mount -> mount.getType() == Mount.Type.BIND);
   }
 
   /** Running services read it from their nodes, and none writes to it. The fix is to upload it, not to pin it. */

@@ -20,9 +20,10 @@ import java.util.Optional;
  * @param movesTo the node to copy the volume to while its own is drained; else empty
  * @param carrier the task that copies it; empty if none was assigned since a task was last placed on the home
  * @param epoch changes when a user sets or clears the node, as the data is then different
+ * @param toCreate the next task creates the directory if it is missing. Once a task has run, a missing directory is lost data.
  */
 public record VolumeHome(String name, String nodeId, String nodeName, String movesTo, String carrier, String epoch,
-    HomeData data) implements DataHome {
+    HomeData data, boolean toCreate) implements DataHome {
 
   /** The kind of the resources. */
   public static final String KIND = "swarmd.volume-home";
@@ -34,11 +35,12 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
   private static final String MOVES_TO = "moves-to";
   private static final String CARRIER = "carrier";
   private static final String EPOCH = "generation";
+  private static final String TO_CREATE = "to-create";
   private static final String DATA_ID_PREFIX = "volume/";
 
   /** A new home, whose node the first task decides. */
   public static VolumeHome undecided(String name) {
-    return new VolumeHome(name, "", "", "", "", "", HomeData.NEW);
+    return new VolumeHome(name, "", "", "", "", "", HomeData.NEW, false);
   }
 
   /** Id and name of the volume's resource. The hash distinguishes names that differ only in case, which the store does not. */
@@ -60,7 +62,8 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
     return HomeData.of(stored.getLabelsMap()).map(data -> new VolumeHome(
         stored.getLabelsOrDefault(VOLUME, ""), stored.getLabelsOrDefault(NODE, ""),
         stored.getLabelsOrDefault(NODE_NAME, ""), stored.getLabelsOrDefault(MOVES_TO, ""), stored.getLabelsOrDefault(CARRIER, ""),
-        stored.getLabelsOrDefault(EPOCH, ""), data)).filter(home -> home.id().equals(resource.getId()));
+        stored.getLabelsOrDefault(EPOCH, ""), data, stored.containsLabels(TO_CREATE)))
+        .filter(home -> home.id().equals(resource.getId()));
   }
 
   /** As {@link SlotHome#dataId}, for the resource of a volume. */
@@ -81,20 +84,20 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
 
   /** The same data on this node, and no move. */
   public VolumeHome on(Node node) {
-    return new VolumeHome(name, node.getId(), NodeName.of(node), "", "", epoch, data);
+    return new VolumeHome(name, node.getId(), NodeName.of(node), "", "", epoch, data, toCreate);
   }
 
   /** The same data on the node of another volume. */
   public VolumeHome coLocatedWith(VolumeHome other) {
-    return new VolumeHome(name, other.nodeId, other.nodeName, "", "", epoch, data);
+    return new VolumeHome(name, other.nodeId, other.nodeName, "", "", epoch, data, toCreate);
   }
 
   public VolumeHome movingTo(String target) {
-    return new VolumeHome(name, nodeId, nodeName, target, carrier, epoch, data);
+    return new VolumeHome(name, nodeId, nodeName, target, carrier, epoch, data, toCreate);
   }
 
   public VolumeHome carriedBy(String taskId) {
-    return new VolumeHome(name, nodeId, nodeName, movesTo, taskId, epoch, data.carriedBy(taskId));
+    return new VolumeHome(name, nodeId, nodeName, movesTo, taskId, epoch, data.carriedBy(taskId), toCreate);
   }
 
   /** The home after its carrier has copied the data to this node. */
@@ -103,7 +106,11 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
   }
 
   public VolumeHome with(HomeData changed) {
-    return new VolumeHome(name, nodeId, nodeName, movesTo, carrier, epoch, changed);
+    return new VolumeHome(name, nodeId, nodeName, movesTo, carrier, epoch, changed, toCreate);
+  }
+
+  public VolumeHome withToCreate(boolean creates) {
+    return new VolumeHome(name, nodeId, nodeName, movesTo, carrier, epoch, data, creates && VolumeNames.isDirectory(name));
   }
 
   /** The home of the data with this stamp. */
@@ -117,7 +124,8 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
 
   /** The home in a restored swarm. A move that was in progress may have ended either way since. */
   public VolumeHome unverified() {
-    return VolumeNames.isDirectory(name) ? this : new VolumeHome(name, nodeId, nodeName, movesTo, "", epoch, data.unverified());
+    return VolumeNames.isDirectory(name) ? this : new VolumeHome(name, nodeId, nodeName, movesTo, "", epoch,
+        data.unverified(), false);
   }
 
   public VolumeClaim claim() {
@@ -130,7 +138,8 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
    * @param stored its present resource
    */
   public VolumeHome forgotten(Resource stored) {
-    return new VolumeHome(name, "", "", "", "", Long.toString(stored.getMeta().getVersion().getIndex()), data.reset());
+    return new VolumeHome(name, "", "", "", "", Long.toString(stored.getMeta().getVersion().getIndex()), data.reset(),
+        VolumeNames.isDirectory(name));
   }
 
   @Override
@@ -139,6 +148,9 @@ public record VolumeHome(String name, String nodeId, String nodeName, String mov
         .putLabels(NODE_NAME, nodeName).putLabels(MOVES_TO, movesTo).putLabels(CARRIER, carrier)
         .putLabels(EPOCH, epoch);
     data.addTo(labels);
+    if (toCreate) {
+      labels.putLabels(TO_CREATE, "true");
+    }
     return stored.map(Resource::toBuilder).orElseGet(() -> Resource.newBuilder().setId(id()).setKind(KIND))
         .setAnnotations(labels).build();
   }

@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The names by which mounts find their homes (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8). A volume has
@@ -28,6 +29,8 @@ public final class VolumeNames {
 
   /** On a volume: {@code false} lets its tasks start on any node. */
   public static final String LABEL = "swarmd.home";
+  /** On a service: the same for all its mounts, or for those at the listed targets. Bind mounts have no labels. */
+  public static final String UNPINNED = "swarmd.unpinned";
   /** Gives each slot a volume of its own. */
   public static final String SLOT_TEMPLATE = "{{.Task.Slot}}";
 
@@ -64,10 +67,16 @@ public final class VolumeNames {
         : Annotations.newBuilder().setName(name)).build();
   }
 
-  /** Whether a volume with this driver is on the disk of its node. A device is not, unless it is a directory that is bound. */
+  /** Whether a volume with this driver is on the disk of its node. */
   public static boolean isLocal(String driver, Map<String, String> options) {
     return (driver.isEmpty() || driver.equals("local"))
-        && (!options.containsKey("device") || options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?"));
+        && (!options.containsKey("device") || boundDirectory(options).isPresent()
+            || !HostPaths.isNetwork(options.getOrDefault("type", ""), options.get("device")));
+  }
+
+  /** The directory that has the files of a local volume with these options, if it is not the Engine's own. */
+  public static Optional<String> boundDirectory(Map<String, String> options) {
+    return Optional.ofNullable(options.get("device")).filter(_ -> options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?"));
   }
 
   /** The name of what a slot mounts, whether or not it can have a home. Empty if it depends on the task or the node. */
@@ -103,13 +112,25 @@ public final class VolumeNames {
    */
   public static boolean followsHome(Mount mount, ServiceSpec service) {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
-    return (mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND) && !hasOptedOut(mount)
+    return (mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND) && !hasOptedOut(mount, service)
         && isLocal(driver.getName(), driver.getOptionsMap()) && !ServiceMode.of(service).everyNode()
         && !(Sticky.isOn(service) && Sticky.hasSeveralSlots(service) && !mount.getReadonly() && !isPerSlot(mount));
   }
 
   public static boolean hasOptedOut(Mount mount) {
     return mount.getVolumeOptions().getLabelsOrDefault(LABEL, "").equalsIgnoreCase("false");
+  }
+
+  public static boolean hasOptedOut(Mount mount, ServiceSpec service) {
+    String targets = service.getAnnotations().getLabelsOrDefault(UNPINNED, "");
+    return hasOptedOut(mount) || targets.equalsIgnoreCase("true") || (!targets.isEmpty() && Stream.of(targets.split(",", -1))
+        .anyMatch(target -> SlotVolumes.plainPath(target.strip()).equals(SlotVolumes.plainPath(mount.getTarget()))));
+  }
+
+  /** Whether the service would lose what it has written to this mount by changing its node, as far as the spec shows. */
+  public static boolean holdsData(Mount mount, ServiceSpec service) {
+    return !mount.getReadonly() && !mount.getSource().isEmpty() && followsHome(mount, service)
+        && !(mount.getType() == Mount.Type.BIND && HostPaths.isSystem(mount.getSource()));
   }
 
   /** The names whose homes apply to a service. */
@@ -119,7 +140,7 @@ public final class VolumeNames {
   }
 
   /**
-   * Divides names into groups that need one node, because a task mounts several of them.
+   * Divides names into groups that need one node, because a task mounts several of them, or one directory contains another.
    *
    * @param counts leaves out names, which then join nothing
    */
@@ -139,6 +160,10 @@ public final class VolumeNames {
         join(own, groups);
       });
     }
+    List<String> directories = groups.keySet().stream().filter(VolumeNames::isDirectory).toList();
+    directories.forEach(one -> directories.stream()
+        .filter(other -> HostPaths.overlap(one, other) && !groups.get(one).contains(other))
+        .forEach(other -> join(new TreeSet<>(List.of(one, other)), groups)));
     return groups.entrySet().stream().filter(entry -> entry.getValue().first().equals(entry.getKey()))
         .map(Map.Entry::getValue).toList();
   }

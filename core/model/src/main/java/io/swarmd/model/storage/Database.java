@@ -104,6 +104,21 @@ final class Database {
         && container.getMountsList().stream().noneMatch(Database::isStandard));
   }
 
+  boolean mayHaveFilesIn(Mount mount) {
+    return hasFilesIn(mount) || (isAnyServer() && !runsServer && container.getMountsList().stream().noneMatch(this::hasFilesIn));
+  }
+
+  /** Redis servers can share a directory under different file names. Other servers get the default, and so collide. */
+  List<String> redisFiles() {
+    String snapshot = option("--dbfilename", "dump.rdb");
+    return option("--appendonly", "no").equals("no") ? List.of(snapshot)
+        : List.of(snapshot, option("--appenddirname", "appendonlydir") + "/" + option("--appendfilename", "appendonly.aof"));
+  }
+
+  private String option(String flag, String otherwise) {
+    return words.contains(flag) ? word(words.lastIndexOf(flag) + 1) : otherwise;
+  }
+
   private static boolean isStandard(Mount mount) {
     return STANDARD_DIRECTORY.matcher(mount.getTarget()).matches();
   }

@@ -39,7 +39,9 @@ public final class DrainPlan {
     }
     List<String> blocking = blocking().toList();
     if (!moveData && !blocking.isEmpty()) {
+      boolean hasDirectory = pinned.stream().anyMatch(one -> one.getUsersCount() > 0 && VolumeNames.isDirectory(one.getName()));
       plan.setRefusal(nodeName + " has " + String.join(", ", blocking) + ". Add --move-data to copy the volumes to another node."
+          + (hasDirectory ? " Copy directories yourself, and run \"swarmctl volume home STACK:PATH NODE\"." : "")
           + " To let the tasks wait for this one, run \"swarmctl node update --availability drain " + nodeName + "\"");
     }
     return plan.build();
@@ -74,7 +76,8 @@ public final class DrainPlan {
 
   private String startsElsewhere(LocalVolume volume) {
     return VolumeNames.describe(volume.getName()) + " has no home: " + VolumeText.users(volume)
-        + " will start elsewhere without its data, which stays on " + nodeName;
+        + " will start elsewhere without its data, which stays on " + nodeName
+        + (VolumeNames.isDirectory(volume.getName()) ? " unless the nodes share it" : "");
   }
 
   private static String withUsers(LocalVolume volume) {

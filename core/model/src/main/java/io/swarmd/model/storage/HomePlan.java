@@ -5,12 +5,14 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.HostPath;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.PlanHomesRequest;
 import io.swarmd.api.v1.PlanHomesResponse;
 import io.swarmd.api.v1.PlannedHomes;
+import io.swarmd.api.v1.UnaskedNode;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeUser;
 import io.swarmd.model.constraint.Constraint;
@@ -23,6 +25,7 @@ import io.swarmd.model.sticky.VolumeNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,6 +49,9 @@ public final class HomePlan {
   private final ListLocalVolumesResponse response;
   private final Map<String, Node> nodes;
   private final Map<String, LocalVolume> volumes;
+  private final HostDirectories directories;
+  /** Why a name gets no home. */
+  private final Map<String, String> reasons = new HashMap<>();
   private final List<PlannedHomes> groups = new ArrayList<>();
   private final Set<String> errors = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
@@ -56,10 +62,12 @@ public final class HomePlan {
     request.getServicesList().forEach(spec -> wanted.put(name(spec), spec));
     this.stored = stored;
     this.list = list;
-    this.response = request.getNamesCount() == 0 ? ListLocalVolumesResponse.getDefaultInstance()
-        : list.apply(ListLocalVolumesRequest.newBuilder().addAllNames(request.getNamesList()));
+    List<String> names = Stream.concat(request.getNamesList().stream(), HostDirectories.toQuery(request).stream()).toList();
+    this.response = names.isEmpty() ? ListLocalVolumesResponse.getDefaultInstance()
+        : list.apply(ListLocalVolumesRequest.newBuilder().addAllNames(names));
     this.nodes = nodes.stream().collect(Collectors.toMap(Node::getId, node -> node));
     this.volumes = response.getVolumesList().stream().collect(Collectors.toMap(LocalVolume::getName, volume -> volume));
+    this.directories = new HostDirectories(request, volumes, this.nodes);
   }
 
   /**
@@ -79,11 +87,15 @@ public final class HomePlan {
       return plan.build();
     }
     response.getVolumesList().forEach(this::checkCopies);
-    response.getVolumesList().stream().filter(volume -> !volume.getProblem().isEmpty()).forEach(volume -> {
+    response.getVolumesList().stream().filter(this::isUnusable).forEach(volume -> {
       (getsNewUser(volume) ? errors : warnings).add(volume.getProblem());
       plan.addUnusable(volume.getName());
     });
     VolumeNames.groups(wanted.values(), this::mayHaveHome).forEach(names -> decide(names.stream().map(volumes::get).toList()));
+    Set<String> pinned = Stream.concat(groups.stream().flatMap(group -> group.getNamesList().stream()),
+        volumes.values().stream().filter(LocalVolume::getHasHome).map(LocalVolume::getName)).collect(Collectors.toSet());
+    directories.missing(pinned).forEach(warnings::add);
+    plan.addAllUnpinned(UnpinnedMounts.of(request.getServicesList(), pinned, reasons));
     plan.addAllGroups(groups).addAllErrors(errors).addAllWarnings(warnings);
     StackLeftovers leftovers = new StackLeftovers(request, stored, plan);
     leftovers.checkServices();
@@ -91,6 +103,12 @@ public final class HomePlan {
       list.apply(ListLocalVolumesRequest.newBuilder().setStoredOnly(true)).getVolumesList().forEach(leftovers::checkVolume);
     }
     return plan.build();
+  }
+
+  /** Directories of the project are created again after a user has deleted them. */
+  private boolean isUnusable(LocalVolume volume) {
+    return !volume.getProblem().isEmpty() && (!VolumeNames.isDirectory(volume.getName())
+        || (directories.contains(volume) && !directories.isCreatedByLabel(volume)));
   }
 
   private boolean getsNewUser(LocalVolume volume) {
@@ -116,7 +134,7 @@ public final class HomePlan {
         .filter(volume -> volume.getNodeId().equals(id)).map(LocalVolume::getNodeName).findFirst().orElse(id));
   }
 
-  private static Stream<Mount> mountsOf(ServiceSpec spec, LocalVolume volume) {
+  static Stream<Mount> mountsOf(ServiceSpec spec, LocalVolume volume) {
     return spec.getTask().getContainer().getMountsList().stream()
         .filter(mount -> VolumeNames.mounted(mount, spec).contains(volume.getName()));
   }
@@ -137,7 +155,7 @@ public final class HomePlan {
       if (!volume.getNodeId().isEmpty() && !volume.getNodeId().equals(copy.getNodeId())) {
         continue;
       }
-      if (copy.getContainersCount() > 0 && !writers.isEmpty()) {
+      if (copy.getContainersCount() > 0 && !writers.isEmpty() && !mayShare(volume, copy, writers)) {
         (begins ? errors : warnings).add(label(volume) + " is in use on " + copy.getNodeName() + " by the container "
             + String.join(", ", copy.getContainersList()) + ", and a task would write to it too: "
             + (copy.getComposeProject().isEmpty() ? "stop that first"
@@ -148,6 +166,12 @@ public final class HomePlan {
             + "in the file: rename the volume, or remove it from that node");
       }
     }
+  }
+
+  /** Unrelated applications often share a host directory, such as one with downloads. */
+  private boolean mayShare(LocalVolume volume, VolumeCopy copy, List<ServiceSpec> writers) {
+    return directories.contains(volume) && !copy.getComposeProject().equals(request.getStack()) && writers.stream()
+        .noneMatch(spec -> mountsOf(spec, volume).anyMatch(new Database(spec)::mayHaveFilesIn));
   }
 
   /** Options count only where a device is named: a node that gets a copy may add some of its own. */
@@ -161,6 +185,16 @@ public final class HomePlan {
     LocalVolume volume = volumes.get(name);
     if (volume == null || volume.getHasHome()) {
       return volume != null;
+    }
+    if (directories.contains(volume)) {
+      if (!directories.isWritten(volume)) {
+        return volume.getOwned() && directories.writtenNear(volume).anyMatch(this::mayHaveHome)
+            && directories.exemption(volume).isEmpty();
+      }
+      directories.exemption(volume).ifPresent(reason -> reasons.put(name, reason));
+      if (reasons.containsKey(name)) {
+        return false;
+      }
     }
     Optional<ServiceSpec> spread = wanted.values().stream().filter(spec -> isSpread(spec)
         && mountsOf(spec, volume).anyMatch(mount -> VolumeNames.followsHome(mount, spec) && !VolumeNames.isPerSlot(mount)))
@@ -188,13 +222,14 @@ public final class HomePlan {
     return Constraint.allMatch(Constraint.parseOrNone(constraints(spec)), node);
   }
 
-  private static boolean allAllow(List<ServiceSpec> users, Node node) {
+  static boolean allAllow(List<ServiceSpec> users, Node node) {
     return users.stream().allMatch(spec -> allows(spec, node));
   }
 
   /** Whether a service that stays already uses it without a home. It may rely on having one on each node. */
   private boolean isUsedWithoutHome(LocalVolume volume) {
-    return !volume.getHasHome() && volume.getUsersList().stream().map(VolumeUser::getServiceName)
+    return !volume.getHasHome() && !directories.isOnNoNode(volume) && volume.getUsersList().stream()
+        .map(VolumeUser::getServiceName)
         .anyMatch(user -> wanted.containsKey(user) || !stored.containsKey(user));
   }
 
@@ -205,10 +240,18 @@ public final class HomePlan {
   /** The sticky label has kept these on their node. A home changes nothing for them, and outlives the label and the service. */
   private boolean areSticky(List<LocalVolume> old, List<LocalVolume> group) {
     return old.stream().allMatch(volume -> usedOn(volume).size() == 1 && volume.getUsersList().stream()
-            .allMatch(user -> Sticky.isOn(Optional.ofNullable(stored.get(user.getServiceName())))))
-        && group.stream()
-            .flatMap(volume -> volume.getNodeId().isEmpty() ? usedOn(volume).stream() : Stream.of(volume.getNodeId()))
-            .distinct().count() == 1;
+            .allMatch(user -> Sticky.isOn(Optional.ofNullable(stored.get(user.getServiceName()))))) && isOnOneNode(group);
+  }
+
+  /** Other data pins these host directories anyway, and to the node where they are in use. */
+  private boolean followOtherData(List<LocalVolume> old, List<LocalVolume> group) {
+    return old.size() < group.size() && old.stream().allMatch(directories::contains) && isOnOneNode(group);
+  }
+
+  private static boolean isOnOneNode(List<LocalVolume> group) {
+    return group.stream()
+        .flatMap(volume -> volume.getNodeId().isEmpty() ? usedOn(volume).stream() : Stream.of(volume.getNodeId()))
+        .distinct().count() == 1;
   }
 
   private void decide(List<LocalVolume> group) {
@@ -216,7 +259,7 @@ public final class HomePlan {
     List<ServiceSpec> users = wanted.values().stream().filter(spec -> !Collections.disjoint(VolumeNames.of(spec), names))
         .toList();
     List<LocalVolume> old = group.stream().filter(this::isUsedWithoutHome).toList();
-    if (!old.isEmpty() && !request.getKeepData() && !areSticky(old, group)) {
+    if (!old.isEmpty() && !request.getKeepData() && !areSticky(old, group) && !followOtherData(old, group)) {
       leaveAlone(group, users);
       return;
     }
@@ -249,8 +292,16 @@ public final class HomePlan {
     }
     PlannedHomes.Builder planned = PlannedHomes.newBuilder().addAllUsers(users.stream().map(HomePlan::name).toList())
         .setNodeId(nodeId).setNodeName(nodeId.isEmpty() ? "" : nodeName(nodeId));
-    group.stream().filter(LocalVolume::getOwned).forEach(volume -> {
+    if (nodeId.isEmpty()) {
+      planned.addAllPreferredNodeIds(directories.bestPrepared(users));
+      planned.setNodeName(planned.getPreferredNodeIdsList().stream().map(this::nodeName).collect(Collectors.joining(" or ")));
+    }
+    group.stream().filter(volume -> volume.getOwned() && !mayBeElsewhere(volume, users, nodeId)).forEach(volume -> {
       planned.addNames(volume.getName());
+      if (directories.contains(volume) && !volume.getHasHome() && volume.getPathsList().stream()
+          .noneMatch(path -> path.getNodeId().equals(nodeId) && path.getState() == HostPath.State.CONTENT)) {
+        planned.addToCreate(volume.getName());
+      }
       if (volume.getNodeId().isEmpty() && (!volume.getHasHome() || !nodeId.isEmpty() || users.size() > 1)) {
         planned.addFresh(volume.getName());
       }
@@ -258,9 +309,16 @@ public final class HomePlan {
     groups.add(planned.build());
   }
 
+  /** Without a home nothing creates the directory, so its tasks fail until they reach a node that has it. */
+  private boolean mayBeElsewhere(LocalVolume volume, List<ServiceSpec> users, String nodeId) {
+    return nodeId.isEmpty() && !volume.getHasHome() && directories.contains(volume)
+        && !directories.unknownOn(volume, users).isEmpty();
+  }
+
   /** A home for any volume of the group could take a service away from the data that it has. */
   private void leaveAlone(List<LocalVolume> group, List<ServiceSpec> users) {
     for (LocalVolume volume : group.stream().filter(each -> !each.getHasHome()).toList()) {
+      reasons.put(volume.getName(), "it is already in use, and --keep-data would pin it");
       // A slot that becomes sticky keeps the node that it is on.
       users.stream().filter(Sticky::isOn).forEach(spec -> volume.getUsersList().stream()
           .filter(user -> user.getServiceName().equals(name(spec))).flatMap(user -> user.getNodeIdsList().stream())
@@ -268,7 +326,7 @@ public final class HomePlan {
       if (nodes.values().stream().filter(node -> users.stream().anyMatch(spec -> allows(spec, node))).count() > 1) {
         warnings.add(label(volume) + " has no home, so a task may start on a node that lacks its data: deploy once with "
             + "--keep-data to keep it where it is used"
-            + (VolumeNames.isDirectory(volume.getName()) ? "" : ", or give it the label " + VolumeNames.LABEL + "=false"));
+            + ", or " + optOutHint(volume));
       }
     }
   }
@@ -302,6 +360,11 @@ public final class HomePlan {
     return VolumeText.copies(measured(volume.getName()).orElse(volume));
   }
 
+  private static String optOutHint(LocalVolume volume) {
+    return VolumeNames.isDirectory(volume.getName()) ? "list its target in the service label " + VolumeNames.UNPINNED
+        : "give the volume the label " + VolumeNames.LABEL + "=false";
+  }
+
   private static String chooseHomeHint(LocalVolume volume) {
     return "choose a node with \"swarmctl volume home " + volume.getName() + " NODE\"";
   }
@@ -312,7 +375,7 @@ public final class HomePlan {
    * @param homes the nodes of the other volumes in its group
    */
   private Optional<String> find(LocalVolume volume, List<ServiceSpec> users, Set<String> homes) {
-    List<String> used = usedOn(volume);
+    List<String> used = directories.isOnNoNode(volume) ? List.of() : usedOn(volume);
     if (used.size() > 1) {
       errors.add(label(volume) + " is in use on "
           + used.stream().map(this::nodeName).sorted().collect(Collectors.joining(" and "))
@@ -320,6 +383,12 @@ public final class HomePlan {
     }
     if (!used.isEmpty()) {
       return Optional.of(used.getFirst());
+    }
+    Optional<LocalVolume> directory =
+        directories.backing(volume).filter(_ -> directories.contains(volume) || volume.getCopiesCount() == 0);
+    if (directory.isPresent()) {
+      return directories.contains(volume) && !directories.isWritten(volume) ? Optional.empty()
+          : findFiles(volume, directory.get(), users, homes);
     }
     if (VolumeNames.isDirectory(volume.getName())) {
       return localNode(volume, users);
@@ -333,16 +402,39 @@ public final class HomePlan {
       return Optional.empty();
     }
     response.getUnaskedList().stream().filter(node -> homes.isEmpty() && nodes.containsKey(node.getNodeId())
-        && allAllow(users, nodes.get(node.getNodeId()))).forEach(node -> {
-          String unknown = node.getNodeName() + " may have " + label(volume) + ", but cannot be queried (" + node.getReason()
-              + ")";
-          if (node.getAway()) {
-            errors.add(unknown + ": start or remove that node, or " + chooseHomeHint(volume));
-          } else {
-            warnings.add(unknown + ": if the data is there, stop the services and " + chooseHomeHint(volume));
-          }
-        });
+        && allAllow(users, nodes.get(node.getNodeId()))).forEach(node -> reportUnknown(volume, node));
     return found.stream().findFirst();
+  }
+
+  /** Like {@link #find}, for a host directory, or a new volume that binds one. */
+  private Optional<String> findFiles(LocalVolume volume, LocalVolume directory, List<ServiceSpec> users, Set<String> homes) {
+    if (directory.getPathsList().stream()
+        .anyMatch(path -> homes.contains(path.getNodeId()) && path.getState() == HostPath.State.CONTENT)) {
+      return Optional.empty();
+    }
+    List<String> found = directories.withContent(directory, users);
+    if (found.size() > 1) {
+      errors.add(label(directory) + " is on " + copies(directory) + ": " + chooseHomeHint(volume) + ". If any copy will do, "
+          + optOutHint(volume));
+      return Optional.empty();
+    }
+    for (String nodeId : homes.isEmpty() ? directories.unknownOn(directory, users) : List.<String>of()) {
+      reasons.put(volume.getName(), "a node that may have it cannot be queried");
+      reportUnknown(volume, response.getUnaskedList().stream().filter(node -> node.getNodeId().equals(nodeId)).findFirst()
+          .orElse(UnaskedNode.newBuilder().setNodeName(nodeName(nodeId))
+              .setReason("its swarmd is too old, or cannot read the path").build()));
+    }
+    return found.stream().findFirst();
+  }
+
+  private void reportUnknown(LocalVolume volume, UnaskedNode node) {
+    String unknown = node.getNodeName() + " may have " + label(volume) + ", but cannot be queried (" + node.getReason() + ")";
+    if (node.getAway()) {
+      errors.add(unknown + ": start or remove that node, or " + chooseHomeHint(volume));
+    } else {
+      warnings.add(unknown + (directories.contains(volume) ? ": " : ": if the data is there, stop the services and ")
+          + chooseHomeHint(volume));
+    }
   }
 
   /** A directory next to the Compose file is on this machine. If no task can run here, the user has put it on their nodes. */
@@ -368,8 +460,8 @@ public final class HomePlan {
     if (users.stream().allMatch(spec -> nodes.values().stream().anyMatch(node -> allows(spec, node)))
         && nodes.values().stream().noneMatch(node -> allAllow(users, node))) {
       errors.add(String.join(" and ", users.stream().map(HomePlan::name).toList()) + " share " + label(volume)
-          + ", and no node meets the constraints of all: change them, or give the volume the label " + VolumeNames.LABEL
-          + "=false, so that each node has its own");
+          + ", and no node meets the constraints of all: change them, or " + optOutHint(volume)
+          + ", so that each node has its own");
     }
   }
 }

@@ -34,8 +34,9 @@ record StackLeftovers(PlanHomesRequest request, Map<String, Service> stored, Pla
   }
 
   private boolean isPinned(VolumeWriter writer) {
-    return VolumeNames.followsHome(writer.mount(), writer.spec())
-        && !Collections.disjoint(request.getNamesList(), VolumeNames.mounted(writer.mount(), writer.spec()));
+    List<String> names = VolumeNames.mounted(writer.mount(), writer.spec());
+    return VolumeNames.followsHome(writer.mount(), writer.spec()) && (!Collections.disjoint(request.getNamesList(), names)
+        || plan.getGroupsList().stream().anyMatch(group -> !Collections.disjoint(group.getNamesList(), names)));
   }
 
   private static boolean isRenamed(VolumeWriter old, VolumeWriter writer) {
@@ -62,7 +63,7 @@ record StackLeftovers(PlanHomesRequest request, Map<String, Service> stored, Pla
   }
 
   private boolean isNewDirectoryElsewhere(String name, LocalVolume old) {
-    return VolumeNames.isDirectory(name) && plan.getGroupsList().stream()
+    return VolumeNames.isDirectory(name) && request.getNamesList().contains(name) && plan.getGroupsList().stream()
         .anyMatch(group -> group.getFreshList().contains(name) && !group.getNodeId().equals(old.getNodeId()));
   }
 

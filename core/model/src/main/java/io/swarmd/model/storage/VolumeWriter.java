@@ -95,6 +95,15 @@ public record VolumeWriter(ServiceSpec spec, Mount mount, List<String> sources) 
     return new Database(spec).hasFilesIn(mount);
   }
 
+  /** Also true for a database whose directory is unknown. */
+  public boolean mayHaveDatabaseFiles() {
+    return new Database(spec).mayHaveFilesIn(mount);
+  }
+
+  public boolean isServer() {
+    return new Database(spec).isServer();
+  }
+
   /** Whether both write to the same files when they run on one node. */
   public boolean sharesFilesWith(VolumeWriter other) {
     return mount.getVolumeOptions().getSubpath().equals(other.mount.getVolumeOptions().getSubpath())
@@ -110,7 +119,7 @@ public record VolumeWriter(ServiceSpec spec, Mount mount, List<String> sources) 
     Database others = new Database(other.spec);
     if (own.hasFilesIn(mount) && others.hasFilesIn(other.mount)) {
       boolean apart = Stream.concat(own.directoryIn(mount).stream(), others.directoryIn(other.mount).stream())
-          .distinct().count() > 1;
+          .distinct().count() > 1 || Collections.disjoint(own.redisFiles(), others.redisFiles());
       return !apart && ((own.isServer() && others.isServer()) || Renames.runsSameProgram(spec, other.spec));
     }
     // Of an unknown program, only the name tells. A deploy creates such a copy although nobody asked for a second service.
@@ -123,21 +132,21 @@ public record VolumeWriter(ServiceSpec spec, Mount mount, List<String> sources) 
     return of(one).stream().anyMatch(writer -> of(other).stream().anyMatch(writer::corrupts));
   }
 
-  /** Whether the overlap runs two servers of one database. */
-  public boolean corrupts(Overlap overlap) {
-    return hasDatabaseFiles() && (overlap == Overlap.REPLICAS || new Database(spec).isServer());
+  /** Whether an overlap would run two servers of one database. */
+  public boolean isServerWithFiles() {
+    return hasDatabaseFiles() && isServer();
   }
 
   public boolean has(Overlap overlap) {
     return !Schedule.isJobOrScheduled(spec) && switch (overlap) {
-      case REPLICAS -> Sticky.hasSeveralSlots(spec) && !VolumeNames.isPerSlot(mount) && !(isLocal() && hasOneTaskPerNode());
+      case REPLICAS -> Sticky.hasSeveralSlots(spec) && !VolumeNames.isPerSlot(mount) && !(isLocal() && hasOneTaskPerNode(spec));
       case UPDATE -> !Sticky.isOn(spec) && (spec.getUpdate().getOrder() == UpdateConfig.UpdateOrder.START_FIRST
           || spec.getRollback().getOrder() == UpdateConfig.UpdateOrder.START_FIRST
           || spec.getAnnotations().containsLabels(RolloutPolicy.UPDATE));
     };
   }
 
-  private boolean hasOneTaskPerNode() {
+  static boolean hasOneTaskPerNode(ServiceSpec spec) {
     return spec.getTask().getPlacement().getMaxReplicas() == 1 || spec.getEndpoint().getPortsList().stream()
         .anyMatch(port -> port.getPublishMode() == PortConfig.PublishMode.HOST && port.getPublishedPort() != 0);
   }

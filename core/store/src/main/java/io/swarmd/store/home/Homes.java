@@ -45,7 +45,7 @@ public final class Homes {
     return task.getSlot() < 2 || task.hasJobIteration() || !VolumeNames.isPerSlot(mount) || !VolumeNames.isValid(name)
         ? Optional.empty()
         : VolumeNames.mounted(mount, task.getServiceAnnotations(), 1).flatMap(first -> named(first, view))
-            .map(_ -> VolumeHome.undecided(name));
+            .map(_ -> VolumeHome.undecided(name).withToCreate(true));
   }
 
   /** The homes of a task's volumes and directories, in the order of its mounts. */

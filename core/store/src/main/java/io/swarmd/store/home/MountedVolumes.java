@@ -71,11 +71,17 @@ public final class MountedVolumes {
     Stream<String> pinned = view.find(Index.HOME_BY_NODE, node.getId()).stream()
         .flatMap(resource -> VolumeHome.of(resource).stream()).map(VolumeHome::name);
     Stream<String> mounted =
-        tasks.stream().flatMap(task -> Homes.mountedBy(task).stream()).filter(name -> !VolumeNames.isDirectory(name));
+        tasks.stream().flatMap(task -> Homes.mountedBy(task).stream())
+            .filter(name -> !VolumeNames.isDirectory(name) || isWritten(name, view));
     Set<String> servicesHere = tasks.stream().map(Task::getServiceId).collect(Collectors.toSet());
     return new DrainPlan(node,
         Stream.concat(pinned, mounted).distinct().sorted().map(name -> describe(name, node, servicesHere, view)).toList(),
         user -> Sticky.of(view.get(Table.SERVICE, user.getServiceId()).orElseThrow().getSpec()));
+  }
+
+  private static boolean isWritten(String directory, StoreView view) {
+    return users(directory, view).stream().map(Service::getSpec).anyMatch(spec -> VolumeWriter.mounts(spec).stream()
+        .anyMatch(mount -> VolumeNames.holdsData(mount, spec) && VolumeNames.mounted(mount, spec).contains(directory)));
   }
 
   /** A stopped service has its data where its last task ran. */

@@ -1,6 +1,7 @@
 package io.swarmd.store.image;
 
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.PullProgress;
 import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.model.mount.DeclaredVolumes;
 import java.util.List;
@@ -79,5 +80,10 @@ public interface ImageLookup {
   /** Like {@link #findVolumes}, for warnings: queries only these nodes, with a short timeout. */
   default CompletableFuture<DeclaredVolumes> findVolumesOn(ServiceSpec spec, List<String> nodeIds) {
     return CompletableFuture.completedFuture(DeclaredVolumes.NOT_QUERIED);
+  }
+
+  /** Has the node start or continue to pull the spec's image. */
+  default CompletableFuture<PullProgress> pull(ServiceSpec spec, String nodeId) {
+    return CompletableFuture.completedFuture(PullProgress.newBuilder().setDone(true).setError("nodes cannot be called").build());
   }
 }

@@ -28,9 +28,10 @@ import java.util.TreeSet;
  * @param project with active services only
  * @param inactive names of services whose profiles are not active
  * @param awaited names of services whose completion others wait for, active or not
+ * @param inactiveWrites the sources of the writable bind mounts of inactive services
  */
 public record ProjectSource(String name, Path directory, List<Path> files, Fields project, Set<String> inactive,
-    Set<String> awaited) {
+    Set<String> awaited, Set<String> inactiveWrites) {
 
   private static final String NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
 
@@ -52,6 +53,7 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
     Fields project = Defaults.apply(whole, name, found.directory());
     SequencedMap<String, Value> services = new TreeMap<>();
     Set<String> inactive = new TreeSet<>();
+    Set<String> inactiveWrites = new TreeSet<>();
     Set<String> awaited = awaited((Fields) project.get("services"));
     Environment environment = new Environment(sources);
     ((Fields) project.get("services")).fields().forEach((key, service) -> {
@@ -60,12 +62,20 @@ public record ProjectSource(String name, Path directory, List<Path> files, Field
         services.put(key, ComposeSchema.serviceInOrder(environment.ofService(key, ((Fields) service).without("profiles"))));
       } else {
         inactive.add(key);
+        inactiveWrites.addAll(writtenPaths((Fields) service));
       }
     });
     project = project.with("services", new Fields(services, project.get("services").place()));
     Consistency.check(project, inactive, root);
     sources.report().check();
-    return new ProjectSource(name, found.directory(), found.files(), project, inactive, awaited);
+    return new ProjectSource(name, found.directory(), found.files(), project, inactive, awaited, inactiveWrites);
+  }
+
+  private static List<String> writtenPaths(Fields service) {
+    return Defaults.items(service.get("volumes")).stream().map(Fields.class::cast)
+        .filter(mount -> "bind".equals(Value.plain(mount.get("type"))))
+        .filter(mount -> !Objects.equals(Value.plain(mount.get("read_only")), true))
+        .map(mount -> String.valueOf(Value.plain(mount.get("source")))).toList();
   }
 
   private static Set<String> awaited(Fields services) {

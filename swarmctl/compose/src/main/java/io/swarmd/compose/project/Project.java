@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param files the top-level files, without those they include or extend
  * @param inactiveServices those whose profiles are not active
  * @param awaitedServices those whose completion any service, active or not, waits for
+ * @param inactiveWrites the host paths that inactive services mount writable
  * @param warnings to show to the user
  * @param source the whole project in long form, with positions
  */
@@ -43,6 +44,7 @@ public record Project(
     Map<String, FileObject> secrets,
     Set<String> inactiveServices,
     Set<String> awaitedServices,
+    Set<String> inactiveWrites,
     Map<String, Object> extensions,
     List<Problem> warnings,
     Fields source) {
@@ -74,6 +76,7 @@ public record Project(
         project.named("secrets", (_, secret) -> FileObject.read(secret, sources.variablesAt(secret.fields().place()))),
         read.inactive(),
         read.awaited(),
+        read.inactiveWrites(),
         project.extensions(),
         sources.report().warnings(),
         read.project());

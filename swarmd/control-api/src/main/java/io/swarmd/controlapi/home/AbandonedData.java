@@ -21,6 +21,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.MountedVolumes;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -34,7 +35,8 @@ record AbandonedData(StoreView view, Service service) {
   private static final int MAX_CANDIDATES = 3;
 
   Stream<String> afterWrite(ServiceSpec before) {
-    return before.hasAnnotations() ? VolumeWriter.of(before).stream().flatMap(old -> ofUpdate(old).stream())
+    return before.hasAnnotations() ? VolumeWriter.of(before).stream()
+        .flatMap(old -> ofUpdate(old).or(() -> ofConstraints(old)).stream())
         : VolumeWriter.of(service.getSpec()).stream().flatMap(this::ofCreation);
   }
 
@@ -55,22 +57,46 @@ record AbandonedData(StoreView view, Service service) {
         .findFirst();
     Optional<String> next = now.flatMap(this::nameOf);
     if (next.equals(name)) {
-      return now.filter(mount -> VolumeNames.followsHome(mount, service.getSpec())).flatMap(_ -> ofConstraints(old, name.get()));
+      return Optional.empty();
     }
     return Optional.of(old.serviceName() + " no longer mounts " + located(name.get(), service) + " at " + path
         + next.map(other -> ", but " + VolumeNames.describe(other)).orElse("") + ". The data is kept: "
         + Renames.reuseHint(name.get()) + " there");
   }
 
-  private Optional<String> ofConstraints(VolumeWriter old, String name) {
-    if (old.spec().getTask().getPlacement().equals(service.getSpec().getTask().getPlacement())) {
+  private Optional<String> ofConstraints(VolumeWriter old) {
+    ServiceSpec spec = service.getSpec();
+    if (old.spec().getTask().getPlacement().getConstraintsList().equals(spec.getTask().getPlacement().getConstraintsList())
+        || VolumeWriter.of(spec).stream()
+            .noneMatch(now -> now.sharesFilesWith(old) && VolumeNames.holdsData(now.mount(), spec))) {
       return Optional.empty();
     }
-    boolean waits = home(name).isPresent() || Sticky.isOn(service.getSpec());
-    return nodeOf(name, service)
-        .filter(node -> DataRules.mayRunOn(old.spec(), node) && !DataRules.mayRunOn(service.getSpec(), node))
-        .map(node -> "the constraints of " + old.serviceName() + " rule out " + NodeName.of(node) + ", which has its "
-            + VolumeNames.describe(name) + ": its tasks " + (waits ? "wait" : "start elsewhere without the data"));
+    Optional<VolumeHome> home = nameOf(old.mount()).flatMap(this::home);
+    boolean waits = home.isPresent() || Sticky.isOn(spec);
+    List<Node> before = view.all(Table.NODE).stream().filter(node -> DataRules.mayRunOn(old.spec(), node)).toList();
+    // Failed starts may have displaced the last task that ran from the history.
+    Optional<Node> data = home.map(VolumeHome::nodeId).or(() -> lastNode(old)).flatMap(id -> view.get(Table.NODE, id))
+        .or(() -> before.stream().findFirst().filter(_ -> before.size() == 1)).filter(before::contains);
+    if (data.isEmpty()) {
+      return Optional.empty();
+    }
+    String node = NodeName.of(data.get());
+    String start = "the constraints of " + old.serviceName();
+    if (!DataRules.mayRunOn(spec, data.get())) {
+      return Optional.of(start + " rule out " + node + ", which has its " + old.describe() + ": its tasks "
+          + (waits ? "wait" : "start elsewhere without the data"));
+    }
+    boolean isReleased = !waits && before.size() == 1
+        && view.all(Table.NODE).stream().filter(other -> DataRules.mayRunOn(spec, other)).count() > 1;
+    return Optional.of(start + " no longer keep it on " + node + ", which has its " + old.describe() + ": whenever that node "
+        + "cannot run it, it starts elsewhere without the data. To undo this, run \"docker service rollback " + old.serviceName()
+        + "\"").filter(_ -> isReleased);
+  }
+
+  private Optional<String> lastNode(VolumeWriter writer) {
+    return view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> TaskStates.mayHaveOutput(task) && VolumeWriter.of(task).stream().anyMatch(writer::sharesFilesWith))
+        .max(TaskTime.FIRST_MADE_FIRST).map(Task::getNodeId);
   }
 
   private Stream<String> ofCreation(VolumeWriter writer) {

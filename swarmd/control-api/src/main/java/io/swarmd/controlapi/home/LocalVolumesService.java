@@ -3,6 +3,7 @@ package io.swarmd.controlapi.home;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
+import io.swarmd.api.v1.HostPath;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
@@ -25,7 +26,9 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
@@ -41,6 +44,7 @@ import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,8 +97,13 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
         throw Refusal.invalidArgument("services: more than " + MAX_PLANNED_SERVICES + " in one request");
       }
       Optional<User> user = CallingUser.current();
-      return view -> HomePlan.of(request, servicesOf(request.getStack(), view), view.all(Table.NODE),
-          query -> list(query.build(), view, policy.rightsOf(user, store.view())));
+      // An older leader would pin a missing directory without having it created.
+      PlanHomesRequest supported =
+          UpgradeGate.isOpen(store.view(), Release.SIXTH) ? request : request.toBuilder().clearHostDirectories().build();
+      return view -> HomePlan.of(supported, servicesOf(request.getStack(), view), view.all(Table.NODE), query -> {
+        VolumeHomesService.checkNames(query.getNamesList());
+        return list(query.build(), view, policy.rightsOf(user, store.view()));
+      });
     });
   }
 
@@ -121,12 +130,14 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
     managers.members().stream().filter(member -> member.raftId() == managers.ownRaftId()).findFirst()
         .ifPresent(own -> response.setNodeId(own.nodeId()));
     Map<String, List<VolumeCopy>> copies = new HashMap<>();
+    Map<String, NodeVolumes> answers = new LinkedHashMap<>();
     if (!request.getStoredOnly() && (all || !names.isEmpty())) {
       // Any path can be queried, and which containers use it is private to the host.
       List<String> requested = all ? List.of()
           : names.stream().filter(name -> rights.admin() || !VolumeNames.isDirectory(name)).toList();
-      LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(requested).setMeasure(request.getMeasure()).build();
-      queryNodes(call, view, response).stream().filter(copy -> all
+      LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(requested).setMeasure(request.getMeasure())
+          .addAllPaths(names.stream().filter(name -> VolumeNames.isDirectory(name) && mayInspect(name, rights)).toList()).build();
+      queryNodes(call, view, response, answers).stream().filter(copy -> all
               ? visible.test(copy.getName()) && (copy.hasStamp() || VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap()))
               : names.contains(copy.getName()))
           .map(copy -> rights.admin() ? copy : copy.toBuilder().clearOptions().build())
@@ -139,6 +150,9 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
     for (String name : names) {
       LocalVolume.Builder volume = uses.describe(name).addAllCopies(copies.getOrDefault(name, List.of()))
           .setBackup(backupStatus.apply(name, view)).setOwned(rights.owns(VolumeNames.owner(name)));
+      if (VolumeNames.isDirectory(name)) {
+        addPaths(volume, answers, view);
+      }
       volume.getCopiesBuilderList().forEach(copy -> uses.slots(name).stream()
           .filter(claim -> claim.getNodeId().equals(copy.getNodeId())).forEach(claim -> copy.setSlot(claim.getSlot())));
       Stream.concat(Homes.named(name, view).map(VolumeHome::claim).stream(), uses.slots(name).stream())
@@ -149,6 +163,26 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
       response.addVolumes(volume);
     }
     return response.build();
+  }
+
+  /** Members learn only about the paths that their stack may mount. */
+  private static boolean mayInspect(String directory, Rights rights) {
+    return rights.admin() || rights.teamOf(VolumeNames.owner(directory)).stream()
+        .flatMap(team -> team.getAllow().getMountsList().stream()).map(SlotVolumes::plainPath)
+        .anyMatch(SlotVolumes.plainPath(VolumeNames.source(directory))::equals);
+  }
+
+  private static void addPaths(LocalVolume.Builder directory, Map<String, NodeVolumes> answers, StoreView view) {
+    String name = directory.getName();
+    answers.forEach((nodeId, answer) -> directory.addPaths(answer.getPathsList().stream()
+        .filter(path -> path.getName().equals(name)).findFirst().orElse(HostPath.getDefaultInstance()).toBuilder()
+        .setName(name).setNodeId(nodeId)));
+    if (Homes.named(name, view).filter(home -> !home.toCreate()).isPresent() && directory.getPathsList().stream()
+        .anyMatch(path -> path.getNodeId().equals(directory.getNodeId()) && path.getState() == HostPath.State.MISSING)) {
+      String problem = directory.getNodeName() + " has lost " + VolumeNames.describe(name) + ": restore it there, or run "
+          + "\"swarmctl volume home " + name + " " + directory.getNodeName() + "\" to start with an empty one";
+      directory.setProblem(problem).setState(problem);
+    }
   }
 
   private static Optional<String> problem(VolumeClaim home, boolean homeResponded, List<VolumeCopy> copies, StoreView view) {
@@ -165,14 +199,16 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
         .flatMap(service -> VolumeNames.of(service.getSpec()).stream()).filter(name -> !VolumeNames.isDirectory(name))).toList();
   }
 
-  /** Returns the volumes of all nodes, and adds unresponsive nodes to the response. */
-  private List<VolumeCopy> queryNodes(LocalVolumesCall call, StoreView view, ListLocalVolumesResponse.Builder response) {
+  /** Returns the volumes of all nodes, adds unresponsive nodes to the response, and puts each node into the map. */
+  private List<VolumeCopy> queryNodes(LocalVolumesCall call, StoreView view, ListLocalVolumesResponse.Builder response,
+      Map<String, NodeVolumes> byNode) {
     List<Node> engines = VolumeNodes.withEngines(view);
     Map<String, NodeVolumes> answers = nodes.query(
         engines.stream().filter(node -> VolumeNodes.skipReason(node).isEmpty()).map(Node::getId).toList(), call).join();
     List<VolumeCopy> copies = new ArrayList<>();
     for (Node node : engines) {
       NodeVolumes answer = answers.getOrDefault(node.getId(), NodeVolumes.getDefaultInstance());
+      byNode.put(node.getId(), answer);
       VolumeNodes.skipReason(node).ifPresent(response::addUnasked);
       if (!answer.getError().isEmpty()) {
         response.addUnasked(VolumeNodes.skipped(node, answer.getError(), true));

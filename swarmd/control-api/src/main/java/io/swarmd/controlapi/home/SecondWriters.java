@@ -10,6 +10,7 @@ import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.sticky.HostPaths;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.storage.VolumeWriter;
@@ -48,7 +49,8 @@ final class SecondWriters {
   /** Returns the warnings, and throws if two servers would run one database. */
   List<String> check() {
     for (VolumeWriter writer : VolumeWriter.of(service.getSpec())) {
-      if (!writer.allowsSharing() && (writer.isVolume() || holdsData(writer))) {
+      if (!writer.allowsSharing() && (writer.isVolume() || !HostPaths.isSystem(writer.mount().getSource())
+          || writer.hasDatabaseFiles())) {
         Stream.of(Overlap.values()).filter(writer::has).forEach(overlap -> checkOwnTasks(writer, overlap));
         checkOtherServices(writer);
       }
@@ -56,29 +58,28 @@ final class SecondWriters {
     return warnings;
   }
 
-  /** Sockets, host directories, caches and file servers are meant to be shared. */
-  private boolean holdsData(VolumeWriter writer) {
-    return writer.hasDatabaseFiles() || (VolumeNames.followsHome(writer.mount(), writer.spec()) && (writer.isVolume()
-        || VolumeNames.mounted(writer.mount(), writer.spec()).stream().anyMatch(name -> Homes.named(name, all).isPresent())));
+  /** Uploads, logs, sockets and caches are meant to be shared. */
+  private static boolean holdsDatabase(VolumeWriter writer) {
+    return writer.hasDatabaseFiles() || (writer.mayHaveDatabaseFiles() && VolumeNames.holdsData(writer.mount(), writer.spec()));
   }
 
   private void checkOwnTasks(VolumeWriter writer, Overlap overlap) {
     List<VolumeWriter> known = before.stream().filter(old -> old.sharesFilesWith(writer) && old.has(overlap)).toList();
     String tasks = (overlap == Overlap.REPLICAS ? "the replicas of " : "old and new tasks of ") + writer.serviceName();
-    if (corrupts(writer, overlap) && known.stream().noneMatch(old -> corrupts(old, overlap))) {
+    if (corrupts(writer) && known.stream().noneMatch(this::corrupts)) {
       throw refusal(tasks, writer, overlap == Overlap.REPLICAS
           ? "run one replica, or put " + VolumeNames.SLOT_TEMPLATE + " in the mount's source"
           : "update and roll back stop-first, without blue-green");
     }
-    if (known.isEmpty() && holdsData(writer)) {
+    if (known.isEmpty() && holdsDatabase(writer)) {
       warnings.add(tasks + " may write to " + writer.describe() + RISK);
     }
   }
 
   /** Sticky replicas are spread once and then stay, so each has its own data if there are enough nodes. */
-  private boolean corrupts(VolumeWriter writer, Overlap overlap) {
+  private boolean corrupts(VolumeWriter writer) {
     ServiceSpec spec = writer.spec();
-    return writer.corrupts(overlap) && !(Sticky.isOn(spec) && writer.isLocal() && nodesFor(spec)
+    return writer.isServerWithFiles() && !(Sticky.isOn(spec) && writer.isLocal() && nodesFor(spec)
         .filter(node -> !NodeFitness.losesTasks(Optional.of(node)) && !NodeFitness.paused(node)).count()
         >= Scaling.of(spec).map(Scaling::max).orElse(spec.getReplicated().getReplicas()));
   }
@@ -96,14 +97,16 @@ final class SecondWriters {
             : refusal("another service and " + writer.serviceName(), writer, "mount another volume");
       }
     }
-    if (!Schedule.isJobOrScheduled(writer.spec()) && before.stream().noneMatch(writer::sharesFilesWith) && holdsData(writer)) {
-      others.stream().filter(other -> isVisible(other) && mayMeet(writer, other)).findFirst().ifPresent(other ->
+    if (!Schedule.isJobOrScheduled(writer.spec()) && before.stream().noneMatch(writer::sharesFilesWith)) {
+      others.stream().filter(other -> isVisible(other) && (holdsDatabase(writer) || holdsDatabase(other)))
+          .filter(other -> mayMeet(writer, other)).findFirst().ifPresent(other ->
           warnings.add(other.serviceName() + " and " + writer.serviceName() + " may write to " + writer.describe() + RISK));
     }
   }
 
   private boolean collides(VolumeWriter writer, VolumeWriter other) {
-    return VolumeWriter.isActive(writer.spec()) && writer.corrupts(other) && mayMeet(writer, other);
+    return VolumeWriter.isActive(writer.spec()) && (writer.isServer() || other.isServer()) && writer.corrupts(other)
+        && mayMeet(writer, other);
   }
 
   /** Members of a database cluster often use one volume name, each constrained to its own node. */

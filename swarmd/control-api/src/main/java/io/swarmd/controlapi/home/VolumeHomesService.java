@@ -7,6 +7,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.CreateHomesResponse;
+import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.MoveHomesResponse;
@@ -108,13 +109,11 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
       return _ -> {
         // The load of a node includes the tasks that the caller does not see.
         HomeChoice choice = new HomeChoice(store.view());
-        List<String> chosen = request.getGroupsList().stream().map(group -> !group.getNodeId().isEmpty()
-            || group.getUsersCount() < 2 ? group.getNodeId()
-            : choice.of(group.getUsersList(), _ -> true).map(Node::getId).orElse("")).toList();
+        List<String> chosen = request.getGroupsList().stream().map(group -> choose(group, choice)).toList();
         return tx -> {
           CreateHomesResponse.Builder response = CreateHomesResponse.newBuilder();
           for (int at = 0; at < chosen.size(); at++) {
-            create(tx, request.getGroups(at).getNamesList(), chosen.get(at), response);
+            create(tx, request.getGroups(at), chosen.get(at), response);
           }
           return response.build();
         };
@@ -122,9 +121,18 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     });
   }
 
+  /** Empty lets the first task decide. */
+  private static String choose(HomeGroup group, HomeChoice choice) {
+    return !group.getNodeId().isEmpty() ? group.getNodeId()
+        : choice.of(group.getUsersList(), node -> group.getPreferredNodeIdsList().contains(node.getId()))
+            .or(() -> choice.of(group.getUsersList(), _ -> group.getUsersCount() > 1)).map(Node::getId).orElse("");
+  }
+
   /** A home that was assigned a node since the caller read it determines its group's node. */
-  private static void create(Transaction tx, List<String> names, String chosen, CreateHomesResponse.Builder response) {
-    List<VolumeHome> homes = names.stream().distinct().map(name -> read(tx, name).orElse(VolumeHome.undecided(name))).toList();
+  private static void create(Transaction tx, HomeGroup group, String chosen, CreateHomesResponse.Builder response) {
+    List<VolumeHome> homes = group.getNamesList().stream().distinct()
+        .map(name -> read(tx, name).orElse(VolumeHome.undecided(name).withToCreate(group.getToCreateList().contains(name))))
+        .toList();
     Optional<VolumeHome> decided = homes.stream().filter(home -> !home.isForgotten()).findFirst();
     for (VolumeHome home : homes) {
       VolumeHome placed = !home.isForgotten() ? home : decided.map(home::coLocatedWith)
@@ -165,7 +173,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
       tx.delete(Table.RESOURCE, VolumeHome.id(name));
       return;
     }
-    VolumeHome undecided = VolumeHome.undecided(name);
+    VolumeHome undecided = VolumeHome.undecided(name).withToCreate(true);
     VolumeHome updated = home.filter(old -> old.nodeId().equals(nodeId) && !acceptData)
         .or(() -> stored.map(home.orElse(undecided)::forgotten)).orElse(undecided);
     put(tx, node.map(updated::on).orElse(updated));

@@ -1,14 +1,17 @@
 package io.swarmd.controlapi.service;
 
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.PlanMountsRequest;
 import io.swarmd.api.v1.PlanMountsResponse;
+import io.swarmd.api.v1.PullProgress;
 import io.swarmd.api.v1.StackMountsGrpc;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.MemberRules;
@@ -19,21 +22,28 @@ import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.mount.DeclaredVolumes;
 import io.swarmd.model.mount.MountPlan;
 import io.swarmd.model.mount.ServiceMounts;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.placement.NodeRules;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredObjects;
 import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.Teams;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.release.UpgradeGate;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 
 /** Plans the generated mounts of a deploy, on every manager (docs/reference/orchestration/generated-mounts.md). */
 public final class StackMountsService extends StackMountsGrpc.StackMountsImplBase {
@@ -82,7 +92,27 @@ public final class StackMountsService extends StackMountsGrpc.StackMountsImplBas
       plans.stream().flatMap(plan -> plan.rejection().stream()).findFirst().ifPresent(reason -> {
         throw Refusal.failedPrecondition(reason);
       });
-      return MountPlan.response(plans, UpgradeGate.rejection(store.view(), Need.VOLUME_HOMES).isEmpty());
+      PlanMountsResponse.Builder response = MountPlan.response(plans,
+          UpgradeGate.rejection(store.view(), Need.VOLUME_HOMES).isEmpty(), plan -> puller(plan).isPresent()).toBuilder();
+      Map<Integer, CompletableFuture<PullProgress>> pulls = new HashMap<>();
+      IntStream.range(0, request.getPull() ? plans.size() : 0).forEach(at -> puller(plans.get(at))
+          .ifPresent(nodeId -> pulls.put(at, images.pull(plans.get(at).requested(), nodeId))));
+      pulls.forEach((at, pull) ->
+          response.getServicesBuilder(at).setPullable(!pull.join().getDone()).setPullError(pull.join().getError()));
+      return response.build();
+    }
+
+    /** A node that may run the service, and the same one in each call. Only a digest shows that a registry has the image. */
+    private Optional<String> puller(MountPlan plan) {
+      if (!(request.getWillPull() || request.getPull()) || !plan.lacksImage()
+          || !plan.requested().getTask().getContainer().getImage().contains("@")) {
+        return Optional.empty();
+      }
+      StoreView view = store.view();
+      Service service = Service.newBuilder().setSpec(plan.requested()).build();
+      return VolumeNodes.withEngines(view).stream().filter(NodeRules.canRun(service, Teams.of(service, view)))
+          .filter(node -> NodeFitness.takesTasks(node) && Sticky.copies(node) && Release.SIXTH.isKnownTo(node.getDescription()))
+          .map(Node::getId).min(Comparator.comparing((String id) -> !id.equals(managerId)));
     }
 
     private CompletableFuture<MountPlan> plan(ServiceSpec spec, StoreView visible) {

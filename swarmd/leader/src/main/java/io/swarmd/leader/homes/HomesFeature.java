@@ -7,8 +7,11 @@ import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.PinnedVolume;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +21,8 @@ import java.util.stream.Stream;
 public record HomesFeature(VolumeNodes nodes) implements ManagerFeature {
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
-    return List.of(new LeaderLoop(HomeConfirmation.NAME, environment, () -> new HomeConfirmation(nodes)));
+    return List.of(new LeaderLoop(HomeConfirmation.NAME, environment, () -> new HomeConfirmation(nodes)),
+        new LeaderLoop(CreatedDirectories.NAME, environment, CreatedDirectories::new));
   }
 
   @Override
@@ -28,6 +32,10 @@ public record HomesFeature(VolumeNodes nodes) implements ManagerFeature {
 
   @Override
   public Stream<ObjectStatus> statuses(StoreView all, StoreView visible, Instant now) {
-    return PinnedVolume.all(visible).stream().map(volume -> LocalVolumeStatuses.of(volume, all, visible));
+    Stream<PinnedVolume> directories = Homes.all(visible).stream()
+        .filter(home -> VolumeNames.isDirectory(home.name()) && !home.isForgotten())
+        .map(home -> new PinnedVolume(home.name(), home, visible.get(Table.RESOURCE, home.id()).orElseThrow()));
+    return Stream.concat(PinnedVolume.all(visible).stream(), directories)
+        .map(volume -> LocalVolumeStatuses.of(volume, all, visible));
   }
 }

@@ -13,6 +13,7 @@ import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.sticky.VolumeChecks;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -30,7 +31,7 @@ public final class LocalVolumeStatuses {
   public static ObjectStatus named(String volume, ObjectStatus.Builder status, StoreView visible) {
     String stack = visible.find(Index.SERVICE_BY_MOUNT, volume).stream()
         .map(service -> Stack.of(service.getSpec().getAnnotations()))
-        .filter(name -> volume.startsWith(name + "_")).findFirst().orElse("");
+        .filter(name -> volume.startsWith(name + "_")).findFirst().orElse(Stack.of(VolumeNames.owner(volume)));
     return status.setKind(StatusRules.VOLUME).setId(volume).setName(volume).setStack(stack).build();
   }
 
@@ -56,12 +57,13 @@ public final class LocalVolumeStatuses {
           .addAlerts(ProblemRules.of("home", volume.name() + " on " + nodeId, "volume " + volume.name(), obstacle));
     }
     if (node.isEmpty()) {
-      boolean isNeeded = !view.find(Index.SERVICE_BY_MOUNT, volume.name()).isEmpty();
+      boolean isNeeded = !view.find(Index.SERVICE_BY_MOUNT, VolumeNames.source(volume.name())).isEmpty();
       return unavailable("its node " + nodeName + " was removed").setLevel(isNeeded ? Level.WARNING : Level.IDLE);
     }
     if (NodeFitness.down(node.get())) {
       return unavailable("its node " + nodeName + " is down").setCause(StatusRules.causedByNode(nodeId))
-          .setNextStep(NextStep.RESTORE_ELSEWHERE.text(nodeName));
+          .setNextStep((VolumeNames.isDirectory(volume.name()) ? NextStep.BRING_NODE_BACK : NextStep.RESTORE_ELSEWHERE)
+              .text(nodeName));
     }
     if (volume.isCarried(view)) {
       return StateName.MOVING.with(Level.PROGRESS, "its data is being copied from " + nodeName);

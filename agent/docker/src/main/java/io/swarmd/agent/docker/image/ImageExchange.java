@@ -140,7 +140,7 @@ public final class ImageExchange implements AutoCloseable {
   }
 
   public OfferedImages offered() {
-    return new ImageRequestHandler(images, names, new RegistryLookup(engine), received, permits);
+    return new ImageRequestHandler(images, names, new RegistryLookup(engine), new RequestedPulls(engine), received, permits);
   }
 
   Engine engine() {

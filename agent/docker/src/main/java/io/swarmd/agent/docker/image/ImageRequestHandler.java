@@ -34,11 +34,13 @@ final class ImageRequestHandler implements OfferedImages {
   private final EngineImages images;
   private final LocalNames names;
   private final RegistryLookup registries;
+  private final RequestedPulls pulls;
   private final ReceivedBlobs received;
   private final ReadPermits permits;
 
-  ImageRequestHandler(EngineImages images, LocalNames names, RegistryLookup registries, ReceivedBlobs received,
-      ReadPermits permits) {
+  ImageRequestHandler(EngineImages images, LocalNames names, RegistryLookup registries, RequestedPulls pulls,
+      ReceivedBlobs received, ReadPermits permits) {
+    this.pulls = pulls;
     this.images = images;
     this.names = names;
     this.registries = registries;
@@ -65,6 +67,7 @@ final class ImageRequestHandler implements OfferedImages {
         }
       }
       case REGISTRY -> answer.write(registries.lookup(call.getRegistry()).toByteArray());
+      case PULL -> answer.write(pulls.poll(call.getPull()).toByteArray());
       case LIST -> answer.write(list().toByteArray());
       case REMOVE -> answer.write(remove(call.getRemove().getIdsList()).toByteArray());
       case PERMIT -> {

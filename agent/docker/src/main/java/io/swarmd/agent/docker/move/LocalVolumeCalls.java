@@ -2,6 +2,7 @@ package io.swarmd.agent.docker.move;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.api.v1.HostPath;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NodeVolumes;
 import io.swarmd.api.v1.VolumeCopy;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -64,14 +66,38 @@ public final class LocalVolumeCalls {
       copy.setInUse(withWriters(copy.getName(), byIsTask.get(true)).getContainersCount() > 0);
       if (call.getMeasure() && engine.isOnThisMachine() && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())) {
         // A huge volume leaves time for the others.
-        long share = (end - System.nanoTime()) / (at == volumes.size() - 1 ? 1 : 2);
-        measure(Path.of(copy.getOptionsOrDefault("device", volume.path("Mountpoint").asText())), System.nanoTime() + share, copy);
+        long share = (end - System.nanoTime()) / (at == volumes.size() - 1 && call.getPathsCount() == 0 ? 1 : 2);
+        measure(Path.of(VolumeNames.boundDirectory(copy.getOptionsMap()).orElse(volume.path("Mountpoint").asText())),
+            System.nanoTime() + share, copy);
       }
       answer.addVolumes(copy);
     }
-    names.stream().filter(VolumeNames::isDirectory).sorted().map(directory -> withWriters(directory, others))
-        .filter(copy -> copy.getContainersCount() > 0).forEach(answer::addVolumes);
+    addDirectories(call, others, end, answer);
     return answer.build();
+  }
+
+  private void addDirectories(LocalVolumesCall call, List<JsonNode> containers, long endNanos, NodeVolumes.Builder answer)
+      throws IOException {
+    Map<String, VolumeCopy.Builder> copies = new TreeMap<>();
+    call.getNamesList().stream().filter(VolumeNames::isDirectory).map(directory -> withWriters(directory, containers))
+        .filter(copy -> copy.getContainersCount() > 0).forEach(copy -> copies.put(copy.getName(), copy));
+    if (call.getPathsCount() > 0 && seesFilesOfEngine()) {
+      answer.addAllPaths(call.getPathsList().stream().map(HostPathProbe.ofThisMachine()::inspect).toList());
+    }
+    for (HostPath path : answer.getPathsList()) {
+      if (path.getState() == HostPath.State.CONTENT) {
+        VolumeCopy.Builder copy = copies.computeIfAbsent(path.getName(), name -> VolumeCopy.newBuilder().setName(name));
+        if (call.getMeasure()) {
+          measure(Path.of(VolumeNames.source(path.getName())), endNanos - (endNanos - System.nanoTime()) / 2, copy);
+        }
+      }
+    }
+    copies.values().forEach(answer::addVolumes);
+  }
+
+  /** The socket may lead out of a container or into a virtual machine, where every path would seem to be missing. */
+  private boolean seesFilesOfEngine() {
+    return engine.isOnThisMachine() && Files.isDirectory(Path.of(engine.json("/info").path("DockerRootDir").asText()));
   }
 
   private static VolumeCopy.Builder withWriters(String name, List<JsonNode> containers) {
@@ -87,11 +113,11 @@ public final class LocalVolumeCalls {
     return copy;
   }
 
-  /** Sets nothing unless all files were seen in time. Links are not followed. */
+  /** Sets nothing unless all files were seen in time. Links within the directory are not followed. */
   private static void measure(Path directory, long endNanos, VolumeCopy.Builder copy) {
     FileSum sum = new FileSum(directory, endNanos);
     try {
-      Files.walkFileTree(directory, sum);
+      Files.walkFileTree(directory.toRealPath(), sum);
     } catch (IOException unreadable) {
       return;
     }

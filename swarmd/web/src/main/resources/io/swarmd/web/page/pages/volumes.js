@@ -126,5 +126,6 @@ export function volumePage(name) {
     actions: when(plan && mayManage(), () => button('Back up now', backUp, 'primary')),
   }, html`${statusPanel(status)}<div class="card">${loaded(source, () => volumeTable(copies))}</div>
     ${when(copies.length, () => card('Backups', plan ? backupTable(name, plan)
+      : name.includes(':') ? emptyNote('This is a directory on its node. Backups cover only volumes, so back it up on that node.')
       : emptyNote('No backups are configured. Add a backup target, and give the volume the label swarmd.backup.')))}`);
 }
