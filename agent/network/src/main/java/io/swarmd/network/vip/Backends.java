@@ -7,6 +7,7 @@ import io.swarmd.model.address.Subnet;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.Differences;
 import io.swarmd.network.state.NetworkMembers;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,6 +67,7 @@ final class Backends {
   }
 
   Change update(ClusterNetworks next) {
+    List<NetworkEndpoint> changed = new ArrayList<>();
     Set<ServiceKey> touched = new HashSet<>();
     Set<IpAddress> left = new HashSet<>();
     Set<String> moved = nodesThatChanged(next);
@@ -76,6 +78,8 @@ final class Backends {
         continue;
       }
       Differences.between(old.endpoints(), now.endpoints(), task -> moved.contains(task.getNodeId()), (was, is) -> {
+        was.ifPresent(changed::add);
+        is.ifPresent(changed::add);
         was.ifPresent(task -> remove(task, touched, left));
         is.ifPresent(task -> put(next, task, touched));
       });
@@ -83,7 +87,7 @@ final class Backends {
           touched.add(new ServiceKey(id, is.or(() -> was).orElseThrow().getServiceId())));
     }
     Set<IpAddress> absent = new HashSet<>(lost.mayReturn());
-    lost = LostTasks.of(next, networkIds);
+    lost = lost.after(changed, next, networkIds);
     Set<IpAddress> virtual = new HashSet<>();
     Map<IpAddress, List<IpAddress>> before = updateBackends(touched, next, virtual);
     state = next;

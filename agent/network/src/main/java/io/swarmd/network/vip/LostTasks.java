@@ -3,6 +3,7 @@ package io.swarmd.network.vip;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.state.ClusterNetworks;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,9 +15,9 @@ import java.util.stream.Stream;
  *
  * @param mayReturn those that keep running if their node returns now
  */
-record LostTasks(Set<IpAddress> all, Set<IpAddress> mayReturn) {
+record LostTasks(Set<IpAddress> all, Set<IpAddress> mayReturn, Set<String> nodeIds, Set<String> serviceIds) {
 
-  static final LostTasks NONE = new LostTasks(Set.of(), Set.of());
+  static final LostTasks NONE = new LostTasks(Set.of(), Set.of(), Set.of(), Set.of());
 
   private record Slot(String serviceId, long number) {
 
@@ -25,10 +26,15 @@ record LostTasks(Set<IpAddress> all, Set<IpAddress> mayReturn) {
     }
   }
 
-  static LostTasks of(ClusterNetworks state, Set<String> networkIds) {
+  /** @param changed the endpoints that differ in the new state, as they were and are */
+  LostTasks after(Collection<NetworkEndpoint> changed, ClusterNetworks state, Set<String> networkIds) {
     Set<String> down = state.nodes().keySet().stream().filter(id -> !state.isReady(id)).collect(Collectors.toSet());
     if (down.isEmpty()) {
       return NONE;
+    }
+    if (down.equals(nodeIds)
+        && changed.stream().noneMatch(task -> down.contains(task.getNodeId()) || serviceIds.contains(task.getServiceId()))) {
+      return this;
     }
     Map<Boolean, List<NetworkEndpoint>> byLoss = networkIds.stream()
         .flatMap(id -> state.members(id).endpoints().values().stream())
@@ -41,7 +47,8 @@ record LostTasks(Set<IpAddress> all, Set<IpAddress> mayReturn) {
     // call virtual IPs from the Engine's own endpoint, which has the id of the node.
     Set<String> ended = lost.stream().filter(task -> isShutDown(task) || filled.contains(Slot.of(task)))
         .flatMap(task -> Stream.of(task.getTaskId(), task.getNodeId())).collect(Collectors.toSet());
-    return new LostTasks(addresses(lost.stream()), addresses(lost.stream().filter(task -> !ended.contains(task.getTaskId()))));
+    return new LostTasks(addresses(lost.stream()), addresses(lost.stream().filter(task -> !ended.contains(task.getTaskId()))),
+        down, lost.stream().map(NetworkEndpoint::getServiceId).collect(Collectors.toSet()));
   }
 
   private static boolean isShutDown(NetworkEndpoint task) {
