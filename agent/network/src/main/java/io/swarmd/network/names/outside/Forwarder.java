@@ -22,7 +22,7 @@ public final class Forwarder implements Upstream {
 
   /** The maximum number of concurrent queries. Others wait for a permit until the timeout. */
   private static final int MAX_PENDING = 256;
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration TIMEOUT = UpstreamServer.TIMEOUT;
 
   /** An optional server is skipped for this time after a failure. It is not tested, because it may only forward the test. */
   private static final Duration SUSPENSION = Duration.ofSeconds(30);

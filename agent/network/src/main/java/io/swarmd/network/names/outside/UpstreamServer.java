@@ -20,7 +20,7 @@ import org.xbill.DNS.Header;
 /** Another DNS server. */
 record UpstreamServer(InetSocketAddress address, Origin origin) {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+  static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   /** UDP packets may get lost, so the query is repeated at this interval. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
