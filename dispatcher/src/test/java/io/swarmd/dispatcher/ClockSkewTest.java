@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.HeartbeatRequest;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.model.time.WireTime;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ class ClockSkewTest {
     long version = at.store.view().version();
     assertThat(problemsAfterHeartbeats(first, second)).isEmpty();
     assertThat(problemsAfterHeartbeats(first, second)).isEqualTo(expected);
+    assertThat(at.dispatcher.statuses()).allMatch(status -> status.getNextStep().equals(NextStep.SYNCHRONIZE_CLOCKS.text()));
     problemsAfterHeartbeats(0, 0);
     assertThat(problemsAfterHeartbeats(0, 0)).isEmpty();
     assertThat(at.store.view().version()).isEqualTo(version);

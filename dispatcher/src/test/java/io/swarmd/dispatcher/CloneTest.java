@@ -8,6 +8,7 @@ import io.swarmd.api.SessionMessage;
 import io.swarmd.api.SessionRequest;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.dispatcher.stream.Refusal.Reason;
+import io.swarmd.model.status.NextStep;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,7 @@ class CloneTest {
     assertThat(at.store.view().version()).isEqualTo(version);
     assertThat(at.dispatcher.statuses()).extracting(ObjectStatus::getReason)
         .containsExactly("it runs at 192.0.2.1, and a clone at 192.0.2.2 is rejected");
+    assertThat(at.dispatcher.statuses()).extracting(ObjectStatus::getNextStep).containsExactly(NextStep.STOP_CLONE.text(THERE));
     pass(31);
     assertThat(at.dispatcher.statuses()).isEmpty();
   }

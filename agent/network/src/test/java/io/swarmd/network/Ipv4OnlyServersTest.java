@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkFault;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.kernel.linux.Namespaces;
@@ -24,7 +25,6 @@ class Ipv4OnlyServersTest {
   void reportsThemOnlyOnMachinesWithoutIpv4() throws IOException {
     Namespaces.needNftables();
     try (NetworkNamespace namespace = new LinuxKernel().createAnonymous(Map.of());
-        ServerSocketChannel _ = namespace.listen(new InetSocketAddress("0.0.0.0", 80));
         ServerSocketChannel _ = namespace.listen(new InetSocketAddress("::", 81))) {
       Task.Builder task = Task.newBuilder();
       task.getServiceAnnotationsBuilder().setName("web");
@@ -32,10 +32,17 @@ class Ipv4OnlyServersTest {
           task.getEndpointBuilder().addPortsBuilder().setTargetPort(port).setPublishedPort(8000 + port));
       List<OpenTask> tasks = List.of(new OpenTask(task.build(), namespace, OutsideLink.NONE, Optional.empty()));
 
-      assertThat(Ipv4OnlyServers.find(List.of("2001:db8::1"), tasks)).extracting(NetworkFault::getText)
-          .containsExactly("published port 8080 refuses clients: the node has only IPv6, and its task listens only on IPv4");
-      assertThat(Ipv4OnlyServers.find(List.of("2001:db8::1", "192.0.2.1"), tasks)).isEmpty();
-      assertThat(Ipv4OnlyServers.find(List.of(), tasks)).isEmpty();
+      try (ServerSocketChannel _ = namespace.listen(new InetSocketAddress("0.0.0.0", 80))) {
+        List<NetworkFault> faults = Ipv4OnlyServers.find(List.of("2001:db8::1"), tasks);
+        assertThat(faults).extracting(NetworkFault::getText)
+            .containsExactly("published port 8080 refuses clients: the node has only IPv6, and its task listens only on IPv4");
+        assertThat(faults.getFirst().getNextStep()).isEqualTo(NextStep.LISTEN_ON_IPV6.text());
+        assertThat(Ipv4OnlyServers.find(List.of("2001:db8::1", "192.0.2.1"), tasks)).isEmpty();
+        assertThat(Ipv4OnlyServers.find(List.of(), tasks)).isEmpty();
+      }
+      try (ServerSocketChannel _ = namespace.listen(new InetSocketAddress("::", 80))) {
+        assertThat(Ipv4OnlyServers.find(List.of("2001:db8::1"), tasks)).isEmpty();
+      }
     }
   }
 }

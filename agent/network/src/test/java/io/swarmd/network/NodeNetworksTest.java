@@ -16,6 +16,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.loop.RealEnvironment;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.network.kernel.FakeKernel;
 import io.swarmd.network.kernel.FakeNamespace;
 import io.swarmd.network.kernel.Forwarding;
@@ -383,7 +384,8 @@ class NodeNetworksTest {
     Path task = early.open(task(5, Cluster.network(7))).namespace();
     assertThat(kernel.open(task).links()).extracting(Link::mtu).containsExactly(1400);
     assertThat(early.describe(NodeDescription.getDefaultInstance()).getNetwork().getFaultsList())
-        .extracting(NetworkFault::getCode).containsExactly(NetworkFault.Code.ADDRESS_MISSING);
+        .filteredOn(fault -> fault.getCode() == NetworkFault.Code.ADDRESS_MISSING)
+        .extracting(NetworkFault::getNextStep).containsExactly(NextStep.RESTORE_INTERFACE.text());
 
     kernel.own().change(List.of(), List.of(new Link("eth0", 1420, Optional.empty(), Optional.empty()), held));
     early.update(cluster().task(7, "web", "nodeid123", 5, true).message());

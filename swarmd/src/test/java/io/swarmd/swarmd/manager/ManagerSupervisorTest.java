@@ -2,6 +2,8 @@ package io.swarmd.swarmd.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
@@ -13,6 +15,8 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.ManagerCondition;
+import io.swarmd.model.status.ManagerStatuses;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.raftstore.consistency.SupersededException;
 import io.swarmd.raftstore.sealing.KeyRing;
 import io.swarmd.raftstore.sealing.StoredKeyRing;
@@ -248,6 +252,12 @@ class ManagerSupervisorTest {
     environment.runFor(Duration.ofSeconds(10));
   }
 
+  private Optional<String> nextStep() {
+    Node.Builder node = Node.newBuilder().setRole(NodeRole.MANAGER);
+    node.getDescriptionBuilder().getEngineBuilder().putAllLabels(supervisor.condition().orElseThrow().labels());
+    return ManagerStatuses.nextStep(node.build());
+  }
+
   private Optional<ManagerCondition.Kind> condition() {
     return supervisor.condition().map(ManagerCondition::kind);
   }
@@ -259,10 +269,12 @@ class ManagerSupervisorTest {
     damageStore();
     assertThat(seen).containsExactly("start", "stop");
     assertThat(condition()).contains(ManagerCondition.Kind.DAMAGED);
+    assertThat(nextStep()).contains(NextStep.RECOVER_STORE.text());
 
     hasMajority = true;
     environment.runFor(Duration.ofSeconds(2));
     assertThat(condition()).contains(ManagerCondition.Kind.REPAIRING);
+    assertThat(nextStep()).contains(NextStep.AWAIT_REPAIR.text());
     launched.getLast().joined.complete(null);
     environment.runFor(Duration.ofMinutes(59));
     assertThat(supervisor.condition()).contains(new ManagerCondition(ManagerCondition.Kind.REPAIRED,

@@ -15,6 +15,7 @@ import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.ManagerListFile;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.status.DamagedFileRules;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.NodeStatuses;
 import io.swarmd.model.status.StatusClock;
 import java.io.IOException;
@@ -104,6 +105,7 @@ class DamagedFilesTest {
     new DamagedFiles(directory).setAside(Files.createFile(directory.resolve("state.json")), "it is empty");
     assertThat(status().getAlertsList()).singleElement()
         .satisfies(alert -> assertThat(alert.getText()).isEqualTo("has replaced damaged files: state.json"));
+    assertThat(status().getNextStep()).isEqualTo(NextStep.DELETE_DAMAGED_FILES.text(status().getName()));
     Directories.deleteTree(directory.resolve("damaged"));
     assertThat(status().getAlertsList()).isEmpty();
   }

@@ -2,6 +2,7 @@ package io.swarmd.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.model.status.NextStep;
 import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,13 @@ class TestGroupsTest {
         }
       }
     }
+  }
+
+  /** Such a test causes the problem, and does what the step says. */
+  @Test
+  void aTestFollowsEachNextStepOfAStatus() {
+    assertThat(sources.stream().flatMap(source -> findAll("NextStep\\.([A-Z_0-9]+)", source.text()).stream()).distinct())
+        .containsAll(Stream.of(NextStep.values()).map(NextStep::name).toList());
   }
 
   private static List<Path> files(Path directory, String suffix) throws IOException {

@@ -21,6 +21,7 @@ import io.swarmd.faults.cluster.Polling;
 import io.swarmd.faults.fault.Damage;
 import io.swarmd.faults.fault.StoreFaults;
 import io.swarmd.faults.fault.StoreFile;
+import io.swarmd.model.status.NextStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,9 +95,10 @@ class StoreRepairTest {
     damaged.launch();
     Polling.until("the report", () -> damaged.logText().contains("stopped until a majority of managers can repair"));
     assertThat(Polling.within(Duration.ofSeconds(5), () -> !damaged.damagedStores().isEmpty())).isFalse();
+    assertThat(awaitStatus(all.get(0), "m1", "No leader").getNextStep()).isEqualTo(NextStep.RESTORE_QUORUM.text());
     all.get(2).start();
 
-    awaitStatus(all.get(0), "m2", "Repaired");
+    assertThat(awaitStatus(all.get(0), "m2", "Repaired").getNextStep()).isEqualTo(NextStep.CHECK_REPAIRED_DISK.text("m2"));
     assertThat(damaged.damagedStores()).hasSize(1);
     assertThat(configs(damaged)).containsExactly("kept");
   }
@@ -113,7 +115,7 @@ class StoreRepairTest {
 
     managers.network().plug(0);
 
-    awaitStatus(m1, "m2", "Superseded");
+    assertThat(awaitStatus(m1, "m2", "Superseded").getNextStep()).isEqualTo(NextStep.REJOIN.text("m2"));
     awaitStatus(m1, "m3", "Superseded");
     ManagerProcess m2 = all.get(1);
     assertThat(m2.describe(false)).isEmpty();
@@ -173,7 +175,8 @@ class StoreRepairTest {
       create(follower, "during");
       System.out.println("writes resumed after " + Duration.ofNanos(System.nanoTime() - began));
 
-      assertThat(awaitStatus(follower, leader.name(), "Disk failure").getNextStep()).contains("check the disk");
+      assertThat(awaitStatus(follower, leader.name(), "Disk failure").getNextStep())
+          .isEqualTo(NextStep.CHECK_DISK.text(leader.name()));
       disks.get(leader.number()).thaw();
       managers.awaitMembers();
       assertThat(configs(leader)).containsExactlyInAnyOrder("before", "during");

@@ -57,6 +57,11 @@ public final class ServiceHistory {
     return Stream.concat(known.getFormerList().stream(), Stream.of(current.build())).toList();
   }
 
+  /** The current version without its spec, and with the outcome that it had before the last restart or scaling. */
+  public static ServiceVersion beforeLastChange(Service service, Optional<Resource> stored) {
+    return known(service, stored).getPresent();
+  }
+
   /**
    * Returns the resource to store together with a change of the service; empty when it stays as it is.
    *
@@ -159,6 +164,9 @@ public final class ServiceHistory {
 
   /** The status of an update is lost with the next change of the service, even if that is no new version. */
   private static ServiceVersion withOutcome(ServiceVersion current, Service service) {
+    if (UpdateOutcome.of(current.getUpdate()).isStuck() && UpdateOutcome.of(service).isStuck()) {
+      return current; // The first failure shows whether the version has ever worked.
+    }
     UpdateState state = service.getUpdateStatus().getState();
     return state == UpdateState.UNKNOWN || state == UpdateState.UPDATING || state == UpdateState.ROLLBACK_STARTED
         ? current : current.toBuilder().setUpdate(service.getUpdateStatus()).build();

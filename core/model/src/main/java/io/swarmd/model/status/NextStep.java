@@ -1,6 +1,6 @@
 package io.swarmd.model.status;
 
-/** The next steps that a status can advise. A test follows each of them (docs/operate/status.md). */
+/** The next steps that a status can advise. A test follows each of them. */
 public enum NextStep {
   // Services.
   READ_LOGS("read the logs: swarmctl service logs %s"),

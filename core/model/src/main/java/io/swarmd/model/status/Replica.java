@@ -108,9 +108,13 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
 
   /** The node on which it last ran with a mount that keeps data, whether or not that is pinned. */
   Optional<String> nodeWithData() {
-    return tasks.stream().filter(task -> !task.getNodeId().isEmpty() && task.getStatus().getState() != TaskState.REJECTED)
+    return tasks.stream().filter(task -> !task.getNodeId().isEmpty() && !wasRejectedByNode(task))
         .filter(task -> task.getSpec().getContainer().getMountsList().stream().anyMatch(Replica::keepsData))
         .map(Task::getNodeId).findFirst();
+  }
+
+  private static boolean wasRejectedByNode(Task task) {
+    return task.getStatus().getState() == TaskState.REJECTED && !TaskReason.of(task).is(ReasonCode.REJECTED_BY_MANAGER);
   }
 
   private static boolean keepsData(Mount mount) {

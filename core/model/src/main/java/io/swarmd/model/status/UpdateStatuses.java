@@ -5,7 +5,6 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
-import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.history.LastGoodVersion;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.reason.UpdateReason;
@@ -14,7 +13,6 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateOutcome;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /** What a service's last update adds to its status. Pure. */
@@ -67,32 +65,29 @@ final class UpdateStatuses {
   /** Whether trouble since this time began with an update of the tasks, which a rollback would undo. */
   static boolean isToBlame(Service service, Instant since) {
     UpdateStatus update = service.getUpdateStatus();
-    return isRecent(UpdateOutcome.of(service), update, since) && beganBefore(update, since) && service.hasPreviousSpec()
-        && !differsOnlyByRestarts(service.getPreviousSpec(), service.getSpec());
+    return isRecent(service, since) && since.plus(START_TOLERANCE).isAfter(WireTime.instant(update.getStartedAt()))
+        && service.hasPreviousSpec() && !differsOnlyByRestarts(service.getPreviousSpec(), service.getSpec());
   }
 
   /** As {@link #isToBlame}, for an update after which the service has only been restarted. */
   static boolean isToBlameDespiteRestarts(ServiceStatuses.Input input, Instant since) {
     Service service = input.service();
-    List<ServiceVersion> versions =
-        UnreadableRecordException.skipping(() -> ServiceHistory.of(service, input.history())).orElse(List.of());
-    List<UpdateStatus> updates = versions.reversed().stream()
-        .takeWhile(version -> differsOnlyByRestarts(version.getSpec(), service.getSpec()))
-        .map(ServiceVersion::getUpdate).toList();
-    return updates.size() > 1 && updates.size() < versions.size() && beganBefore(updates.getLast(), since)
-        && updates.stream().allMatch(update -> isRecent(UpdateOutcome.of(update), update, since));
+    if (!isRecent(service, since) || !differsOnlyByRestarts(service.getPreviousSpec(), service.getSpec())) {
+      return false;
+    }
+    return UnreadableRecordException.skipping(() -> ServiceHistory.beforeLastChange(service, input.history())).filter(version -> {
+      UpdateStatus update = version.getUpdate();
+      Instant firstFailure = UpdateOutcome.of(update).isStuck() ? WireTime.instant(update.getStartedAt()) : since;
+      return firstFailure.isBefore(WireTime.instant(version.getSince()).plus(AFTERMATH));
+    }).isPresent();
   }
 
-  private static boolean isRecent(UpdateOutcome outcome, UpdateStatus update, Instant since) {
-    return switch (outcome) {
+  private static boolean isRecent(Service service, Instant since) {
+    return switch (UpdateOutcome.of(service)) {
       case IN_PROGRESS, AWAITING_PROMOTION, FAILED -> true;
-      case COMPLETED -> since.isBefore(WireTime.instant(update.getCompletedAt()).plus(AFTERMATH));
+      case COMPLETED -> since.isBefore(WireTime.instant(service.getUpdateStatus().getCompletedAt()).plus(AFTERMATH));
       default -> false;
     };
-  }
-
-  private static boolean beganBefore(UpdateStatus update, Instant since) {
-    return since.plus(START_TOLERANCE).isAfter(WireTime.instant(update.getStartedAt()));
   }
 
   private static boolean differsOnlyByRestarts(ServiceSpec one, ServiceSpec other) {

@@ -70,10 +70,11 @@ final class Leadership {
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 
-  /** Simulated tasks have no programs, so each command succeeds at once. */
+  /** Simulated tasks have no programs, so each command ends at once, and only {@code false} fails. */
   private CompletableFuture<CommandEnd> runCommand(String taskId, String job, TaskCommand command) {
     observer.commandRuns(taskId, job);
-    return CompletableFuture.completedFuture(CommandEnd.newBuilder().setExitCode(0).build());
+    int code = command.getWordsList().contains("false") ? 1 : 0;
+    return CompletableFuture.completedFuture(CommandEnd.newBuilder().setExitCode(code).build());
   }
 
   StatusSource statuses() {

@@ -156,6 +156,10 @@ public final class SimulatedManager {
         now.stacks().service(new ManagerContext(now.process(), now.stacks().store(), members, Runnable::run)));
   }
 
+  public Optional<StacksFeature> stacksFeature() {
+    return running.map(Running::stacks);
+  }
+
   /** Sets what nodes respond when a deploy checks their tasks. */
   public void setTaskProbes(TaskProbes nodes) {
     probes = nodes;

@@ -12,7 +12,7 @@ import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.backup.SnapshotTags;
-import io.swarmd.simulation.machine.SlotData;
+import io.swarmd.simulation.machine.MachineVolumes;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups.Data;
 import io.swarmd.store.home.Homes;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Backs up the machines' volumes, and checks that the last good backup of all data exists. */
-final class BackupLedger implements SimulatedVolumeBackups.Disks {
+final class BackupLedger extends MachineVolumes {
   static final BackupTarget TARGET = BackupTarget.newBuilder().setName("offsite").build();
   private static final String VOLUME = App.DATABASE.volume();
 
@@ -38,6 +38,7 @@ final class BackupLedger implements SimulatedVolumeBackups.Disks {
   private final Set<String> shrunken = new HashSet<>();
 
   BackupLedger(Environment environment, DataSwarm swarm, Set<Protection> disabled, Consumer<VolumeRun> afterStep) {
+    super(swarm::node);
     this.swarm = swarm;
     this.disabled = disabled;
     this.steps = new SimulatedVolumeBackups(environment, this, Duration.ofSeconds(2));
@@ -101,29 +102,6 @@ final class BackupLedger implements SimulatedVolumeBackups.Disks {
     if (!steps.snapshots(TARGET).containsAll(lastGood.values())) {
       throw new AssertionError("the last good backup is gone");
     }
-  }
-
-  @Override
-  public Optional<Data> read(String nodeId, String volume) {
-    SlotData disk = swarm.disk(nodeId);
-    return disk.exists(volume) ? Optional.of(new Data(disk.all().get(volume), disk.read(volume))) : Optional.empty();
-  }
-
-  @Override
-  public void write(String nodeId, String volume, Data data) {
-    remove(nodeId, volume);
-    swarm.disk(nodeId).put(volume, data.content());
-    data.stamp().ifPresent(stamp -> swarm.disk(nodeId).write(volume, stamp));
-  }
-
-  @Override
-  public void remove(String nodeId, String volume) {
-    swarm.disk(nodeId).remove(volume);
-  }
-
-  @Override
-  public boolean isInUse(String nodeId, String volume) {
-    return swarm.node(nodeId).machine().uses(volume);
   }
 
   @Override

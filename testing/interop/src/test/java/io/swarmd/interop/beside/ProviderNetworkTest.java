@@ -7,6 +7,7 @@ import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Lan;
 import io.swarmd.testtools.engine.Machine;
@@ -132,10 +133,19 @@ class ProviderNetworkTest {
     assertIsolated("web", "docker_gwbridge");
     assertIsolated("alone", "bridge");
     await().atMost(Swarm.PATIENCE).untilAsserted(() ->
-        assertThat(machines.swarm().nodes("m1").getFirst().getDescription().getNetwork().getFaultsList())
-            .extracting(NetworkFault::getCode).contains(NetworkFault.Code.ENGINE_RULES_MISSING));
+        assertThat(faults()).extracting(NetworkFault::getNextStep).contains(NextStep.RESTART_ENGINE.text()));
 
     create("later", "--network=six");
     awaitResponse(() -> call("later", machines.ipv4(machines.client()), 80), machines.ipv4(host));
+
+    engine.stop();
+    engine.start();
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(faults()).noneMatch(fault -> fault.getCode() == NetworkFault.Code.ENGINE_RULES_MISSING));
+    assertPortsAnswer();
+  }
+
+  private List<NetworkFault> faults() {
+    return machines.swarm().nodes("m1").getFirst().getDescription().getNetwork().getFaultsList();
   }
 }

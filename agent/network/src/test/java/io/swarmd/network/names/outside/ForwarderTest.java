@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.network.names.OtherServer;
 import io.swarmd.network.names.Replies;
 import io.swarmd.network.names.wire.Received;
@@ -106,11 +107,13 @@ class ForwarderTest {
       awaitUnresponsive(servers, List.of(dead));
       assertThat(servers.inOrder()).containsExactly(knowing.address(), dead);
       assertThat(servers.fault()).map(NetworkFault::getText).contains("no response from name server 127.0.0.1");
+      assertThat(servers.fault()).map(NetworkFault::getNextStep).contains(NextStep.CHECK_NAME_SERVERS.text());
 
       try (var _ = new OtherServer(DatagramChannel.open().bind(dead), ServerSocketChannel.open().bind(dead),
           replying(Rcode.REFUSED, 0), _ -> NOTHING)) {
         awaitUnresponsive(servers, List.of());
         assertThat(servers.inOrder()).containsExactly(dead, knowing.address());
+        assertThat(servers.fault()).isEmpty();
       }
     }
   }

@@ -1,0 +1,88 @@
+package io.swarmd.simulation.advice;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.v1.NetworkFault;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.model.node.ExecutorFailure;
+import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.store.Table;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class NodeAdviceTest extends AdvisedSwarm {
+  private void report(Consumer<NodeDescription.Builder> change) {
+    NodeDescription.Builder description = describe("w1").toBuilder();
+    change.accept(description);
+    node("w1").changeHardware(description.build());
+  }
+
+  @Test
+  void lostMachine() {
+    cluster.crash(node("w1"), true);
+    awaitAdvice(NextStep.CHECK_MACHINE, "w1");
+    awaitAdvice(NextStep.BRING_NODE_BACK, "w1");
+    cluster.start(node("w1"));
+  }
+
+  @Test
+  void hungEngine() {
+    node("w1").changeHardware(ExecutorFailure.addTo(describe("w1"), new IOException("the Engine hangs")));
+    advance(5);
+    cluster.crash(node("w1"), false);
+    awaitAdvice(NextStep.CHECK_ENGINE, "w1");
+    report(_ -> { });
+    cluster.start(node("w1"));
+  }
+
+  @Test
+  void olderNode() {
+    Node.Builder older = store().view().get(Table.NODE, "w1").orElseThrow().toBuilder();
+    older.getDescriptionBuilder().setRelease(Release.FIFTH.number()).clearVersion();
+    var _ = store().update(tx -> tx.update(Table.NODE, older.build()));
+    awaitAdvice(NextStep.UPGRADE_NODES);
+    cluster.crash(node("w1"), false);
+    cluster.start(node("w1"));
+  }
+
+  @Test
+  void stoppedManager() {
+    cluster.crash(cluster.managers().getLast());
+    awaitAdvice(NextStep.START_MANAGER);
+    cluster.start(cluster.managers().getLast());
+  }
+
+  @Test
+  void blockedPath() {
+    report(node -> node.getEngineBuilder().putLabels(NetworkLabels.BROKEN_PATHS, "manager-1=vxlan"));
+    awaitAdvice(NextStep.CHECK_PATHS);
+    report(_ -> { });
+  }
+
+  @Test
+  void overlappingNetwork() {
+    swarmctl("network create --name front --driver overlay");
+    advance(2);
+    report(node -> node.getNetworkBuilder().addRoutes("10.0.0.0/16"));
+    awaitAdvice(NextStep.CHANGE_SUBNET);
+    swarmctl("network rm front");
+    swarmctl("network create --name front --driver overlay");
+  }
+
+  @Test
+  void allProblemsOfANodeAreShown() {
+    report(node -> Stream.of(1, 3, 3).forEach(code -> node.getNetworkBuilder().addFaults(NetworkFault.newBuilder()
+        .setCodeValue(code).setText("fault " + node.getNetwork().getFaultsCount()).setNextStep("fix " + code))));
+    advance(5);
+    assertThat(status("w1").getReason()).isEqualTo("fault 0; also: fault 1; fault 2");
+    assertThat(status("w1").getNextStep()).isEqualTo("fix 1; also: fix 3");
+    assertThat(status("w1").getAlertsList()).extracting(Problem::getId).hasSize(2).doesNotHaveDuplicates();
+    report(_ -> { });
+  }
+}

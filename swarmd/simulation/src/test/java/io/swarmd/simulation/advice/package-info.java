@@ -1,0 +1,2 @@
+/** Causes each problem of a status, and follows its next step. */
+package io.swarmd.simulation.advice;
