@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.swarmd.api.Annotations;
 import io.swarmd.api.CreateConfigRequest;
 import io.swarmd.api.CreateNetworkRequest;
 import io.swarmd.api.CreateSecretRequest;
@@ -170,8 +171,8 @@ class StackDeploymentTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "ipc: 'container:db'       | services.web.ipc has an invalid value: \"container:db\" is not supported on a cluster: that "
-          + "container may run on another node",
+      "ipc: 'container:db'       | services.web.ipc is container:db, which leads to no service of this stack: add that "
+          + "container as a service, and write service:NAME",
       "cpuset: one               | services.web.cpuset has an invalid value: \"one\" is not a CPU list: write 0-3 or 0,2",
       "'deploy: {labels: {swarmd.shm-size: lots}}' | services.web.deploy.labels has an invalid label swarmd.shm-size: \"lots\" "
           + "is not a size: write 64m",
@@ -189,12 +190,63 @@ class StackDeploymentTest {
 
   @Test
   @Tag("compose-files-24")
-  void rejectsContainerNetworkMode() throws IOException {
-    String file = file("web: {image: nginx, network_mode: 'service:db'}\ndb: {image: postgres}");
+  void servicesThatShareNamespacesFormAGroup() throws IOException {
+    ServiceSpec web = deployed("""
+        web: {image: nginx, network_mode: 'service:app', hostname: www}
+        app: {image: app, network_mode: 'container:tunnel'}
+        debug: {image: gdb, pid: 'service:web'}
+        v.pn: {image: vpn, container_name: tunnel}
+        other: {image: other}""");
 
-    line.fails(file + ":2: services.web.network_mode cannot be service:db on a cluster: that container may run on another node; "
-        + "put both into one network", "stack", "deploy", "-c", file, "shop");
-    assertThat(line.control.changes).isEmpty();
+    assertThat(web.getAnnotations().getLabelsMap()).containsEntry("swarmd.network-of", "v-pn")
+        .containsEntry("swarmd.network-mode", "none");
+    assertThat(web.getTask().getNetworksList()).isEmpty();
+    assertThat(labels("swarmd.group")).containsOnlyKeys("shop_web", "shop_app", "shop_debug", "shop_v-pn")
+        .allSatisfy((_, group) -> assertThat(group).isEqualTo("v.pn"));
+    assertThat(labels("swarmd.pid-of")).isEqualTo(Map.of("shop_debug", "web"));
+    assertThat(labels("swarmd.depends-on")).containsEntry("shop_app", "v-pn:service_started");
+    assertThat(line.err).contains("services.web.hostname is ignored: it comes from service:app");
+  }
+
+  private Map<String, String> labels(String label) {
+    return created().values().stream().map(ServiceSpec::getAnnotations).filter(service -> service.containsLabels(label))
+        .collect(Collectors.toMap(Annotations::getName, service -> service.getLabelsOrThrow(label)));
+  }
+
+  private void deployFile(String text) throws IOException {
+    line.shows("stack", "deploy", "-c", Files.writeString(directory.resolve("compose.yaml"), text).toString(), "shop");
+  }
+
+  @Test
+  void followingTheWarningAboutTheSocketKeepsTheStackOnOneNode() throws IOException {
+    line.control.nodes.addAll(List.of(Node.newBuilder().setId("one").build(), Node.newBuilder().setId("two").build()));
+    String services = """
+        services:
+          proxy: {image: proxy, volumes: ['/var/run/docker.sock:/var/run/docker.sock']}
+          web: {image: nginx}
+          agent: {image: agent, deploy: {mode: global}}
+        """;
+    deployFile(services);
+    assertThat(line.err).contains("services.proxy.volumes has Docker's socket", "x-one-node: true");
+    line.control.services.clear();
+    line.control.changes.clear();
+
+    deployFile("x-one-node: true\n" + services);
+    assertThat(line.err).doesNotContain("socket");
+    assertThat(labels("swarmd.group")).isEqualTo(Map.of("shop_proxy", "shop", "shop_web", "shop"));
+  }
+
+  @Test
+  void networkLosesItsDotsAndReservesFixedAddresses() throws IOException {
+    deployFile("""
+        services: {web: {image: nginx, networks: {meet.jitsi: {ipv4_address: 172.20.0.2}}}}
+        networks: {meet.jitsi: {ipam: {config: [subnet: 172.20.0.0/24]}}}
+        """);
+
+    Annotations network = changes(CreateNetworkRequest.class).getFirst().getSpec().getAnnotations();
+    assertThat(network.getName()).isEqualTo("shop_meet-jitsi");
+    assertThat(network.getLabelsMap()).containsEntry("swarmd.reserved-addresses", "172.20.0.2");
+    assertThat(labels("swarmd.addresses")).isEqualTo(Map.of("shop_web", "172.20.0.2"));
   }
 
   @Test

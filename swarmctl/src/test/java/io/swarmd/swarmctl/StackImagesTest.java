@@ -40,6 +40,7 @@ class StackImagesTest {
           echo 'building it'
           [ ! -e broken ] ;;
         'image inspect')
+          [ "$5" != absent ] || exit 1
           [ -e "moved-$5" ] && source="moved-$5" || source=source
           [ "$4" = '{{.Id}}' ] && printf 'sha256:%s' "$(sha256sum < "$source")" || echo linux amd64 ;;
         tag*) ;;
@@ -282,8 +283,10 @@ class StackImagesTest {
     assertThat(image(deploy(file("image: nginx\nbuild: ./missing")))).as("only the file is here")
         .isEqualTo("nginx:latest@sha256:1");
     assertThat(line.err).startsWith("Warning: service web gets the published image nginx, as there is nothing to build in ");
+    assertThat(image(deploy(file("image: absent\nbuild: .\npull_policy: never")))).startsWith("shop-web:");
     Files.writeString(directory.resolve("broken"), "");
     assertThat(image(deploy(file("image: nginx\npull_policy: never")))).startsWith("shop-web:");
+    assertThat(image(deploy(file("image: nginx\nbuild: .\npull_policy: never")))).as("not built").startsWith("shop-web:");
     String file = file("image: nginx\npull_policy: build");
     line.fails(file + ":4: services.web.pull_policy is build, but the service has no build context: add build: DIRECTORY",
         "stack", "deploy", "-c", file, "shop");

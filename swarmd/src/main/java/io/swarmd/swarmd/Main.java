@@ -2,6 +2,7 @@ package io.swarmd.swarmd;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.swarmd.agent.docker.DockerSocket;
 import io.swarmd.agent.exec.MachineDescription;
 import io.swarmd.agent.system.OsRelease;
 import io.swarmd.dockerapi.EngineApi;
@@ -184,7 +185,8 @@ public final class Main {
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
     try (WebUiLauncher page = WebUiLauncher.of(options); SwarmMode swarm = SwarmMode.start(arguments, options.stateDirectory);
         EngineApi api = EngineApi.start(options.engineApi.listeners(), RunningProgram.describe(ProgramVersion.TEXT, options),
-        swarm, LocalEngine.at(options::engineAddress))) {
+        swarm, LocalEngine.at(options::engineAddress)
+            .redirectingSocketTo(options.engineApi.socket().filter(DockerSocket::persistent).map(DockerSocket::path)))) {
       page.show(() -> swarm.standing().managers());
       Thread stop = new Thread(() -> {
         api.close();

@@ -49,6 +49,11 @@ public final class ExitFailure extends RuntimeException {
     return new ExitFailure(ReasonCode.OUT_OF_MEMORY, message, status);
   }
 
+  /** The end of a task that has to start again in the new namespace of another service. */
+  public static ExitFailure ownerStopped(ContainerStatus status, String owner) {
+    return new ExitFailure(ReasonCode.OWNER_STOPPED, "stopped with " + owner + ", whose namespace it shares", status);
+  }
+
   public ReasonCode code() {
     return code;
   }

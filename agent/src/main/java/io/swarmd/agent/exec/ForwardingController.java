@@ -45,6 +45,11 @@ public abstract class ForwardingController implements TaskController {
   }
 
   @Override
+  public boolean detectsShutdown() {
+    return controller.detectsShutdown();
+  }
+
+  @Override
   public boolean canCheckRunning() {
     return controller.canCheckRunning();
   }

@@ -54,6 +54,11 @@ public interface TaskController {
     return false;
   }
 
+  /** False if a shutdown of the machine can stop the task before the agent, and look like a successful exit. */
+  default boolean detectsShutdown() {
+    return true;
+  }
+
   /** Looks whether the task runs now. It is called while {@link #awaitEnd} waits, which may learn of an exit much later. */
   default CompletableFuture<Boolean> checkRunning() {
     return CompletableFuture.completedFuture(true);

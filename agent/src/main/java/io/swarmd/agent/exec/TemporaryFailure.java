@@ -1,6 +1,7 @@
 package io.swarmd.agent.exec;
 
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 
 /** A failure that may pass. The task keeps its state and shows the error, and the call is repeated. */
 public final class TemporaryFailure extends RuntimeException {
@@ -24,6 +25,10 @@ public final class TemporaryFailure extends RuntimeException {
   /** The task must not start on the data that the node has now. */
   public static TemporaryFailure wrongData(String why) {
     return new TemporaryFailure(ReasonCode.WRONG_DATA, ReasonCode.WRONG_DATA + why);
+  }
+
+  public static TemporaryFailure waitsFor(String what) {
+    return new TemporaryFailure(ReasonCode.WAITING, TaskReason.waitsFor(what).text());
   }
 
   public ReasonCode code() {

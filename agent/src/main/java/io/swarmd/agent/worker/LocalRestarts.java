@@ -57,14 +57,15 @@ final class LocalRestarts {
     return RunningMessage.of(status).in(phase).writeTo(status.toBuilder()).build();
   }
 
-  /** @param error {@link TaskReason#NONE} after a success */
+  /** @param error has no text after a success */
   static TaskStatus exited(TaskStatus running, TaskReason error) {
     return error.writeTo(in(Phase.EXITED, running).toBuilder()).build();
   }
 
   /** The final status of a task that has exited. */
   static TaskStatus finalStatus(TaskStatus exited) {
-    return exited.getErr().isEmpty() ? StatusRules.moved(exited, TaskState.COMPLETE, TaskRunner.Operation.AWAIT_END.message())
+    TaskStatus complete = StatusRules.moved(exited, TaskState.COMPLETE, TaskRunner.Operation.AWAIT_END.message());
+    return exited.getErr().isEmpty() ? TaskReason.of(exited).writeTo(complete.toBuilder()).build()
         : StatusRules.ended(in(Phase.SERVING, exited), TaskReason.of(exited));
   }
 

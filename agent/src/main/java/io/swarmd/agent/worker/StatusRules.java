@@ -46,6 +46,10 @@ final class StatusRules {
 
   /** The status of a task that cannot continue: rejected if it never began to start, else failed. */
   static TaskStatus ended(TaskStatus before, TaskReason error) {
+    if (error.is(ReasonCode.OWNER_STOPPED)) {
+      // It must not count as a crash, or against an update.
+      return error.writeTo(before.toBuilder()).setState(TaskState.SHUTDOWN).build();
+    }
     boolean begun = before.getState().getNumber() >= TaskState.STARTING.getNumber();
     return error.writeTo(before.toBuilder()).setState(begun ? TaskState.FAILED : TaskState.REJECTED).build();
   }

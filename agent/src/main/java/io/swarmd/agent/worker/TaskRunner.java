@@ -10,7 +10,9 @@ import io.swarmd.loop.Timer;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.RunningMessage.Phase;
 import io.swarmd.model.reason.TaskReason;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.restart.RestartHistory;
+import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -52,6 +54,7 @@ final class TaskRunner {
   private final WorkerContext context;
   private final TaskController controller;
   private final SurvivalCheck survival;
+  private final boolean seesWholeRun;
   private Task task;
   private Optional<CompletableFuture<Void>> call = Optional.empty();
   private Timer retry = () -> {};
@@ -64,6 +67,7 @@ final class TaskRunner {
     this.controller = controller;
     this.context = context;
     this.survival = new SurvivalCheck(controller, context, this::confirmSurvival);
+    this.seesWholeRun = !TaskStates.mayHaveOutput(task);
     this.restarts = LocalRestarts.history(task);
     controller.onProgress((reason, text) -> context.loop().execute(() -> progress(reason, text)));
     controller.onServing(serving -> context.loop().execute(() -> setServing(serving)));
@@ -206,13 +210,18 @@ final class TaskRunner {
       return failed(operation, failure);
     }
     settle(switch (operation) {
-      case AWAIT_END -> LocalRestarts.exited(task.getStatus(), TaskReason.NONE);
+      case AWAIT_END -> LocalRestarts.exited(task.getStatus(), hasCompleted() ? Completion.CONFIRMED : TaskReason.NONE);
       case RESTART -> LocalRestarts.in(Phase.SERVING, task.getStatus()).toBuilder().clearErr().clearReason().build();
       case START -> StatusRules.moved(task.getStatus(), operation.success(), operation.message()).toBuilder()
           .setMonitored(task.hasMonitor() && controller.canCheckRunning()).build();
       default -> StatusRules.moved(task.getStatus(), operation.success(), operation.message());
     }, Optional.empty());
     return true;
+  }
+
+  /** A task that outlived an agent may be a server that was stopped with its machine. */
+  private boolean hasCompleted() {
+    return seesWholeRun && ServiceOption.MAY_COMPLETE.isOn(task.getServiceAnnotations()) && controller.detectsShutdown();
   }
 
   private boolean failed(Operation operation, Throwable failure) {

@@ -16,9 +16,11 @@ import io.swarmd.agent.database.MemoryTaskDatabase;
 import io.swarmd.agent.database.TaskDatabase;
 import io.swarmd.agent.exec.ExitFailure;
 import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.api.Annotations;
 import io.swarmd.api.AssignmentsMessage;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.ContainerStatus;
+import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.Task;
@@ -27,6 +29,9 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.restart.Completion;
+import io.swarmd.model.restart.RestartHistory;
+import io.swarmd.model.service.ServiceOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -83,6 +88,28 @@ class WorkerTest {
     executor.succeed("awaitEnd a");
     apply(complete("1", assigned("a")));
     expect("a", TaskState.COMPLETE, "finished", "");
+  }
+
+  @Test
+  void completionIsConfirmedOnlyForARunThatThisAgentStarted() {
+    Annotations labels = Annotations.newBuilder().putLabels(ServiceOption.MAY_COMPLETE.label(), "true").build();
+    List.of("seed", "rebooted", "plain").forEach(id -> executor.succeed("awaitEnd " + id));
+    apply(complete("1", assigned("seed").toBuilder().setServiceAnnotations(labels).build(), assigned("plain"),
+        task("rebooted", TaskState.RUNNING, TaskState.RUNNING).toBuilder().setServiceAnnotations(labels).build()));
+
+    assertThat(List.of("seed", "rebooted", "plain")).allMatch(id -> last(id).getState() == TaskState.COMPLETE)
+        .filteredOn(id -> Completion.isConfirmed(last(id))).containsExactly("seed");
+  }
+
+  @Test
+  void taskThatStopsWithItsOwnerHasNotFailedAndIsAlwaysReplaced() {
+    executor.fail("awaitEnd a", ExitFailure.ownerStopped(ContainerStatus.getDefaultInstance(), "vpn"));
+    Task.Builder task = assigned("a").toBuilder();
+    task.getSpecBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
+    apply(complete("1", task.build()));
+
+    expect("a", TaskState.SHUTDOWN, "started", "stopped with vpn, whose namespace it shares");
+    assertThat(RestartHistory.NONE.allowsRestartOf(task.setStatus(last("a")).build())).isTrue();
   }
 
   @Test

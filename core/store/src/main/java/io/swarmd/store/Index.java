@@ -24,6 +24,7 @@ import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.TraefikLabels;
@@ -92,6 +93,8 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final Index<Service> SERVICE_BY_STACK = new Index<>(Table.SERVICE, "stack",
       s -> unlessEmpty(Stack.of(s.getSpec().getAnnotations())));
 
+  public static final Index<Service> SERVICE_BY_GROUP = new Index<>(Table.SERVICE, "group",
+      s -> unlessEmpty(PlacementGroup.key(s.getSpec().getAnnotations()).orElse("")));
   /** The one key of {@link #SERVICE_BY_ROUTE}. */
   public static final String ROUTED = "routed";
   /** Services with routes, also those in Traefik's labels. Others have no key. */
@@ -152,7 +155,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
       FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE,
-      SERVICE_BY_STACK,
+      SERVICE_BY_STACK, SERVICE_BY_GROUP,
       SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET, SERVICE_BY_MOUNT, TASK_BY_WRITABLE_MOUNT,
       SERVICE_BY_VOLUME_PATTERN, HOME_BY_VOLUME_PATTERN, HOME_BY_NODE, LEAVING_TASK_BY_SERVICE);
 

@@ -7,13 +7,16 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.TaskRole;
+import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -30,7 +33,8 @@ record TaskSearch(StoreView view) {
    * @throws StatusRuntimeException if none or several match
    */
   Task find(String reference) {
-    return only(reference, named(reference));
+    List<Task> named = named(reference);
+    return only(reference, named.isEmpty() ? byContainerName(reference) : named);
   }
 
   /**
@@ -38,7 +42,17 @@ record TaskSearch(StoreView view) {
    */
   Task findIncludingSlots(String reference) {
     List<Task> named = named(reference);
-    return only(reference, named.isEmpty() ? bySlot(reference) : named);
+    List<Task> found = named.isEmpty() ? bySlot(reference) : named;
+    return only(reference, found.isEmpty() ? byContainerName(reference) : found);
+  }
+
+  /** One task for each service with this {@code container_name}: the one that runs, or else the last that did. */
+  private List<Task> byContainerName(String name) {
+    return view.all(Table.SERVICE).stream()
+        .filter(service -> ServiceOption.CONTAINER_NAME.value(service.getSpec().getAnnotations()).equals(Optional.of(name)))
+        .flatMap(service -> view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+            .filter(task -> !container(task).isEmpty() && TaskRole.of(service, task).getsTraffic())
+            .max(Comparator.comparing(TaskStates::onAgent).thenComparing(TaskTime.FIRST_MADE_FIRST)).stream()).toList();
   }
 
   private List<Task> named(String reference) {

@@ -7,8 +7,11 @@ import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
 import io.swarmd.model.reason.RunningMessage;
+import io.swarmd.model.restart.Completion;
+import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import java.time.Duration;
@@ -37,11 +40,19 @@ public final class TaskReports implements WriteRule<TaskStatus> {
   @Override
   public boolean write(Transaction transaction, String taskId, TaskStatus reported) {
     Optional<Task> stored = transaction.get(Table.TASK, taskId);
-    stored.ifPresent(task -> next(task, reported, leaderNodeId, environment.now()).ifPresent(status -> {
+    Instant now = environment.now();
+    stored.ifPresent(task -> next(task, current(reported, task, transaction), leaderNodeId, now).ifPresent(status -> {
       transaction.update(Table.TASK, task.toBuilder().setStatus(status).build());
       measure(task, reported);
     }));
     return stored.isPresent();
+  }
+
+  /** A node knows only the labels that the service had when the task was created. */
+  private static TaskStatus current(TaskStatus reported, Task task, StoreView view) {
+    return Completion.isConfirmed(reported) && view.get(Table.SERVICE, task.getServiceId())
+        .filter(service -> ServiceOption.MAY_COMPLETE.isOn(service.getSpec())).isEmpty()
+        ? reported.toBuilder().clearReason().build() : reported;
   }
 
   /**

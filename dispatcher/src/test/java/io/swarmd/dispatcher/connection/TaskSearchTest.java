@@ -112,4 +112,13 @@ class TaskSearchTest {
     assertThat(List.of(placed("web"), placed("web.1"), placed("web.2"))).containsOnly("new");
     assertThatThrownBy(() -> placed("web.3")).hasMessageContaining("not found");
   }
+
+  @Test
+  void findsRunningTaskByContainerName() {
+    Service.Builder web = service("s1", "web").toBuilder();
+    web.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.container-name", "site");
+    store.commit(web.build(), task("t1", 1, "n1", TaskState.RUNNING, "c1"), task("t2", 1, "n1", TaskState.FAILED, "c2"));
+
+    assertThat(List.of(found("site"), placed("site"))).containsOnly("t1");
+  }
 }

@@ -100,6 +100,7 @@ final class Allocation {
     Subject subject = new Subject(Kind.SERVICE, service.getId());
     book.hostPorts(service.getId(), StoredClaims.hostPorts(service))
         .forEach(freed -> reconsiderAll(Lack.anyPort(freed.protocol())));
+    fixAddresses(service.getId(), StoredClaims.fixedAddresses(service));
     release(subject, StoredClaims.of(service));
     settledServices.remove(service.getId());
     reconsider(subject);
@@ -234,7 +235,13 @@ final class Allocation {
     return changes;
   }
 
+  private void fixAddresses(String serviceId, List<Claim> wanted) {
+    book.fixAddresses(serviceId, wanted).stream().filter(claim -> !wanted.contains(claim))
+        .forEach(freed -> Lack.relievedBy(freed).forEach(this::reconsiderAll));
+  }
+
   private void forgetService(String id) {
+    fixAddresses(id, List.of());
     settledServices.remove(id);
     book.hostPorts(id, Set.of()).forEach(freed -> reconsiderAll(Lack.anyPort(freed.protocol())));
   }

@@ -10,12 +10,15 @@ import static io.swarmd.allocator.Samples.task;
 import static io.swarmd.allocator.Samples.vip;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Annotations;
+import io.swarmd.api.Network;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.store.Outcome;
 import io.swarmd.store.Table;
 import java.time.Duration;
@@ -178,5 +181,22 @@ class TaskAllocationTest extends AllocatorFixture {
 
     cluster.delete(Table.RESOURCE, Policy.ID).settle();
     assertThat(cluster.state().all(Table.TASK)).filteredOn(task -> task.getStatus().getState() == TaskState.NEW).hasSize(50);
+  }
+
+  @Test
+  void fixedAddressIsKeptFreeAndPassesToTheNextTaskWhenTheFirstHasEnded() {
+    Network.Builder network = network("n", "10.5.0.0/24").toBuilder();
+    network.getSpecBuilder().getAnnotationsBuilder().putLabels(FixedAddresses.RESERVED_LABEL, "10.5.0.2");
+    Service.Builder dns = service("s", vip(), "n").toBuilder();
+    Annotations labels = dns.getSpecBuilder().getAnnotationsBuilder().putLabels(FixedAddresses.LABEL, "10.5.0.3").build();
+    cluster.put(Table.NETWORK, network.build()).put(Table.SERVICE, dns.build()).settle();
+    assertThat(vipOf("s")).isEqualTo("10.5.0.4/24");
+
+    cluster.put(Table.TASK, task("old", "s", "n").toBuilder().setServiceAnnotations(labels).build()).settle();
+    cluster.put(Table.TASK, task("new", "s", "n").toBuilder().setServiceAnnotations(labels).build()).settle();
+    assertThat(task1("new").getStatus().getErr()).startsWith("waits for address 10.5.0.3");
+
+    cluster.put(Table.TASK, moved(task1("old"), TaskState.SHUTDOWN, "")).settle();
+    assertThat(task1("new").getNetworks(0).getAddressesList()).containsExactly("10.5.0.3/24");
   }
 }

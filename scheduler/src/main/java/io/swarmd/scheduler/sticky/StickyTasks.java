@@ -6,11 +6,13 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.volume.Volumes;
@@ -18,6 +20,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.home.GroupNodes;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.ordered.Multimaps;
 import java.util.ArrayList;
@@ -30,8 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The tasks that wait for a node and have a sticky slot, or mount something that may have a home. Each is decided when it is
- * added, and again when its slot, a home or a node that it depends on has changed.
+ * The tasks that wait for a node and have a sticky slot or a placement group, or mount something that may have a home. Each is
+ * decided when it is added, and again when its slot, its group, a home or a node that it depends on has changed.
  */
 public final class StickyTasks {
 
@@ -68,6 +71,9 @@ public final class StickyTasks {
     record Wait(Optional<TaskReason> error) implements Next {}
   }
 
+  /** A dependency of all tasks in placement groups. */
+  private static final String ANY_GROUP = "/";
+
   private final Hosts hosts;
   private final Volumes volumes;
   /** Of sticky services only. */
@@ -80,6 +86,8 @@ public final class StickyTasks {
   private final Map<String, Set<String>> dependents = new HashMap<>();
   private final Set<String> changed = new LinkedHashSet<>();
   private long position;
+  /** The state of the last decisions. */
+  private StoreView decidedOn;
   private long volumePosition;
 
   public StickyTasks(Hosts hosts, Volumes volumes) {
@@ -89,6 +97,12 @@ public final class StickyTasks {
 
   /** Call this with every change. */
   public void update(Change<?> change) {
+    if (dependents.containsKey(ANY_GROUP)) {
+      GroupNodes.keyOf(change).ifPresent(this::touch);
+      if (GroupNodes.mayMoveAny(change)) {
+        touch(ANY_GROUP);
+      }
+    }
     switch (change.object()) {
       case Service service -> {
         setMode(service.getId(), change instanceof Change.Deleted<?> ? Sticky.OFF : Sticky.of(service.getSpec()));
@@ -136,8 +150,8 @@ public final class StickyTasks {
 
   /** Adds the task if it may have data on a node, and returns whether it did. A volume may get its home while the task waits. */
   public boolean add(Task task, StoreView view) {
-    if (!modes.containsKey(task.getServiceId())
-        && (Homes.mountedBy(task).isEmpty() || view.get(Table.SERVICE, task.getServiceId()).isEmpty())) {
+    boolean isFree = Homes.mountedBy(task).isEmpty() && PlacementGroup.key(task).isEmpty();
+    if (!modes.containsKey(task.getServiceId()) && (isFree || view.get(Table.SERVICE, task.getServiceId()).isEmpty())) {
       return false;
     }
     tasks.put(task.getId(), task);
@@ -155,7 +169,7 @@ public final class StickyTasks {
     }
     boolean wasSticky = Sticky.of(task.getServiceAnnotations()) != Sticky.OFF
         || view.get(Table.RESOURCE, slotOf(task)).isPresent() || !Homes.of(task, view).isEmpty();
-    return wasSticky ? Optional.empty() : Optional.of(task);
+    return wasSticky || PlacementGroup.key(task).isPresent() ? Optional.empty() : Optional.of(task);
   }
 
   public void remove(String taskId) {
@@ -178,6 +192,7 @@ public final class StickyTasks {
           some -> some.forEach(one -> touch(one.host().id())),
           () -> changed.addAll(tasks.keySet()));
     }
+    decidedOn = view;
     position = hosts.position();
     volumePosition = volumes.position();
     List<Decided> all = new ArrayList<>(changed.size());
@@ -190,6 +205,7 @@ public final class StickyTasks {
       decided.put(taskId, decision);
       Set<String> keys = data.dependencies();
       keys.addAll(List.of(task.getServiceId(), decision.destination().nodeId()));
+      PlacementGroup.key(task).ifPresent(group -> keys.addAll(List.of(group, ANY_GROUP)));
       keys.remove("");
       dependencies.put(taskId, keys);
       keys.forEach(key -> dependents.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(taskId));
@@ -202,7 +218,8 @@ public final class StickyTasks {
   /** Call right before placing the task: other tasks may have filled its node since the decision. */
   public Next next(Decided decision, Optional<Team> team) {
     return switch (decision.destination()) {
-      case Destination.Anywhere _, Destination.Away _ -> new Next.AnyNode();
+      case Destination.Anywhere _ -> nodeForGroup(decision.task(), team).<Next>map(Next.On::new).orElseGet(Next.AnyNode::new);
+      case Destination.Away _ -> new Next.AnyNode();
       case Destination.Absent absent -> new Next.Wait(Optional.of(absent.error()));
       // Every update passes through this, and clients would show an error as a failure.
       case Destination.Occupied _ -> new Next.Wait(Optional.of(TaskReason.NONE));
@@ -211,6 +228,15 @@ public final class StickyTasks {
         return error.isEmpty() ? new Next.On(host) : new Next.Wait(error);
       }).map(Next.class::cast).orElse(new Next.Wait(Optional.empty()));
     };
+  }
+
+  /** If several members choose at once, the guard lets only the first write pass. */
+  private Optional<Host> nodeForGroup(Task task, Optional<Team> team) {
+    return PlacementGroup.key(task).flatMap(key -> {
+      Filters filters = Filters.of(task, volumes, team);
+      return new GroupNodes(key, decidedOn)
+          .choose(node -> hosts.find(node.getId()).filter(host -> host.present() && filters.firstFailed(host) < 0).isPresent());
+    }).flatMap(node -> hosts.find(node.getId()));
   }
 
   private void forgetDecision(String taskId) {

@@ -6,8 +6,10 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.sticky.DataHome;
@@ -23,6 +25,7 @@ import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.home.GroupNodes;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.PinnedVolume;
 import java.util.ArrayList;
@@ -46,6 +49,7 @@ final class TaskData {
   private final Collection<Task> slot;
   private final List<VolumeHome> volumes;
   private final Optional<SlotHome> slotHome;
+  private final Optional<GroupNodes> group;
   /** The homes that have a node. */
   private final List<DataHome> homes = new ArrayList<>();
 
@@ -53,6 +57,7 @@ final class TaskData {
     this.task = task;
     this.mode = mode;
     this.view = view;
+    this.group = PlacementGroup.key(task).map(key -> new GroupNodes(key, view));
     this.volumes = Homes.of(task, view);
     this.slot = mode == Sticky.OFF ? List.of()
         : view.find(Index.TASK_BY_SLOT, Index.slotKey(task.getServiceId(), task.getSlot(), ""));
@@ -99,8 +104,38 @@ final class TaskData {
         .orElseGet(this::unlessHeld);
   }
 
+  /** Nodes find the owner by its name alone. The group ensures that it belongs to the same stack. */
+  private Optional<String> missingOwner() {
+    return group.flatMap(nodes ->
+        SharedNamespace.owners(task.getServiceAnnotations()).stream().filter(owner -> !nodes.hasMember(owner)).findFirst());
+  }
+
+  /** For a task without data of its own. */
+  private Destination withGroup() {
+    Optional<String> target = group.flatMap(GroupNodes::current);
+    if (target.isEmpty()) {
+      return new Destination.Anywhere();
+    }
+    Optional<DataHome> home = group.flatMap(GroupNodes::home);
+    Optional<Node> node = node(target.get());
+    String because = (home.isPresent() ? "has the data of" : "runs") + " group " + groupName();
+    return NodeFitness.losesTasks(node)
+        ? new Destination.Absent(target.get(), Destination.waitsFor(
+            NodeName.of(node, home.map(DataHome::nodeName).orElse(target.get())), because, unavailableReason(node)))
+        : new Destination.Home(target.get(), because, Optional.empty());
+  }
+
+  private String groupName() {
+    return PlacementGroup.name(task.getServiceAnnotations());
+  }
+
   private Destination unlessHeld() {
-    Destination free = homes.isEmpty() ? new Destination.Anywhere() : fromHomes();
+    Optional<String> owner = missingOwner();
+    if (owner.isPresent()) {
+      return new Destination.Absent("", TaskReason.waitsFor(owner.get() + ", whose namespace it shares: group " + groupName()
+          + " has no such service").blockedByService(owner.get()));
+    }
+    Destination free = homes.isEmpty() ? withGroup() : fromHomes();
     return free instanceof Destination.Absent ? free : blockingTask(free)
         .<Destination>map(other -> new Destination.Occupied(other.getNodeId(), other.getId())).orElse(free);
   }

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.access.QuotaUse;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -79,19 +80,19 @@ final class WaitingReasons {
         .setText("its networks and ports are not allocated yet" + (error.isEmpty() ? "" : ": " + error)).build();
   }
 
-  /** Empty for tasks that have neither a sticky slot nor a volume with a home. */
+  /** Empty for tasks that have no sticky slot, volume with a home or placement group. */
   private Optional<WaitingTask> withData(Task task) {
     Sticky mode = Destination.mode(task, view);
     boolean hasVolumes = !Homes.of(task, view).isEmpty();
-    if (mode == Sticky.OFF && (!hasVolumes || !task.getNodeId().isEmpty())) {
+    if (mode == Sticky.OFF && ((!hasVolumes && PlacementGroup.key(task).isEmpty()) || !task.getNodeId().isEmpty())) {
       return Optional.empty();
     }
     return Optional.of(switch (Destination.of(task, mode, view)) {
       case Destination.Anywhere anywhere -> unplaced(mode.in(task));
       case Destination.Away away -> unplaced(mode.in(task));
-      case Destination.Absent absent -> withoutItsNode(absent.error().text(), hasVolumes);
+      case Destination.Absent absent -> withoutItsNode(absent.error().text(), hasVolumes, mode);
       case Destination.Home home -> home.rejectionReason(task, hosts().find(home.nodeId()).orElseThrow(), volumes(),
-          Teams.of(task, view)).map(error -> withoutItsNode(error.text(), hasVolumes)).orElseGet(() -> withNode(task));
+          Teams.of(task, view)).map(error -> withoutItsNode(error.text(), hasVolumes, mode)).orElseGet(() -> withNode(task));
       case Destination.Occupied old -> blockedBy(old);
     });
   }
@@ -104,7 +105,10 @@ final class WaitingReasons {
         + (copies ? " to copy its volumes to " + node : " to stop on " + node + ", as both would write the same data")).build();
   }
 
-  private static WaitingTask withoutItsNode(String error, boolean hasVolumes) {
+  private static WaitingTask withoutItsNode(String error, boolean hasVolumes, Sticky mode) {
+    if (!hasVolumes && mode == Sticky.OFF) {
+      return WaitingTask.newBuilder().setText(error).build();
+    }
     return WaitingTask.newBuilder().setText(error).setHint(hasVolumes
         ? "swarmctl volume ls shows which nodes have the volume; volume home chooses one, and volume forget lets it start empty"
         : "swarmctl service forget starts a slot on another node, without its data; service home chooses the node").build();

@@ -12,6 +12,7 @@ import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.swarmctl.command.CommandException;
@@ -37,6 +38,7 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   private static final List<Map.Entry<String, String>> ATTRIBUTES = List.of(
       Map.entry("expanding env", "environment"), Map.entry("expanding hostname", "hostname"),
       Map.entry("update config", "deploy.update_config"), Map.entry("update-", "deploy.update_config"),
+      Map.entry("fixed address", "networks"), Map.entry(SharedNamespace.NETWORK.label(), "network_mode"),
       Map.entry("would corrupt", "volumes"), Map.entry(": label " + BackupLabels.SCHEDULE, "volumes"),
       Map.entry("label ", "deploy.labels"), Map.entry("constraint", "deploy.placement"), Map.entry("port '", "ports"),
       Map.entry("port published", "ports"), Map.entry("mount", "volumes"), Map.entry("secret references", "secrets"),
@@ -45,13 +47,15 @@ record DeployCheck(Project project, StackSpecs wanted, StoredStack stored, List<
   /** Checks that external objects exist, and that no service changes its mode. */
   void checkStored() {
     project.networks().forEach((key, network) -> {
-      if (network.external() && !stored.networks.containsKey(network.name())) {
-        problems.add(project.problem("is external, but there is no network " + network.name()
-            + ": create it first with swarmctl network create --driver overlay --name " + network.name(), "networks", key));
+      String name = StackSpecs.name(network);
+      if (network.external() && !stored.networks.containsKey(name)) {
+        problems.add(project.problem("is external, but there is no network " + name
+            + ": create it first with swarmctl network create --driver overlay --name " + name, "networks", key));
       }
     });
     project.services().values().forEach(service -> service.networking().networkMode()
-        .filter(mode -> !mode.equals("none") && !stored.networks.containsKey(mode)).ifPresent(mode -> problems.add(
+        .filter(mode -> !mode.equals("none") && !GroupLabels.isShared(mode) && !stored.networks.containsKey(mode))
+        .ifPresent(mode -> problems.add(
             project.problem("is " + mode + ", which this cluster does not have", "services", service.name(), "network_mode"))));
     checkExternal("secrets", project.secrets(), stored.secrets);
     checkExternal("configs", project.configs(), stored.configs);

@@ -23,6 +23,7 @@ final class ExpectedDeploy {
     ProjectBinds binds = new ProjectBinds(project, wanted, nothing, _ -> isOnNode, false, Optional::empty, problems);
     binds.translate();
     FirstHealthCheck.waitFor(wanted.services);
+    ComposeDefaults.addLabels(wanted, nothing);
 
     PrepareDeployRequest.Builder request = PrepareDeployRequest.newBuilder().addAllSecrets(StoredStack.names(project.secrets()))
         .addAllConfigs(StoredStack.names(project.configs())).addAllSeeds(binds.newSeeds).setOnManager(isOnNode)

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives tasks of a Compose file unlimited time to first become healthy. Compose never stops an unhealthy container, so files
- * rarely have a start period, and a database stopped during initialization loses data. A service label enables this, because
+ * Gives tasks of a Compose file unlimited time to first become healthy. Compose never stops an unhealthy container, so start
+ * periods are often too short, and a database stopped during initialization loses data. A service label enables this, because
  * adding one replaces no task.
  */
 final class FirstHealthCheck {
@@ -37,7 +37,7 @@ final class FirstHealthCheck {
 
   static boolean isWaitedFor(ServiceSpec spec) {
     return !spec.getAnnotations().containsLabels(LABEL) && mayHaveHealthCheck(spec.getTask().getContainer())
-        && !spec.getTask().getContainer().getHealthcheck().hasStartPeriod() && !handlesUpdateFailures(spec);
+        && !handlesUpdateFailures(spec);
   }
 
   /** An image may have a check that the file does not show. A process has no image. */

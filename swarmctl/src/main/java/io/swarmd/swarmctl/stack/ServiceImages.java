@@ -180,7 +180,7 @@ final class ServiceImages {
 
   private ServiceSpec withLocal(Service service, ServiceSpec wanted, Optional<ServiceSpec> stored) {
     DockerProgram program = docker(service);
-    if (!builds && !isNeverPulled(service)) {
+    if (!builds && needsBuild(service)) {
       unbuilt.add(wanted.getAnnotations().getName());
       return stored.map(ServiceSpec::getTask).map(task ->
           DeploySpecs.withBuild(wanted, task.getContainer().getImage(), task.getPlacement().getPlatformsList())).orElse(wanted);
@@ -211,6 +211,12 @@ final class ServiceImages {
     return service.pullPolicy().filter("never"::equals).isPresent();
   }
 
+  /** With {@code pull_policy: never}, only a missing image is built, as by {@code docker compose up}. */
+  private boolean needsBuild(Service service) {
+    return !isNeverPulled(service) || (service.build().isPresent() && docker(service)
+        .query("image", "inspect", "--format", "{{.Id}}", service.image().orElse(repository(service))).isEmpty());
+  }
+
   private String repository(Service service) {
     return (project.name() + "-" + service.name()).toLowerCase(Locale.ROOT);
   }
@@ -224,7 +230,7 @@ final class ServiceImages {
     if (!building.add(service.name())) {
       throw buildError(service, "is built from itself: remove one of the additional_contexts in the cycle");
     }
-    String name = isNeverPulled(service) ? tagWithId(service, service.image().orElse(repository(service))) : build(service);
+    String name = needsBuild(service) ? build(service) : tagWithId(service, service.image().orElse(repository(service)));
     local.put(service.name(), name);
     return name;
   }

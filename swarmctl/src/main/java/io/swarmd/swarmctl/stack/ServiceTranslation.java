@@ -35,6 +35,7 @@ import io.swarmd.compose.project.Storage.FileMount;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.expansion.TaskTemplates;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
@@ -58,6 +59,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -123,7 +125,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     return project.name() + "_" + withoutDots(key);
   }
 
-  private static String withoutDots(String key) {
+  static String withoutDots(String key) {
     return key.replace('.', '-');
   }
 
@@ -134,6 +136,9 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
       warnings.add(
           project.problem(service, "is ignored, as in docker compose: the service uses the host network", "ports"));
     }
+    service.networking().networkMode().filter(GroupLabels::isShared).ifPresent(mode ->
+        Stream.of("hostname", "domainname", "dns", "dns_opt", "dns_search", "extra_hosts").filter(service.attributes()::contains)
+            .forEach(attribute -> warnings.add(project.problem(service, "is ignored: it comes from " + mode, attribute))));
     if (service.container().entrypoint().filter(List::isEmpty).isPresent() && entrypoint().isEmpty()) {
       warnings.add(
           project.problem(service, "is empty, which a cluster ignores without a command: add command", "entrypoint"));
@@ -182,6 +187,11 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     Map<String, String> given = service.deploy().labels();
     SettingLabels.of(project, service, problems).forEach((label, value) ->
         spec.getAnnotationsBuilder().putLabels(label, given.getOrDefault(label, value)));
+    spec.getAnnotationsBuilder().putAllLabels(new GroupLabels(project).of(service, problems));
+    String fixed = addresses(new TreeMap<>(service.networking().networks()).values().stream());
+    if (!fixed.isEmpty()) {
+      spec.getAnnotationsBuilder().putLabels(FixedAddresses.LABEL, given.getOrDefault(FixedAddresses.LABEL, fixed));
+    }
     RouteLabel.of(project, service, problems).ifPresent(routes -> spec.getAnnotationsBuilder().putLabels(Route.LABEL, routes));
     List<String> addresses = ports().stream().filter(ServiceTranslation::isOnOneAddress).map(ServiceTranslation::shortForm)
         .toList();
@@ -189,7 +199,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
       spec.getAnnotationsBuilder().putLabels(HostAddresses.LABEL, String.join(",", Stream.concat(
           Stream.ofNullable(given.get(HostAddresses.LABEL)), addresses.stream()).toList()));
     }
-    if (!service.dependsOn().isEmpty() && !given.containsKey(StartOrder.LABEL)) {
+    if (!dependencies().isEmpty() && !given.containsKey(StartOrder.LABEL)) {
       spec.getAnnotationsBuilder().putLabels(StartOrder.LABEL, StartOrder.text(dependencies().entrySet().stream()
           .map(entry -> new StartOrder.Dependency(withoutDots(entry.getKey()),
               StartOrder.Condition.valueOf(entry.getValue().condition().name()), entry.getValue().restart(),
@@ -203,6 +213,8 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
    */
   private Map<String, Service.Dependency> dependencies() {
     Map<String, Service.Dependency> all = new TreeMap<>(service.dependsOn());
+    new GroupLabels(project).owners(service)
+        .forEach(owner -> all.putIfAbsent(owner, new Service.Dependency(Condition.SERVICE_STARTED, false, true)));
     Set<String> seen = new HashSet<>();
     Deque<String> open = new ArrayDeque<>(List.of(service.name()));
     while (!open.isEmpty()) {
@@ -216,6 +228,12 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
       }));
     }
     return all;
+  }
+
+  /** The fixed addresses, as the value of a label. */
+  static String addresses(Stream<Attachment> places) {
+    return places.flatMap(place -> Stream.concat(place.ipv4Address().stream(), place.ipv6Address().stream()))
+        .filter(address -> !address.isEmpty()).collect(Collectors.joining(","));
   }
 
   private static boolean isOnOneAddress(Port port) {
@@ -371,7 +389,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
       return List.of(NetworkAttachmentConfig.newBuilder().setTarget(service.networking().networkMode().get()).build());
     }
     return service.networking().networks().entrySet().stream()
-        .map(place -> attachment(project.networks().get(place.getKey()).name(), place.getValue()))
+        .map(place -> attachment(StackSpecs.name(project.networks().get(place.getKey())), place.getValue()))
         .sorted(Comparator.comparing(NetworkAttachmentConfig::getTarget)).toList();
   }
 

@@ -54,12 +54,13 @@ final class SettingLabels {
       new Row("runtime", ContainerSetting.RUNTIME, service -> service.isolation().runtime().orElse("")),
       new Row("shm_size", ContainerSetting.SHM_SIZE, service -> service.resources().shmSize().map(Amounts::compactBytes)
           .orElse("")),
-      new Row("ipc", ContainerSetting.IPC, service -> service.isolation().ipc().orElse("")),
-      new Row("pid", ContainerSetting.PID, service -> service.isolation().pid().orElse("")),
+      new Row("ipc", ContainerSetting.IPC, service -> ownNamespace(service.isolation().ipc())),
+      new Row("pid", ContainerSetting.PID, service -> ownNamespace(service.isolation().pid())),
       new Row("userns_mode", ContainerSetting.USERNS_MODE, service -> service.isolation().usernsMode().orElse("")),
       new Row("uts", ContainerSetting.UTS, service -> service.isolation().uts().orElse("")),
-      new Row("network_mode", ContainerSetting.NETWORK_MODE,
-          service -> service.networking().networkMode().filter("none"::equals).orElse("")),
+      // With a shared network, "none" isolates what an earlier release derives from the service, such as a one-off command.
+      new Row("network_mode", ContainerSetting.NETWORK_MODE, service -> service.networking().networkMode()
+          .filter(mode -> mode.equals("none") || GroupLabels.isShared(mode)).isPresent() ? "none" : ""),
       new Row("cgroup", ContainerSetting.CGROUP, service -> service.isolation().cgroup().orElse("")),
       new Row("cgroup_parent", ContainerSetting.CGROUP_PARENT, service -> service.isolation().cgroupParent().orElse("")),
       new Row("domainname", ContainerSetting.DOMAINNAME, service -> service.container().domainname().orElse("")),
@@ -130,6 +131,10 @@ final class SettingLabels {
             .filter(source -> source.startsWith(project.directory()) && Files.notExists(source)).isPresent())
         .map(Storage.Mount::target);
     return Stream.concat(missing, forbidden).collect(Collectors.joining(","));
+  }
+
+  private static String ownNamespace(Optional<String> mode) {
+    return mode.filter(value -> !GroupLabels.isShared(value)).orElse("");
   }
 
   private static String flag(boolean isOn) {

@@ -26,6 +26,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
+import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.nio.file.Path;
@@ -94,6 +95,9 @@ final class StackDeployment {
     Optional<Set<Path>> allowed = allowedPaths.get();
     ProjectBinds binds = translateBinds(path -> allowed.map(paths -> paths.contains(path)).orElse(isOnNode));
     FirstHealthCheck.waitFor(stored.managers(), wanted.services);
+    if (LeaderRelease.isKnownToAll(stored.managers(), Release.SIXTH)) {
+      ComposeDefaults.addLabels(wanted, stored);
+    }
     check.checkStored();
     failOnProblems();
     List<Service> removed = in.on(StackCommands.PRUNE.name()) ? orphans() : List.of();
@@ -103,6 +107,9 @@ final class StackDeployment {
         .map(TestedObject::getName).collect(Collectors.toSet());
     failOnProblems();
     warnOfBridges();
+    if (stored.nodes().size() > 1) {
+      new GroupLabels(project).socketWarnings(wanted).forEach(this::warn);
+    }
     binds.warnings.stream().distinct().forEach(this::warn);
     binds.usedSeeds.forEach((name, changed) -> {
       wanted.secrets.remove(name);
@@ -243,8 +250,9 @@ final class StackDeployment {
 
   private void warnOfBridges() {
     project.networks().forEach((key, network) -> {
-      if (network.driver().filter(StackSpecs.BRIDGE::equals).isPresent() && wanted.networks.containsKey(network.name())
-          && !stored.networks.containsKey(network.name())) {
+      String name = StackSpecs.name(network);
+      if (network.driver().filter(StackSpecs.BRIDGE::equals).isPresent() && wanted.networks.containsKey(name)
+          && !stored.networks.containsKey(name)) {
         warn(project.problem("is bridge, which connects the containers of one machine only: the stack gets an overlay network; "
             + "write overlay, or leave it out", "networks", key, "driver"));
       }

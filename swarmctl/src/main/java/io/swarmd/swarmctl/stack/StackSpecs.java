@@ -17,6 +17,7 @@ import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Network;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The objects that a project declares, by name. Services refer to the others by name, not yet by id. */
 final class StackSpecs {
@@ -135,13 +137,18 @@ final class StackSpecs {
     return Annotations.newBuilder().setName(name).putAllLabels(labels).putLabels(Stack.LABEL, project.name()).build();
   }
 
+  /** The name of a network in the swarm, where it cannot have a dot. */
+  static String name(Network network) {
+    return ServiceTranslation.withoutDots(network.name());
+  }
+
   /** Files for a single machine often use the driver {@code bridge}; on a cluster that becomes an overlay network. */
   private void addNetwork(String key) {
     Network network = project.networks().get(key);
     if (network.external()) {
       return;
     }
-    NetworkSpec.Builder spec = NetworkSpec.newBuilder().setAnnotations(annotations(network.name(), network.labels()))
+    NetworkSpec.Builder spec = NetworkSpec.newBuilder().setAnnotations(annotations(name(network), network.labels()))
         .setInternal(network.internal()).setAttachable(network.attachable()).setIpv6Enabled(network.enableIpv6().orElse(false));
     spec.getDriverConfigBuilder().setName(network.driver().filter(name -> !name.equals(BRIDGE)).orElse("overlay"))
         .putAllOptions(network.driverOpts());
@@ -151,8 +158,13 @@ final class StackSpecs {
           .setRange(pool.ipRange().orElse("")).setGateway(pool.gateway().orElse("")).putAllReserved(pool.auxAddresses())
           .setFamily(pool.subnet().orElse("").contains(":") ? IPAMConfig.AddressFamily.IPV6 : IPAMConfig.AddressFamily.IPV4));
     });
-    networks.putIfAbsent(network.name(), spec.build());
-    origins.putIfAbsent(List.of("network", network.name()), List.of("networks", key));
+    String fixed = ServiceTranslation.addresses(
+        project.services().values().stream().flatMap(service -> Stream.ofNullable(service.networking().networks().get(key))));
+    if (!fixed.isEmpty() && !network.labels().containsKey(FixedAddresses.RESERVED_LABEL)) {
+      spec.getAnnotationsBuilder().putLabels(FixedAddresses.RESERVED_LABEL, fixed);
+    }
+    networks.putIfAbsent(name(network), spec.build());
+    origins.putIfAbsent(List.of("network", name(network)), List.of("networks", key));
   }
 
   private Optional<ByteString> data(String kind, String key, FileObject object) {

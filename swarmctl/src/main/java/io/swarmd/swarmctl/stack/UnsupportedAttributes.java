@@ -54,13 +54,9 @@ final class UnsupportedAttributes {
       problems.add(project.problem("is build, but the service has no build context: add build: DIRECTORY", "services", name,
           "pull_policy"));
     }
-    service.networking().networkMode().filter(mode -> mode.contains(":")).ifPresent(mode -> problems.add(project.problem(
-        "cannot be " + mode + " on a cluster: that container may run on another node; put both into one network",
-        "services", name, "network_mode")));
     service.networking().networks().forEach((key, place) -> {
-      if (place.ipv4Address().or(place::ipv6Address).or(place::macAddress).or(place::interfaceName).isPresent()
-          || !place.linkLocalIps().isEmpty()) {
-        problems.add(project.problem("has a fixed address, which does not work on a cluster: reach the service by its name",
+      if (place.macAddress().or(place::interfaceName).isPresent() || !place.linkLocalIps().isEmpty()) {
+        problems.add(project.problem("has mac_address, interface_name or link_local_ips, which " + NOT_YET,
             "services", name, "networks", key));
       }
     });
@@ -77,6 +73,12 @@ final class UnsupportedAttributes {
   }
 
   private static void check(Project project, String key, Network network, List<Problem> problems) {
+    project.networks().forEach((otherKey, other) -> {
+      if (network.name().contains(".") && !other.name().equals(network.name())
+          && StackSpecs.name(other).equals(StackSpecs.name(network))) {
+        problems.add(project.problem("gets the same name on a cluster as " + otherKey + ": rename one of them", "networks", key));
+      }
+    });
     if (!network.enableIpv4().orElse(true)) {
       problems.add(project.problem("must not be false: networks of a cluster always have IPv4", "networks", key, "enable_ipv4"));
     }

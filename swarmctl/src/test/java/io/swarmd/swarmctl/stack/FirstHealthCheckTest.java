@@ -16,7 +16,7 @@ class FirstHealthCheckTest {
       true  | image: 'host:latest' healthcheck { test: ['CMD', 'true'] } |
       false | image: 'host:latest' |
       false | image: 'postgres' healthcheck { test: 'NONE' } |
-      false | image: 'postgres' healthcheck { start_period { seconds: 30 } } |
+      true  | image: 'postgres' healthcheck { start_period { seconds: 30 } } |
       false | image: 'web' | update { failure_action: ROLLBACK }
       false | image: 'web' | annotations { labels { key: 'swarmd.canary' value: '1' } }
       false | image: 'web' | annotations { labels { key: 'swarmd.wait-for-health' value: 'false' } }

@@ -20,6 +20,7 @@ import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
 import io.swarmd.orchestrator.dependency.SecretAndConfigRotation;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
+import io.swarmd.orchestrator.enforcer.GroupEnforcer;
 import io.swarmd.orchestrator.enforcer.VolumeEnforcer;
 import io.swarmd.orchestrator.image.ImagePruning;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
@@ -120,6 +121,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),
         new LeaderLoop("slot-homes", shared, SlotHomes::new),
         new LeaderLoop("constraint-enforcer", shared, ConstraintEnforcer::new),
+        new LeaderLoop("group-enforcer", shared, GroupEnforcer::new, Release.SIXTH),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),
         new LeaderLoop("image-pruning", shared, () -> new ImagePruning(settings.images()), Release.FOURTH),

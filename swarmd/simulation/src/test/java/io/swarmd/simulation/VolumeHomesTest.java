@@ -21,7 +21,9 @@ import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
@@ -289,6 +291,79 @@ class VolumeHomesTest {
       }
       default -> cluster.group().elect(random.nextInt(3));
     }
+  }
+
+  @Test
+  void groupWithoutDataStaysTogetherThroughUpdatesAndTheLossOfItsNode() {
+    start(1);
+    deploy(grouped("a"), grouped("b"), grouped("c"));
+    String first = nodeOfGroup(3);
+    update("b", spec -> spec.getTaskBuilder().setForceUpdate(1));
+    advance(SETTLE_TIME);
+    assertThat(nodeOfGroup(3)).isEqualTo(first);
+    assertThat(view().all(Table.TASK)).as("no task had to move").hasSize(4);
+
+    cluster.crash(worker(first), true);
+    advance(SETTLE_TIME);
+    assertThat(nodeOfGroup(3)).isNotEqualTo(first);
+  }
+
+  @Test
+  void groupFollowsTheConstraintOfANewMemberUnlessNoNodeMeetsIt() {
+    start(1);
+    deploy(grouped("a"));
+    String first = nodeOfGroup(1);
+    ServiceSpec.Builder picky = grouped("b");
+    picky.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==none");
+    deploy(picky);
+    assertThat(nodeOfGroup(1)).isEqualTo(first);
+    assertThat(errors()).anyMatch(error -> error.startsWith("waits for host-" + first + ", which runs group shop: "));
+
+    update("b", spec -> spec.getTaskBuilder().getPlacementBuilder().setConstraints(0, "node.id!=" + first));
+    advance(SETTLE_TIME);
+    assertThat(nodeOfGroup(2)).isNotEqualTo(first);
+  }
+
+  @Test
+  void groupGoesToTheDataOfAMemberWaitsForItAndMovesWithIt() {
+    start(1);
+    deploy(spec("db", "data"));
+    deploy(grouped("web"));
+    String home = home("data");
+    assertThat(running().get("web")).isNotEqualTo(home);
+    update("db", spec -> spec.getAnnotationsBuilder().putLabels(PlacementGroup.LABEL, "shop"));
+    advance(SETTLE_TIME);
+    deploy(grouped("files", "media"));
+    assertThat(nodeOfGroup(3)).isEqualTo(home);
+
+    setAvailability(home, Availability.DRAIN);
+    advance(SETTLE_TIME);
+    assertThat(errors()).contains("waits for host-" + home + ", which has the data of group shop: it is drained");
+    move(home);
+    advance(SETTLE_TIME);
+    assertThat(nodeOfGroup(3)).isNotEqualTo(home).isEqualTo(home("data")).isEqualTo(home("media"));
+  }
+
+  @Test
+  void namespaceOfAServiceOutsideTheGroupIsNotJoined() {
+    start(1);
+    ServiceSpec.Builder app = grouped("app");
+    app.getAnnotationsBuilder().putLabels(SharedNamespace.NETWORK.label(), "vpn");
+    deploy(spec("vpn"), app);
+
+    assertThat(errors()).contains("waits for vpn, whose namespace it shares: group shop has no such service");
+  }
+
+  private static ServiceSpec.Builder grouped(String name, String... volumes) {
+    ServiceSpec.Builder spec = spec(name, volumes);
+    spec.getAnnotationsBuilder().putLabels(PlacementGroup.LABEL, "shop");
+    return spec;
+  }
+
+  private String nodeOfGroup(int members) {
+    assertThat(running()).hasSize(members);
+    assertThat(Set.copyOf(running().values())).hasSize(1);
+    return running().values().iterator().next();
   }
 
   /** No task mounts all volumes, and yet they need one node. */

@@ -177,7 +177,7 @@ class BesideComposeTest {
         // The manual names this difference.
         printed.stream().filter(line -> !line.equals("resolver options attempts:5")).forEach(lines::add);
         lines.addAll(engine.docker("inspect", "-f", SETTINGS, ids.getFirst()).orFail().lines()
-            .filter(line -> !line.isEmpty() && !line.startsWith("label com.docker.")).toList());
+            .filter(line -> !line.isEmpty() && !line.matches("label (com\\.docker|swarmd)\\..*")).toList());
         seen.put(service, lines);
       });
       return seen;

@@ -35,8 +35,13 @@ record Container(InspectContainerResponse inspected) {
   }
 
   boolean isOfTask(String taskId) {
+    return taskId.equals(label(TaskLabels.TASK_ID));
+  }
+
+  /** Empty if the container lacks it. */
+  String label(String name) {
     Map<String, String> labels = inspected.getConfig().getLabels();
-    return labels != null && taskId.equals(labels.get(TaskLabels.TASK_ID));
+    return labels == null ? "" : labels.getOrDefault(name, "");
   }
 
   /** Whether the container has never run. */

@@ -100,6 +100,7 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
   }
 
   private Container create(ImagePull.LocalImage image) {
+    NamespaceOwners owners = NamespaceOwners.of(wanted.task(), context.engine());
     List<Mount> files = wanted.files().isEmpty() ? List.of()
         : context.files().orElseThrow().make(wanted.task().getId(), wanted.mountedFiles());
     try {
@@ -113,6 +114,7 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
         allowScripts(request, files);
         wanted.useTmpfsText(request);
       }
+      owners.addTo(request);
       context.engine().create(wanted.name(), request.put("Image", image.name()));
     } catch (EngineRefusal refused) {
       // Engines have no code for this. Users of Compose expect the directory to be created.

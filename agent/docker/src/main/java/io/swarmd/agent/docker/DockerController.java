@@ -23,6 +23,7 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
+import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.oneoff.OneOff;
@@ -35,8 +36,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -60,6 +64,10 @@ final class DockerController implements TaskController {
   private final DockerExecutorContext context;
   private final ImagePull pull;
   private final IncomingVolumes incoming;
+  /** The services whose namespaces the task shares. */
+  private final List<String> owners;
+  /** Pass the events of the owners' tasks on to this one, by their ids. */
+  private final Map<String, CompletableFuture<Void>> ownerWatches = new ConcurrentHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<ContainerStatus> status = Optional.empty();
   private volatile Optional<PortStatus> ports = Optional.empty();
@@ -74,6 +82,8 @@ final class DockerController implements TaskController {
   private volatile boolean checked;
   private volatile boolean ending;
   private volatile boolean over;
+  /** Whether the container was stopped because an owner had. */
+  private volatile boolean leftOwner;
   private volatile Optional<ContainerMeter> meter = Optional.empty();
   private volatile Optional<Instant> startedAt = Optional.empty();
   /** The health check, where the Engine does not run it. */
@@ -88,6 +98,7 @@ final class DockerController implements TaskController {
     this.volumes = volumes;
     this.context = context;
     this.engineLosses = context.events().losses();
+    this.owners = SharedNamespace.owners(wanted.task().getServiceAnnotations());
     this.pull = new ImagePull(wanted, context);
     this.incoming = new IncomingVolumes(wanted.task(), context.moves());
     context.networks().use(taskId(), wanted.networks());
@@ -146,8 +157,64 @@ final class DockerController implements TaskController {
         incoming.copy();
       }
       incoming.beforeCreation();
-      status = Optional.of(new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run().status());
+      if (owners.isEmpty()) {
+        create();
+      } else {
+        // The container names those of the owners, which may be replaced before it starts.
+        pull.await();
+      }
     });
+  }
+
+  private void create() {
+    status = Optional.of(new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run().status());
+  }
+
+  private boolean hasLostOwner(Container container) {
+    return !owners.isEmpty() && NamespaceOwners.tasksJoinedBy(container, context.engine()).isEmpty();
+  }
+
+  /** Creates the container of a task with shared namespaces, unless it has one for the current owners. */
+  private void joinOwners(boolean again) {
+    find().filter(found -> found.isOfTask(taskId()) && (found.isNew() || again) && hasLostOwner(found))
+        .ifPresent(_ -> context.engine().tryRemove(client -> client.removeContainerCmd(wanted.name()).exec()));
+    if (find().isEmpty()) {
+      create();
+    }
+  }
+
+  /** Stops the task when an owner has stopped, as it would stay in the abandoned namespace. */
+  private void followOwners(Container container) {
+    if (owners.isEmpty() || container.hasEnded()) {
+      return;
+    }
+    Optional<List<String>> ownerTasks = NamespaceOwners.tasksJoinedBy(container, context.engine());
+    if (ownerTasks.isEmpty()) {
+      leftOwner = true;
+      stop();
+      return;
+    }
+    ownerTasks.get().forEach(id -> ownerWatches.computeIfAbsent(id, _ -> context.events().until(id, () -> {
+      context.events().wakeUp(taskId());
+      return false;
+    })));
+  }
+
+  /** The container of a started task. Fails if it was stopped with an owner. */
+  private Container requireStarted() {
+    Container container = require();
+    followOwners(container);
+    if (leftOwner) {
+      Container stopped = find().orElse(container);
+      recordStatus(stopped);
+      throw ExitFailure.ownerStopped(stopped.status(), String.join(" or ", owners));
+    }
+    return container;
+  }
+
+  private void forgetOwners() {
+    ownerWatches.values().forEach(watch -> watch.cancel(false));
+    ownerWatches.clear();
   }
 
   private void requireWanted() {
@@ -200,6 +267,8 @@ final class DockerController implements TaskController {
     health = Optional.empty();
     meter = Optional.empty();
     over = false;
+    leftOwner = false;
+    forgetOwners();
     context.plugin().ifPresent(plugin -> {
       // An Engine that was killed has not deleted the endpoints of the last run.
       plugin.forget(taskId());
@@ -227,6 +296,9 @@ final class DockerController implements TaskController {
   /** @param again whether to start a container that has exited */
   private void startNow(boolean again) {
     requireWanted();
+    if (!owners.isEmpty()) {
+      joinOwners(again);
+    }
     Container container = require();
     if (status.isEmpty()) {
       // An earlier run of the daemon prepared the task.
@@ -244,6 +316,9 @@ final class DockerController implements TaskController {
       try {
         startContainer();
       } catch (EngineRefusal refused) {
+        if (hasLostOwner(container)) {
+          throw TemporaryFailure.waitsFor(String.join(" and ", owners) + " to start again");
+        }
         if (!refused.isNotFound()) {
           throw refused;
         }
@@ -351,7 +426,7 @@ final class DockerController implements TaskController {
 
   private CompletableFuture<Void> awaitHealth() {
     return context.events().until(taskId(), () -> {
-      Container container = require();
+      Container container = requireStarted();
       if (isBeingChecked(container) && !container.hasEnded()) {
         return false;
       }
@@ -371,7 +446,7 @@ final class DockerController implements TaskController {
   public CompletableFuture<Void> awaitEnd() {
     return context.events().until(taskId(), () -> {
       int losses = context.events().losses();
-      Container container = require();
+      Container container = requireStarted();
       if (!container.hasEnded() && !isUnhealthy(container)) {
         engineLosses = losses;
         watchExit(container);
@@ -388,6 +463,11 @@ final class DockerController implements TaskController {
       requireOwnExit(container);
       return true;
     });
+  }
+
+  @Override
+  public boolean detectsShutdown() {
+    return !context.probing();
   }
 
   @Override
@@ -453,6 +533,7 @@ final class DockerController implements TaskController {
   @Override
   public CompletableFuture<Void> shutdown() {
     ending = true;
+    forgetOwners();
     exitWatch.cancel();
     over = true;
     pull.cancel();
@@ -547,6 +628,7 @@ final class DockerController implements TaskController {
 
   @Override
   public void close() {
+    forgetOwners();
     over = true;
     exitWatch.cancel();
     pull.cancel();

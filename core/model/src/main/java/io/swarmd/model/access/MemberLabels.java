@@ -2,11 +2,16 @@ package io.swarmd.model.access;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Mount;
+import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.label.Label.MemberAccess;
+import io.swarmd.model.network.FixedAddresses;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
@@ -37,6 +42,9 @@ final class MemberLabels {
       ContainerSetting.IPC.label(), (_, value) -> ownNamespace(ContainerSetting.IPC, value),
       ContainerSetting.CGROUP.label(), (_, value) -> ownNamespace(ContainerSetting.CGROUP, value),
       Route.LABEL, (member, _) -> routes(member),
+      PlacementGroup.LABEL, (member, _) -> inStack(member, PlacementGroup.LABEL),
+      SharedNamespace.NETWORK.label(), (member, _) -> sharedNetwork(member),
+      FixedAddresses.LABEL, (member, _) -> MemberNetworks.fixedAddresses(member),
       Sticky.LABEL, MemberLabels::sticky);
   /** In {@code allow.devices}. */
   static final String GPUS = "gpus";
@@ -55,9 +63,10 @@ final class MemberLabels {
     return KnownLabels.ofServices(name).map(Label::members).orElse(MemberAccess.FORBIDDEN);
   }
 
-  /** Checks labels of containers, volumes, networks, secrets and configs. Members may set no label of swarmd there. */
+  /** Checks labels of containers, volumes, networks, secrets and configs. There, members may only reserve addresses. */
   static Optional<String> ofOthers(Member member, Map<String, String> labels) {
-    return Member.first(labels.entrySet(), label -> rejection(member, label.getKey(), label.getValue()));
+    return Member.first(labels.entrySet(), label -> label.getKey().equals(FixedAddresses.RESERVED_LABEL) ? Optional.empty()
+        : rejection(member, label.getKey(), label.getValue()));
   }
 
   /** As {@link #ofOthers}, but members control whether tasks are pinned to a volume's home, and its backups. */
@@ -86,6 +95,24 @@ final class MemberLabels {
           .orElseGet(() -> member.ownsName(name)) ? Optional.empty()
           : Optional.of("wait for the service " + name + " (label " + StartOrder.LABEL + "): it is not its own");
     });
+  }
+
+  /** Outside of stacks, all users have the same names of groups. */
+  private static Optional<String> inStack(Member member, String label) {
+    return Optional.of("set the label " + label + " outside of a stack")
+        .filter(_ -> Stack.of(member.service().getAnnotations()).isEmpty());
+  }
+
+  /** An admin may have given a service of the team a network that members may not use, such as the host's. */
+  private static Optional<String> sharedNetwork(Member member) {
+    String name = SharedNamespace.NETWORK.owner(member.service().getAnnotations()).orElseThrow();
+    String action = "use the network of service " + name + " (label " + SharedNamespace.NETWORK.label() + "): ";
+    Optional<ServiceSpec> owner = member.objects().serviceNamed(name).map(Service::getSpec);
+    if (!owner.map(spec -> member.owns(spec.getAnnotations())).orElseGet(() -> member.ownsName(name))) {
+      return Optional.of(action + "it is not its own");
+    }
+    return owner.filter(spec -> SharedNamespace.NETWORK.owner(spec.getAnnotations()).isPresent()
+        || !MemberNetworks.mayUseAll(member, spec)).map(_ -> action + "it is in a network that is neither its own nor allowed");
   }
 
   private static Optional<String> routes(Member member) {

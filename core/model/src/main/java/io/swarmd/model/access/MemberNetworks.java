@@ -7,10 +7,12 @@ import io.swarmd.api.IPAMConfig;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.PortConfig;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.PortRange;
 import io.swarmd.api.v1.TeamAllowances;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.service.Stack;
 import java.util.List;
@@ -64,6 +66,19 @@ final class MemberNetworks {
     return !member.ownsName(service) ? Optional.of("have the name " + service + where)
         : Member.first(attachment.getAliasesList(), alias -> isOwnWord(member, alias) || isShortName(member, alias)
             ? Optional.empty() : Optional.of("have the alias " + alias + where));
+  }
+
+  static boolean mayUseAll(Member member, ServiceSpec spec) {
+    return NetworkTraits.requestedBy(spec).stream().allMatch(
+        attachment -> member.objects().network(attachment.getTarget()).filter(network -> mayUse(member, network)).isPresent());
+  }
+
+  /** In a shared network, a member could take the address at which others expect a service. */
+  static Optional<String> fixedAddresses(Member member) {
+    return Member.first(NetworkTraits.requestedBy(member.service()), attachment -> member.objects()
+        .network(attachment.getTarget()).filter(network -> mayUse(member, network) && isShared(member, network))
+        .filter(network -> !FixedAddresses.in(network, member.service().getAnnotations()).isEmpty())
+        .map(network -> "have a fixed address in the shared network " + name(network)));
   }
 
   private static String name(Network network) {

@@ -171,7 +171,7 @@ public final class ContainerSetting<T> {
     });
   }
 
-  /** A namespace of the kernel. Tasks cannot share that of another container. */
+  /** A namespace of the kernel. That of another container is a {@link SharedNamespace}. */
   private static ContainerSetting<String> namespace(String label, int api, String... modes) {
     return new ContainerSetting<String>(label, api, text -> {
       if (text.startsWith("service:") || text.startsWith("container:")) {

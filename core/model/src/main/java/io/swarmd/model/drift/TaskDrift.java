@@ -7,6 +7,8 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.restart.Completion;
+import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import java.util.Collection;
@@ -54,7 +56,8 @@ public final class TaskDrift {
     if (hasOtherEndpoint(task)) {
       return true;
     }
-    if (KnownLabels.replaceTask(service.getSpec(), task.getServiceAnnotations())) {
+    if (KnownLabels.replaceTask(service.getSpec(), task.getServiceAnnotations())
+        || (Completion.isConfirmed(task) && !ServiceOption.MAY_COMPLETE.isOn(service.getSpec()))) {
       return true;
     }
     TaskSpec asks = asked();

@@ -17,6 +17,7 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.container.NodeRequirement;
+import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
@@ -25,11 +26,13 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.loss.NodeLossLabel;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.oneoff.OneOff;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.ranking.NodeRanking;
 import io.swarmd.model.release.Release;
@@ -88,6 +91,15 @@ public final class KnownLabels {
 
       service(OneOff.LABEL, "", "marks the job of a [one-off command](../services/one-off.md)")
           .members(FREE).since(Release.FOURTH, NODES).validatedBy(OneOff::validate),
+      service(PlacementGroup.LABEL, "`media`", "runs it [on one node](../services/placement.md#groups) with its group")
+          .members(CHECKED).since(Release.SIXTH, MANAGERS).validatedBy(PlacementGroup::validate)
+          .replacesTasksUnless((_, _) -> false),
+      namespace(SharedNamespace.NETWORK, "network").members(CHECKED),
+      namespace(SharedNamespace.IPC, "IPC"),
+      namespace(SharedNamespace.PID, "PID"),
+      service(FixedAddresses.LABEL, "`172.20.0.53`", "gives its task [fixed addresses](orchestration/groups.md#fixed-addresses)")
+          .members(CHECKED).since(Release.SIXTH, MANAGERS).validatedBy(FixedAddresses::validate)
+          .replacesTasksUnless((_, _) -> false),
       setting(ContainerSetting.GPUS, "`all`, `2`, `device=0,1`", "gives it [GPUs](../services/devices.md)").members(CHECKED),
       setting(ContainerSetting.DEVICES, "`/dev/dri`", "gives it [devices](../services/devices.md)").members(CHECKED),
       setting(ContainerSetting.PRIVILEGED, SWITCH, "runs it privileged"),
@@ -176,6 +188,12 @@ public final class KnownLabels {
       option(ServiceOption.UNLABELLED_LAST, SWITCH, "uses nodes without the labels of its spread preferences last"),
       option(ServiceOption.WAIT_FOR_HEALTH, SWITCH, "does not stop a task as unhealthy before its first successful health check")
           .since(Release.FOURTH, NOBODY).unversioned(),
+      option(ServiceOption.MAY_COMPLETE, SWITCH, "does not restart a task that exits with 0 by itself")
+          .since(Release.SIXTH, NOBODY).unversioned(),
+      option(ServiceOption.CONTAINER_NAME, "`db`", "names its container for `docker exec` and similar commands")
+          .since(Release.SIXTH, NOBODY).unversioned(),
+      new Label(FixedAddresses.RESERVED_LABEL, Target.NETWORK, "`172.20.0.53`", "assigns these addresses only on request"),
+      new Label(SharedNamespace.JOINED_LABEL, Target.CONTAINER, "", "the containers whose namespaces it shares"),
       option(ServiceOption.REGISTRY_ONLY, SWITCH, "pulls the image from the registry, never from another node")
           .since(THIRD, NOBODY),
       option(ServiceOption.BUILT_IMAGE, "the service's image",
@@ -243,6 +261,12 @@ public final class KnownLabels {
 
   private static Label option(ServiceOption option, String values, String help) {
     return service(option.label(), values, help).members(FREE);
+  }
+
+  private static Label namespace(SharedNamespace namespace, String kind) {
+    return service(namespace.label(), "`vpn`",
+        "runs it in the [" + kind + " namespace](orchestration/groups.md#shared-namespaces) of that service")
+        .since(Release.SIXTH, NODES).validatedBy(namespace::validate).replacesTasksUnless((_, _) -> false);
   }
 
   private static Label schedule(String name, String values, String help) {

@@ -13,9 +13,11 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.service.Stack;
@@ -41,7 +43,8 @@ public final class OneOff {
   private static final int MAX_NAME_LENGTH = 63;
   /** With the container settings, these labels define a task. All others control when tasks run and what traffic they get. */
   private static final Set<String> INHERITED_LABELS = Set.of(Stack.LABEL, SecretVariables.LABEL, PackedFiles.LABEL,
-      ServiceOption.BUILT_IMAGE.label(), ServiceOption.REGISTRY_ONLY.label(), ServiceOption.AVOID.label());
+      ServiceOption.BUILT_IMAGE.label(), ServiceOption.REGISTRY_ONLY.label(), ServiceOption.AVOID.label(), PlacementGroup.LABEL,
+      SharedNamespace.NETWORK.label(), SharedNamespace.IPC.label(), SharedNamespace.PID.label());
 
   private OneOff() {}
 

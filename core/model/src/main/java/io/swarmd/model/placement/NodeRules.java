@@ -10,6 +10,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.model.access.TeamNodes;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.container.NodeRequirement;
+import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.engine.NewerOption;
@@ -21,6 +22,7 @@ import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.ServiceOption;
@@ -42,7 +44,7 @@ import java.util.stream.Stream;
 public enum NodeRules {
 
   TEAM, PLUGINS, CONSTRAINTS, PLATFORM, NETWORKS, CONTAINER, ENGINE_API, DISK, HOST_ADDRESSES, BUILT_IMAGE, BLUE_GREEN,
-  VOLUME_COPIES, DIRECTORIES, SECRET_VARIABLES, PROXY, ONE_OFF, RELEASE, SETTINGS;
+  VOLUME_COPIES, DIRECTORIES, SECRET_VARIABLES, PROXY, ONE_OFF, NAMESPACES, RELEASE, SETTINGS;
 
   /** Most nodes meet constraints with these keys, so the others explain more and come first. */
   private static final List<String> COMMON_KEYS = List.of("node.role", "node.platform.");
@@ -96,6 +98,10 @@ public enum NodeRules {
       // A stock Engine would start the command although no client can attach.
       case ONE_OFF -> when(OneOff.is(labels), () -> swarmd("a one-off command"));
       case PROXY -> when(RouteProxy.is(labels), () -> swarmd("a proxy"));
+      // Any other node would start the task in namespaces of its own.
+      case NAMESPACES -> when(!SharedNamespace.owners(labels).isEmpty(), () -> NodeRule.of("swarmd for a shared namespace",
+          "no current swarmd with a Docker Engine",
+          node -> unpacksDirectories(node) && Release.SIXTH.isKnownTo(node.getDescription())));
       // An older release would ignore the label.
       case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
           "swarmd too old", node -> !label.since().isUnknownTo(node.getDescription())));

@@ -10,6 +10,7 @@ import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
@@ -159,13 +160,15 @@ public record ServiceProgress(boolean job, long done, long desired, boolean reac
     return current.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.STARTING)
         .map(TaskReason::of).filter(reason -> reason.is(ReasonCode.NOT_HEALTHY_YET)).map(TaskReason::text).findFirst()
         .map(error -> "service " + service.getSpec().getAnnotations().getName() + " is " + VisibleText.value(error)
-            + "; its task keeps running; if it needs longer to start, give the health check a start_period");
+            + "; its task keeps running; if it needs longer to start, give the health check a "
+            + (service.getSpec().getTask().getContainer().getHealthcheck().hasStartPeriod() ? "longer " : "") + "start_period");
   }
 
   /** Reports tasks that exit each time they start: the user would otherwise see no error, and wait forever. */
   private static Optional<String> exitsRepeatedly(Service service, List<Task> current) {
     return SlotTasks.of(service, current).stream()
-        .filter(place -> place.stream().filter(TaskStates::completed).count() >= EXIT_THRESHOLD).findFirst()
+        .filter(place -> place.stream().filter(task -> TaskStates.completed(task) && !Completion.isFinal(task)).count()
+            >= EXIT_THRESHOLD).findFirst()
         .map(_ -> "service " + service.getSpec().getAnnotations().getName() + " does not stay up: its task ended "
             + EXIT_THRESHOLD
             + " times without an error and keeps restarting; to run it once, disable restarts (restart: \"no\" in a Compose "

@@ -41,6 +41,10 @@ public enum ReasonCode {
   TASK_EXITED("task: ", String::startsWith),
   UNHEALTHY("unhealthy container", String::contains),
   OUT_OF_MEMORY("out of memory", String::contains),
+  /** The node stopped the task, because the owner of a namespace that it shares has stopped. */
+  OWNER_STOPPED("", (_, _) -> false),
+  /** The node has seen the task exit with 0 by itself, and its service may complete. There is no message. */
+  FINISHED("", (_, _) -> false),
   NO_RESOURCES("insufficient resources", String::contains),
   CONSTRAINTS_UNMET("scheduling constraints not satisfied", String::contains),
   /** The error of a Docker Engine when a task changes while the Engine prepares it. */

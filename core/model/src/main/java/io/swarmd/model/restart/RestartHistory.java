@@ -2,7 +2,10 @@ package io.swarmd.model.restart;
 
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.Version;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import java.time.Duration;
@@ -25,13 +28,17 @@ public record RestartHistory(long total, List<Instant> times, Version specVersio
   /** Whether the task, which ended or has to leave its node, may be replaced. */
   public boolean allowsRestartOf(Task task) {
     RestartRule rule = RestartRule.of(task.getSpec());
+    if (TaskStates.observed(task) == TaskState.SHUTDOWN_VALUE && !task.hasJobIteration()
+        && TaskReason.of(task).is(ReasonCode.OWNER_STOPPED)) {
+      return true;
+    }
     return conditionMet(rule.condition(), task) && (!rule.counts() || attemptsLeft(rule, task));
   }
 
   private static boolean conditionMet(RestartCondition condition, Task task) {
     boolean completed = TaskStates.completed(task);
     return switch (condition) {
-      case ANY -> !completed || !task.hasJobIteration();
+      case ANY -> !completed || !(task.hasJobIteration() || Completion.isConfirmed(task));
       case ON_FAILURE -> !completed;
       case NONE, UNRECOGNIZED -> false;
     };

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Options of services that SwarmKit does not have, set by a label on the service, which works with any client
  * (docs/reference/labels.md).
- * Off unless the label is {@code true}, ignoring case; {@link #AVOID} and {@link #BUILT_IMAGE} have other values.
+ * Off unless the label is {@code true}, ignoring case; some have other values.
  */
 public enum ServiceOption {
   /** Its tasks are rebalanced when nodes are added. */
@@ -27,6 +27,10 @@ public enum ServiceOption {
   REGISTRY_ONLY("swarmd.registry-only"),
   /** Its tasks are not stopped as unhealthy before their first good health check. */
   WAIT_FOR_HEALTH("swarmd.wait-for-health"),
+  /** A task that exits with 0 by itself is not restarted, whatever its restart policy. */
+  MAY_COMPLETE("swarmd.may-complete"),
+  /** The name by which the Docker API also finds its container. */
+  CONTAINER_NAME("swarmd.container-name"),
   /** It has no tasks until the label is gone. */
   STOPPED("swarmd.stopped"),
   /** The service's image, if only nodes have it. Managers set it for the docker command line. */

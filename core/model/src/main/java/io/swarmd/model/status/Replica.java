@@ -6,6 +6,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
@@ -66,7 +67,7 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   static boolean hasFailed(Task task, boolean completes) {
     return switch (task.getStatus().getState()) {
       case FAILED, REJECTED -> true;
-      case COMPLETE -> !completes;
+      case COMPLETE -> !completes && !Completion.isFinal(task);
       default -> false;
     };
   }

@@ -10,6 +10,7 @@ import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.schedule.PlannedTimes;
 import io.swarmd.model.schedule.Schedule;
@@ -67,7 +68,7 @@ public final class ServiceStatuses {
     this.isJob = mode.job() || Schedule.isSet(labels);
     this.replicas = replicasOf(service.getRollout().getServingSet());
     this.running = replicas.stream().filter(replica -> replica.isServing(input.nodes())).count();
-    this.completed = isJob ? replicas.stream().map(Replica::current).filter(TaskStates::completed).count() : 0;
+    this.completed = replicas.stream().map(Replica::current).filter(isJob ? TaskStates::completed : Completion::isFinal).count();
     this.desired = switch (mode) {
       case REPLICATED -> service.getSpec().getReplicated().getReplicas();
       case REPLICATED_JOB -> service.getSpec().getReplicatedJob().getTotalCompletions();
@@ -93,7 +94,7 @@ public final class ServiceStatuses {
 
   private ObjectStatus status(Optional<ObjectStatus> previous) {
     ObjectStatus.Builder status = state().setKind(StatusRules.SERVICE).setId(service.getId()).setServiceId(service.getId())
-        .setName(labels.getName()).setStack(Stack.of(labels)).setRunning((int) (isJob ? completed : running))
+        .setName(labels.getName()).setStack(Stack.of(labels)).setRunning((int) (isJob ? completed : running + completed))
         .setDesired((int) Math.min(desired, Integer.MAX_VALUE));
     previous.filter(last -> last.hasSince() && last.getState().equals(status.getState()))
         .filter(last -> StatusRules.isProblem(last) && StatusRules.isProblem(status))
@@ -152,7 +153,8 @@ public final class ServiceStatuses {
     if (desired == 0) {
       return StateName.STOPPED.with(Level.IDLE, "no available node meets its constraints");
     }
-    return StateName.RUNNING.with(Level.OK, UpdateStatuses.rollbackNote(service)).setSince(lastTaskChange());
+    StateName state = running == 0 ? StateName.COMPLETED : StateName.RUNNING;
+    return state.with(Level.OK, UpdateStatuses.rollbackNote(service)).setSince(lastTaskChange());
   }
 
   /** A task that runs for a moment between crashes does not end an outage. */
@@ -180,7 +182,7 @@ public final class ServiceStatuses {
   }
 
   private Optional<ObjectStatus.Builder> missingTasks() {
-    if (isJob ? running > 0 : running >= desired) {
+    if (isJob ? running > 0 : running + completed >= desired) {
       return Optional.empty();
     }
     Timestamp since = latest(Stream.concat(Stream.of(service.getMeta()), input.tasks().stream().map(Task::getMeta))

@@ -4,6 +4,7 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Driver;
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
@@ -140,7 +141,8 @@ public final class VolumeNames {
   }
 
   /**
-   * Divides names into groups that need one node, because a task mounts several of them, or one directory contains another.
+   * Divides names into groups that need one node, because a task or a placement group mounts several of them, or one directory
+   * contains another.
    *
    * @param counts leaves out names, which then join nothing
    */
@@ -164,6 +166,10 @@ public final class VolumeNames {
     directories.forEach(one -> directories.stream()
         .filter(other -> HostPaths.overlap(one, other) && !groups.get(one).contains(other))
         .forEach(other -> join(new TreeSet<>(List.of(one, other)), groups)));
+    Map<String, SortedSet<String>> together = new TreeMap<>();
+    services.forEach(service -> PlacementGroup.key(service.getAnnotations()).ifPresent(
+        key -> together.computeIfAbsent(key, _ -> new TreeSet<>()).addAll(of(service).stream().filter(counts).toList())));
+    together.values().forEach(names -> join(names, groups));
     return groups.entrySet().stream().filter(entry -> entry.getValue().first().equals(entry.getKey()))
         .map(Map.Entry::getValue).toList();
   }

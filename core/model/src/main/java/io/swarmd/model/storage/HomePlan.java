@@ -19,6 +19,7 @@ import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
@@ -211,7 +212,8 @@ public final class HomePlan {
   }
 
   private boolean mountsNothingNew(ServiceSpec spec) {
-    return storedSpec(spec).filter(old -> VolumeNames.of(old).containsAll(VolumeNames.of(spec))).isPresent();
+    return storedSpec(spec).filter(old -> VolumeNames.of(old).containsAll(VolumeNames.of(spec))
+        && PlacementGroup.key(old.getAnnotations()).equals(PlacementGroup.key(spec.getAnnotations()))).isPresent();
   }
 
   private static List<String> constraints(ServiceSpec spec) {
@@ -256,8 +258,8 @@ public final class HomePlan {
 
   private void decide(List<LocalVolume> group) {
     List<String> names = group.stream().map(LocalVolume::getName).toList();
-    List<ServiceSpec> users = wanted.values().stream().filter(spec -> !Collections.disjoint(VolumeNames.of(spec), names))
-        .toList();
+    List<ServiceSpec> users =
+        PlacementGroup.withPeers(wanted.values(), spec -> !Collections.disjoint(VolumeNames.of(spec), names));
     List<LocalVolume> old = group.stream().filter(this::isUsedWithoutHome).toList();
     if (!old.isEmpty() && !request.getKeepData() && !areSticky(old, group) && !followOtherData(old, group)) {
       leaveAlone(group, users);

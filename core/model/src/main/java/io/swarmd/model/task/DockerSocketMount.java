@@ -4,6 +4,7 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +26,15 @@ public final class DockerSocketMount {
   private DockerSocketMount() {}
 
   public static boolean isIn(Task task) {
-    return task.getSpec().getContainer().getMountsList().stream().anyMatch(DockerSocketMount::isDockerSocket);
+    return isIn(task.getSpec());
+  }
+
+  public static boolean isIn(TaskSpec spec) {
+    return spec.getContainer().getMountsList().stream().anyMatch(DockerSocketMount::isDockerSocket);
+  }
+
+  public static boolean isDefaultPath(String source) {
+    return source.indexOf(0) < 0 && DEFAULT_PATHS.contains(Path.of(source).normalize());
   }
 
   /** The task with Docker's socket replaced by another one. */
@@ -42,7 +51,7 @@ public final class DockerSocketMount {
   }
 
   private static boolean isDockerSocket(Mount mount) {
-    return mount.getType() == Mount.Type.BIND && DEFAULT_PATHS.contains(Path.of(mount.getSource()).normalize());
+    return mount.getType() == Mount.Type.BIND && isDefaultPath(mount.getSource());
   }
 
   /** The socket that a node reports for containers on its machine; empty when there is none. */

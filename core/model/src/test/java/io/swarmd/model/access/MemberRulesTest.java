@@ -45,7 +45,8 @@ class MemberRulesTest {
 
   static final ReferredObjects OBJECTS = new ReferredObjects() {
     private final Map<String, String> networks = Map.of("front", "annotations { name: 'shop_front' }",
-        "api", "annotations { name: 'shop_api' }", "public", "annotations { name: 'Public' }",
+        "api", "annotations { name: 'shop_api' }",
+        "public", "annotations { name: 'Public' } ipam { configs { subnet: '10.77.0.0/24' } }",
         "lan", "annotations { name: 'shop_lan' } driver_config { name: 'macvlan' }",
         "n1", "annotations { name: 'pay_back' } ipam { configs { subnet: '10.5.0.0/24' } }",
         "n2", "annotations { name: 'host' labels { key: 'com.docker.swarm.predefined' value: 'true' } }");
@@ -74,6 +75,10 @@ class MemberRulesTest {
 
     @Override
     public Optional<Service> serviceNamed(String name) {
+      if (name.equals("shop_onhost")) {
+        return Optional.of(parse(Service.newBuilder(),
+            "spec { annotations { name: 'shop_onhost' } task { networks { target: 'n2' } } }").build());
+      }
       return Optional.of(name).filter(List.of("traefik", "pay_db")::contains)
           .map(_ -> parse(Service.newBuilder(), named(name)).build());
     }
@@ -436,5 +441,24 @@ class MemberRulesTest {
       default -> "x";
     };
     return (field.isRepeated() ? message.addRepeatedField(field, value) : message.setField(field, value)).build();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      shop      | group      | media     |
+      ''        | group      | media     | set the label swarmd.group outside of a stack
+      shop      | network-of | vpn       |
+      ''        | network-of | pay_db    | use the network of service pay_db
+      shop-test | network-of | x_db      | use the network of service shop-test_x_db
+      shop      | network-of | onhost    | use the network of service shop_onhost
+      shop      | pid-of     | vpn       | set the label swarmd.pid-of
+      shop      | addresses  | 10.78.0.9 |
+      shop      | addresses  | 10.77.0.9 | have a fixed address in the shared network Public
+      """)
+  void groupsNamespacesAndAddressesStayWithinTheTeam(String stack, String label, String value, String mayNot) {
+    ServiceSpec.Builder spec = service("task { networks { target: 'public' } }").toBuilder();
+    spec.getAnnotationsBuilder().putLabels("com.docker.stack.namespace", stack).putLabels("swarmd." + label, value);
+
+    expect(spec.build(), mayNot);
   }
 }

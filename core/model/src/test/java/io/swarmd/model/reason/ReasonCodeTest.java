@@ -34,6 +34,8 @@ class ReasonCodeTest {
         CLEANING_UP [stopped, cleaning up]
         REJECTED_BY_MANAGER [task rejected by ]
         TASK_EXITED [task: ]
+        OWNER_STOPPED []
+        FINISHED []
         UNHEALTHY [unhealthy container]
         OUT_OF_MEMORY [out of memory]
         NO_RESOURCES [insufficient resources]

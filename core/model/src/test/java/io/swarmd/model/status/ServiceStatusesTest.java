@@ -2,12 +2,16 @@ package io.swarmd.model.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.model.reason.TaskReason;
+import io.swarmd.model.restart.Completion;
+import io.swarmd.model.restart.RestartHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceStatusesTest {
@@ -54,5 +59,20 @@ class ServiceStatusesTest {
   void routeOfStoppedServiceIsNoProblem() {
     assertThat(withRoute(StateName.STOPPED.with(Level.IDLE, ""), StatusList.routeWithoutTasks("web")))
         .containsExactly("service IDLE", "route IDLE", "stack IDLE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NONE, false, Completed", "ON_FAILURE, false, Completed", "ANY, true, Completed", "ANY, false, Failed"})
+  void exitWithZeroIsCompletionUnlessTheTaskShouldRestart(RestartCondition condition, boolean confirmed, String state) {
+    Service.Builder service = Service.newBuilder().setId("seed");
+    service.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
+    Task.Builder task = Task.newBuilder().setSlot(1).setDesiredState(TaskState.SHUTDOWN);
+    task.getSpecBuilder().getRestartBuilder().setCondition(condition);
+    (confirmed ? Completion.CONFIRMED : TaskReason.NONE).writeTo(task.getStatusBuilder().setState(TaskState.COMPLETE));
+
+    assertThat(ServiceStatuses.of(new ServiceStatuses.Input(service.build(), List.of(task.build()), Optional.empty(),
+        Optional.empty(), NodeFacts.of(List.of())), Optional.empty(), new StatusClock(Instant.EPOCH.plus(Duration.ofHours(1))))
+        .getState()).isEqualTo(state);
+    assertThat(RestartHistory.NONE.allowsRestartOf(task.build())).isEqualTo(state.equals("Failed"));
   }
 }

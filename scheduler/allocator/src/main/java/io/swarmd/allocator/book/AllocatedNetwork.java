@@ -5,8 +5,10 @@ import io.swarmd.api.Network;
 import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.FixedAddresses;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A network with its resources.
@@ -42,8 +44,13 @@ public record AllocatedNetwork(Network network, List<AddressPool> pools, List<In
   }
 
   public Optional<IpAddress> takeNext(AddressFamily family) {
-    return pools.stream().filter(pool -> pool.family() == family).map(AddressPool::takeNext).flatMap(Optional::stream)
-        .findFirst();
+    return takeNext(family, _ -> true);
+  }
+
+  Optional<IpAddress> takeNext(AddressFamily family, Predicate<IpAddress> allowed) {
+    List<IpAddress> reserved = FixedAddresses.reservedIn(network);
+    return pools.stream().filter(pool -> pool.family() == family)
+        .map(pool -> pool.takeNext(allowed.and(address -> !reserved.contains(address)))).flatMap(Optional::stream).findFirst();
   }
 
   /** Chooses the next address after this one. */

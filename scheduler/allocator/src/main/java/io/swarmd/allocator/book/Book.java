@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -31,6 +32,8 @@ public final class Book {
   private final Ports ports;
   private final Map<String, AllocatedNetwork> networks = new HashMap<>();
   private final Map<Subject, Set<Claim>> held = new HashMap<>();
+  /** Fixed addresses by the ids of their services. */
+  private final Map<String, List<Claim>> fixed = new HashMap<>();
   /** The ids of services, by the ids of their tasks. */
   private final Map<String, String> servicesOfTasks = new HashMap<>();
   /** By network and service: the IPv4 addresses of the service and its tasks. */
@@ -110,9 +113,22 @@ public final class Book {
         return Optional.of(address.address());
       }
     }
-    Optional<IpAddress> address = network.takeNext(family);
+    Optional<IpAddress> address = network.takeNext(family, next -> !isFixed(new Claim.Address(id, next)));
     address.ifPresent(taken -> remember(subject, new Claim.Address(id, taken)));
     return address;
+  }
+
+  private boolean isFixed(Claim address) {
+    return !fixed.isEmpty() && fixed.values().stream().anyMatch(claims -> claims.contains(address));
+  }
+
+  /**
+   * Sets the fixed addresses of a service. They are not chosen automatically, also while it has no task.
+   *
+   * @return those that it had before
+   */
+  public List<Claim> fixAddresses(String serviceId, List<Claim> wanted) {
+    return Objects.requireNonNullElse(wanted.isEmpty() ? fixed.remove(serviceId) : fixed.put(serviceId, wanted), List.of());
   }
 
   public static boolean portExists(PortNumber port) {

@@ -8,6 +8,8 @@ import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.FixedAddresses;
+import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.port.PortNumber;
 import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.task.TaskStates;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the claims of stored objects. This is how a new leader learns what is allocated. */
 public final class StoredClaims {
@@ -46,6 +49,13 @@ public final class StoredClaims {
       }
     }
     return claims;
+  }
+
+  /** Each fixed address in each network of the service, and those that a rollback would need. */
+  public static List<Claim> fixedAddresses(Service service) {
+    return Stream.of(service.getSpec(), service.getPreviousSpec())
+        .flatMap(spec -> FixedAddresses.of(spec.getAnnotations()).stream().flatMap(address -> NetworkTraits.requestedBy(spec)
+            .stream().<Claim>map(network -> new Claim.Address(network.getTarget(), address)))).toList();
   }
 
   /** The ports that a service publishes on the nodes of its tasks, by number. */

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The addresses of a subnet. If there is more than one host bit, the first address is never used; nor is the last one of an IPv4
@@ -58,7 +59,11 @@ public final class AddressPool {
   }
 
   public Optional<IpAddress> takeNext() {
-    OptionalInt number = chosen.takeNext();
+    return takeNext(_ -> true);
+  }
+
+  public Optional<IpAddress> takeNext(Predicate<IpAddress> allowed) {
+    OptionalInt number = chosen.takeNext(next -> allowed.test(range.base().plus(next)));
     return number.isEmpty() ? Optional.empty() : Optional.of(range.base().plus(number.getAsInt()));
   }
 

@@ -13,7 +13,9 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
@@ -48,7 +50,7 @@ public final class TaskRule {
           .setMessage(MESSAGE).setTimestamp(WireTime.timestamp(now)));
       List<NetworkAttachmentConfig> wanted = wanted(task, service, ingress);
       if (!wanted.isEmpty()) {
-        ready.clearNetworks().addAllNetworks(attach(wanted, subject, book));
+        ready.clearNetworks().addAllNetworks(attach(task, wanted, subject, book));
       }
       service.filter(Service::hasEndpoint).ifPresent(s -> ready.setEndpoint(s.getEndpoint()));
       return Verdict.write(ready.build());
@@ -60,8 +62,10 @@ public final class TaskRule {
 
   /** The task, still NEW, with the reason why it waits. */
   public static Task explain(Task task, String why, Instant now) {
+    // With a fixed address, each update passes through this.
+    ReasonCode code = FixedAddresses.areSet(task.getServiceAnnotations()) ? ReasonCode.WAITING : ReasonCode.OTHER;
     return task.toBuilder()
-        .setStatus(TaskReason.other(why).writeTo(task.getStatus().toBuilder()).setTimestamp(WireTime.timestamp(now))).build();
+        .setStatus(new TaskReason(code, why).writeTo(task.getStatus().toBuilder()).setTimestamp(WireTime.timestamp(now))).build();
   }
 
   private static List<NetworkAttachmentConfig> wanted(Task task, Optional<Service> service,
@@ -86,7 +90,7 @@ public final class TaskRule {
         .putAllDriverAttachmentOpts(attachment.getDriverAttachmentOptsMap()).build();
   }
 
-  private static List<NetworkAttachment> attach(List<NetworkAttachmentConfig> wanted, Subject subject, Book book) {
+  private static List<NetworkAttachment> attach(Task task, List<NetworkAttachmentConfig> wanted, Subject subject, Book book) {
     List<NetworkAttachment> attachments = new ArrayList<>();
     for (NetworkAttachmentConfig config : wanted) {
       String id = config.getTarget();
@@ -94,12 +98,26 @@ public final class TaskRule {
           .orElseThrow(() -> new UnavailableException(Lack.network(id), "network " + id + " is not allocated"));
       NetworkAttachment.Builder attachment = NetworkAttachment.newBuilder().setNetwork(network.network())
           .addAllAliases(config.getAliasesList()).putAllDriverAttachmentOpts(config.getDriverAttachmentOptsMap());
-      List<IpAddress> asked = asked(config, network);
+      List<IpAddress> fixed = takeFixed(task, network, subject, book);
+      List<IpAddress> asked = fixed.isEmpty() ? asked(config, network) : fixed;
       network.families().forEach(family ->
           attachment.addAddresses(network.withPrefix(address(asked, family, network, subject, book))));
       attachments.add(attachment.build());
     }
     return attachments;
+  }
+
+  /** The previous task keeps them until it has ended, as it may still run on a node that is cut off. */
+  private static List<IpAddress> takeFixed(Task task, AllocatedNetwork network, Subject subject, Book book) {
+    String id = network.network().getId();
+    List<IpAddress> fixed = FixedAddresses.in(network.network(), task.getServiceAnnotations());
+    for (IpAddress address : fixed) {
+      if (!book.take(subject, new Claim.Address(id, address))) {
+        throw new UnavailableException(Lack.address(id), "waits for address " + address
+            + ", which is still in use; if the node of its previous task is down, start or remove that node");
+      }
+    }
+    return fixed;
   }
 
   /** The requested addresses; none in a network that each node creates itself. */

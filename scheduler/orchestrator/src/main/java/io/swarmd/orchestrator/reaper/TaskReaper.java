@@ -9,6 +9,7 @@ import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -137,7 +138,8 @@ public final class TaskReaper extends Reconciler<TaskReaper.Key> {
   /** Whether a slot can end for good. Its last task is the record of that: without it the slot would be filled again. */
   private static boolean mayEnd(Service service) {
     RestartRule rule = RestartRule.of(service.getSpec().getTask());
-    return ServiceMode.of(service).job() || rule.counts() || rule.condition() != RestartCondition.ANY;
+    return ServiceMode.of(service).job() || rule.counts() || rule.condition() != RestartCondition.ANY
+        || ServiceOption.MAY_COMPLETE.isOn(service.getSpec());
   }
 
   /**

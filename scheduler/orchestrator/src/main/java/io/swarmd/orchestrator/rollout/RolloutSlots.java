@@ -9,6 +9,7 @@ import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.RolloutText;
 import io.swarmd.model.rollout.TaskRole;
@@ -16,7 +17,6 @@ import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.slot.Slots;
-import io.swarmd.orchestrator.update.TaskEnd;
 import io.swarmd.orchestrator.work.GlobalNodes;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -67,7 +67,7 @@ record RolloutSlots(Rollout.Trial trial, long all, long wanted, long up, List<Ta
     Predicate<Task> tried = task -> SlotVersions.isNewest(chosen, Slot.of(task), task.getTaskSet());
     Predicate<Task> runs = task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
         && !Slots.lostItsNode(task, view);
-    List<Task> up = tasks.stream().filter(tried.and(runs.or(TaskEnd::completedWithoutRestart)).and(task -> !drift.dirty(task)))
+    List<Task> up = tasks.stream().filter(tried.and(runs.or(Completion::isFinal)).and(task -> !drift.dirty(task)))
         .toList();
     return new RolloutSlots(trial.build(), all, wanted, Math.min(wanted, up.stream().map(Slot::of).distinct().count()),
         up.stream().filter(runs).toList(),

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.service.NodeLoss;
@@ -70,7 +71,7 @@ public final class Handovers {
   /** With two such tasks in a slot, the new one would get no node, or not the best one. */
   private static boolean isExclusive(Task task) {
     return task.getSpec().getPlacement().getMaxReplicas() > 0 || NodeLoss.of(task) == NodeLoss.AT_MOST_ONE
-        || !RequestedVolume.of(task.getSpec()).isEmpty();
+        || !RequestedVolume.of(task.getSpec()).isEmpty() || FixedAddresses.areSet(task.getServiceAnnotations());
   }
 
   /**

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.restart.DelayedStart;
@@ -116,7 +117,7 @@ public final class SlotUpdate {
     boolean isStarting = UpdateStep.released(next) && TaskStates.observed(next) < TaskState.RUNNING_VALUE;
     // An update that tolerates the failure would never end if it waited for each restart.
     boolean isRestarting = TaskStates.observed(next) != TaskState.RUNNING_VALUE && !update.hasFailedIn(slot)
-        && !TaskEnd.completedWithoutRestart(next);
+        && !Completion.isFinal(next);
     return update.startsFirst() && (isStarting || isRestarting) && keep.others().size() == 1
         && TaskStates.observed(keep.others().getFirst()) == TaskState.RUNNING_VALUE
         && keep.younger(Slots.tasks(slot, view)).isEmpty();

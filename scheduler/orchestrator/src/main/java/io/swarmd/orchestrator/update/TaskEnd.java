@@ -1,13 +1,12 @@
 package io.swarmd.orchestrator.update;
 
-import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.reason.UpdateReason;
-import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.enforcer.Rejection;
 import io.swarmd.orchestrator.slot.Slots;
@@ -22,7 +21,7 @@ public final class TaskEnd {
 
   /** Whether the task has just ended, and that counts against its version. */
   public static boolean hasFailed(Task task, StoreView view) {
-    return TaskStates.terminal(task) && isFaultOfVersion(task) && !completedWithoutRestart(task)
+    return TaskStates.terminal(task) && isFaultOfVersion(task) && !Completion.isFinal(task)
         && !Slots.lostItsNode(task, view);
   }
 
@@ -38,11 +37,6 @@ public final class TaskEnd {
   /** Nodes report SHUTDOWN for a task that should run only when they leave the swarm. */
   private static boolean lostWithNode(TaskStatus status) {
     return status.getState() == TaskState.ORPHANED || status.getState() == TaskState.SHUTDOWN || status.getNodeWasAway();
-  }
-
-  /** Whether the task succeeded and its policy requires no restart. */
-  public static boolean completedWithoutRestart(Task task) {
-    return TaskStates.completed(task) && RestartRule.of(task.getSpec()).condition() != RestartCondition.ANY;
   }
 
   public static UpdateReason reason(Task failed) {

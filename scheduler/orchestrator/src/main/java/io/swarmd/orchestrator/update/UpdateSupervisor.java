@@ -7,6 +7,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -434,7 +435,7 @@ public final class UpdateSupervisor {
   }
 
   private void countEnd(RollingUpdate update, Task task, Instant now) {
-    if (TaskEnd.completedWithoutRestart(task)) {
+    if (Completion.isFinal(task)) {
       tasks.remove(task.getId());
       update.tally().forget(task.getId());
       return;

@@ -7,6 +7,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
@@ -14,6 +15,7 @@ import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.HomeChoice;
 import io.swarmd.store.home.Homes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +51,7 @@ public final class HomeMoves {
       if (leaving.isEmpty()) {
         continue;
       }
-      List<ServiceSpec> users = specs.stream().filter(spec -> !Collections.disjoint(VolumeNames.of(spec), group)).toList();
+      List<ServiceSpec> users = PlacementGroup.withPeers(specs, spec -> !Collections.disjoint(VolumeNames.of(spec), group));
       checkSource(source, leaving);
       Optional<String> fixed = neverCopied(leaving, users);
       if (fixed.isPresent()) {

@@ -40,6 +40,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.home.HomeChoice;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.List;

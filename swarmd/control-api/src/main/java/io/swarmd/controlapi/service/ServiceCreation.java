@@ -76,6 +76,7 @@ public final class ServiceCreation {
         ServiceSpec resolved = References.withVariables(tx, service.getSpec(), Annotations.getDefaultInstance());
         References.checkExist(tx, resolved.getTask().getContainer());
         SpecRules.checkStartOrder(tx, spec);
+        AddressUse.check(tx, spec, service.getId());
         Service stored = RouteUse.checkService(tx, ServiceSpec.getDefaultInstance(),
             store(tx, service.toBuilder().setSpec(ResolvedImages.with(resolved, resolution.image())).build()));
         return CreateServiceResponse.newBuilder().setService(ResolvedImages.forClients(stored)).setCountWarning(count.warning())

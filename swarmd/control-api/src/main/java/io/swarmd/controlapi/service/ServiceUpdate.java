@@ -184,6 +184,7 @@ public final class ServiceUpdate {
     NetworkUse.checkMigrated(stored, spec);
     References.checkExist(tx, spec.getTask().getContainer());
     SpecRules.checkStartOrder(tx, spec);
+    AddressUse.check(tx, spec, stored.getId());
     if (spec.getModeCase() != stored.getSpec().getModeCase()) {
       throw Refusal.unimplemented("service mode change is not allowed");
     }

@@ -56,7 +56,7 @@ final class EngineRequests {
   /** @throws Failure when the Engine is too old for the request */
   EngineRequest prepare(Request request) throws IOException {
     InputStream body = Content.Source.asInputStream(request);
-    EngineCall call = EngineCall.of(request.getMethod(), request.getHttpURI().getPathQuery());
+    EngineCall call = EngineCall.of(request.getMethod(), ContainerNames.address(request));
     boolean isNetworked = NETWORKED.matcher(call.path()).matches();
     if (call.method().equals("POST") && (isNetworked || BUFFERED.matcher(call.path()).matches())) {
       return prepare(call, isNetworked, body.readNBytes(MAX_BODY_BYTES + 1));
@@ -105,9 +105,11 @@ final class EngineRequests {
     if (body.length > MAX_BODY_BYTES) {
       throw new Failure(413, "the body of the request is larger than " + MAX_BODY_BYTES + " bytes");
     }
-    EngineCall call = bare.with(json(body));
+    JsonNode sent = json(body);
+    EngineCall call = bare.with(engine.swarmSocket().filter(_ -> bare.path().equals(CREATE))
+        .map(socket -> SocketMounts.redirect(sent, socket)).orElse(sent));
     EngineCall translated = engine.translate(call);
-    byte[] changed = translated.body() == call.body() ? body : JSON.writeValueAsBytes(translated.body());
+    byte[] changed = translated.body() == sent ? body : JSON.writeValueAsBytes(translated.body());
     NetworkedContainers.Prepared prepared = isNetworked ? containers.prepare(translated.address(), changed)
         : new NetworkedContainers.Prepared(translated.address(), changed);
     if (call.path().equals(CREATE)) {

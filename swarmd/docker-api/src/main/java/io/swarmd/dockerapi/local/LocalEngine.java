@@ -20,6 +20,7 @@ import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -53,6 +54,7 @@ public final class LocalEngine {
 
   private final Supplier<Optional<SocketAddress>> address;
   private final Sight sight;
+  private final Optional<Path> swarmSocket;
   /** The headers of its last ping. */
   private volatile Map<String, String> abilities = Map.of();
   private volatile Optional<ApiVersion> version = Optional.empty();
@@ -62,6 +64,11 @@ public final class LocalEngine {
   private enum Sight { WHOLE, VIEWED, HIDDEN }
 
   private LocalEngine(Supplier<Optional<SocketAddress>> address, Sight sight) {
+    this(address, sight, Optional.empty());
+  }
+
+  private LocalEngine(Supplier<Optional<SocketAddress>> address, Sight sight, Optional<Path> swarmSocket) {
+    this.swarmSocket = swarmSocket;
     this.address = address;
     this.sight = sight;
   }
@@ -93,6 +100,15 @@ public final class LocalEngine {
   /** This Engine as the socket for viewers shows it: it only reads, and its answers have the {@link ViewerFields} alone. */
   public LocalEngine viewed() {
     return new LocalEngine(address, Sight.VIEWED);
+  }
+
+  /** This Engine, where new containers that mount Docker's socket get another. It must outlive restarts of swarmd. */
+  public LocalEngine redirectingSocketTo(Optional<Path> socket) {
+    return new LocalEngine(address, sight, socket);
+  }
+
+  Optional<Path> swarmSocket() {
+    return swarmSocket;
   }
 
   public boolean isHidden() {

@@ -61,7 +61,7 @@ public final class TaskProxy extends Handler.Abstract {
     Target target = Target.of(request);
     Optional<TaskRequest> taskRequest = TaskRequest.of(target.path());
     try {
-      Optional<FindTaskResponse> task = taskRequest.isPresent() ? find(taskRequest.get()) : Optional.empty();
+      Optional<FindTaskResponse> task = taskRequest.isPresent() ? find(request, taskRequest.get()) : Optional.empty();
       if (task.isEmpty()) {
         return false;
       }
@@ -80,12 +80,19 @@ public final class TaskProxy extends Handler.Abstract {
     return true;
   }
 
-  private Optional<FindTaskResponse> find(TaskRequest taskRequest) {
+  private Optional<FindTaskResponse> find(Request request, TaskRequest taskRequest) {
     if (taskRequest.isAboutCommand()) {
       return Optional.of(FindTaskResponse.newBuilder().setTaskId(taskRequest.reference()).build());
     }
-    return engine.show("/containers/" + URLEncoder.encode(taskRequest.reference(), StandardCharsets.UTF_8) + "/json").isPresent()
-        ? Optional.empty() : findInCluster(taskRequest.reference());
+    String reference = taskRequest.reference();
+    if (engine.show("/containers/" + URLEncoder.encode(reference, StandardCharsets.UTF_8) + "/json").isPresent()) {
+      return Optional.empty();
+    }
+    Optional<FindTaskResponse> task = findInCluster(reference);
+    if (task.isEmpty()) {
+      ContainerNames.resolve(request, reference, engine);
+    }
+    return task;
   }
 
   /** Empty also when this node has no managers: then only its own containers exist. */

@@ -40,7 +40,7 @@ class EngineForwardingTest {
     directory = Files.createTempDirectory("api");
     engine = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     engine.bind(UnixDomainSocketAddress.of(directory.resolve("engine")));
-    local = LocalEngine.at("unix://" + directory.resolve("engine"));
+    local = LocalEngine.at("unix://" + directory.resolve("engine")).redirectingSocketTo(Optional.of(Path.of("/run/swarm.sock")));
     // An Engine has one second for this answer. A busy machine may take longer, and the next ping then asks again.
     await().pollDelay(Duration.ZERO).ignoreExceptionsInstanceOf(IOException.class)
         .untilAsserted(() -> assertThat(abilities()).containsExactlyEntriesOf(Map.of("Builder-Version", "2")));
@@ -135,5 +135,19 @@ class EngineForwardingTest {
     assertThat(local.abilities()).containsEntry("Builder-Version", "2");
     engine.close();
     assertThat(local.abilities()).isEmpty();
+  }
+
+  @Test
+  void newContainerGetsTheSwarmsSocketInPlaceOfDockers() throws IOException {
+    String body = """
+        {"HostConfig":{"Binds":["%s:/var/run/docker.sock:ro","/run:/b"],"Mounts":[{"Type":"bind","Source":"%s"}]}}""";
+    String sent = body.formatted("/var/run/docker.sock", "/run/docker.sock");
+
+    try (SocketChannel client = asks("POST /v1.51/containers/create HTTP/1.1\r\nHost: a\r\nContent-Length: " + sent.length())) {
+      client.write(StandardCharsets.UTF_8.encode(sent));
+      try (SocketChannel asked = engine.accept()) {
+        assertThat(hears(asked, "]}}")).endsWith(body.formatted("/run/swarm.sock", "/run/swarm.sock"));
+      }
+    }
   }
 }

@@ -1,7 +1,6 @@
 package io.swarmd.history.event;
 
 import io.swarmd.api.Annotations;
-import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.ObjectStatus.Level;
@@ -9,6 +8,7 @@ import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.model.history.EventType;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.oneoff.OneOff;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
@@ -36,9 +36,7 @@ final class TaskEvents {
     Annotations service = view.get(Table.SERVICE, task.getServiceId()).map(stored -> stored.getSpec().getAnnotations())
         .orElse(task.getServiceAnnotations());
     boolean isComplete = task.getStatus().getState() == TaskState.COMPLETE;
-    boolean mayComplete = task.getSpec().hasRestart()
-        && task.getSpec().getRestart().getCondition() != RestartPolicy.RestartCondition.ANY;
-    boolean isRun = task.hasJobIteration() || Schedule.isSet(service) || OneOff.is(service) || (isComplete && mayComplete);
+    boolean isRun = task.hasJobIteration() || Schedule.isSet(service) || OneOff.is(service) || Completion.isFinal(task);
     String what = isRun ? "run " + (isComplete ? "completed" : "failed") : crash(task);
     String where = task.getNodeId().isEmpty() ? ""
         : " on " + NodeName.of(view.get(Table.NODE, task.getNodeId()), task.getNodeId());

@@ -14,7 +14,7 @@ final class TransitionOwners {
       case "allocator" -> Set.of(TaskMover.ALLOCATOR);
       case "scheduler" -> Set.of(TaskMover.SCHEDULER);
       case "dispatcher" -> Set.of(TaskMover.AGENT, TaskMover.DISPATCHER);
-      case "constraint-enforcer", "volume-enforcer" -> Set.of(TaskMover.ENFORCER);
+      case "constraint-enforcer", "group-enforcer", "volume-enforcer" -> Set.of(TaskMover.ENFORCER);
       case "time-limits" -> Set.of(TaskMover.TIME_LIMIT);
       case "control-api" -> Set.of(TaskMover.NODE_REMOVAL);
       default -> Set.of(); // no other component moves tasks

@@ -226,7 +226,7 @@ final class DeployPlan {
   /** The tasks of a superseded deploy may be broken, so its baseline still counts. */
   private CompletableFuture<Optional<Baseline>> baseline(String name) {
     Optional<Baseline> known = StackRecord.step(superseded, name).filter(DeployStep::hasBaseline).map(DeployStep::getBaseline);
-    if (known.isPresent() || Overlap.ownRules(after.get(name).getSpec()).isPresent()) {
+    if (known.isPresent() || Overlap.ownRules(after.get(name).getSpec(), after.values()).isPresent()) {
       return CompletableFuture.completedFuture(known);
     }
     return parts.baselines().of(new ServiceTasks(predecessor(name).orElseThrow(), before.store()));
@@ -235,7 +235,7 @@ final class DeployPlan {
   private void chooseMethod(String name, Optional<Baseline> baseline, Overlap overlap) {
     DeployStep.Builder step = steps.get(name);
     Service old = predecessor(name).orElseThrow();
-    Optional<String> ownRules = Overlap.ownRules(after.get(name).getSpec());
+    Optional<String> ownRules = Overlap.ownRules(after.get(name).getSpec(), after.values());
     if (ownRules.isPresent()) {
       step.setNoOverlapReason(ownRules.get());
       return;
@@ -351,7 +351,7 @@ final class DeployPlan {
     StackRevision.Builder planned = revision.clone().setNumber(number);
     steps.values().forEach(planned::addSteps);
     boolean wouldVerify = after.keySet().stream().filter(this::needsVerification)
-        .anyMatch(name -> Overlap.ownRules(after.get(name).getSpec()).isEmpty());
+        .anyMatch(name -> Overlap.ownRules(after.get(name).getSpec(), after.values()).isEmpty());
     return ApplyStackResponse.newBuilder().setRevision(planned).addAllWarnings(warnings)
         .addAllNeededFiles(stored.fileNames(history)).setAt(WireTime.timestamp(parts.environment().now()))
         .setSuggestsVerify(verify.isEmpty() && wouldVerify).setUnchanged(changesNothing()).build();

@@ -8,11 +8,14 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.container.SharedNamespace;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.placement.NodeRules;
+import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.rollout.DeployLabels;
@@ -25,6 +28,7 @@ import io.swarmd.stacks.revision.Specs;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.home.GroupNodes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -44,16 +48,26 @@ final class Overlap {
   }
 
   /** Why the service is updated by its own settings, and is not verified. */
-  static Optional<String> ownRules(ServiceSpec spec) {
+  static Optional<String> ownRules(ServiceSpec spec, Collection<Service> stack) {
     return when(DeployLabels.optsOut(spec), "it has the label " + DeployLabels.VERIFY + "=false")
         .or(() -> when(RolloutPolicy.of(spec).isPresent(), "it has its own canary or blue-green settings"))
-        .or(() -> when(spec.hasUpdate(), "it has its own update_config"));
+        .or(() -> when(spec.hasUpdate(), "it has its own update_config"))
+        // Probes cannot tell whose ports they see, and two versions would compete for them.
+        .or(() -> when(sharesNamespace(spec, stack), "it shares a namespace with another service"));
+  }
+
+  private static boolean sharesNamespace(ServiceSpec spec, Collection<Service> stack) {
+    return PlacementGroup.key(spec.getAnnotations()).isPresent() && (!SharedNamespace.owners(spec.getAnnotations()).isEmpty()
+        || stack.stream().anyMatch(other -> SharedNamespace.owners(other.getSpec().getAnnotations()).contains(Specs.name(spec))));
   }
 
   /** Empty if the versions can overlap. Their room is then claimed. */
   Optional<String> obstacle(Service old, Service next, Optional<Baseline> baseline) {
     List<Task> serving = new ServiceTasks(old, view).serving();
+    Optional<String> groupNode =
+        PlacementGroup.key(next.getSpec().getAnnotations()).flatMap(key -> new GroupNodes(key, view).current());
     List<Node> nodes = view.all(Table.NODE).stream().filter(NodeFitness::takesTasks)
+        .filter(node -> groupNode.map(node.getId()::equals).orElse(true))
         .filter(NodeRules.canRun(next, Teams.of(next, view))).toList();
     List<Node> involved = Stream.concat(nodes.stream(),
         serving.stream().flatMap(task -> view.get(Table.NODE, task.getNodeId()).stream())).toList();
@@ -82,6 +96,7 @@ final class Overlap {
         .or(() -> when(!spec.hasReplicated(), "it is a global service"))
         .or(() -> when(NodeLoss.of(spec.getAnnotations()) != NodeLoss.REPLACE, "it has the label " + NodeLoss.LABEL))
         .or(() -> when(usesHostPorts(spec), "it uses ports of its node"))
+        .or(() -> when(FixedAddresses.areSet(spec.getAnnotations()), "it has a fixed address"))
         .or(() -> when(usesDevices(spec), "it uses devices"))
         // The second set has other slot numbers.
         .or(() -> when(TextFormat.printer().printToString(spec.getTask()).contains(".Task.Slot"), "it uses its slot number"));

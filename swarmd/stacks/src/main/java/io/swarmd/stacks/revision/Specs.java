@@ -9,6 +9,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.drift.NormalForm;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.port.PortConflict;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Schedule;
@@ -75,9 +76,10 @@ public final class Specs {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** Whether both need the same published port or fixed address. */
   public static boolean sharePort(ServiceSpec one, ServiceSpec other) {
     return PortConflict.withOthers(one.getEndpoint(), "", List.of(Service.newBuilder().setId(name(other)).setSpec(other).build()))
-        .isPresent();
+        .isPresent() || !Collections.disjoint(FixedAddresses.of(one.getAnnotations()), FixedAddresses.of(other.getAnnotations()));
   }
 
   public static boolean shareRoute(ServiceSpec one, ServiceSpec other) {

@@ -10,6 +10,8 @@ import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.progress.ServiceProgress;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -58,7 +60,8 @@ public final class ServiceCheck {
       return isSteady(tasks, now) ? new Verdict.Ready() : new Verdict.Waiting("");
     }
     ServiceProgress progress = tasks.progress();
-    Optional<DeployFailure> failure = progress.permanentFailure().map(why -> failure(Reason.NOT_CONVERGED, step, tasks, why))
+    Optional<DeployFailure> failure = progress.permanentFailure().filter(_ -> !isInitializing(revision, step, tasks))
+        .map(why -> failure(Reason.NOT_CONVERGED, step, tasks, why))
         .or(() -> tooManyExits(step, tasks, allowedExits(revision, step))).or(() -> probe(revision, step, tasks, now))
         .or(() -> stuck(revision, step, tasks, progress, now));
     if (failure.isPresent()) {
@@ -73,6 +76,12 @@ public final class ServiceCheck {
     }
     return new Verdict.Waiting(checks.values().stream().map(TaskCheck::problem).filter(problem -> !problem.isEmpty())
         .findFirst().map(problem -> "waiting, as " + newVersion(step) + problem).orElse(""));
+  }
+
+  /** A failure would remove the new service during its first start, so it gets the whole timeout. */
+  private static boolean isInitializing(StackRevision revision, DeployStep step, ServiceTasks tasks) {
+    return step.getAction() == Action.CREATE && revision.getVerified() && revision.getBase() != 0
+        && tasks.current().stream().anyMatch(task -> TaskReason.of(task).is(ReasonCode.NOT_HEALTHY_YET));
   }
 
   /** Judges a service whose new version has the traffic. */
@@ -160,8 +169,9 @@ public final class ServiceCheck {
   private Optional<DeployFailure> stuck(StackRevision revision, DeployStep step, ServiceTasks tasks, ServiceProgress progress,
       Instant now) {
     boolean isStuck = ServiceProgress.isStuck(tasks.service(), tasks.current()) || waitsInVain(revision, tasks);
-    Duration limit =
-        Collections.max(List.of(WireTime.duration(revision.getStuckTimeout()), StuckTimer.limit(tasks.service().getSpec())));
+    ServiceSpec spec = tasks.service().getSpec();
+    Duration limit = Collections.max(List.of(WireTime.duration(revision.getStuckTimeout()), StuckTimer.limit(spec),
+        isInitializing(revision, step, tasks) ? DeployLabels.timeout(spec) : Duration.ZERO));
     if (stuck.observe(isStuck, progress.done(), now).compareTo(limit) <= 0) {
       return Optional.empty();
     }

@@ -74,7 +74,9 @@ final class NewFeatures {
       Stream.of("service create --name singleROUND --replicas 0 --label swarmd.on-node-loss=at-most-one" + TASK,
           "service create --name strictROUND --replicas 0 --label swarmd.route=sROUND.test\thsts\tredirect=a.test" + TASK,
           "cluster update default --route-health-path /upROUND").map(command -> new Feature(Release.FIFTH, command)),
-      Stream.of(new Feature(Release.SIXTH, "stack history shopROUND")))
+      Stream.of("stack history shopROUND",
+          "service create --name sidecarROUND --replicas 0 --label swarmd.group=a --label swarmd.network-of=vpn" + TASK)
+          .map(command -> new Feature(Release.SIXTH, command)))
       .flatMap(features -> features).toList();
 
   private final Path directory;

@@ -2,6 +2,7 @@ package io.swarmd.agent.docker.request;
 
 import io.swarmd.api.Task;
 import io.swarmd.model.expansion.SecretVariables;
+import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.TaskName;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,7 @@ public final class TaskLabels {
 
   public static final String TASK_ID = "com.docker.swarm.task.id";
 
+  public static final String SERVICE_NAME = "com.docker.swarm.service.name";
   public static final String NODE_ID = "com.docker.swarm.node.id";
 
   private TaskLabels() {}
@@ -25,7 +27,9 @@ public final class TaskLabels {
     labels.put("com.docker.swarm.task.name", TaskName.of(task));
     labels.put(NODE_ID, task.getNodeId());
     labels.put("com.docker.swarm.service.id", task.getServiceId());
-    labels.put("com.docker.swarm.service.name", task.getServiceAnnotations().getName());
+    labels.put(SERVICE_NAME, task.getServiceAnnotations().getName());
+    ServiceOption.CONTAINER_NAME.value(task.getServiceAnnotations())
+        .ifPresent(name -> labels.put(ServiceOption.CONTAINER_NAME.label(), name));
     Set<String> secret = SecretVariables.of(task).keySet();
     if (!secret.isEmpty()) {
       labels.put(SecretVariables.LABEL, String.join(",", secret));

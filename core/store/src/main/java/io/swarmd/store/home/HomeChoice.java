@@ -1,4 +1,4 @@
-package io.swarmd.controlapi.home;
+package io.swarmd.store.home;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.Resources;
@@ -23,15 +23,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses one node for all services that share some volumes. The scheduler cannot: it sees one task at a time, and the first may
+ * Chooses one node for all services that share volumes or a placement group. Placed one at a time, the first task may
  * take a node that the next cannot run on. Choices count for the following ones. Not thread-safe.
  */
-final class HomeChoice {
+public final class HomeChoice {
 
   private final StoreView view;
   private final Map<String, Integer> chosen = new HashMap<>();
 
-  HomeChoice(StoreView view) {
+  public HomeChoice(StoreView view) {
     this.view = view;
   }
 
@@ -39,7 +39,7 @@ final class HomeChoice {
    * Among the nodes that can run all services, prefers one that fits their reservations, then one that none avoids, then an idle
    * one.
    */
-  Optional<Node> of(List<ServiceSpec> users, Predicate<Node> allowed) {
+  public Optional<Node> of(List<ServiceSpec> users, Predicate<Node> allowed) {
     List<Service> services = users.stream().map(spec -> Service.newBuilder().setSpec(spec).build()).toList();
     Predicate<Node> canRun = services.stream().map(service -> NodeRules.canRun(service, Teams.of(service, view)))
         .reduce(allowed.and(NodeFitness::takesTasks), Predicate::and);
