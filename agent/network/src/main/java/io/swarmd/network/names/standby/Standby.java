@@ -151,6 +151,7 @@ public final class Standby implements AutoCloseable {
       log.info("the standby DNS server was started while swarmd did not respond");
       retire();
       update();
+      process.ifPresent(StandbyProcess::extendTimeout);
     }));
     started.onExit(() -> whileCurrent(started, () -> {
       log.warn("restarting the standby DNS server, which has exited");

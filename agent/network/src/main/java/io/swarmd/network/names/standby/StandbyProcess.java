@@ -150,6 +150,11 @@ public final class StandbyProcess {
     tell("?");
   }
 
+  /** For a minute, the shell waits longer for the daemon. On an overloaded machine, each needless JVM would slow it further. */
+  void extendTimeout() {
+    tell("+");
+  }
+
   boolean hasResponded() {
     return responded;
   }

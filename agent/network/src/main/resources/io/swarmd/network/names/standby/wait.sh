@@ -29,12 +29,14 @@ await_query() {
 }
 
 unanswered=0
-while [ "$unanswered" -lt 4 ]; do
+overloaded_until=0
+while [ "$unanswered" -lt $((SECONDS < overloaded_until ? 20 : 4)) ]; do
   command=
   read -r -N 1 -t 0.1 command
   case $command$? in
     '?'*) echo waiting ;;
     '!'*) unanswered=0 ;;
+    '+'*) overloaded_until=$((SECONDS + 60)) ;;
     '.'*)
       IFS=$'\t' read -r -a namespaces
       await_query
