@@ -147,6 +147,20 @@ class StackVolumesTest {
   }
 
   @Test
+  void groupNeedsItsDataOnOneNode() throws IOException {
+    String services = DB + "\napp: {image: app, network_mode: 'service:db', volumes: ['more:/more']}";
+    copy("shop_data", "w1");
+    copy("shop_more", "m1");
+    assertRejected(services, "volume shop_data on w1 and volume shop_more on m1");
+
+    volume("shop_more").clearCopies();
+    runs(DB);
+    assertRejected(services, "joins a placement group, which could move tasks away from volume shop_data");
+    assertThat(deploy(services, "--keep-data")).isZero();
+    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").addNames("shop_more").setNodeId("w1").build());
+  }
+
+  @Test
   void unclearDataStopsTheDeploy() throws IOException {
     copy("shop_data", "m1").setMeasured(true).setSize(2048).setChangedSeconds(60);
     copy("shop_more", "w1");

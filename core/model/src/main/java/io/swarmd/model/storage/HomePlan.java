@@ -212,8 +212,12 @@ public final class HomePlan {
   }
 
   private boolean mountsNothingNew(ServiceSpec spec) {
-    return storedSpec(spec).filter(old -> VolumeNames.of(old).containsAll(VolumeNames.of(spec))
-        && PlacementGroup.key(old.getAnnotations()).equals(PlacementGroup.key(spec.getAnnotations()))).isPresent();
+    return storedSpec(spec).filter(old -> VolumeNames.of(old).containsAll(VolumeNames.of(spec))).isPresent() && !joinsGroup(spec);
+  }
+
+  private boolean joinsGroup(ServiceSpec spec) {
+    Optional<String> group = PlacementGroup.key(spec.getAnnotations());
+    return group.isPresent() && !group.equals(storedSpec(spec).flatMap(old -> PlacementGroup.key(old.getAnnotations())));
   }
 
   private static List<String> constraints(ServiceSpec spec) {
@@ -263,6 +267,9 @@ public final class HomePlan {
     List<LocalVolume> old = group.stream().filter(this::isUsedWithoutHome).toList();
     if (!old.isEmpty() && !request.getKeepData() && !areSticky(old, group) && !followOtherData(old, group)) {
       leaveAlone(group, users);
+      users.stream().filter(this::joinsGroup).findFirst().filter(_ -> nodes.size() > 1).ifPresent(spec -> errors.add(
+          name(spec) + " joins a placement group, which could move tasks away from " + label(old.getFirst())
+              + ": deploy with --keep-data"));
       return;
     }
     Map<String, LocalVolume> places = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package io.swarmd.store.home;
 
+import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.RestartPolicy.RestartCondition;
@@ -12,6 +13,7 @@ import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.sticky.DataHome;
+import io.swarmd.model.sticky.HostPaths;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeHome;
@@ -116,7 +118,8 @@ public final class GroupNodes {
   private boolean hasLocalData(Task task) {
     ServiceSpec spec = serviceOf(task).getSpec();
     return Sticky.isOn(spec) || !Homes.of(task, view).isEmpty() || task.getSpec().getContainer().getMountsList().stream()
-        .anyMatch(mount -> !mount.getReadonly() && VolumeNames.followsHome(mount, spec));
+        .anyMatch(mount -> !mount.getReadonly() && VolumeNames.followsHome(mount, spec)
+            && !(mount.getType() == Mount.Type.BIND && HostPaths.isSystem(mount.getSource())));
   }
 
   private Predicate<Node> suitsAll() {

@@ -55,7 +55,7 @@ class OneMachineFilesSoakTest {
           command: serve 53
           restart: always
           hostname: dns${VERSION}
-          networks: {home.lan: {ipv4_address: "${SUBNET}.2"}}
+          networks: {home.lan: {ipv4_address: "${ADDRESS}"}}
           deploy: {placement: {constraints: ["node.hostname==m${VERSION}"]}}
         client:
           <<: *tools
@@ -77,14 +77,15 @@ class OneMachineFilesSoakTest {
           network_mode: none
           healthcheck: {test: "[ -e /data/ready ]", interval: 2s, start_period: 1s, retries: 1}
           deploy: {placement: {constraints: [node.hostname==m2]}}
-      networks: {home.lan: {ipam: {config: [subnet: "${SUBNET}.0/24"]}}}
+      networks: {home.lan: {ipam: {config: [subnet: "${SUBNET}"]}}}
       volumes: {data: {}}
       """;
 
-  private record Side(String name, String subnet) {}
+  private record Side(String name, String subnet, String address) {}
 
-  private static final Side COMPOSE = new Side("compose", "10.91.0");
-  private static final Side SWARM = new Side("swarm", "10.92.0");
+  private static final Side COMPOSE = new Side("compose", "10.91.0.0/24", "10.91.0.53");
+  /** The first free address, which an Engine would give to whichever container starts first. */
+  private static final Side SWARM = new Side("swarm", "10.92.0.0/24", "10.92.0.2");
   private static final List<Side> SIDES = List.of(COMPOSE, SWARM);
 
   private final Engines engines = new Engines(_ -> Engine.program());
@@ -115,7 +116,8 @@ class OneMachineFilesSoakTest {
         .isEqualTo(in(SWARM, "vpn", "hostname")));
 
     compose(2, "up", "-d", "vpn", "app", "dns");
-    deploy(2, "--wait");
+    // The faults below would undo a deploy that is still being watched.
+    deploy(2, "--wait-stable");
     SIDES.forEach(side -> expectWorking(side, 2));
     SIDES.forEach(side -> assertThat(in(side, "slow", "cat /data/slow")).isEqualTo("ran"));
 
@@ -187,7 +189,7 @@ class OneMachineFilesSoakTest {
       assertThat(in(side, "vpn", "echo $VERSION")).isEqualTo(Integer.toString(version));
       assertThat(in(side, "app", namespace)).isEqualTo(in(side, "vpn", namespace));
       assertThat(in(side, "client", "ask vpn 80")).isEqualTo(in(side, "vpn", "hostname"));
-      assertThat(in(side, "client", "ask " + side.subnet() + ".2 53")).isEqualTo("dns" + version);
+      assertThat(in(side, "client", "ask " + side.address() + " 53")).isEqualTo("dns" + version);
       assertThat(in(side, "app", "ask dns 53")).isEqualTo("dns" + version);
       assertThat(in(side, "server", "cat /data/seed")).isEqualTo("ran");
     });
@@ -249,7 +251,7 @@ class OneMachineFilesSoakTest {
   private void run(Side side, Swarmd node, int version, List<String> program, String... words) {
     List<String> line = new ArrayList<>(List.of("env", "-C", machines.directory().toString(), "VERSION=" + version,
         "NAME=" + side.name(), "SUBNET=" + side.subnet(), "DOCKER_HOST=" + engines.of(node).address(),
-        "DOCKER_CONFIG=" + machines.directory()));
+        "ADDRESS=" + side.address(), "DOCKER_CONFIG=" + machines.directory()));
     line.addAll(program);
     line.addAll(List.of(words));
     Output.of(node.machine().command(line), new byte[0], Duration.ofMinutes(5)).orFail();
