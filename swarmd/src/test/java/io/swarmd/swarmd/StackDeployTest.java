@@ -332,6 +332,22 @@ class StackDeployTest {
   }
 
   @Test
+  void onlyNewServicesWithoutRestartSettingsMayComplete() throws IOException {
+    String file = """
+        services:
+          seed: {image: img}
+          worker: {image: img, restart: always}
+          web: {image: img, expose: [80]}
+        """;
+    deploy("once", file);
+    deploy("once", file.replace(", restart: always", ""));
+
+    assertThat(List.of("seed", "worker", "web"))
+        .filteredOn(name -> swarmctl("service", "inspect", "once_" + name).contains("swarmd.may-complete"))
+        .containsExactly("seed");
+  }
+
+  @Test
   void rollbackRestoresContentOfItsVersion() throws IOException {
     String file = """
         services: {web: {image: img, configs: [site], secrets: [pw], volumes: ['./mounted:/mounted:ro']}}

@@ -9,7 +9,7 @@ import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.access.QuotaUse;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.placement.PlacementGroup;
+import io.swarmd.model.sticky.PlacementGroup;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;

@@ -4,7 +4,6 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Driver;
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.placement.PlacementGroup;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;

@@ -3,7 +3,7 @@ package io.swarmd.orchestrator.enforcer;
 import io.swarmd.api.Node;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.placement.PlacementGroup;
+import io.swarmd.model.sticky.PlacementGroup;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;

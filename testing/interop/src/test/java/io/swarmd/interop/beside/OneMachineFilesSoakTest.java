@@ -168,6 +168,26 @@ class OneMachineFilesSoakTest {
     assertThat(swarmctl().shows("stack", "history", "swarm")).doesNotContainIgnoringCase("fail");
   }
 
+  @Test
+  void askingForRestartsAppliesToCompleteAndRunningTasks() throws IOException {
+    String services = """
+        services:
+          done: {image: tools, command: sleep 1}
+          later: {image: tools, command: sh -c 'until ls /tmp/go; do sleep 1; done'}
+        """;
+    Path file = Files.writeString(machines.directory().resolve("compose.yaml"), services);
+    deploy(1, "--wait");
+    eventually("it is complete", () -> assertThat(machines.swarm().tasks("swarm_done")).singleElement()
+        .matches(task -> task.getDesiredState() == TaskState.SHUTDOWN));
+
+    Files.writeString(file, services.replace("{image", "{restart: always, image"));
+    deploy(1, "--detach");
+    eventually("it runs again", () -> assertThat(machines.swarm().tasks("swarm_done")).hasSizeGreaterThan(1));
+    assertThat(machines.swarm().tasks("swarm_later")).hasSize(1);
+    in(SWARM, "later", "touch /tmp/go");
+    eventually("it restarts", () -> assertThat(machines.swarm().tasks("swarm_later")).hasSizeGreaterThan(1));
+  }
+
   private Set<String> nodesOf(String... services) {
     return Stream.of(services).flatMap(service -> machines.swarm().running("swarm_" + service).stream()).map(Task::getNodeId)
         .collect(Collectors.toSet());

@@ -1,4 +1,4 @@
-package io.swarmd.model.placement;
+package io.swarmd.model.sticky;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
@@ -6,7 +6,6 @@ import io.swarmd.api.Task;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.Sticky;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
