@@ -11,8 +11,10 @@ import io.swarmd.agent.lease.TaskLease;
 import io.swarmd.agent.logs.LogPublishing;
 import io.swarmd.agent.logs.SavedLogs;
 import io.swarmd.agent.network.NetworkListener;
+import io.swarmd.agent.pressure.PressureMonitor;
 import io.swarmd.agent.session.NodeNews;
 import io.swarmd.agent.session.SessionLoop;
+import io.swarmd.agent.usage.HostMeter;
 import io.swarmd.agent.usage.MeasuredTask;
 import io.swarmd.agent.usage.UsageReporter;
 import io.swarmd.agent.worker.Assigned;
@@ -74,6 +76,7 @@ public final class Agent implements AutoCloseable {
   private final LogPublishing logs;
   private final TaskConnections connections;
   private final UsageReporter usage;
+  private final Optional<PressureMonitor> pressure;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private Phase phase = Phase.NEW;
   /** Null until the agent begins to close. */
@@ -117,6 +120,11 @@ public final class Agent implements AutoCloseable {
     this.connections = new TaskConnections(features.connections(), features::handler);
     this.session = new SessionLoop(
         sessionLoop, environment, settings.times(), features.connections(), this::describe, new SessionEvents());
+    this.usage = new UsageReporter(environment, report -> callLeader((client, answer) -> client.reportUsage(report, answer)),
+        checks -> callLeader((client, answer) -> client.reportProxyChecks(checks, answer)));
+    Optional<HostMeter> host = features.hostMeter();
+    host.ifPresent(usage::measureHost);
+    this.pressure = host.map(_ -> new PressureMonitor(environment, usage, logs::discard, this::describeAgain));
     this.worker = new Worker(
         workerLoop,
         environment,
@@ -125,15 +133,14 @@ public final class Agent implements AutoCloseable {
         database,
         statuses -> sessionLoop.execute(() -> {
           session.report(statuses);
+          pressure.ifPresent(monitor -> monitor.reported(statuses));
           if (space.inspect(statuses.values())) {
             session.describeNow();
           }
         }),
         this::fatal);
-    this.usage = new UsageReporter(environment, report -> callLeader((client, answer) -> client.reportUsage(report, answer)),
-        checks -> callLeader((client, answer) -> client.reportProxyChecks(checks, answer)));
-    features.hostMeter().ifPresent(usage::measureHost);
-    worker.watch(TaskWatcher.both(TaskWatcher.both(logs, this.connections), usage));
+    worker.watch(TaskWatcher.both(TaskWatcher.both(logs, this.connections),
+        pressure.map(monitor -> TaskWatcher.both(usage, monitor)).orElse(usage)));
     this.lease = new TaskLease(workerLoop, environment, features.watchdog());
     worker.useLease(lease);
     saved.ifPresent(kept -> worker.saveLogs(kept::save));
@@ -294,6 +301,7 @@ public final class Agent implements AutoCloseable {
           .addAllGeneric(GenericResources.overridden(described.getResources().getGenericList(), settings.genericResources()));
       features.addLabelsTo(full);
       space.addTo(full);
+      pressure.ifPresent(monitor -> monitor.addTo(full));
       return full.build();
     });
   }

@@ -15,6 +15,8 @@ import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.scheduler.filter.Filters;
+import io.swarmd.scheduler.filter.JobFilter;
 import io.swarmd.scheduler.filter.ReadyFilter;
 import io.swarmd.scheduler.host.Charge;
 import io.swarmd.scheduler.host.GpuChoice;
@@ -47,7 +49,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +79,7 @@ public final class Scheduler implements ControlLoop {
   private Quotas quotas;
   private Successors successors;
   private OutgoingTasks outgoing;
+  private RoomForServices room;
   /** The state of the present call. */
   private StoreView current;
   /** The tasks that are being written, with the version that was decided on. */
@@ -154,6 +160,7 @@ public final class Scheduler implements ControlLoop {
     sticky = new StickyTasks(hosts, volumes);
     successors = new Successors();
     outgoing = new OutgoingTasks();
+    room = new RoomForServices(hosts, task -> Filters.of(task, volumes, quotas.teamOf(task)));
     inFlight.clear();
     toRetry.clear();
     retryAt = Optional.empty();
@@ -213,6 +220,7 @@ public final class Scheduler implements ControlLoop {
   private void take(Change<?> change, Instant now) {
     toRetry.addAll(successors.dependingOn(change.id()));
     if (change instanceof Change.Deleted<?>) {
+      room.remove(change.id());
       outgoing.remove(change.id()).ifPresent(this::chargeAgain);
     }
     sticky.update(change);
@@ -237,7 +245,9 @@ public final class Scheduler implements ControlLoop {
   private void track(Task task, Instant now) {
     String id = task.getId();
     outgoing.update(task, current).ifPresent(this::chargeAgain);
-    switch (Standing.of(task)) {
+    Standing standing = Standing.of(task);
+    room.update(task, standing);
+    switch (standing) {
       case NONE -> {
         recordFailure(task, now);
         forget(id);
@@ -345,16 +355,51 @@ public final class Scheduler implements ControlLoop {
     return decided;
   }
 
+  /** Services come before jobs. Among each, tasks that only one node can take come first. */
   private void decideWaiting(StoreView view, Instant now) {
-    for (Task task : preassigned.toDecide()) {
-      hosts.find(task.getNodeId()).filter(Host::present)
-          .ifPresent(host -> failures.attempt(task.getServiceId(), now, () -> decidePreassigned(task, host, view, now)));
-    }
+    room.apply();
+    List<Runnable> pinnedJobs = new ArrayList<>();
+    decidePinned(preassigned.toDecide(), task -> task, task -> hosts.find(task.getNodeId()).filter(Host::present)
+        .ifPresent(host -> decidePreassigned(task, host, view, now)), pinnedJobs, now);
     sticky.takeChangedServices().forEach(serviceId -> regroup(serviceId, view, now));
-    sticky.decide(view).forEach(decided ->
-        failures.attempt(decided.task().getServiceId(), now, () -> decideSticky(decided, view, now)));
-    for (Group group : waiting.toDecide()) {
-      failures.attempt(group.key().serviceId(), now, () -> decideGroup(group, view, now));
+    decidePinned(sticky.decide(view), StickyTasks.Decided::task, decided -> decideSticky(decided, view, now), pinnedJobs, now);
+    List<Group> groups = waiting.toDecide();
+    decideGroups(groups, false, view, now);
+    if (!pinnedJobs.isEmpty()) {
+      pinnedJobs.forEach(Runnable::run);
+      // Those without a home have only now joined their groups.
+      groups = Stream.concat(groups.stream(), waiting.toDecide().stream()).distinct().toList();
+    }
+    decideGroups(groups, true, view, now);
+  }
+
+  /** Decides one replica of each service first, and leaves the decisions on jobs to the caller. */
+  private <T> void decidePinned(List<T> pending, Function<T, Task> taskOf, Consumer<T> decide, List<Runnable> jobs, Instant now) {
+    List<Runnable> furtherReplicas = new ArrayList<>();
+    for (T each : pending) {
+      Task task = taskOf.apply(each);
+      Runnable decision = () -> failures.attempt(task.getServiceId(), now, () -> decide.accept(each));
+      if (JobFilter.isJob(task)) {
+        jobs.add(decision);
+      } else if (hosts.hasReplica(task.getServiceId())) {
+        furtherReplicas.add(decision);
+      } else {
+        decision.run();
+      }
+    }
+    furtherReplicas.forEach(Runnable::run);
+  }
+
+  private void decideGroups(List<Group> groups, boolean ofJobs, StoreView view, Instant now) {
+    for (Group group : groups) {
+      if (groups.size() > 1 && !group.isEmpty() && group.isOfJob() == ofJobs && !hosts.hasReplica(group.key().serviceId())) {
+        failures.attempt(group.key().serviceId(), now, () -> placeFrom(group, 1, view, now));
+      }
+    }
+    for (Group group : groups) {
+      if (!group.isEmpty() && group.isOfJob() == ofJobs) {
+        failures.attempt(group.key().serviceId(), now, () -> decideGroup(group, view, now));
+      }
     }
   }
 
@@ -404,8 +449,9 @@ public final class Scheduler implements ControlLoop {
     }
   }
 
-  private void decideGroup(Group group, StoreView view, Instant now) {
+  private void placeFrom(Group group, int maxTasks, StoreView view, Instant now) {
     group.catchUp(now);
+    int placed = 0;
     for (Optional<Group.Match> next = group.next(); next.isPresent(); next = group.next()) {
       Group.Match match = next.get();
       if (!admit(match.task(), now)) {
@@ -414,11 +460,18 @@ public final class Scheduler implements ControlLoop {
       place(match.task(), Decision.assign(match.task(), match.host(), volumes, now), false, view);
       waiting.decided(match.task());
       group.placed(match);
+      if (++placed == maxTasks) {
+        break;
+      }
     }
+    waiting.retireIfEmpty(group);
+  }
+
+  private void decideGroup(Group group, StoreView view, Instant now) {
+    placeFrom(group, Integer.MAX_VALUE, view, now);
     if (!group.isEmpty()) {
       explain(group, view, now);
     }
-    waiting.retireIfEmpty(group);
   }
 
   private void place(Task before, Task after, boolean isPreassigned, StoreView view) {

@@ -40,13 +40,13 @@ public final class ExitFailure extends RuntimeException {
    * A failure of a task in which the kernel killed a process for lack of memory. If the task's main process was not the one
    * killed, the task may have ended for another reason.
    *
-   * @param limitBytes 0 without a limit: the machine itself was out of memory
+   * @param limitBytes 0 if the machine itself was out of memory
    */
   public static ExitFailure outOfMemory(ContainerStatus status, long limitBytes) {
-    String limit = limitBytes > 0 ? "limit " + Amounts.bytes(limitBytes) : "this node has none left";
+    String limit = limitBytes > 0 ? "limit " + Amounts.bytes(limitBytes) : ReasonCode.NODE_OUT_OF_MEMORY.toString();
     String message = status.getExitCode() == KILLED ? "out of memory: " + limit
         : exit(status) + ": a process of it ran out of memory, " + limit;
-    return new ExitFailure(ReasonCode.OUT_OF_MEMORY, message, status);
+    return new ExitFailure(limitBytes > 0 ? ReasonCode.OUT_OF_MEMORY : ReasonCode.NODE_OUT_OF_MEMORY, message, status);
   }
 
   /** The end of a task that has to start again in the new namespace of another service. */

@@ -70,6 +70,11 @@ public abstract class ForwardingController implements TaskController {
   }
 
   @Override
+  public Optional<TaskDisk> disk() {
+    return controller.disk();
+  }
+
+  @Override
   public Optional<TaskAccess> access() {
     return controller.access();
   }

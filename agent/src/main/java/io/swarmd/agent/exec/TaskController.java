@@ -98,6 +98,11 @@ public interface TaskController {
     return Optional.empty();
   }
 
+  /** Empty if tasks of this kind cannot tell their files from others. */
+  default Optional<TaskDisk> disk() {
+    return Optional.empty();
+  }
+
   /** Access to the running task; empty if tasks of this kind do not support it. */
   default Optional<TaskAccess> access() {
     return Optional.empty();

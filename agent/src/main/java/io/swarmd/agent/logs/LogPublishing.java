@@ -2,6 +2,7 @@ package io.swarmd.agent.logs;
 
 import io.swarmd.agent.dispatch.DispatcherClient;
 import io.swarmd.agent.exec.TaskController;
+import io.swarmd.agent.exec.TaskDisk;
 import io.swarmd.agent.worker.TaskWatcher;
 import io.swarmd.api.SubscriptionMessage;
 import io.swarmd.api.Task;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,6 +94,15 @@ public final class LogPublishing implements TaskWatcher, AutoCloseable {
       tasks.put(task.getId(), logged);
       publishers.values().stream().filter(SubscriptionPublisher::follows).forEach(opened -> opened.offer(logged));
     }));
+  }
+
+  /** Frees the disk space of a task that has ended. Readers then get the saved end of its log. */
+  public CompletableFuture<Void> discard(Task task, TaskController controller) {
+    TaskDisk disk = controller.disk().orElseThrow();
+    // A save that times out has not discarded anything.
+    return saved.flatMap(kept -> controller.logs().map(logs -> kept.save(task, logs, disk::discard)
+        .thenCompose(_ -> disk.discard()).thenRunAsync(() -> tasks.replace(task.getId(), kept.of(task)), loop)))
+        .orElseGet(disk::discard);
   }
 
   /** Forgets a removed task. Lines that were already read are still sent. */

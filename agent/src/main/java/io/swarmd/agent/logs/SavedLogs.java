@@ -29,6 +29,7 @@ import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +91,12 @@ public final class SavedLogs implements AutoCloseable {
 
   /** Saves the log of a task that has ended. The result never fails, and completes within the limit for the delay. */
   public CompletableFuture<Void> save(Task task, TaskLogs logs) {
-    Saving saving = new Saving(task, logs);
+    return save(task, logs, () -> CompletableFuture.completedFuture(null));
+  }
+
+  /** @param makeRoom runs between reading the log and writing it */
+  CompletableFuture<Void> save(Task task, TaskLogs logs, Supplier<CompletableFuture<Void>> makeRoom) {
+    Saving saving = new Saving(task, logs, makeRoom);
     loop.execute(() -> {
       unsaved.put(task.getId(), saving);
       saving.deadline = loop.schedule(limits.delay(), () -> saving.finish(Optional.of("reading it took too long")));
@@ -106,12 +112,17 @@ public final class SavedLogs implements AutoCloseable {
     }
   }
 
+  /** The saved log of a task; it has no lines if there is none. */
+  LoggedTask of(Task task) {
+    return new LoggedTask(task, (options, sink) -> new Replay(task.getId(), options, sink).begin());
+  }
+
   /** Returns the saved logs, the oldest first, and those that are being saved. */
   CompletableFuture<List<LoggedTask>> list() {
     return CompletableFuture.supplyAsync(() -> {
       trim();
       return Stream.concat(entries.values().stream().map(Entry::task), unsaved.values().stream().map(saving -> saving.task))
-          .map(task -> new LoggedTask(task, (options, sink) -> new Replay(task.getId(), options, sink).begin())).toList();
+          .map(this::of).toList();
     }, loop);
   }
 
@@ -151,13 +162,15 @@ public final class SavedLogs implements AutoCloseable {
 
     private final Task task;
     private final TaskLogs logs;
+    private final Supplier<CompletableFuture<Void>> makeRoom;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final Deque<LogLine> lines = new ArrayDeque<>();
     private long size;
     private Optional<LogReading> source = Optional.empty();
     private Timer deadline = () -> {};
 
-    Saving(Task task, TaskLogs logs) {
+    Saving(Task task, TaskLogs logs, Supplier<CompletableFuture<Void>> makeRoom) {
+      this.makeRoom = makeRoom;
       this.task = task;
       this.logs = logs;
     }
@@ -198,7 +211,7 @@ public final class SavedLogs implements AutoCloseable {
 
     @Override
     public void ended() {
-      loop.execute(() -> finish(Optional.empty()));
+      var _ = makeRoom.get().whenCompleteAsync((_, _) -> finish(Optional.empty()), loop);
     }
 
     /** Some log drivers cannot be read, so this is no cause for a warning. */

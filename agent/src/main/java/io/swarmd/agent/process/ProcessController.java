@@ -11,6 +11,7 @@ import io.swarmd.agent.network.ProcessNetwork;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.agent.output.CapturedLogs;
 import io.swarmd.agent.output.OutputCapture;
+import io.swarmd.agent.system.KernelLog;
 import io.swarmd.agent.usage.ProcessMeters;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortConfig;
@@ -259,7 +260,8 @@ final class ProcessController implements TaskController {
 
   private ExitFailure exitFailure(ContainerStatus process) {
     return context.cgroups().ranOutOfMemory(task.getId())
-        ? ExitFailure.outOfMemory(process, spec.limits().getMemoryBytes()) : new ExitFailure(process);
+        ? ExitFailure.outOfMemory(process, KernelLog.reachedLimit(task.getId(), spec.limits().getMemoryBytes()))
+        : new ExitFailure(process);
   }
 
   @Override

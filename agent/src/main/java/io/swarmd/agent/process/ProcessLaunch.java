@@ -2,6 +2,9 @@ package io.swarmd.agent.process;
 
 import io.swarmd.agent.access.CommandNotFound;
 import io.swarmd.agent.health.HealthCheck;
+import io.swarmd.agent.usage.KernelFiles;
+import io.swarmd.agent.usage.MemoryCapacity;
+import io.swarmd.model.defaults.SafeDefaults;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.oneoff.OneOff;
 import java.io.File;
@@ -50,6 +53,8 @@ final class ProcessLaunch {
   void write() throws IOException {
     List<Path> limiting = cgroups();
     List<String> settling = new ArrayList<>();
+    SafeDefaults.oomScore(spec.task(), () -> MemoryCapacity.ofMachine(KernelFiles.OF_MACHINE))
+        .ifPresent(score -> settling.add("echo " + score + " 2>/dev/null >/proc/self/oom_score_adj"));
     List<Path> counting =
         context.cgroups().createForCounters(taskId).stream().filter(group -> !limiting.contains(group)).toList();
     if (context.namespaces().available()) {

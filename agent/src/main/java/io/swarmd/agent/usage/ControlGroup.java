@@ -51,6 +51,8 @@ record ControlGroup(KernelFiles files, boolean unified, Path cpu, Optional<Path>
   }
 
   private void addMemory(Path group, TaskCounters.Builder counters) {
+    KernelFiles.value(files.read(group.resolve(unified ? "memory.events" : "memory.oom_control")), "oom_kill")
+        .ifPresent(counters::setOomKills);
     KernelFiles.number(files.read(group.resolve(unified ? "memory.current" : "memory.usage_in_bytes"))).ifPresent(all -> {
       counters.setMemoryWithCacheBytes(all);
       KernelFiles.value(files.read(group.resolve("memory.stat")), unified ? "inactive_file" : "total_inactive_file")

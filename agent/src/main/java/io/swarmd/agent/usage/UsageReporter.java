@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -47,6 +49,7 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
   private final Map<String, CountedRequests> requests = new HashMap<>();
   private volatile boolean closed;
   private Optional<Supplier<HostUsage>> host = Optional.empty();
+  private BiConsumer<List<MeasuredTask>, HostUsage> observer = (_, _) -> { };
   private boolean scheduled;
   private boolean reportedAny;
   private long quietUntilNanos;
@@ -69,6 +72,16 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
       host = Optional.of(meter);
       schedule();
     });
+  }
+
+  /** Passes on the measurements of each report, so that the observer needs no timer. */
+  public void observe(BiConsumer<List<MeasuredTask>, HostUsage> measured) {
+    loop.execute(() -> observer = measured);
+  }
+
+  /** The loop on which the observer is called. */
+  public Executor loop() {
+    return loop;
   }
 
   @Override
@@ -120,12 +133,14 @@ public final class UsageReporter implements TaskWatcher, AutoCloseable {
       return;
     }
     ReportUsageRequest.Builder report = ReportUsageRequest.newBuilder().setClockNanos(now);
-    for (MeasuredTask task : measure()) {
+    List<MeasuredTask> measured = measure();
+    for (MeasuredTask task : measured) {
       CountedRequests read = requests.get(task.task().getId());
       report.addTasks(read == null ? task.counters() : task.counters().toBuilder().setRequests(read).build());
     }
     requests.clear();
     host.map(Supplier::get).ifPresent(report::setHost);
+    observer.accept(measured, report.getHost());
     // One empty report says that the last task has ended.
     if (report.getTasksCount() > 0 || reportedAny || report.hasHost()) {
       reportedAny = report.getTasksCount() > 0;

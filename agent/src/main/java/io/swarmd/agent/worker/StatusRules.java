@@ -2,6 +2,7 @@ package io.swarmd.agent.worker;
 
 import com.google.protobuf.Timestamp;
 import io.swarmd.agent.exec.ExitFailure;
+import io.swarmd.agent.exec.RuntimeFailure;
 import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.ContainerStatus;
@@ -113,6 +114,7 @@ final class StatusRules {
   private static TaskReason reason(Throwable failure) {
     ReasonCode code = switch (FailureCause.of(failure)) {
       case ExitFailure exit -> exit.code();
+      case RuntimeFailure _ -> ReasonCode.RUNTIME_FAILED;
       case TemporaryFailure temporary -> temporary.code();
       default -> ReasonCode.OTHER;
     };

@@ -158,7 +158,7 @@ class KernelFilesTest {
 
   @Test
   @Tag("looks-after-itself-46")
-  void aRoundOpensSixFilesForAContainer() throws IOException {
+  void aRoundOpensSevenFilesForAContainer() throws IOException {
     List<ContainerMeter> meters = new ArrayList<>();
     for (int pid = 1; pid <= 100; pid++) {
       String id = "%064x".formatted(pid);
@@ -169,7 +169,7 @@ class KernelFilesTest {
     meters.forEach(ContainerMeter::read);
     opened.clear();
     assertThat(meters).allSatisfy(meter -> assertThat(meter.read()).contains(ALL));
-    assertThat(opened).hasSize(600);
+    assertThat(opened).hasSize(700);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.swarmd.orchestrator;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.defaults.SafeDefaults;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.Slot;
@@ -17,8 +18,10 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +48,8 @@ final class SlotRestart {
     writes.addAll(Writes.vacate(plan.shutDown(), view));
     Optional<Task> task = plan.replacement()
         .map(replacement -> maker.make(template(service, plan, view, now), slot, TaskState.READY))
+        .map(made -> plan.replacement().orElseThrow().delay().isZero() ? made
+            : SafeDefaults.withBackoff(made, Collections.max(plan.shutDown(), TaskTime.FIRST_MADE_FIRST)))
         .map(made -> state.histories().telling(made, slot, now));
     task.ifPresent(made -> {
       writes.add(Writes.asksTheSame(service));
@@ -65,7 +70,7 @@ final class SlotRestart {
 
   private void restarted(Task task, Slot slot, Replacement replacement, Instant decided, StoreView committed) {
     state.histories().restarted(task, slot, decided);
-    state.starts()
-        .add(DelayedStart.of(task, slot, replacement.delay(), replacement.stopsFirst(), decided), committed);
+    Duration delay = task.getEarlyFailures() > 0 ? SafeDefaults.restartDelay(task) : replacement.delay();
+    state.starts().add(DelayedStart.of(task, slot, delay, replacement.stopsFirst(), decided), committed);
   }
 }

@@ -52,10 +52,12 @@ public final class Filters {
   private final List<Filter> filters;
   /** The index of the rule for constraints, or -1. */
   private final int constraints;
+  private final int disk;
   private final LongSupplier position;
 
-  private Filters(List<Filter> filters, int constraints, LongSupplier position) {
+  private Filters(List<Filter> filters, int constraints, int disk, LongSupplier position) {
     this.constraints = constraints;
+    this.disk = disk;
     this.filters = filters;
     this.position = position;
   }
@@ -74,12 +76,14 @@ public final class Filters {
     Optional<ClusterVolumeFilter> ofVolumes = ClusterVolumeFilter.of(task, volumes);
     List<Filter> filters = new ArrayList<>(List.of(new ReadyFilter(task)));
     int constraints = -1;
+    int disk = -1;
     for (NodeRules kind : NodeRules.values()) {
       Optional<NodeRule> rule = kind.of(task, team);
       // The rules that depend on a host's tasks go between the others, in SwarmKit's order.
       switch (kind) {
         case PLUGINS -> ResourceFilter.of(task).ifPresent(filters::add);
         case CONSTRAINTS -> constraints = rule.isPresent() ? filters.size() : -1;
+        case DISK -> disk = rule.isPresent() ? filters.size() : -1;
         case CONTAINER -> {
           HostPortFilter.of(task).ifPresent(filters::add);
           MaxReplicasFilter.of(task).ifPresent(filters::add);
@@ -89,7 +93,10 @@ public final class Filters {
       }
       rule.ifPresent(one -> filters.add(kind == NodeRules.SETTINGS ? new GpuFilter(one, GpuChoice.of(task)) : new OfNode(one)));
     }
-    return new Filters(filters, constraints, ofVolumes.isPresent() ? volumes::position : () -> 0);
+    if (JobFilter.appliesTo(task)) {
+      filters.add(new JobFilter());
+    }
+    return new Filters(filters, constraints, disk, ofVolumes.isPresent() ? volumes::position : () -> 0);
   }
 
   /** Changes when hosts that have not changed may fit, or fit no more. */
@@ -119,6 +126,9 @@ public final class Filters {
     if (reasons.stream().anyMatch(reason -> filters.get(reason.filter()) instanceof ResourceFilter)) {
       return ReasonCode.NO_RESOURCES;
     }
+    if (reasons.stream().anyMatch(reason -> reason.filter() == disk)) {
+      return ReasonCode.DISK_FULL;
+    }
     return reasons.stream().anyMatch(reason -> reason.filter() == constraints) ? ReasonCode.CONSTRAINTS_UNMET : ReasonCode.OTHER;
   }
 
@@ -134,6 +144,11 @@ public final class Filters {
       }
     }
     return -1;
+  }
+
+  /** Whether the host would fit if it had enough free resources. */
+  public boolean passesWithMoreRoom(Host host) {
+    return filters.stream().allMatch(filter -> filter instanceof ResourceFilter || filter.passes(host));
   }
 
   /** What exactly is missing on a host that fails the rule. */

@@ -3,6 +3,7 @@ package io.swarmd.scheduler.host;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resources;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeConditions;
 import io.swarmd.model.port.PortNumber;
 import io.swarmd.model.ranking.NodeRanking;
 import io.swarmd.model.resource.Available;
@@ -14,6 +15,9 @@ import java.util.Map;
 
 /** A node with the sums of what its tasks use, which are kept up to date with each task. Only {@link Hosts} changes it. */
 public final class Host implements NodeRanking.Usage {
+
+  /** Ranks a node on which nothing starts behind those on which a service merely crashes. */
+  private static final int FAILING_STARTS_PENALTY = 1_000_000;
 
   private final String id;
   private final int ordinal;
@@ -27,6 +31,8 @@ public final class Host implements NodeRanking.Usage {
   private NetworkCarrier carrier = NetworkCarrier.NOBODY;
   private Available available;
   private int active;
+  private int penalty;
+  private boolean closedToJobs;
   private long revision;
 
   Host(String id, int ordinal) {
@@ -109,7 +115,7 @@ public final class Host implements NodeRanking.Usage {
 
   @Override
   public int recentFailures(String serviceId, long specVersion, Instant now) {
-    return failures.weighing(serviceId, specVersion, now);
+    return penalty + failures.weighing(serviceId, specVersion, now);
   }
 
   /** Increases with every change of this object. */
@@ -127,6 +133,7 @@ public final class Host implements NodeRanking.Usage {
         && node.getDescription().getResources().equals(described.getDescription().getResources());
     node = described;
     carrier = NetworkCarrier.of(described);
+    penalty = !NodeConditions.isAvoided(described) ? 0 : NodeConditions.failsStarts(described) ? FAILING_STARTS_PENALTY : 1;
     revision++;
     if (!sameResources) {
       recount();
@@ -158,6 +165,16 @@ public final class Host implements NodeRanking.Usage {
     }
     charge.hostPorts().forEach(port -> portUsers.computeIfPresent(port, (key, users) -> users == 1 ? null : users - 1));
     countActive(charge, -1);
+    revision++;
+  }
+
+  /** Whether a service waits for the room that jobs have here. */
+  public boolean isClosedToJobs() {
+    return closedToJobs;
+  }
+
+  void closeToJobs(boolean closed) {
+    closedToJobs = closed;
     revision++;
   }
 

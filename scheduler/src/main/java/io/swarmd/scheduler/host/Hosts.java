@@ -2,6 +2,7 @@ package io.swarmd.scheduler.host;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.store.ordered.Multimaps;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -115,6 +116,23 @@ public final class Hosts {
     where.host.touch();
     changed(where.host, false);
     return failures.weighing(task.getServiceId(), version, now) == RecentFailures.LIMIT;
+  }
+
+  public void closeToJobs(Host host, boolean closed) {
+    if (host.isClosedToJobs() != closed) {
+      host.closeToJobs(closed);
+      changed(host, false);
+    }
+  }
+
+  /** Whether the service has an active task on a node that is not down. */
+  public boolean hasReplica(String serviceId) {
+    for (Host host : holding(serviceId)) {
+      if (host.present() && !NodeFitness.down(host.node())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The hosts with active tasks of the service. */

@@ -2,6 +2,7 @@ package io.swarmd.scheduler.placement;
 
 import io.swarmd.api.Task;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.scheduler.filter.JobFilter;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import java.time.Instant;
@@ -47,6 +48,10 @@ public final class Group {
 
   public boolean isEmpty() {
     return waiting.isEmpty();
+  }
+
+  public boolean isOfJob() {
+    return !waiting.isEmpty() && JobFilter.isJob(waiting.firstEntry().getValue());
   }
 
   public Collection<Task> waiting() {

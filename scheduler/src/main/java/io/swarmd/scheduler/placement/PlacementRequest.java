@@ -15,6 +15,6 @@ record PlacementRequest(Filters filters, NodeRanking ranking) {
   }
 
   static PlacementRequest of(Task example, Volumes volumes, Optional<Team> team) {
-    return new PlacementRequest(Filters.of(example, volumes, team), NodeRanking.of(example));
+    return new PlacementRequest(Filters.of(example, volumes, team), NodeRanking.of(example).avoidingPressure());
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus.State;
 import io.swarmd.api.Task;
+import io.swarmd.model.ranking.NodeRanking;
 import io.swarmd.model.ranking.NodeRanking.Level;
 import io.swarmd.model.ranking.NodeRanking.Rank;
 import io.swarmd.model.service.ServiceOption;
@@ -109,7 +110,8 @@ class HostsByLoadTest {
     List<Host> rivals = hosts.all().stream().filter(Host::present)
         .filter(other -> request.filters().firstFailed(other) < 0).toList();
     List<Level> ranking = request.ranking().levels();
-    if (ranking.size() > levels && rivals.stream().anyMatch(rival -> !isAvoided(rival))) {
+    if (ranking.stream().anyMatch(NodeRanking.Avoided.class::isInstance)
+        && rivals.stream().anyMatch(rival -> !isAvoided(rival))) {
       assertThat(isAvoided(host)).isFalse();
       rivals = rivals.stream().filter(rival -> !isAvoided(rival)).toList();
     }

@@ -5,7 +5,6 @@ import io.swarmd.leader.ManagerFeature;
 import io.swarmd.leader.StatusSource;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.status.NodeStatuses;
 import io.swarmd.model.status.StatusClock;
 import io.swarmd.model.status.StatusList;
 import io.swarmd.model.status.StatusRules;
@@ -50,7 +49,7 @@ public final class StatusBoard {
     return StatusList.of(Stream.of(
         rights.admin() ? services.all(view, now).stream() : visibleServices(view, rights, now),
         rights.admin() ? ofFeatures(view, now).stream() : SwarmStatuses.ofFeatures(features, view, visible, now),
-        view.all(Table.NODE).stream().map(node -> NodeStatuses.of(node, clock)),
+        view.all(Table.NODE).stream().map(node -> SwarmStatuses.ofNode(node, visible, clock)),
         visible.all(Table.VOLUME).stream().map(volume -> SwarmStatuses.ofVolume(volume, view)),
         SwarmStatuses.betweenNodes(view, visible, managers)).flatMap(statuses -> statuses));
   }

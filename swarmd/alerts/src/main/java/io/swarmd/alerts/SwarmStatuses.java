@@ -14,7 +14,9 @@ import io.swarmd.model.status.ClusterVolumeStatuses;
 import io.swarmd.model.status.ManagerStatuses;
 import io.swarmd.model.status.NetworkStatuses;
 import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.NodeStatuses;
 import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusClock;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -79,6 +81,10 @@ final class SwarmStatuses {
         .setId(ProblemRules.QUORUM + " " + nodeId).setName(name(nodeId, view))
         .setNextStep(NextStep.RESTORE_QUORUM.text());
     return status.addAlerts(StatusRules.alert(status, "has no leader: " + reason).setGrave(true)).build();
+  }
+
+  static ObjectStatus ofNode(Node node, StoreView visible, StatusClock clock) {
+    return NodeStatuses.of(node, id -> visible.get(Table.SERVICE, id).map(Table.SERVICE::objectName), clock);
   }
 
   static ObjectStatus ofVolume(Volume volume, StoreView view) {

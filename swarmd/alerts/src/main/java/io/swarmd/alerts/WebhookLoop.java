@@ -20,7 +20,6 @@ import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.secret.InternalSecrets;
-import io.swarmd.model.status.NodeStatuses;
 import io.swarmd.model.status.StatusClock;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.task.TaskStates;
@@ -171,7 +170,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
       case Node node -> {
         nodesChanged = true;
         enqueueAt(new Key(Subject.NODE, node.getId()), soon);
-        if (change.wasOrIs(Node.class, NodeFitness::down)) {
+        if (change.wasOrIs(Node.class, one -> NodeFitness.down(one) || one.getDescription().getConditionsCount() > 0)) {
           enqueueAt(MESSAGES, soon);
           after.find(Index.TASK_BY_NODE, node.getId())
               .forEach(task -> enqueueAt(new Key(Subject.SERVICE, task.getServiceId()), soon));
@@ -198,7 +197,7 @@ public final class WebhookLoop extends Reconciler<WebhookLoop.Key> {
     switch (key.subject()) {
       case NODE -> {
         StatusClock clock = new StatusClock(now);
-        recordProblems(key, view.get(Table.NODE, key.id()).map(node -> NodeStatuses.of(node, clock)).stream(), now);
+        recordProblems(key, view.get(Table.NODE, key.id()).map(node -> SwarmStatuses.ofNode(node, view, clock)).stream(), now);
         clock.nextDeadline().ifPresent(deadline -> enqueueAt(key, deadline));
       }
       case SERVICE -> checkService(key, view, now);

@@ -178,6 +178,8 @@ class BesideComposeTest {
         printed.stream().filter(line -> !line.equals("resolver options attempts:5")).forEach(lines::add);
         lines.addAll(engine.docker("inspect", "-f", SETTINGS, ids.getFirst()).orFail().lines()
             .filter(line -> !line.isEmpty() && !line.matches("label (com\\.docker|swarmd)\\..*")).toList());
+        // The manual names these defaults of nodes, too.
+        lines.replaceAll(line -> line.replace("oom 1000", "oom 0").replace("\"max-file\":\"5\",\"max-size\":\"20m\"", ""));
         seen.put(service, lines);
       });
       return seen;

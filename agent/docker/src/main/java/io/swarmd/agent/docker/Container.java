@@ -9,6 +9,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskLabels;
 import io.swarmd.agent.exec.ExitFailure;
+import io.swarmd.agent.system.KernelLog;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
@@ -144,7 +145,7 @@ record Container(InspectContainerResponse inspected) {
     String error = inspected.getState().getError();
     if (status().getExitCode() != 0 && wasOomKilled()) {
       Long limit = inspected.getHostConfig().getMemory();
-      throw ExitFailure.outOfMemory(status(), limit == null ? 0 : limit);
+      throw ExitFailure.outOfMemory(status(), limit == null ? 0 : KernelLog.reachedLimit(id(), limit));
     }
     if (status().getExitCode() != 0) {
       throw error == null || error.isEmpty() ? new ExitFailure(status()) : new ExitFailure(status(), error);
@@ -153,7 +154,7 @@ record Container(InspectContainerResponse inspected) {
 
   private boolean wasOomKilled() {
     return Boolean.TRUE.equals(inspected.getState().getOOMKilled())
-        || (status().getExitCode() == ExitFailure.KILLED && KernelLog.hasOomKill(id()));
+        || (status().getExitCode() == ExitFailure.KILLED && KernelLog.lastOomKill(id()).isPresent());
   }
 
   /** The failure of a container that was stopped because its health check failed, with the output of the last probe. */

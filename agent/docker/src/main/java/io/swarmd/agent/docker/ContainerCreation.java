@@ -107,6 +107,7 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
       ObjectNode request = wanted.request(files, VolumeMounts.of(wanted.task(), volumes), devices.found());
       devices.applyCdi(request);
       addSecretVariables(request);
+      context.defaults().addTo(request, wanted.task(), image.name(), context.probing());
       context.preparedFor(wanted).ifPresent(networks -> networks.prepare(wanted.task()).addTo(request));
       if (context.probing()) {
         ContainerProbe.disablePodmanCheck(context.engine(), request, image.name());

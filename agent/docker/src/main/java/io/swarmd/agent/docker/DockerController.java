@@ -14,6 +14,7 @@ import io.swarmd.agent.exec.CallOrder;
 import io.swarmd.agent.exec.ExitFailure;
 import io.swarmd.agent.exec.MountedVolume;
 import io.swarmd.agent.exec.TaskController;
+import io.swarmd.agent.exec.TaskDisk;
 import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.agent.health.HealthWatch;
@@ -320,7 +321,7 @@ final class DockerController implements TaskController {
           throw TemporaryFailure.waitsFor(String.join(" and ", owners) + " to start again");
         }
         if (!refused.isNotFound()) {
-          throw refused;
+          throw context.runtime().explain(refused);
         }
         // A network may have been removed with its last task after this container was created.
         context.networks().make(wanted.networks());
@@ -363,6 +364,7 @@ final class DockerController implements TaskController {
   private void startContainer() {
     try {
       context.engine().ask(client -> client.startContainerCmd(wanted.name()).exec());
+      context.runtime().started();
     } catch (EngineRefusal refused) {
       if (!refused.isNotModified()) {
         throw refused;
@@ -604,6 +606,11 @@ final class DockerController implements TaskController {
   @Override
   public Optional<TaskLogs> logs() {
     return Optional.of(new ContainerLogs(wanted.name(), taskId(), context));
+  }
+
+  @Override
+  public Optional<TaskDisk> disk() {
+    return Optional.of(new ContainerDisk(wanted.name(), taskId(), context));
   }
 
   @Override

@@ -89,7 +89,9 @@ public final class DockerExecutor implements TaskExecutor {
         engine, events, threads, new LocalNetworks(engine), taskFiles, plugin,
         prepared.flatMap(networks -> taskFiles.map(kept -> new PreparedNetworks(networks, kept))),
         EngineInfo.isPodman(engine), socket,
-        files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new VolumeMoves(engine), known);
+        files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new VolumeMoves(engine),
+        new ContainerDefaults(engine, nodeId, () -> description.getResources().getMemoryBytes()),
+        new RuntimeCheck(engine, nodeId, threads), known);
     plugin.ifPresent(serving -> serving.listen(events::wakeUp));
     plugin.ifPresent(serving -> events.onLost(serving::onEngineUnavailable));
     networkEvents = plugin.map(serving -> new NetworkEvents(
@@ -195,7 +197,7 @@ public final class DockerExecutor implements TaskExecutor {
       if (description.equals(NodeDescription.getDefaultInstance())) {
         description = described;
       }
-      return described;
+      return context.runtime().addTo(described);
     });
   }
 
@@ -327,6 +329,7 @@ public final class DockerExecutor implements TaskExecutor {
   }
 
   private void engineIsBack() {
+    context.defaults().forgetEngine();
     threads.execute(this::sweep);
     context.plugin().ifPresent(NetworkPlugin::onEngineAvailable);
   }

@@ -36,6 +36,8 @@ record DockerExecutorContext(
     Optional<DockerSocket> socket,
     Optional<ImageExchange> images,
     VolumeMoves moves,
+    ContainerDefaults defaults,
+    RuntimeCheck runtime,
     Set<String> known) {
 
   /** Connects a running container to virtual IPs, names and published ports; blocks. */

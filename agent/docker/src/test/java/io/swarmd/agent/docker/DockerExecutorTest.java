@@ -13,9 +13,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Int64Value;
 import io.swarmd.agent.database.MemoryTaskDatabase;
+import io.swarmd.agent.exec.LogOptions;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.FileTarget;
+import io.swarmd.api.LogStream;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.PluginDescription;
@@ -34,6 +36,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +100,26 @@ class DockerExecutorTest extends RealEngine {
     await().atMost(TIMEOUT).until(() -> engine.docker("ps", "-aq").orFail().isEmpty());
     assertThat(engine.docker("volume", "inspect", "-f", "{{.Labels.of}}", "data-1").text()).isNotBlank();
     engine.docker("volume", "rm", "data-1").orFail();
+  }
+
+  @Test
+  @Tag("soak")
+  void aFollowedLogContinuesAcrossTheDefaultRotation() {
+    Task.Builder task = shell("cat /proc/self/oom_score_adj; until [ -e /tmp/go ]; do sleep 0.1; done;"
+        + " perl -e 'print q(x) x 9999, qq(\\n) for 1..2100'", _ -> { });
+    task.getSpecBuilder().getResourcesBuilder().getReservationsBuilder()
+        .setMemoryBytes(node.describe().getResources().getMemoryBytes() / 4);
+    node.assign(task);
+    node.await(task, TaskState.RUNNING);
+    var followed =
+        node.logs(task, new LogOptions(Set.of(LogStream.LOG_STREAM_STDOUT), true, OptionalLong.empty(), Optional.empty()));
+    engine.in(name(task), "touch /tmp/go");
+    node.await(task, TaskState.COMPLETE);
+
+    assertThat(Path.of(inspect(task, "{{.LogPath}}") + ".1")).exists();
+    assertThat(followed.join().getFirst().data().toStringUtf8()).isEqualTo("750\n");
+    assertThat(followed.join().size()).isEqualTo(2101);
+    node.remove(task);
   }
 
   private static Secret secret(String id, String data) {

@@ -181,6 +181,8 @@ public final class KnownLabels {
       option(ServiceOption.SHARED_VOLUMES, SWITCH,
           "allows a [second writer](../services/local-volumes.md#second-writers) on its volumes")
           .since(Release.FIFTH, NOBODY).unversioned(),
+      option(ServiceOption.NO_OOM_SCORE, SWITCH, "gives new tasks no [default OOM score](../operate/node-pressure.md#defaults)")
+          .since(Release.SIXTH, NOBODY),
       option(ServiceOption.REBALANCE, SWITCH, "moves running tasks to nodes that are new or came back"),
       option(ServiceOption.REPLACE_AT_ONCE, SWITCH, "replaces the tasks of a removed node without the restart delay"),
       option(ServiceOption.WARN_OF_UNKNOWN_LABELS, SWITCH, "warns if a constraint names a label that no node has"),
@@ -225,6 +227,7 @@ public final class KnownLabels {
       reported(NetworkLabels.ADDRESS, "its data path address"),
       reported(DiskLabels.FREE, "its free disk space"),
       reported(DiskLabels.USED, "its disk usage, if 85% or more"),
+      reported(DiskLabels.VOLUMES_USED, "the disk usage of its volumes with the containerd image store, if 85% or more"),
       reported(DiskLabels.STATE_USED, "the disk usage of its state directory, if 85% or more"),
       reported(ManagerCondition.KIND_LABEL, "the kind of problem that its manager's store has, or had in the last hour"),
       reported(ManagerCondition.REASON_LABEL, "the description of that problem"),

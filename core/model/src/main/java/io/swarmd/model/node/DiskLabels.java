@@ -20,10 +20,24 @@ public final class DiskLabels {
   /** As {@link #USED}, for the disk of the state directory. */
   public static final String STATE_USED = "swarmd.disk.state-used";
 
+  /** As {@link #USED}, for the disk of volumes and logs if images have their own directory. */
+  public static final String VOLUMES_USED = "swarmd.disk.volumes-used";
+
   private DiskLabels() {}
 
   /** The reason why there is no disk space for new tasks. */
   public static Optional<String> full(NodeDescription node) {
     return Optional.ofNullable(node.getEngine().getLabelsMap().get(FULL));
+  }
+
+  /** How full the fullest disk is: 100 if it takes no new tasks, and 0 if all have room. */
+  public static int usedPercent(NodeDescription node) {
+    return full(node).isPresent() ? 100
+        : Math.max(usedPercent(node, STATE_USED), Math.max(usedPercent(node, USED), usedPercent(node, VOLUMES_USED)));
+  }
+
+  public static int usedPercent(NodeDescription node, String label) {
+    String used = node.getEngine().getLabelsOrDefault(label, "");
+    return !used.isEmpty() && used.matches("\\d\\d%") ? Integer.parseInt(used, 0, 2, 10) : 0;
   }
 }

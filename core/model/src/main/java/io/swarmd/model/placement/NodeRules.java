@@ -22,6 +22,7 @@ import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.route.RouteProxy;
@@ -78,7 +79,7 @@ public enum NodeRules {
           .map(NodeRules::engineApi);
       // The container of an attachment already exists.
       case DISK -> when(!task.getSpec().hasAttachment(), () ->
-          NodeRule.of("", "disk full", node -> DiskLabels.full(node.getDescription()).isEmpty())
+          NodeRule.of("", ReasonCode.DISK_FULL.toString(), node -> DiskLabels.full(node.getDescription()).isEmpty())
               .withDetail(node -> DiskLabels.full(node.getDescription()).orElse("")));
       // A stock Docker Engine opens a port on all addresses.
       case HOST_ADDRESSES -> when(HostAddresses.areSpecified(labels, task.getEndpoint().getSpec().getPortsList()),

@@ -6,6 +6,7 @@ import io.swarmd.api.Placement;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.model.node.NodeConditions;
 import io.swarmd.model.node.NodeLabel;
 import io.swarmd.model.service.ServiceOption;
 import java.time.Instant;
@@ -49,6 +50,29 @@ public record NodeRanking(String serviceId, long specVersion, Placement placemen
     boolean unlabelledLast = ServiceOption.UNLABELLED_LAST.isOn(service);
     return Stream.<Level>concat(ServiceOption.AVOID.value(service).flatMap(Avoided::parse).stream(),
         NodeLabel.spreadOver(placement).stream().map(label -> new Spread(label, unlabelledLast))).toList();
+  }
+
+  /** Keeps a node under pressure from getting tasks as the only one of its branch. Without levels, its rank does that. */
+  public NodeRanking avoidingPressure() {
+    return levels.isEmpty() ? this : new NodeRanking(serviceId, specVersion, placement,
+        Stream.concat(Stream.of(new Pressure()), levels.stream()).toList(), byReservation);
+  }
+
+  private record Pressure() implements Level {
+    @Override
+    public String branchOf(Node node) {
+      return NodeConditions.isAvoided(node) ? "avoided" : "";
+    }
+
+    @Override
+    public boolean isLast(String branch) {
+      return !branch.isEmpty();
+    }
+
+    @Override
+    public int fullness(String branch, int tasksOfService) {
+      return 0;
+    }
   }
 
   /** Divides nodes into branches. Equal levels divide them in the same way. */
@@ -126,7 +150,7 @@ public record NodeRanking(String serviceId, long specVersion, Placement placemen
   /** A node's task load, as used for ranking. */
   public interface Usage {
 
-    /** Failures of a version of a service on this node; 0 while they are few. */
+    /** Failures of a version of a service on this node; 0 while they are few. The node's conditions add to them. */
     int recentFailures(String serviceId, long specVersion, Instant now);
 
     /** Tasks of a service that are meant to run here. */

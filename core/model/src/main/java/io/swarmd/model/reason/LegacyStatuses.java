@@ -15,10 +15,11 @@ final class LegacyStatuses {
 
   /** The first match counts. Phrases that the output of a program may follow come before those that it may contain. */
   private static final List<ReasonCode> TASK_CODES = List.of(ReasonCode.HELD_BY_BACKUP, ReasonCode.HELD_BY_RESTORE,
-      ReasonCode.WRONG_DATA, ReasonCode.WAITING, ReasonCode.NOT_HEALTHY_YET, ReasonCode.UNHEALTHY, ReasonCode.OUT_OF_MEMORY,
-      ReasonCode.TASK_EXITED, ReasonCode.PREPARATION_INTERRUPTED, ReasonCode.NO_RESOURCES, ReasonCode.CONSTRAINTS_UNMET);
+      ReasonCode.WRONG_DATA, ReasonCode.WAITING, ReasonCode.NOT_HEALTHY_YET, ReasonCode.UNHEALTHY, ReasonCode.NODE_OUT_OF_MEMORY,
+      ReasonCode.OUT_OF_MEMORY, ReasonCode.TASK_EXITED, ReasonCode.PREPARATION_INTERRUPTED, ReasonCode.NO_RESOURCES,
+      ReasonCode.DISK_FULL, ReasonCode.CONSTRAINTS_UNMET);
   private static final List<ReasonCode> NODE_CODES =
-      List.of(ReasonCode.NO_RESOURCES, ReasonCode.CONSTRAINTS_UNMET, ReasonCode.WAITING);
+      List.of(ReasonCode.NO_RESOURCES, ReasonCode.DISK_FULL, ReasonCode.CONSTRAINTS_UNMET, ReasonCode.WAITING);
   private static final List<Phase> PHASES = List.of(Phase.values());
 
   private static final Pattern SERVICE = Pattern.compile("waits for ([\\w.-]+): ");

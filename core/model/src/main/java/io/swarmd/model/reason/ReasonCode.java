@@ -45,7 +45,12 @@ public enum ReasonCode {
   OWNER_STOPPED("", (_, _) -> false),
   /** The node has seen the task exit with 0 by itself, and its service may complete. There is no message. */
   FINISHED("", (_, _) -> false),
+  /** The task was killed below its own limit. */
+  NODE_OUT_OF_MEMORY("this node has none left", String::endsWith),
+  /** The node has checked that no other container starts either. The message is the Engine's. */
+  RUNTIME_FAILED("", (_, _) -> false),
   NO_RESOURCES("insufficient resources", String::contains),
+  DISK_FULL("disk full", String::contains),
   CONSTRAINTS_UNMET("scheduling constraints not satisfied", String::contains),
   /** The error of a Docker Engine when a task changes while the Engine prepares it. */
   PREPARATION_INTERRUPTED("node is missing network attachments", String::contains),

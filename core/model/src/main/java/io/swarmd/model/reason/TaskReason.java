@@ -82,7 +82,11 @@ public record TaskReason(ReasonCode code, String text, Blocker blocker) {
 
   /** Whether the task's program ran and failed. */
   public boolean isExit() {
-    return is(ReasonCode.TASK_EXITED) || is(ReasonCode.UNHEALTHY) || is(ReasonCode.OUT_OF_MEMORY);
+    return is(ReasonCode.TASK_EXITED) || is(ReasonCode.UNHEALTHY) || isOutOfMemory();
+  }
+
+  public boolean isOutOfMemory() {
+    return is(ReasonCode.OUT_OF_MEMORY) || is(ReasonCode.NODE_OUT_OF_MEMORY);
   }
 
   /** The text for a sentence that already names the task. */

@@ -2,7 +2,10 @@ package io.swarmd.model.restart;
 
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.RestartPolicy.RestartCondition;
+import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,6 +36,12 @@ public record RestartRule(
         policy.hasDelay() ? WireTime.duration(policy.getDelay()) : DEFAULT_DELAY,
         policy.getMaxAttempts(),
         window.isPositive() ? Optional.of(window) : Optional.empty());
+  }
+
+  /** Whether a broken node has failed the task, and its version is sure to get another chance. */
+  public static boolean retriesAfterRuntimeFailure(Task task) {
+    return TaskReason.of(task).is(ReasonCode.RUNTIME_FAILED) && of(task.getSpec()).condition != RestartCondition.NONE
+        && !of(task.getSpec()).counts();
   }
 
   /** Whether the number of restarts is limited. */

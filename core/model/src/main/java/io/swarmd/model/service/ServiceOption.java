@@ -31,6 +31,8 @@ public enum ServiceOption {
   MAY_COMPLETE("swarmd.may-complete"),
   /** The name by which the Docker API also finds its container. */
   CONTAINER_NAME("swarmd.container-name"),
+  /** Its tasks get no OOM score from their reservation. */
+  NO_OOM_SCORE("swarmd.no-oom-score"),
   /** It has no tasks until the label is gone. */
   STOPPED("swarmd.stopped"),
   /** The service's image, if only nodes have it. Managers set it for the docker command line. */

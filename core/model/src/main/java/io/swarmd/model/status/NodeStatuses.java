@@ -4,7 +4,6 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
-import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -12,6 +11,7 @@ import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The status of a node. Pure. */
 public final class NodeStatuses {
@@ -22,13 +22,19 @@ public final class NodeStatuses {
   private NodeStatuses() {}
 
   public static ObjectStatus of(Node node, StatusClock clock) {
+    return of(node, _ -> Optional.empty(), clock);
+  }
+
+  /** @param services finds the name of a service by its id, if the reader may see it */
+  public static ObjectStatus of(Node node, Function<String, Optional<String>> services, StatusClock clock) {
     if (NodeFitness.down(node)) {
       return down(node);
     }
     if (node.getStatus().getState() != NodeStatus.State.READY) {
       return disconnected(node, clock);
     }
-    return diskProblem(node).orElseGet(() -> named(node, switch (node.getSpec().getAvailability()) {
+    Optional<ObjectStatus> problem = new PressureStatuses(node, services).status().or(() -> DamagedFileRules.of(node));
+    return problem.orElseGet(() -> named(node, switch (node.getSpec().getAvailability()) {
       case DRAIN -> StateName.DRAINED.with(Level.IDLE, "accepts no tasks");
       case PAUSE -> StateName.PAUSED.with(Level.IDLE, "accepts no new tasks");
       case ACTIVE, UNRECOGNIZED -> StateName.READY.with(Level.OK, "");
@@ -59,17 +65,6 @@ public final class NodeStatuses {
 
   private static String checkMachine(Node node) {
     return NextStep.CHECK_MACHINE.text(NodeName.of(node));
-  }
-
-  private static Optional<ObjectStatus> diskProblem(Node node) {
-    String next = NextStep.FREE_DISK_SPACE.text(NodeName.of(node));
-    return DiskLabels.full(node.getDescription()).map(why -> "accepts no new tasks: " + why)
-        .map(text -> withAlert(node, StateName.DISK_FULL.with(Level.WARNING, text).setNextStep(next), text))
-        .or(() -> Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(DiskLabels.STATE_USED))
-            .map(used -> "the disk of its state directory is " + used + " full")
-            .map(text -> withAlert(node, StateName.LOW_DISK_SPACE.with(Level.WARNING, text).setNextStep(next),
-                "is low on disk space: " + text)))
-        .or(() -> DamagedFileRules.of(node));
   }
 
   /** The alert has an ID of its own, so that it does not replace the node's other alerts. */

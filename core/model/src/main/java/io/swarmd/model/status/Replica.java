@@ -3,11 +3,11 @@ package io.swarmd.model.status;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.defaults.SafeDefaults;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.Completion;
-import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -53,7 +53,7 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
         break;
       }
       failures.add(task);
-      if (lifetime(task).compareTo(LONG_LIFE) > 0) {
+      if (SafeDefaults.lifetime(task).compareTo(LONG_LIFE) > 0) {
         break;
       }
     }
@@ -76,11 +76,6 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
     return TaskTime.of(task).orElseGet(() -> TaskTime.made(task));
   }
 
-  /** An estimate: a task does not record when it started. */
-  private static Duration lifetime(Task ended) {
-    return Duration.between(TaskTime.made(ended), time(ended)).minus(RestartRule.of(ended.getSpec()).delay());
-  }
-
   static boolean serves(Task task, NodeFacts nodes) {
     return isLive(task) && task.getStatus().getState() == TaskState.RUNNING && nodes.isUp(task.getNodeId())
         && !RunningMessage.of(task.getStatus()).isDown();
@@ -92,12 +87,13 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   }
 
   boolean failsRepeatedly() {
-    return failures.size() > 2 || (failures.size() == 2 && lifetime(failures.getFirst()).compareTo(SHORT_LIFE) < 0);
+    return failures.size() > 2
+        || (failures.size() == 2 && SafeDefaults.lifetime(failures.getFirst()).compareTo(SHORT_LIFE) < 0);
   }
 
   /** When a running task has clearly outlived those that failed repeatedly. The first of them may have run for long. */
   Instant recoveredAt() {
-    Duration longest = failures.stream().limit(failures.size() - 1L).map(Replica::lifetime).max(Comparator.naturalOrder())
+    Duration longest = failures.stream().limit(failures.size() - 1L).map(SafeDefaults::lifetime).max(Comparator.naturalOrder())
         .orElseThrow();
     return time(current).plus(MIN_RECOVERY).plus(longest.isNegative() ? Duration.ZERO : longest.multipliedBy(3).dividedBy(2));
   }

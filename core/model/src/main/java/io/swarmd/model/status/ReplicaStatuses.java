@@ -6,6 +6,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.model.defaults.SafeDefaults;
+import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartRule;
@@ -13,6 +15,7 @@ import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.Locale;
@@ -56,8 +59,15 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
 
   private ObjectStatus.Builder failing(Replica replica) {
     Task failed = replica.failures().getFirst();
-    ObjectStatus.Builder status = failureState(replica).with(Level.WARNING, replica.lastFailure())
+    ObjectStatus.Builder status = failureState(replica).with(Level.WARNING, backoff(replica) + replica.lastFailure())
         .setSince(WireTime.timestamp(Replica.time(replica.failures().getLast())));
+    if (TaskReason.of(failed).is(ReasonCode.RUNTIME_FAILED)) {
+      return causedBy(failed.getNodeId(), NextStep.CHECK_ENGINE, status);
+    }
+    if (TaskReason.of(failed).is(ReasonCode.NODE_OUT_OF_MEMORY)) {
+      return causedBy(failed.getNodeId(), NextStep.FREE_MEMORY, status).setTaskId(failed.getId())
+          .setReason(ProblemRules.line("killed because node " + nodes.name(failed.getNodeId()) + " ran out of memory"));
+    }
     if (failed.getStatus().getState() == TaskState.REJECTED) {
       return status.setCause(StatusRules.causedByError(status.getReason())).setAction("edit")
           .setNextStep(NextStep.CHECK_IMAGE.text(nodes.name(failed.getNodeId())));
@@ -69,6 +79,12 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     }
     return status.setAction(StateName.FAILED.isStateOf(status) ? "restart" : "")
         .setNextStep(NextStep.READ_LOGS.text(service));
+  }
+
+  private static String backoff(Replica replica) {
+    Duration delay = SafeDefaults.restartDelay(replica.current());
+    return delay.equals(RestartRule.of(replica.current().getSpec()).delay()) ? ""
+        : "restarts wait " + Durations.format(delay) + "; ";
   }
 
   private static StateName failureState(Replica replica) {
@@ -97,6 +113,10 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     Optional<String> down = nodes.blocking(nodes.down(), task, reason).or(() -> replica.lostNode(nodes));
     if (down.isPresent()) {
       return causedBy(down.get(), status);
+    }
+    Optional<String> full = nodes.fullNodeBlocking(replica, reason);
+    if (full.isPresent()) {
+      return causedBy(full.get(), NextStep.FREE_DISK_SPACE, status);
     }
     if (reason.isWaiting() && !VolumeChecks.blocks(task)
         && !clock.hasReached(TaskTime.made(task).plus(START_GRACE_PERIOD))) {
@@ -132,7 +152,11 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
   }
 
   private ObjectStatus.Builder causedBy(String nodeId, ObjectStatus.Builder status) {
-    return status.setCause(StatusRules.causedByNode(nodeId)).setNextStep(NextStep.BRING_NODE_BACK.text(nodes.name(nodeId)));
+    return causedBy(nodeId, NextStep.BRING_NODE_BACK, status);
+  }
+
+  private ObjectStatus.Builder causedBy(String nodeId, NextStep next, ObjectStatus.Builder status) {
+    return status.setCause(StatusRules.causedByNode(nodeId)).setNextStep(next.text(nodes.name(nodeId)));
   }
 
   private ObjectStatus.Builder starting(Task task) {
@@ -156,7 +180,7 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     Duration interval = WireTime.duration(check.getInterval());
     return switch (task.getStatus().getState()) {
       case STARTING -> WireTime.duration(check.getStartPeriod()).plus(interval.isPositive() ? interval : HEALTH_INTERVAL);
-      case READY -> ShownTask.grace(task);
+      case READY -> ShownTask.grace(task).plus(task.getEarlyFailures() > 0 ? SafeDefaults.restartDelay(task) : Duration.ZERO);
       default -> Duration.ZERO;
     };
   }

@@ -146,7 +146,7 @@ public final class ServiceStatuses {
     }
     Optional<ObjectStatus.Builder> trouble = trouble();
     return trouble.filter(StatusRules::isProblem).map(this::withSeverity).or(() -> UpdateStatuses.of(service, input))
-        .or(() -> trouble).or(this::failedCommand).orElseGet(this::steady);
+        .or(() -> trouble).or(this::killedProcesses).or(this::failedCommand).orElseGet(this::steady);
   }
 
   private ObjectStatus.Builder steady() {
@@ -192,6 +192,14 @@ public final class ServiceStatuses {
     }
     return Optional.of(StateName.FAILED.with(Level.WARNING, "tasks have stopped and were not replaced").setSince(since)
         .setAction("restart").setNextStep(NextStep.RESTART_SERVICE.text(labels.getName())));
+  }
+
+  private Optional<ObjectStatus.Builder> killedProcesses() {
+    return replicas.stream().map(Replica::current).filter(input.nodes()::killsProcessesOf).findFirst()
+        .map(task -> StateName.DEGRADED.with(Level.WARNING,
+                "processes on " + input.nodes().name(task.getNodeId()) + " are repeatedly killed at its memory limit")
+            .setSince(WireTime.timestamp(clock.now())).setTaskId(task.getId()).setAction("edit")
+            .setNextStep(NextStep.RAISE_MEMORY_LIMIT.text(labels.getName())));
   }
 
   private Optional<ObjectStatus.Builder> failedCommand() {

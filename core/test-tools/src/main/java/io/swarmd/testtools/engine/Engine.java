@@ -68,8 +68,10 @@ public final class Engine implements AutoCloseable {
   public void begin() {
     List<String> command = new ArrayList<>(program);
     command.addAll(List.of("--debug", "--data-root", file("root"), "--exec-root",
-        file("exec"), "-H", address(), "--pidfile", file("pid"), "--cgroup-parent", CGROUPS,
-        "--exec-opt", "native.cgroupdriver=cgroupfs"));
+        file("exec"), "-H", address(), "--pidfile", file("pid"), "--exec-opt", "native.cgroupdriver=cgroupfs"));
+    if (!program.contains("--cgroup-parent")) {
+      command.addAll(List.of("--cgroup-parent", CGROUPS));
+    }
     daemon = machine.daemon(log(), command);
   }
 

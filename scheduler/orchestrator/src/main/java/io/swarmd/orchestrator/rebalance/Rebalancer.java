@@ -8,6 +8,7 @@ import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.node.NodeConditions;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.placement.NodeRules;
@@ -203,7 +204,8 @@ public final class Rebalancer {
     Set<String> refused = refusals.getOrDefault(service.getId(), Set.of());
     RebalancePlan plan = RebalancePlan.of(service, view.find(Index.TASK_BY_SERVICE, service.getId()),
         view.all(Table.NODE), drift(service, view),
-        NodeRules.canRun(service, Teams.of(service, view)).and(node -> !refused.contains(node.getId())));
+        NodeRules.canRun(service, Teams.of(service, view))
+            .and(node -> !refused.contains(node.getId()) && !NodeConditions.isAvoided(node)));
     for (RebalancePlan.Move move : plan.moves()) {
       if (!work.inFlight(Slot.of(move.old())) && move.old().getTaskSet() == service.getRollout().getServingSet()) {
         begin(service, move, view, now);

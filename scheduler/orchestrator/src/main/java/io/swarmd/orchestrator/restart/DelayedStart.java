@@ -1,7 +1,7 @@
 package io.swarmd.orchestrator.restart;
 
 import io.swarmd.api.Task;
-import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.defaults.SafeDefaults;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
@@ -42,7 +42,7 @@ public record DelayedStart(String taskId, Slot slot, Instant notBefore, Optional
    * for another task. If its timestamp is in the future, it waits for the whole delay; if it has none, it does not wait.
    */
   public static DelayedStart found(Task task, Slot slot, Instant now) {
-    Duration delay = RestartRule.of(task.getSpec()).delay();
+    Duration delay = SafeDefaults.restartDelay(task);
     Instant notBefore = TaskTime.of(task).map(since -> since.isAfter(now) ? now : since)
         .map(since -> since.plus(delay)).orElse(now);
     return new DelayedStart(task.getId(), slot, notBefore, Optional.empty());

@@ -7,6 +7,7 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.restart.Completion;
+import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.enforcer.Rejection;
 import io.swarmd.orchestrator.slot.Slots;
@@ -31,7 +32,7 @@ public final class TaskEnd {
    */
   static boolean isFaultOfVersion(Task task) {
     return TaskStates.wanted(task) && !lostWithNode(task.getStatus()) && !Rejection.wasRejected(task)
-        && !TaskReason.of(task).is(ReasonCode.PREPARATION_INTERRUPTED);
+        && !TaskReason.of(task).is(ReasonCode.PREPARATION_INTERRUPTED) && !RestartRule.retriesAfterRuntimeFailure(task);
   }
 
   /** Nodes report SHUTDOWN for a task that should run only when they leave the swarm. */

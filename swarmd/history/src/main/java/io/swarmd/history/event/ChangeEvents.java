@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Derives events from committed changes. All managers derive the same ones, with the same keys. Pure. */
 final class ChangeEvents {
@@ -51,7 +52,8 @@ final class ChangeEvents {
       case Change.Created<?>(var _, Service service) -> List.of(ServiceEvents.created(service.getSpec()));
       case Change.Updated<?>(var _, Service service, Service old) -> new ServiceEvents(old, service).updated(view);
       case Change.Deleted<?>(var _, Service service) when !service.getPendingDelete() -> ServiceEvents.removed(service.getSpec());
-      case Change.Updated<?>(var _, Node node, Node old) -> NodeEvents.updated(old, node);
+      case Change.Updated<?>(var _, Node node, Node old) ->
+          Stream.concat(NodeEvents.updated(old, node).stream(), ConditionEvents.updated(old, node, view)).toList();
       case Change.Deleted<?>(var _, Node node) -> List.of(NodeEvents.removed(node));
       case Change.Created<?>(var _, Resource record) -> ofRecord(Optional.empty(), record, view, byUser);
       case Change.Updated<?>(var _, Resource record, Resource old) -> ofRecord(Optional.of(old), record, view, byUser);

@@ -12,6 +12,7 @@ import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.progress.ServiceProgress;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
+import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -122,7 +123,8 @@ public final class ServiceCheck {
       case COMPLETE -> step.getBaseline().getPortsCount() > 0;
       default -> false;
     };
-    return isFailure && !TaskStates.leaving(task) && !task.getStatus().getNodeWasAway() && !Rejection.wasRejected(task);
+    return isFailure && !TaskStates.leaving(task) && !task.getStatus().getNodeWasAway() && !Rejection.wasRejected(task)
+        && !RestartRule.retriesAfterRuntimeFailure(task);
   }
 
   private Optional<DeployFailure> tooManyExits(DeployStep step, ServiceTasks tasks, int allowed) {

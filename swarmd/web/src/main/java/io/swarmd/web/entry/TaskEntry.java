@@ -3,7 +3,6 @@ package io.swarmd.web.entry;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.model.container.TaskGpus;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.TaskStates;
@@ -31,7 +30,7 @@ public final class TaskEntry {
     Matcher health = HEALTH_OUTPUT.matcher(reason.text());
     return summary(task).text("id", task.getId()).time("made", task.getMeta().getCreatedAt())
         .text("image", task.getSpec().getContainer().getImage()).text("container", status.getContainer().getContainerId())
-        .flag("oom", reason.is(ReasonCode.OUT_OF_MEMORY)).text("health", health.find() ? health.group(1) : "")
+        .flag("oom", reason.isOutOfMemory()).text("health", health.find() ? health.group(1) : "")
         .texts("addresses", task.getNetworksList().stream().flatMap(network -> network.getAddressesList().stream())
             .map(address -> address.replaceFirst("/.*", "")).toList());
   }

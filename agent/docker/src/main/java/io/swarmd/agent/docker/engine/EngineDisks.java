@@ -1,9 +1,9 @@
 package io.swarmd.agent.docker.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.swarmd.agent.system.ProgramOutput;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,22 +66,11 @@ final class EngineDisks {
     if (!Files.isWritable(Path.of(containerd.socket()))) {
       throw new IOException("no access to " + containerd.socket());
     }
-    Process ctr = new ProcessBuilder("ctr", "--address", containerd.socket(), "plugins", "ls", "--detailed",
-        "type==io.containerd.content.v1", "type==" + SNAPSHOTTER + ",id==" + containerd.snapshotter())
-        .redirectErrorStream(true).start();
-    try {
-      if (!ctr.waitFor(TIMEOUT)) {
-        throw new IOException("ctr timed out");
-      }
-      String output = new String(ctr.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return ROOT.matcher(output).results().map(found -> Path.of(found.group(1)))
-          .max(Comparator.comparing(directory -> directory.toString().contains(SNAPSHOTTER)))
-          .orElseThrow(() -> new IOException("ctr printed: " + output.strip()));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", interrupted);
-    } finally {
-      ctr.destroyForcibly();
-    }
+    List<String> command = List.of("ctr", "--address", containerd.socket(), "plugins", "ls", "--detailed",
+        "type==io.containerd.content.v1", "type==" + SNAPSHOTTER + ",id==" + containerd.snapshotter());
+    String output = ProgramOutput.of(command, TIMEOUT).orElseThrow(() -> new IOException("ctr is missing, failed or timed out"));
+    return ROOT.matcher(output).results().map(found -> Path.of(found.group(1)))
+        .max(Comparator.comparing(directory -> directory.toString().contains(SNAPSHOTTER)))
+        .orElseThrow(() -> new IOException("ctr printed: " + output.strip()));
   }
 }

@@ -7,6 +7,7 @@ import io.swarmd.agent.docker.device.EngineDevices;
 import io.swarmd.agent.exec.FreeSpace;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.model.node.DiskLabels;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -41,6 +42,7 @@ public final class EngineInfo implements AutoCloseable {
   private final Engine engine;
   private final Executor threads;
   private final FreeSpace space = new FreeSpace();
+  private final FreeSpace volumeSpace = new FreeSpace();
   private final EngineDevices devices = new EngineDevices();
   private final CompletableFuture<NodeDescription> first = new CompletableFuture<>();
   private final EngineDisks disks = new EngineDisks();
@@ -165,8 +167,15 @@ public final class EngineInfo implements AutoCloseable {
     // The client library has no fields for devices and containerd.
     JsonNode info = JSON.valueToTree(last.info().getRawValues());
     directories = engine.isOnThisMachine() ? disks.directories(info) : List.of();
-    return devices.addTo(space.addTo(EngineDescription.describe(engine, last.info()), directories), info, podman,
-        engine.isOnThisMachine());
+    return devices.addTo(withDisks(EngineDescription.describe(engine, last.info())), info, podman, engine.isOnThisMachine());
+  }
+
+  private NodeDescription withDisks(NodeDescription described) {
+    NodeDescription.Builder node = space.addTo(described, directories).toBuilder();
+    directories.stream().skip(1).findFirst()
+        .map(volumes -> volumeSpace.addTo(described, volumes).getEngine().getLabelsMap().get(DiskLabels.USED))
+        .ifPresent(used -> node.getEngineBuilder().putLabels(DiskLabels.VOLUMES_USED, used));
+    return node.build();
   }
 
   /** Whether containers outlive the Engine, as of the latest description. */

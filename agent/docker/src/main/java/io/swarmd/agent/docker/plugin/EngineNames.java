@@ -34,7 +34,7 @@ public final class EngineNames {
 
   /** The name servers of the Engine at an address; empty if its configuration cannot be read. */
   public static DNSConfig of(String address) {
-    return engine(address).map(process -> of(arguments(process), process.resolve("root"))).orElse(DNSConfig.getDefaultInstance());
+    return engine(address).map(process -> of(arguments(process), configuration(process))).orElse(DNSConfig.getDefaultInstance());
   }
 
   /** The {@code /proc} directory of the Engine at an address, if it can be seen from here. */
@@ -74,25 +74,37 @@ public final class EngineNames {
     }
   }
 
-  private static DNSConfig of(List<String> arguments, Path root) {
+  /** The cgroup of all containers of the Engine at an address, if one is configured. The API does not return that either. */
+  public static Optional<String> cgroupParent(String address) {
+    return engine(address).flatMap(process -> values(arguments(process), "--cgroup-parent").stream().reduce((_, last) -> last)
+        .or(() -> Optional.ofNullable(parse(configuration(process)).path("cgroup-parent").textValue())));
+  }
+
+  private static String configuration(Path process) {
+    List<String> arguments = arguments(process);
+    Path root = process.resolve("root");
     Path file = EngineNamespaces.within(root, Path.of(
         values(arguments, "--config-file").stream().findFirst().filter(name -> name.startsWith("/")).orElse(DEFAULT_FILE)));
     try {
-      return of(arguments, Files.exists(file) ? Files.readString(file) : "");
+      return Files.exists(file) ? Files.readString(file) : "";
     } catch (IOException unreadable) {
-      log.warn("cannot read the Engine's DNS settings: {}", unreadable.toString());
-      return of(arguments, "");
+      log.warn("cannot read the Engine's configuration: {}", unreadable.toString());
+      return "";
+    }
+  }
+
+  private static JsonNode parse(String file) {
+    try {
+      return JSON.readTree(file);
+    } catch (JacksonException malformed) {
+      log.debug("malformed daemon.json: the Engine would not start with it", malformed);
+      return JSON.createObjectNode();
     }
   }
 
   /** @param file the contents of {@code daemon.json} */
   static DNSConfig of(List<String> arguments, String file) {
-    JsonNode settings = JSON.createObjectNode();
-    try {
-      settings = JSON.readTree(file);
-    } catch (JacksonException malformed) {
-      log.debug("malformed daemon.json: the Engine would not start with it", malformed);
-    }
+    JsonNode settings = parse(file);
     return DNSConfig.newBuilder()
         .addAllNameservers(values(arguments, "--dns")).addAllNameservers(texts(settings.path("dns")))
         .addAllOptions(values(arguments, "--dns-opt")).addAllOptions(texts(settings.path("dns-opts"))).build();

@@ -12,6 +12,7 @@ import io.swarmd.api.Privileges;
 import io.swarmd.api.ResourceRequirements;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Task;
+import io.swarmd.model.defaults.SafeDefaults;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +28,7 @@ final class HostSettings {
     rights(host, spec);
     names(host, spec);
     limits(host, spec, task.getSpec().getResources());
-    if (!task.getLogDriver().getName().isEmpty()) {
+    if (SafeDefaults.configuresLogging(task)) {
       host.withLogConfig(logConfig(task.getLogDriver()));
     }
     return host;

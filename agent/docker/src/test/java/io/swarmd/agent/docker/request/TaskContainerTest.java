@@ -130,6 +130,7 @@ class TaskContainerTest {
             .setMemorySwappiness(Int64Value.of(7))),
         whole("/HostConfig/LogConfig", "{'Type':'acme/logs:2','Config':{'a':'b'}}",
             task -> task.getLogDriverBuilder().setName("acme/logs:2").putOptions("a", "b")),
+        whole("/HostConfig/LogConfig/Config", "{'a':'b'}", task -> task.getLogDriverBuilder().putOptions("a", "b")),
         whole("/HostConfig/LogConfig", ABSENT, task -> {}),
         whole("/ExposedPorts", "{'80/tcp':{},'53/udp':{},'9/sctp':{}}", TaskContainerTest::publish),
         whole("/HostConfig/PortBindings/80~1tcp/0/HostPort", "'8080'", TaskContainerTest::publish),

@@ -21,6 +21,8 @@ import uPlot from '../lib/uplot.js';
  */
 
 const MARKER_PIXELS = 6;
+/** In seconds; longer than the longest restart backoff. */
+const MAX_CRASH_GAP = 200;
 const POWERS_OF_TWO = Array.from({length: 50}, (_, power) => 2 ** power);
 const dayFormat = new Intl.DateTimeFormat(undefined, {month: 'short', day: 'numeric'});
 const clockFormat = new Intl.DateTimeFormat(undefined, {hour: '2-digit', minute: '2-digit', hourCycle: 'h23'});
@@ -37,6 +39,40 @@ function tickLabel(at) {
     return '';
   }
   return (time.getHours() + time.getMinutes() === 0 ? dayFormat : clockFormat).format(time);
+}
+
+/**
+ * Joins the events of each outage, including its crashes, into one band.
+ *
+ * @param {SwarmEvent[]} events
+ */
+export function outageBands(events) {
+  /** @type {{first: SwarmEvent, until: number}[]} */
+  const bands = [];
+  /** @type {SwarmEvent[]} */
+  const markers = [];
+  for (const ofObject of Map.groupBy(events, event => `${event.kind} ${event.name}`).values()) {
+    /** @type {typeof bands[number] | undefined} */
+    let open;
+    for (const event of ofObject.sort((one, other) => one.at - other.at)) {
+      const isProblem = event.level === 'warning' || event.level === 'critical';
+      // The outage of a crash loop may have begun before the range.
+      const continues = open && (open.first.type === 'outage' || event.at - open.until <= MAX_CRASH_GAP);
+      if (event.type !== 'crash' && event.type !== 'outage') {
+        markers.push(event);
+      } else if (open && continues) {
+        open.until = event.at;
+        open.first = isProblem && event.type === 'outage' ? {...event, at: open.first.at} : open.first;
+        open = isProblem ? open : undefined;
+      } else if (isProblem) {
+        open = {first: event, until: event.at};
+        bands.push(open);
+      } else {
+        markers.push(event);
+      }
+    }
+  }
+  return {bands, markers: [...markers, ...bands.map(band => band.first)]};
 }
 
 class TimeChart extends HTMLElement {
@@ -103,8 +139,14 @@ class TimeChart extends HTMLElement {
     const {ctx, bbox} = plot;
     const spacing = MARKER_PIXELS * devicePixelRatio;
     const position = (/** @type {SwarmEvent} */ event) => Math.round(plot.valToPos(event.at, 'x', true));
+    const {bands, markers} = outageBands(this.spec.events);
     ctx.save();
-    for (const close of Map.groupBy(this.spec.events, event => Math.round(position(event) / spacing)).values()) {
+    ctx.globalAlpha = 0.1;
+    for (const {first, until} of bands) {
+      ctx.fillStyle = themeColor(first.level);
+      ctx.fillRect(position(first), bbox.top, plot.valToPos(until, 'x', true) - position(first), bbox.height);
+    }
+    for (const close of Map.groupBy(markers, event => Math.round(position(event) / spacing)).values()) {
       const [worst] = close.sort((one, other) => severityRank(one) - severityRank(other));
       ctx.fillStyle = themeColor(worst.level);
       ctx.globalAlpha = 0.2;

@@ -1,0 +1,2 @@
+/** What tasks get where their specs leave the choice open. */
+package io.swarmd.model.defaults;
