@@ -2,6 +2,7 @@ package io.swarmd.agent.docker;
 
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.google.protobuf.ByteString;
+import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.exec.LogLine;
 import io.swarmd.agent.exec.LogOptions;
 import io.swarmd.agent.exec.LogReading;
@@ -13,17 +14,21 @@ import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
@@ -58,6 +63,7 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
     private final LogOptions options;
     private final LogSink sink;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private final Map<LogStream, Instant> lastTimes = new EnumMap<>(LogStream.class);
 
     Reading(LogOptions options, LogSink sink) {
       this.options = options;
@@ -84,10 +90,27 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
     }
 
     private void forward(Container found) {
-      try (DockerHttpClient.Response answer = context.engine().open(path(found))) {
+      forward(found, options, Map.of());
+      // When a container exits, Engine 20.10 ends a follower with the file that it is reading, even if there are newer ones.
+      if (options.follow() && !end.isDone() && !lastTimes.isEmpty() && new File(found.inspected().getLogPath() + ".1").exists()) {
+        Optional<Instant> since = lastTimes.values().stream().max(Comparator.naturalOrder());
+        try {
+          forward(found, new LogOptions(options.streams(), false, OptionalLong.empty(), since), Map.copyOf(lastTimes));
+        } catch (EngineRefusal refused) {
+          if (!refused.isNotFound() && !refused.isConflict()) {
+            throw refused;
+          }
+        }
+      }
+    }
+
+    /** @param sent the time of each stream's last line that the sink already has */
+    private void forward(Container found, LogOptions range, Map<LogStream, Instant> sent) {
+      try (DockerHttpClient.Response answer = context.engine().open(path(found, range))) {
         end.whenComplete((nothing, cancelled) -> answer.close());
         new LogFrames(answer.getBody(), found.hasTerminal(), hasDetails()).forEach(line -> {
-          if (options.since().filter(line.at()::isBefore).isEmpty()) {
+          if (range.since().filter(line.at()::isBefore).isEmpty() && !line.at().equals(sent.get(line.stream()))) {
+            lastTimes.put(line.stream(), line.at());
             awaitReady();
             sink.line(line);
           }
@@ -109,11 +132,11 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
       room.acquireUninterruptibly();
     }
 
-    private String path(Container found) {
+    private String path(Container found, LogOptions range) {
       // The Engine filters by whole seconds; older lines of the same second are skipped here.
-      String since = options.since().map(instant -> "&since=" + instant.getEpochSecond()).orElse("");
-      String tail = options.last().isPresent() ? "&tail=" + options.last().getAsLong() : "";
-      return "/containers/" + found.id() + "/logs?timestamps=1&follow=" + (options.follow() ? 1 : 0)
+      String since = range.since().map(instant -> "&since=" + instant.getEpochSecond()).orElse("");
+      String tail = range.last().isPresent() ? "&tail=" + range.last().getAsLong() : "";
+      return "/containers/" + found.id() + "/logs?timestamps=1&follow=" + (range.follow() ? 1 : 0)
           + "&stdout=" + wanted(LogStream.LOG_STREAM_STDOUT) + "&stderr=" + wanted(LogStream.LOG_STREAM_STDERR)
           + since + tail + (hasDetails() ? "&details=1" : "");
     }

@@ -5,6 +5,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.model.node.NodeConditions;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.ranking.NodeRanking;
@@ -36,8 +37,8 @@ public final class HomeChoice {
   }
 
   /**
-   * Among the nodes that can run all services, prefers one that fits their reservations, then one that none avoids, then an idle
-   * one.
+   * Among the nodes that can run all services, prefers one that fits their reservations, then one without pressure, then one
+   * that none avoids, then an idle one.
    */
   public Optional<Node> of(List<ServiceSpec> users, Predicate<Node> allowed) {
     List<Service> services = users.stream().map(spec -> Service.newBuilder().setSpec(spec).build()).toList();
@@ -46,6 +47,7 @@ public final class HomeChoice {
     List<NodeRanking.Level> levels = services.stream().flatMap(service -> NodeRanking.of(service).levels().stream()).toList();
     Optional<Node> best = view.all(Table.NODE).stream().filter(canRun)
         .min(Comparator.comparing((Node node) -> !hasRoom(node, users))
+            .thenComparing(NodeConditions::isAvoided)
             .thenComparing(node -> levels.stream().anyMatch(level -> level.isLast(level.branchOf(node))))
             .thenComparingLong(node -> tasks(node).count() + chosen.getOrDefault(node.getId(), 0)).thenComparing(Node::getId));
     best.ifPresent(node -> chosen.merge(node.getId(), users.size(), Integer::sum));
