@@ -63,7 +63,8 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
     private final LogOptions options;
     private final LogSink sink;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
-    private final Map<LogStream, Instant> lastTimes = new EnumMap<>(LogStream.class);
+    private final Map<LogStream, LogLine> lastLines = new EnumMap<>(LogStream.class);
+    private final Instant begin = Instant.now();
 
     Reading(LogOptions options, LogSink sink) {
       this.options = options;
@@ -90,12 +91,12 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
     }
 
     private void forward(Container found) {
-      forward(found, options, Map.of());
+      forward(found, options);
       // When a container exits, Engine 20.10 ends a follower with the file that it is reading, even if there are newer ones.
-      if (options.follow() && !end.isDone() && !lastTimes.isEmpty() && new File(found.inspected().getLogPath() + ".1").exists()) {
-        Optional<Instant> since = lastTimes.values().stream().max(Comparator.naturalOrder());
+      if (options.follow() && !end.isDone() && !lastLines.isEmpty() && isRotated(found)) {
+        Optional<Instant> since = lastLines.values().stream().map(LogLine::at).max(Comparator.naturalOrder());
         try {
-          forward(found, new LogOptions(options.streams(), false, OptionalLong.empty(), since), Map.copyOf(lastTimes));
+          forward(found, new LogOptions(options.streams(), false, OptionalLong.empty(), since.map(at -> at.plusNanos(1))));
         } catch (EngineRefusal refused) {
           if (!refused.isNotFound() && !refused.isConflict()) {
             throw refused;
@@ -104,13 +105,24 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
       }
     }
 
-    /** @param sent the time of each stream's last line that the sink already has */
-    private void forward(Container found, LogOptions range, Map<LogStream, Instant> sent) {
+    private static boolean isRotated(Container found) {
+      return new File(found.inspected().getLogPath() + ".1").exists();
+    }
+
+    /** Engine 20.10 may send a follower the start of a new file twice. Lines after a clock was set back are no repeats. */
+    private boolean isRepeat(LogLine line, Container found) {
+      LogLine last = lastLines.get(line.stream());
+      return options.follow() && last != null
+          && (line.at().isBefore(last.at()) || (line.equals(last) && line.data().endsWith(LogFrames.END)))
+          && last.at().isAfter(begin) && last.at().isBefore(Instant.now()) && isRotated(found);
+    }
+
+    private void forward(Container found, LogOptions range) {
       try (DockerHttpClient.Response answer = context.engine().open(path(found, range))) {
         end.whenComplete((nothing, cancelled) -> answer.close());
         new LogFrames(answer.getBody(), found.hasTerminal(), hasDetails()).forEach(line -> {
-          if (range.since().filter(line.at()::isBefore).isEmpty() && !line.at().equals(sent.get(line.stream()))) {
-            lastTimes.put(line.stream(), line.at());
+          if (range.since().filter(line.at()::isBefore).isEmpty() && !isRepeat(line, found)) {
+            lastLines.put(line.stream(), line);
             awaitReady();
             sink.line(line);
           }

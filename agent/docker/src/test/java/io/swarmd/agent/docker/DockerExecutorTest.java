@@ -42,6 +42,8 @@ import java.util.Set;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts, stops and restarts tasks on a real Engine. */
 @Tag("longer")
@@ -102,11 +104,12 @@ class DockerExecutorTest extends RealEngine {
     engine.docker("volume", "rm", "data-1").orFail();
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8})
   @Tag("soak")
-  void aFollowedLogContinuesAcrossTheDefaultRotation() {
+  void aFollowedLogContinuesAcrossTheDefaultRotation(int secondsBeforeExit) {
     Task.Builder task = shell("cat /proc/self/oom_score_adj; until [ -e /tmp/go ]; do sleep 0.1; done;"
-        + " perl -e 'print q(x) x 9999, qq(\\n) for 1..2100'", _ -> { });
+        + " perl -e 'print q(x) x 9999, qq(\\n) for 1..2100'; sleep " + secondsBeforeExit, _ -> { });
     task.getSpecBuilder().getResourcesBuilder().getReservationsBuilder()
         .setMemoryBytes(node.describe().getResources().getMemoryBytes() / 4);
     node.assign(task);

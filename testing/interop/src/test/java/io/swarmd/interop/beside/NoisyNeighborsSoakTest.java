@@ -197,7 +197,6 @@ class NoisyNeighborsSoakTest implements MachineSwarm.Executors {
 
     Files.delete(brokenRuntime);
     List.of(WORKER, "pinned").forEach(name -> awaitStatus(name, ""));
-    System.out.println(engines.get(WORKER).docker("images").text());
     assertThat(engines.get(WORKER).docker("images").orFail()).doesNotContain("runtime-check");
   }
 
@@ -237,7 +236,8 @@ class NoisyNeighborsSoakTest implements MachineSwarm.Executors {
   }
 
   private void awaitLastLine(String service, String line) {
-    await(line).atMost(TIMEOUT).until(() -> swarmctl("service", "logs", "--past", "--tail", "1", service).contains(line));
+    await(line).atMost(TIMEOUT).untilAsserted(() -> assertThat(swarmctl("service", "logs", "--past", "--tail", "1", service)
+        .replace("x", "")).as(() -> status(WORKER).getReason()).contains(line));
   }
 
   private long answers() {
