@@ -339,11 +339,11 @@ class StackDeployTest {
           worker: {image: img, restart: always}
           web: {image: img, expose: [80]}
         """;
-    deploy("once", file);
-    deploy("once", file.replace(", restart: always", ""));
+    deploy("setup", file);
+    deploy("setup", file.replace(", restart: always", ""));
 
     assertThat(List.of("seed", "worker", "web"))
-        .filteredOn(name -> swarmctl("service", "inspect", "once_" + name).contains("swarmd.may-complete"))
+        .filteredOn(name -> swarmctl("service", "inspect", "setup_" + name).contains("swarmd.may-complete"))
         .containsExactly("seed");
   }
 
