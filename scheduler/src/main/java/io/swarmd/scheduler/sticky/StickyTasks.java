@@ -206,6 +206,7 @@ public final class StickyTasks {
       Set<String> keys = data.dependencies();
       keys.addAll(List.of(task.getServiceId(), decision.destination().nodeId()));
       PlacementGroup.key(task).ifPresent(group -> keys.addAll(List.of(group, ANY_GROUP)));
+      UnpinnedData.of(task, view).ifPresent(unpinned -> keys.add(unpinned.writer().getNodeId()));
       keys.remove("");
       dependencies.put(taskId, keys);
       keys.forEach(key -> dependents.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(taskId));
@@ -218,7 +219,8 @@ public final class StickyTasks {
   /** Call right before placing the task: other tasks may have filled its node since the decision. */
   public Next next(Decided decision, Optional<Team> team) {
     return switch (decision.destination()) {
-      case Destination.Anywhere _ -> nodeForGroup(decision.task(), team).<Next>map(Next.On::new).orElseGet(Next.AnyNode::new);
+      case Destination.Anywhere _ -> nodeForGroup(decision.task(), team).<Next>map(Next.On::new)
+          .or(() -> withUnpinnedData(decision.task(), team)).orElseGet(Next.AnyNode::new);
       case Destination.Away _ -> new Next.AnyNode();
       case Destination.Absent absent -> new Next.Wait(Optional.of(absent.error()));
       // Every update passes through this, and clients would show an error as a failure.
@@ -237,6 +239,11 @@ public final class StickyTasks {
       return new GroupNodes(key, decidedOn)
           .choose(node -> hosts.find(node.getId()).filter(host -> host.present() && filters.firstFailed(host) < 0).isPresent());
     }).flatMap(node -> hosts.find(node.getId()));
+  }
+
+  private Optional<Next> withUnpinnedData(Task task, Optional<Team> team) {
+    return UnpinnedData.of(task, decidedOn).flatMap(data -> hosts.find(data.writer().getNodeId()).filter(Host::present)
+        .flatMap(host -> data.next(task, host, Filters.of(task, volumes, team))));
   }
 
   private void forgetDecision(String taskId) {

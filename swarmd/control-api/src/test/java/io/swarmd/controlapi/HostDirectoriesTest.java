@@ -156,7 +156,7 @@ class HostDirectoriesTest {
   void readersAboveAndBelowFollowTheWriter() {
     service("db", "/srv/db");
     service("backup", "/srv:ro");
-    service("logs", "/srv/db/log/:ro");
+    service("logs", "/srv//db/log/:ro");
     service("other", "/srv/db2:ro", "/:ro");
     List.of("shop:/srv", "shop:/srv/db2").forEach(name -> has("a", name, CONTENT));
     List.of("shop:/srv", DB).forEach(name -> has("b", name, CONTENT));

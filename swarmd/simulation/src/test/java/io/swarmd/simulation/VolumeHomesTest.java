@@ -8,6 +8,7 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeSpec.Availability;
+import io.swarmd.api.PortConfig;
 import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -24,8 +25,10 @@ import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.PlacementGroup;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.simulation.cluster.CheckedCluster;
@@ -82,6 +85,49 @@ class VolumeHomesTest {
 
     assertThat(running()).isEqualTo(Map.of("db", home));
     assertThat(cluster.commits().sticky().returns()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void replicaWithoutAHomeStaysWithItsDataUntilItsNodeFails(boolean hasHostPort) {
+    start(1);
+    String node = cluster.workers().getLast().nodeId();
+    ServiceSpec.Builder db = spec("db", "data");
+    if (hasHostPort) {
+      db.getEndpointBuilder().addPortsBuilder().setPublishMode(PortConfig.PublishMode.HOST).setPublishedPort(80)
+          .setTargetPort(80);
+    }
+    for (ServiceSpec.Builder service : List.of(db, spec("neighbor"))) {
+      service.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==" + node);
+      create(service);
+    }
+    advance(SETTLE_TIME);
+
+    update("db", spec -> spec.getTaskBuilder().setForceUpdate(1).clearPlacement());
+    advance(SETTLE_TIME);
+    assertThat(running()).containsEntry("db", node);
+    assertThat(errors()).containsExactly("", "");
+
+    cluster.crash(worker(node), true);
+    advance(SETTLE_TIME);
+    assertThat(running().get("db")).isNotNull().isNotEqualTo(node);
+  }
+
+  @Test
+  void directoryIsToBeCreatedOnlyUntilATaskHasRun() {
+    start(1);
+    String name = "shop:/srv/db";
+    ServiceSpec.Builder db = spec("shop_db");
+    db.getAnnotationsBuilder().putLabels(Stack.LABEL, "shop");
+    db.getTaskBuilder().getContainerBuilder().addMountsBuilder().setSource("/srv/db").setTarget("/data");
+    homes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(cluster.workers().getLast().nodeId()).build(),
+        answers.then(_ -> { }));
+    advance(SETTLE_TIME);
+    assertThat(Homes.named(name, view()).map(VolumeHome::toCreate)).contains(true);
+
+    deploy(db);
+    assertThat(running()).containsEntry("shop_db", home(name));
+    assertThat(Homes.named(name, view()).map(VolumeHome::toCreate)).contains(false);
   }
 
   @Test

@@ -32,8 +32,8 @@ public final class HostPaths {
 
   /** Whether both paths, or both {@code STACK:PATH} names, are equal or one contains the other. */
   public static boolean overlap(String one, String other) {
-    String first = one.endsWith("/") ? one : one + "/";
-    String second = other.endsWith("/") ? other : other + "/";
+    String first = (one + "/").replace("//", "/");
+    String second = (other + "/").replace("//", "/");
     return first.startsWith(second) || second.startsWith(first);
   }
 }

@@ -3,6 +3,7 @@ package io.swarmd.model.volume;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeUser;
+import io.swarmd.model.sticky.VolumeNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,6 +50,9 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
     if (volume.getProblem().isEmpty() && volume.getCopiesList().stream().anyMatch(any -> !any.getSlot().isEmpty())) {
       return (copy.getSlot().isEmpty() ? "of no sticky slot" : "kept by sticky slot " + copy.getSlot())
           + (volume.getBackup().isEmpty() ? "" : "; " + volume.getBackup());
+    }
+    if (isAwayFromHome() && VolumeNames.isDirectory(volume.getName())) {
+      return "other files at this path; its home is " + volume.getNodeName();
     }
     return isAwayFromHome() ? "unused copy; its home is " + volume.getNodeName()
         : volume.getState() + (volume.getBackup().isEmpty() ? "" : "; " + volume.getBackup());
