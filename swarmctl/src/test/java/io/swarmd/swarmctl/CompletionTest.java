@@ -68,7 +68,7 @@ class CompletionTest {
       "service create --label a=b,swarmd.reb | a=b,swarmd.rebalance=true",
       "svc update web --label-add swarmd.sti | swarmd.sticky=",
       "node update alpha --label-add swarmd. | swarmd.relay=true swarmd.prune-images=true",
-      "network create --label swarmd. | ''",
+      "network create --label swarmd. | swarmd.reserved-addresses=",
       "node ls --format js | json",
       "node ls --format=js | --format=json",
       "node ls --format = js | json",
