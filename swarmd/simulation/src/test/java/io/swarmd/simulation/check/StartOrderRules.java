@@ -3,6 +3,7 @@ package io.swarmd.simulation.check;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.update.UpdateOutcome;
 import io.swarmd.orchestrator.startorder.Readiness;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -32,6 +33,8 @@ final class StartOrderRules {
     for (Change<?> change : committed.changes()) {
       if (change instanceof Change.Updated<?> updated && updated.object() instanceof Service service
           && ((Service) updated.old()).getWaitsForOthers() && !service.getWaitsForOthers()
+          // A rollback never waits, even if it restores an equal spec.
+          && !UpdateOutcome.of(service).isRollback()
           && ((Service) updated.old()).getSpec().equals(service.getSpec()) && !waiting.getOrDefault(service.getId(), true)) {
         violations.add("service " + service.getSpec().getAnnotations().getName() + " starts although it "
             + Readiness.missing(service, committed.after()).orElse("never waited"));
