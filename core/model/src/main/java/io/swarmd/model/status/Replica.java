@@ -1,6 +1,6 @@
 package io.swarmd.model.status;
 
-import io.swarmd.api.Mount;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.defaults.SafeDefaults;
@@ -9,6 +9,7 @@ import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.Completion;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -104,19 +105,15 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   }
 
   /** The node on which it last ran with a mount that keeps data, whether or not that is pinned. */
-  Optional<String> nodeWithData() {
+  Optional<String> nodeWithData(ServiceSpec service) {
     return tasks.stream().filter(task -> !task.getNodeId().isEmpty() && !wasRejectedByNode(task))
-        .filter(task -> task.getSpec().getContainer().getMountsList().stream().anyMatch(Replica::keepsData))
+        .filter(task -> task.getSpec().getContainer().getMountsList().stream()
+            .anyMatch(mount -> VolumeNames.holdsData(mount, service)))
         .map(Task::getNodeId).findFirst();
   }
 
   private static boolean wasRejectedByNode(Task task) {
     return task.getStatus().getState() == TaskState.REJECTED && !TaskReason.of(task).is(ReasonCode.REJECTED_BY_MANAGER);
-  }
-
-  private static boolean keepsData(Mount mount) {
-    return !mount.getReadonly() && !mount.getSource().isEmpty()
-        && (mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND);
   }
 
   boolean failedHealthCheck() {

@@ -2,6 +2,7 @@ package io.swarmd.model.status;
 
 import io.swarmd.api.HealthConfig;
 import io.swarmd.api.RestartPolicy;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.ObjectStatus;
@@ -22,7 +23,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Explains why a replica is not running steadily. Its service decides how severe that is. Pure. */
-record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
+record ReplicaStatuses(ServiceSpec service, NodeFacts nodes, StatusClock clock) {
 
   /** How long a task may show no progress. */
   static final Duration START_GRACE_PERIOD = Duration.ofSeconds(30);
@@ -75,10 +76,10 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     status.setTaskId(failed.getId());
     if (TaskReason.of(failed).is(ReasonCode.OUT_OF_MEMORY)) {
       return status.setAction("edit")
-          .setNextStep(NextStep.RAISE_MEMORY_LIMIT.text(service));
+          .setNextStep(NextStep.RAISE_MEMORY_LIMIT.text(service.getAnnotations().getName()));
     }
     return status.setAction(StateName.FAILED.isStateOf(status) ? "restart" : "")
-        .setNextStep(NextStep.READ_LOGS.text(service));
+        .setNextStep(NextStep.READ_LOGS.text(service.getAnnotations().getName()));
   }
 
   private static String backoff(Replica replica) {
@@ -130,14 +131,14 @@ record ReplicaStatuses(String service, NodeFacts nodes, StatusClock clock) {
     // Services that ask for different amounts lack the same resource.
     String cause = reason.is(ReasonCode.NO_RESOURCES) ? error.replaceAll("[\\d.]+( [KMGT]iB)?", "") : error;
     // A group shows one next step, which must not move another member away from its data.
-    String dataNode = reason.isWaiting() ? "" : replica.nodeWithData().orElse("");
+    String dataNode = reason.isWaiting() ? "" : replica.nodeWithData(service).orElse("");
     return status.setCause(StatusRules.causedByError(cause + dataNode)).setNextStep(placementAdvice(replica, reason));
   }
 
   /** It never leads away from the replica's data. */
   private String placementAdvice(Replica replica, TaskReason reason) {
     Task task = replica.current();
-    Optional<String> withData = replica.nodeWithData().filter(nodes::isUp);
+    Optional<String> withData = replica.nodeWithData(service).filter(nodes::isUp);
     Optional<String> inactive = withData.isPresent() ? withData.filter(nodes.inactive()::contains)
         : nodes.blocking(nodes.inactive(), task, reason).filter(_ -> reason.isWaiting());
     if (inactive.isPresent()) {

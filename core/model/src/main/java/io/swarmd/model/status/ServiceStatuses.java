@@ -168,7 +168,7 @@ public final class ServiceStatuses {
   }
 
   private Optional<ObjectStatus.Builder> troubleOf(Replica replica) {
-    return new ReplicaStatuses(labels.getName(), input.nodes(), clock).of(replica);
+    return new ReplicaStatuses(service.getSpec(), input.nodes(), clock).of(replica);
   }
 
   private Optional<ObjectStatus.Builder> trouble() {
