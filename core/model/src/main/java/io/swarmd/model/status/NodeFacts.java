@@ -63,16 +63,15 @@ public record NodeFacts(Map<String, String> names, Set<String> down, Set<String>
   }
 
   /** The node whose full disk keeps a replica pending. If it has data, no other node counts. */
-  Optional<String> fullNodeBlocking(Replica replica, TaskReason reason) {
-    Task task = replica.current();
+  Optional<String> fullNodeBlocking(Task task, TaskReason reason, Optional<String> nodeWithData) {
     Set<String> full = ids(troubled.values(),
         node -> isFull(node) && NodeFitness.takesTasks(node) && ServiceConstraints.of(task.getSpec()).met(node));
     if (!reason.is(ReasonCode.DISK_FULL)) {
       // A lack of resources on any other node decides the code.
-      return replica.nodeWithData().filter(id -> reason.is(ReasonCode.NO_RESOURCES) && full.contains(id));
+      return nodeWithData.filter(id -> reason.is(ReasonCode.NO_RESOURCES) && full.contains(id));
     }
     return reason.blocker().hasNode() ? blocking(full, task, reason) : Optional.of(task.getNodeId()).filter(id -> !id.isEmpty())
-        .or(replica::nodeWithData).or(() -> full.stream().findFirst()).filter(full::contains);
+        .or(() -> nodeWithData).or(() -> full.stream().findFirst()).filter(full::contains);
   }
 
   /** Whether the kernel keeps killing processes of the task's service on its node. */

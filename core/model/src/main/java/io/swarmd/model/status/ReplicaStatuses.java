@@ -115,7 +115,7 @@ record ReplicaStatuses(ServiceSpec service, NodeFacts nodes, StatusClock clock) 
     if (down.isPresent()) {
       return causedBy(down.get(), status);
     }
-    Optional<String> full = nodes.fullNodeBlocking(replica, reason);
+    Optional<String> full = nodes.fullNodeBlocking(task, reason, replica.nodeWithData(service));
     if (full.isPresent()) {
       return causedBy(full.get(), NextStep.FREE_DISK_SPACE, status);
     }
