@@ -87,7 +87,6 @@ final class StackVolumes {
         .setKeepData(in.on(StackCommands.KEEP_DATA.name()))
         .setOnManager(in.isOnManager()).build();
     return LocalVolumes.plan(() -> in.localVolumes().planHomes(request.toBuilder().setHostDirectories(true).build()),
-       
         () -> HomePlan.of(request, stored, nodes, query -> LocalVolumes.list(in, query)
             .orElse(ListLocalVolumesResponse.newBuilder().setNoHomes("the manager's swarmd is too old").build())));
   }
