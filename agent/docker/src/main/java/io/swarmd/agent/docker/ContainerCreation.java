@@ -121,8 +121,9 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
       // Engines have no code for this. Users of Compose expect the directory to be created.
       if (refused.answer().contains("bind source path does not exist")
           && !Stack.of(wanted.task().getServiceAnnotations()).isEmpty()) {
-        throw new IllegalStateException(refused.getMessage() + "; put it on this node, or set the service label "
-            + ContainerSetting.CREATE_HOST_PATH.label() + "=true to get an empty directory", refused);
+        throw new IllegalStateException(refused.getMessage() + "; restore it on this node. For an empty directory, run "
+            + "\"swarmctl volume home\" if it is pinned, or else set the service label "
+            + ContainerSetting.CREATE_HOST_PATH.label() + "=true", refused);
       }
       if (!refused.isConflict() || find().isEmpty()) {
         throw refused;

@@ -309,6 +309,7 @@ final class DockerController implements TaskController {
     if (container.isNew() || again) {
       engineLosses = context.events().losses();
       new PostgresServers(context.engine()).requireNoTwin(wanted.task(), container.id());
+      context.disks().ifPresent(disks -> disks.beforeStart(wanted.task()));
       incoming.beforeStart(!again, context.known());
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));

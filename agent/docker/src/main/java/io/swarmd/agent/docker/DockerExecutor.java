@@ -9,6 +9,7 @@ import io.swarmd.agent.docker.engine.NetworkEvents;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.move.KeptVolumes;
 import io.swarmd.agent.docker.move.LocalVolumeCalls;
+import io.swarmd.agent.docker.move.MountedDisks;
 import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.move.VolumeSteps;
 import io.swarmd.agent.docker.plugin.EngineNames;
@@ -91,7 +92,8 @@ public final class DockerExecutor implements TaskExecutor {
         EngineInfo.isPodman(engine), socket,
         files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new VolumeMoves(engine),
         new ContainerDefaults(engine, nodeId, () -> description.getResources().getMemoryBytes()),
-        new RuntimeCheck(engine, nodeId, threads), known);
+        new RuntimeCheck(engine, nodeId, threads),
+        files.filter(_ -> engine.isOnThisMachine()).map(images -> new MountedDisks(images.resolveSibling("disks"))), known);
     plugin.ifPresent(serving -> serving.listen(events::wakeUp));
     plugin.ifPresent(serving -> events.onLost(serving::onEngineUnavailable));
     networkEvents = plugin.map(serving -> new NetworkEvents(

@@ -3,6 +3,7 @@ package io.swarmd.agent.docker;
 import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.move.MountedDisks;
 import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
 import io.swarmd.agent.docker.request.TaskContainer;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executor;
  * @param socket replaces Docker's socket in containers that mount it; empty for the Engine's own
  * @param images exchanges images with other nodes; empty if they all come from registries
  * @param moves exchanges volumes of sticky slots with other nodes
+ * @param disks empty if the Engine is on another machine
  * @param known ids of the tasks whose containers must be kept; thread-safe
  */
 record DockerExecutorContext(
@@ -38,6 +40,7 @@ record DockerExecutorContext(
     VolumeMoves moves,
     ContainerDefaults defaults,
     RuntimeCheck runtime,
+    Optional<MountedDisks> disks,
     Set<String> known) {
 
   /** Connects a running container to virtual IPs, names and published ports; blocks. */

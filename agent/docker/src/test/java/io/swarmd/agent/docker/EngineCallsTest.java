@@ -47,7 +47,8 @@ class EngineCallsTest {
     DockerExecutorContext context = new DockerExecutorContext(engine,
         new ContainerEvents(engine, "", TaskLabels.TASK_ID, Runnable::run, () -> { }), Runnable::run, new LocalNetworks(engine),
         Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty(), new VolumeMoves(engine),
-        new ContainerDefaults(engine, "n1", () -> 0), new RuntimeCheck(engine, "n1", Runnable::run), new HashSet<>());
+        new ContainerDefaults(engine, "n1", () -> 0), new RuntimeCheck(engine, "n1", Runnable::run), Optional.empty(),
+        new HashSet<>());
     controller = new DockerController(TaskContainer.of(task.build(), true), null, null, null, context);
   }
 

@@ -84,7 +84,19 @@ class DataBesideComposeTest {
     servers.forEach(Server::powerOff);
     servers.forEach(server -> server.boot(lan.restart(server.machine)));
     assertData("v1 v2");
+    assertTaskWaitsForItsDisk();
     assertLostDirectoryIsNotReplaced();
+  }
+
+  private void assertTaskWaitsForItsDisk() {
+    worker.shell("mv existing device; mkdir existing; mount --bind device existing").orFail();
+    manager.swarmd.docker("service", "update", "--force", "shop_existing").orFail();
+    worker.shell("umount -l existing").orFail();
+    manager.swarmd.docker("service", "update", "-d", "--force", "shop_existing").orFail();
+    await("status names the disk").atMost(Swarm.PATIENCE)
+        .until(() -> manager.swarmd.swarm().swarmctl().run("status").text().contains("existing is no longer mounted"));
+    worker.shell("test ! -e existing/log; mount --bind device existing").orFail();
+    assertData("v1 v2");
   }
 
   private void assertLostDirectoryIsNotReplaced() {

@@ -13,6 +13,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -62,7 +63,7 @@ final class HostPathProbe {
   }
 
   /** Empty directories do not count: Engines leave them as mount points, and new disks have {@code lost+found}. */
-  private static boolean hasFiles(Path path) throws IOException {
+  static boolean hasFiles(Path path) throws IOException {
     try (Stream<Path> tree = Files.walk(path)) {
       List<Path> first = tree.limit(MAX_EMPTY_DIRECTORIES).toList();
       return first.size() == MAX_EMPTY_DIRECTORIES
@@ -70,12 +71,19 @@ final class HostPathProbe {
     }
   }
 
-  /** The deepest mount counts, and the last of several at one path. */
   private boolean isOnNetwork(Path real) {
+    return mountOf(real).filter(fields -> HostPaths.isNetwork(fields[2], fields[0])).isPresent();
+  }
+
+  String mountPoint(Path real) {
+    return mountOf(real).map(fields -> unescape(fields[1])).orElse("/");
+  }
+
+  /** The deepest mount counts, and the last of several at one path. */
+  private Optional<String[]> mountOf(Path real) {
     return mounts.stream().map(line -> line.split(" ", -1))
         .filter(fields -> fields.length > 2 && (fields[1].equals("/") || (real + "/").startsWith(unescape(fields[1]) + "/")))
-        .reduce((one, later) -> later[1].length() >= one[1].length() ? later : one)
-        .filter(fields -> HostPaths.isNetwork(fields[2], fields[0])).isPresent();
+        .reduce((one, later) -> later[1].length() >= one[1].length() ? later : one);
   }
 
   private static String unescape(String field) {
