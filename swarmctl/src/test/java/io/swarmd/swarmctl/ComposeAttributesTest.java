@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Network;
+import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Privileges;
 import io.swarmd.api.ServiceSpec;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attributes that Docker Compose runs, and that {@code docker stack deploy} rejects or gets wrong. */
@@ -187,5 +189,20 @@ class ComposeAttributesTest {
     assertThat(privileges.getSeccomp().getProfile().toStringUtf8()).isEqualTo("{\"defaultAction\": \"SCMP_ACT_ALLOW\"}");
     assertThat(privileges.getSelinuxContext().getType()).isEqualTo("x");
     assertThat(privileges.getSelinuxContext().getLevel()).isEqualTo("s0:c1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ingress, 10.0.0.0/16, overlaps network ingress", "shop_default, 10.8.0.0/24, 10.8.0.0/24 is ignored",
+      "ingress, 10.9.5.0/24, overlaps the route 10.9.0.0/16"})
+  void subnetThatCannotWorkGetsAWarning(String existing, String subnet, String warning) throws IOException {
+    Network.Builder network = Network.newBuilder().setId("n");
+    network.getSpecBuilder().getAnnotationsBuilder().setName(existing);
+    network.getIpamBuilder().addConfigsBuilder().setSubnet("10.0.0.0/24");
+    line.control.networks.add(network.build());
+    Node.Builder node = Node.newBuilder().setId("w1");
+    node.getDescriptionBuilder().getNetworkBuilder().addRoutes("10.9.0.0/16");
+    line.control.nodes.add(node.build());
+    deploy("services: {web: {image: x}}\nnetworks: {default: {ipam: {config: [{subnet: " + subnet + "}]}}}");
+    assertThat(line.err).contains(warning);
   }
 }

@@ -100,6 +100,9 @@ final class Decisions {
     if (verdict instanceof Verdict.Settled) {
       settledServices.add(service.getId());
     }
+    if (verdict instanceof Verdict.Waits<Service> waits) {
+      verdict = new Verdict.Waits<>(waits.shortOf(), tasks.reason(waits));
+    }
     Optional<Change> change = apply(subject, verdict);
     if (change.isEmpty()) {
       reconsiderAll.accept(Lack.service(service.getId()));
@@ -161,8 +164,8 @@ final class Decisions {
       return alsoWaitingFor(Lack.service(serviceId), TaskRule.decide(task, service, book, networks.ingress(), now));
     }
 
-    /** The reason why the task waits. If the service itself waits, its reason is more helpful. */
-    String reason(Verdict.Waits<Task> waits) {
+    /** The reason for a wait. If the awaited service or network waits too, its reason is more helpful. */
+    String reason(Verdict.Waits<?> waits) {
       String lack = waits.shortOf().getFirst();
       return Stream.of(Kind.SERVICE, Kind.NETWORK, Kind.NODE)
           .filter(kind -> lack.startsWith(new Subject(kind, "").key()))

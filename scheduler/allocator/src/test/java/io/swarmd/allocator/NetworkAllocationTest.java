@@ -239,6 +239,14 @@ class NetworkAllocationTest extends AllocatorFixture {
   }
 
   @Test
+  void taskOfAWaitingServiceHasTheReasonOfItsNetwork() {
+    LoopOnState small = new LoopOnState(new Allocator(), network("a"), network("b"), service("s", vip(), "b"),
+        task("t", "s", "b"), Cluster.newBuilder().setId("c").addDefaultAddressPool("30.30.0.0/28").setSubnetSize(28).build())
+        .start().settle();
+    assertThat(small.get(Table.TASK, "t").getStatus().getErr()).endsWith("have been fully subnetted");
+  }
+
+  @Test
   void usedUpPoolsAreToldOnTheTask() {
     LoopOnState small = new LoopOnState(new Allocator(), network("a"), network("b"), task("t", "", "b"),
         Cluster.newBuilder().setId("c").addDefaultAddressPool("30.30.0.0/28").setSubnetSize(28).build()).start()

@@ -16,6 +16,7 @@ import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Deploy;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.feature.Need;
+import io.swarmd.model.network.SubnetWarnings;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.release.Release;
@@ -98,6 +99,8 @@ final class StackDeployment {
     if (LeaderRelease.isKnownToAll(stored.managers(), Release.SIXTH)) {
       ComposeDefaults.addLabels(wanted, stored);
     }
+    in.warn(wanted.networks.values().stream()
+        .flatMap(network -> SubnetWarnings.of(network, stored.existingNetworks, stored::nodes).stream()).toList());
     check.checkStored();
     failOnProblems();
     List<Service> removed = in.on(StackCommands.PRUNE.name()) ? orphans() : List.of();

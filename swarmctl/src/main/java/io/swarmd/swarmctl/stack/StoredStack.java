@@ -7,6 +7,7 @@ import io.swarmd.api.Config;
 import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.ListNetworksRequest;
 import io.swarmd.api.ListVolumesRequest;
+import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Secret;
@@ -19,6 +20,7 @@ import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,6 +37,8 @@ final class StoredStack {
   final Map<String, Service> services = new LinkedHashMap<>();
   /** Ids. */
   final Map<String, String> networks = new HashMap<>();
+  /** All that existed before the deploy. */
+  final List<Network> existingNetworks = new ArrayList<>();
   final Map<String, Secret> secrets = new TreeMap<>();
   final Map<String, Config> configs = new TreeMap<>();
   /** Cluster volumes. */
@@ -57,8 +61,8 @@ final class StoredStack {
     nodes = Pending.start(() -> visibleNodes(in));
 
     StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
-    allNetworks.get().getNetworksList()
-        .forEach(network -> networks.put(network.getSpec().getAnnotations().getName(), network.getId()));
+    existingNetworks.addAll(allNetworks.get().getNetworksList());
+    existingNetworks.forEach(network -> networks.put(network.getSpec().getAnnotations().getName(), network.getId()));
     itsSecrets.get().getSecretsList().forEach(secret -> secrets.put(secret.getSpec().getAnnotations().getName(), secret));
     itsConfigs.get().getConfigsList().forEach(config -> configs.put(config.getSpec().getAnnotations().getName(), config));
     allVolumes.get().forEach(volume -> volumes.add(volume.getSpec().getAnnotations().getName()));
