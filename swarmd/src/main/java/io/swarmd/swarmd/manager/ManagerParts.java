@@ -73,6 +73,7 @@ import io.swarmd.stacks.StacksFeature;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.route.ProxyReports;
 import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.store.stack.TaskProbes;
@@ -133,6 +134,7 @@ final class ManagerParts implements AutoCloseable {
   private final StatusSource statuses;
   private final SwarmHistory history;
   private final ImageLookup images;
+  private final SoleImages soleImages = SoleImages.NONE;
   private final WaitingService waiting;
   private final DeployActivity deploys = new DeployActivity();
 
