@@ -1,5 +1,6 @@
 package io.swarmd.agent;
 
+import com.google.protobuf.Timestamp;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.agent.connection.TaskConnections;
@@ -40,6 +41,7 @@ import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.release.ProgramVersion;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.GenericResources;
+import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -63,6 +65,7 @@ public final class Agent implements AutoCloseable {
   private enum Phase { NEW, STARTED, ENDED }
 
   private final AgentSettings settings;
+  private final Timestamp startedAt;
   private final NodeFeatures features;
   private final TaskExecutor executor;
   private final NodeStorage storage;
@@ -108,6 +111,7 @@ public final class Agent implements AutoCloseable {
       TaskDatabase database,
       AgentListener listener) {
     this.settings = settings;
+    this.startedAt = WireTime.timestamp(environment.now());
     this.features = features;
     this.storage = storage;
     this.executor = executor;
@@ -295,7 +299,7 @@ public final class Agent implements AutoCloseable {
     return executor.describe().thenCombine(storage.offer(), (described, offer) -> {
       NodeDescription.Builder full = described.toBuilder().setTlsInfo(settings.tlsInfo().get())
           .setCanManage(true).setKnowsTeams(true).setRelease(Release.CURRENT.number()).setVersion(ProgramVersion.TEXT)
-          .addAllCsiInfo(offer.volumes()).addAllCsiControllers(offer.controllers());
+          .addAllCsiInfo(offer.volumes()).addAllCsiControllers(offer.controllers()).setStartedAt(startedAt);
       settings.hostname().ifPresent(full::setHostname);
       full.getResourcesBuilder().clearGeneric()
           .addAllGeneric(GenericResources.overridden(described.getResources().getGenericList(), settings.genericResources()));

@@ -45,6 +45,7 @@ final class TaskContent {
         && one.getGaveWay() == other.getGaveWay()
         && one.getWaitsForOthers() == other.getWaitsForOthers()
         && one.getEarlyFailures() == other.getEarlyFailures()
+        && one.hasMove() == other.hasMove() && one.getMove().equals(other.getMove())
         && one.getTaskSet() == other.getTaskSet()
         && one.hasMonitor() == other.hasMonitor() && one.getMonitor().equals(other.getMonitor())
         && one.getCopyFromNodeId().equals(other.getCopyFromNodeId())

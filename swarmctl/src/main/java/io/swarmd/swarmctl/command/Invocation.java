@@ -21,10 +21,12 @@ import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.BackupTargetsGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
 import io.swarmd.api.v1.DeployPreparationGrpc;
+import io.swarmd.api.v1.EvacuationsGrpc;
 import io.swarmd.api.v1.HistoryGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.ManagerNodeGrpc;
+import io.swarmd.api.v1.PlansGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.StackMountsGrpc;
@@ -220,6 +222,14 @@ public final class Invocation {
 
   public StacksGrpc.StacksBlockingStub stacks() {
     return StacksGrpc.newBlockingStub(connect());
+  }
+
+  public EvacuationsGrpc.EvacuationsBlockingStub evacuations() {
+    return EvacuationsGrpc.newBlockingStub(connect());
+  }
+
+  public PlansGrpc.PlansBlockingStub plans() {
+    return PlansGrpc.newBlockingStub(connect());
   }
 
   public StackMountsGrpc.StackMountsBlockingStub stackMounts() {

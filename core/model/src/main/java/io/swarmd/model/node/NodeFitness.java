@@ -20,10 +20,10 @@ public final class NodeFitness {
     return !down(node) && !drained(node);
   }
 
-  /** Whether the node gets new tasks of global jobs: it is ready and its availability is active. */
+  /** Whether the node gets new tasks: it is ready, active, and not about to stop. */
   public static boolean takesTasks(Node node) {
     return node.getStatus().getState() == NodeStatus.State.READY
-        && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE;
+        && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE && !Evacuations.isStopping(node);
   }
 
   public static boolean down(Node node) {
