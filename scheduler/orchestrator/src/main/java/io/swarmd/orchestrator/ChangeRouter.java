@@ -154,6 +154,7 @@ final class ChangeRouter {
       return;
     }
     rebalancer.nodeChanged(node.getId(), now);
+    rebalancer.followEvacuation(node.getId(), view, now);
     boolean gone = change instanceof Change.Deleted<?>;
     if (gone || NodeFitness.down(node)) {
       state.starts().nodeLost(node.getId());

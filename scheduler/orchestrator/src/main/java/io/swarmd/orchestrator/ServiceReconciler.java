@@ -30,7 +30,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
-import io.swarmd.store.route.LastProxy;
+import io.swarmd.store.move.TaskMoves;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -158,7 +158,7 @@ final class ServiceReconciler {
     String id = service.getId();
     // Tasks on excluded nodes are shut down, like those on removed nodes.
     List<Node> nodes = view.all(Table.NODE).stream().filter(new ServiceConstraints(Teams.constraints(service, view))::met)
-        .map(node -> LastProxy.effectiveNode(node, service, view)).toList();
+        .map(node -> TaskMoves.effectiveNode(node, service, view)).toList();
     GlobalPlan plan = TaskSetPlans.global(service, nodes, tasks, slot -> slots.updatable(service, slot));
     fill(service, 0, plan.create().stream().map(node -> Slot.onNode(id, node)).toList(), view, now);
     plan.shutDown().forEach((node, stopping) ->

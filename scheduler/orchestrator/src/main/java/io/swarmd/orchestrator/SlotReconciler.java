@@ -29,7 +29,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
-import io.swarmd.store.route.LastProxy;
+import io.swarmd.store.move.TaskMoves;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -227,7 +227,7 @@ final class SlotReconciler {
   }
 
   private static Optional<Node> node(String id, Service service, StoreView view) {
-    return view.get(Table.NODE, id).map(node -> LastProxy.effectiveNode(node, service, view));
+    return view.get(Table.NODE, id).map(node -> TaskMoves.effectiveNode(node, service, view));
   }
 
   /** The tasks that decide the state of their slot, see {@link SlotTasks#updatable}. */

@@ -74,7 +74,8 @@ public final class TaskOrchestrator implements ControlLoop {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.RESOURCE).lookingUp(Table.CLUSTER, Table.EXTENSION);
+    return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.RESOURCE)
+        .lookingUp(Table.CLUSTER, Table.EXTENSION, Table.NETWORK);
   }
 
   @Override
@@ -121,6 +122,7 @@ public final class TaskOrchestrator implements ControlLoop {
     work.retry(now);
     updates.advance(now);
     rebalancer.advance(now);
+    rebalancer.advanceEvacuations(view, now);
     state.handovers().advance(now);
     for (Slot slot : state.starts().fallDue(now)) {
       work.want(slot, Reason.CHECK);
@@ -167,6 +169,7 @@ public final class TaskOrchestrator implements ControlLoop {
     }
 
     void takeUp(StoreView view, Instant now, ObjectFailures failures) {
+      view.all(Table.NODE).forEach(node -> rebalancer.followEvacuation(node.getId(), view, now));
       for (Task task : view.all(Table.TASK)) {
         if (!task.getServiceId().isEmpty()) {
           failures.attempt(task.getServiceId(), now,
@@ -207,7 +210,11 @@ public final class TaskOrchestrator implements ControlLoop {
       if (TaskStates.wanted(task) && !(mode.job() && TaskStates.completed(task)) && mayHaveFailed) {
         state.work().want(slot, Reason.CHECK);
       }
-      if (ServiceOption.REBALANCE.isOn(service.get().getSpec()) && TaskStates.desired(task) == TaskState.READY_VALUE) {
+      if (task.hasMove()) {
+        rebalancer.taskChanged(task, now);
+      }
+      boolean mayMove = task.hasMove() || ServiceOption.REBALANCE.isOn(service.get().getSpec());
+      if (mayMove && TaskStates.desired(task) == TaskState.READY_VALUE) {
         // It may be moving here from another node. Checking its slot shows that.
         state.work().want(slot, Reason.CHECK);
       } else {

@@ -3,6 +3,7 @@ package io.swarmd.scheduler.filter;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus.State;
 import io.swarmd.api.Task;
+import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.scheduler.host.Host;
@@ -37,6 +38,9 @@ public final class ReadyFilter implements Filter {
 
   @Override
   public String detail(Host host) {
+    if (Evacuations.isStopping(host.node()) && !NodeFitness.down(host.node())) {
+      return "stopping";
+    }
     State state = host.node().getStatus().getState();
     return (state == State.READY ? host.node().getSpec().getAvailability().name() : state.name())
         .toLowerCase(Locale.ROOT);

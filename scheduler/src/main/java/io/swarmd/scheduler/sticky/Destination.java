@@ -3,6 +3,7 @@ package io.swarmd.scheduler.sticky;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
+import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.ReasonCode;
@@ -68,7 +69,7 @@ public sealed interface Destination {
     }
 
     private static String notReadyReason(Node node) {
-      return NodeFitness.paused(node) ? "it is paused" : "it is not connected";
+      return "it " + Evacuations.describe(node).orElse(NodeFitness.paused(node) ? "is paused" : "is not connected");
     }
   }
 

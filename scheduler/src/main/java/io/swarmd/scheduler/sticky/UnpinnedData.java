@@ -1,11 +1,16 @@
 package io.swarmd.scheduler.sticky;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.Evacuation;
+import io.swarmd.api.v1.Evacuation.Cause;
 import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.mount.ServiceMounts;
+import io.swarmd.model.node.Evacuations;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.service.ServiceOption;
@@ -40,7 +45,7 @@ record UnpinnedData(Task writer) {
 
   static Optional<UnpinnedData> of(Task task, StoreView view) {
     Optional<ServiceSpec> service = view.get(Table.SERVICE, task.getServiceId()).map(Service::getSpec)
-        .filter(spec -> new ServiceMounts(spec).hasLastingSlots() && !Sticky.hasSeveralSlots(spec) && !Sticky.isOn(spec))
+        .filter(spec -> new ServiceMounts(spec).hasLastingSlots() && !Sticky.isOn(spec))
         .filter(spec -> !ServiceOption.REBALANCE.isOn(spec) && PlacementGroup.key(task).isEmpty());
     if (service.isEmpty()) {
       return Optional.empty();
@@ -50,7 +55,7 @@ record UnpinnedData(Task writer) {
     return view.find(Index.TASK_BY_SLOT, Index.slotKey(task.getServiceId(), task.getSlot(), "")).stream()
         .filter(other -> !other.getNodeId().isEmpty())
         .max(Comparator.comparing(UnpinnedData::isRunning).thenComparing(TaskTime.FIRST_MADE_FIRST))
-        .filter(UnpinnedData::hasRun)
+        .filter(last -> last.getStatus().getNodeWasAway() || (hasRun(last) && !Sticky.hasSeveralSlots(service.get())))
         .filter(last -> VolumeWriter.of(last).stream().anyMatch(old -> data.stream().anyMatch(old::sharesFilesWith)))
         .map(UnpinnedData::new);
   }
@@ -72,6 +77,10 @@ record UnpinnedData(Task writer) {
     if (filters.firstFailed(host) < 0) {
       return Optional.of(new StickyTasks.Next.On(host));
     }
+    if (isExpectedBack(host.node())) {
+      return Optional.of(new StickyTasks.Next.Wait(Optional.of(Destination.waitsFor(NodeName.of(host.node()), "has its data",
+          "it " + Evacuations.describe(host.node()).orElseThrow()))));
+    }
     // The old task may hold ports or reservations. Given a reason, a stop-first update stops it at once.
     boolean makesRoom = TaskStates.onAgent(writer) && (!TaskStates.wanted(writer) || task.getDesiredState() == TaskState.READY);
     if (!makesRoom || !ReadyFilter.ready(host.node()) || !ServiceConstraints.of(task.getSpec()).met(host.node())) {
@@ -79,5 +88,11 @@ record UnpinnedData(Task writer) {
     }
     return Optional.of(new StickyTasks.Next.Wait(Optional.of(!TaskStates.wanted(writer) ? TaskReason.NONE
         : Destination.waitsFor(NodeName.of(host.node()), "has its data", "its old task has to stop first"))));
+  }
+
+  /** Whether a node that shuts down returns is unknown, so it gets the time of a node that fails. */
+  private static boolean isExpectedBack(Node node) {
+    return !NodeFitness.drained(node) && Evacuations.of(node).map(Evacuation::getCause)
+        .filter(cause -> cause == Cause.REBOOT || (cause == Cause.SHUTDOWN && !NodeFitness.down(node))).isPresent();
   }
 }

@@ -309,6 +309,11 @@ public final class Invocation {
     err().flush();
     try {
       int answer = input().read();
+      // The next question must not read the rest of this line.
+      int rest = answer;
+      while (rest != '\n' && input().available() > 0) {
+        rest = input().read();
+      }
       return answer == 'y' || answer == 'Y';
     } catch (IOException silence) {
       return false;

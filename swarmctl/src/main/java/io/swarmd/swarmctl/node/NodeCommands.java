@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.node;
 
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.GenericResource;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListServicesRequest;
@@ -22,13 +21,11 @@ import io.swarmd.api.Task;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateNodeResponse;
 import io.swarmd.api.v1.NodeCapacity;
-import io.swarmd.api.v1.PreviewDrainRequest;
 import io.swarmd.model.container.NodeDevices;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Amounts;
-import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.Flag;
@@ -43,13 +40,11 @@ import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.provision.ProvisionCommands;
-import io.swarmd.swarmctl.sticky.DrainedSlots;
 import io.swarmd.swarmctl.task.TaskHistory;
 import io.swarmd.swarmctl.task.TaskTable;
 import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Pairs;
 import io.swarmd.swarmctl.usage.TopCommands;
-import io.swarmd.swarmctl.volume.DrainedVolumes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -60,6 +55,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The commands for nodes (control sheet, 18.1). */
 public final class NodeCommands {
@@ -75,7 +71,7 @@ public final class NodeCommands {
         Command.of("inspect", "Inspect nodes", "<node ID>...", ArgumentRule.some("node ID missing"),
             List.of(ALL, Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
         TaskHistory.command("node", "node ID", NodeCommands::addTasks), NodeChanges.update(), NodeChanges.activate(),
-        NodeChanges.pause(), NodeChanges.drain(), NodeChanges.promote(), NodeChanges.demote(), ProvisionCommands.nodeAdd(),
+        NodeChanges.pause(), NodeDrain.command(), NodeChanges.promote(), NodeChanges.demote(), ProvisionCommands.nodeAdd(),
         Command.of("remove", "Remove nodes", "<node ID>...", ArgumentRule.some("missing node ID"), List.of(FORCE),
             NodeCommands::remove).alias("rm")));
   }
@@ -193,41 +189,6 @@ public final class NodeCommands {
       return availability("pause", "Pause nodes", Availability.PAUSE, "Node %s was already paused");
     }
 
-    static Command drain() {
-      return Command.of("drain", "Drain nodes", "<node ID>...", ArgumentRule.some("missing node ID"),
-          List.of(DrainedVolumes.MOVE, DrainedVolumes.TO, DrainedSlots.DETACH), NodeChanges::drain);
-    }
-
-    /** All nodes are drained before the first move, so that no data goes to one that is next. */
-    private static void drain(Invocation in) {
-      List<DrainedVolumes> volumes = new ArrayList<>();
-      List<Runnable> moves = new ArrayList<>();
-      try {
-        in.forEachArgument(typed -> {
-          Node node = Objects.node(in.control(), typed);
-          boolean again = NodeFitness.drained(node);
-          if (again && !in.on(DrainedVolumes.MOVE.name())) {
-            throw new UsageException("Node " + typed + " was already drained");
-          }
-          DrainedVolumes own = DrainedVolumes.check(in, node);
-          Runnable slots = DrainedSlots.of(in, node.getId());
-          if (!again) {
-            change(in, typed, spec -> spec.toBuilder().setAvailability(Availability.DRAIN).build(),
-                "Node %s was already drained");
-          }
-          volumes.add(own);
-          moves.add(slots);
-        });
-      } finally {
-        // The tasks of the nodes that were drained have stopped, also if another node was refused.
-        volumes.forEach(DrainedVolumes::begin);
-      }
-      if (!in.on(DrainedSlots.DETACH.name())) {
-        volumes.forEach(DrainedVolumes::follow);
-      }
-      moves.forEach(Runnable::run);
-    }
-
     static Command promote() {
       return role("promote", "Promote nodes to managers", NodeRole.MANAGER, "Node %s is already a manager");
     }
@@ -249,29 +210,18 @@ public final class NodeCommands {
           in -> in.forEachArgument(typed -> change(in, typed, edit, already)));
     }
 
-    /** Returns the warnings about the node's volumes. */
+    /** Returns the managers' warnings. */
     private static List<String> change(Invocation in, String typed, UnaryOperator<NodeSpec> edit, String unchanged) {
       Node node = Objects.node(in.control(), typed);
       NodeSpec wanted = edit.apply(node.getSpec());
       if (wanted.equals(node.getSpec())) {
         throw new UsageException(unchanged.formatted(typed));
       }
+      boolean drains = wanted.getAvailability() == Availability.DRAIN && !NodeFitness.drained(node);
+      List<String> planned = drains ? NodeDrain.plan(in, node, false).getWarningsList() : List.of();
       UpdateNodeResponse response = in.control().updateNode(UpdateNodeRequest.newBuilder()
           .setNodeId(node.getId()).setNodeVersion(node.getMeta().getVersion()).setSpec(wanted).build());
-      if (wanted.getAvailability() == Availability.DRAIN && !NodeFitness.drained(node)) {
-        in.warn(drainWarnings(in, node.getId()));
-      }
-      return response.getWarningsList();
-    }
-
-    /** The drain has succeeded, so a manager that lacks this call or fails it must not fail the command. */
-    private static List<String> drainWarnings(Invocation in, String nodeId) {
-      try {
-        return in.waiting().previewDrain(PreviewDrainRequest.newBuilder().setNodeId(nodeId).build()).getWarningsList().stream()
-            .map(VisibleText::value).toList();
-      } catch (StatusRuntimeException unavailable) {
-        return List.of();
-      }
+      return Stream.concat(response.getWarningsList().stream(), planned.stream()).distinct().toList();
     }
 
     private static NodeSpec edited(Invocation in, NodeSpec spec) {

@@ -21,7 +21,7 @@ import java.util.Set;
 /** Reports how a drain affects a node's sticky slots, and follows those that move until their data has moved. */
 public final class DrainedSlots {
 
-  public static final Flag DETACH = Flag.toggle("--detach", "-d", "do not wait until data has moved");
+  public static final Flag DETACH = Flag.toggle("--detach", "-d", "do not wait until tasks and data have moved");
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   /** A slot is without a task, or has an outdated error, for a moment while its task is replaced. */

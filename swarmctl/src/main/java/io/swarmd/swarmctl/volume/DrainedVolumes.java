@@ -4,6 +4,7 @@ import io.swarmd.api.GetNodeRequest;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
+import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.PlanDrainRequest;
@@ -88,6 +89,12 @@ public final class DrainedVolumes {
       needed.keySet().removeAll(lastPrinted.keySet());
       staying.addAll(needed.values());
     }
+  }
+
+  /** Leaves out of its own output what the user has seen in the plan. */
+  public void omit(ChangePlan shown) {
+    warnings.removeAll(shown.getWarningsList());
+    notes.removeAll(shown.getChangesList());
   }
 
   /** Call this once all nodes are drained, so that no data moves to one that is next. */

@@ -183,7 +183,7 @@ public final class ControlService extends ControlGrpc.ControlImplBase {
     this.warnings = new ServiceWarnings(clusterAdvice, workers);
     this.environment = environment;
     this.calls = new Calls(environment, store, managers, workers);
-    this.nodes = new Nodes(managers);
+    this.nodes = new Nodes(managers, environment);
     this.nodeRemoval = new NodeRemoval(environment, managers);
     this.serviceCreation = new ServiceCreation(environment);
     this.serviceUpdate = new ServiceUpdate(environment);

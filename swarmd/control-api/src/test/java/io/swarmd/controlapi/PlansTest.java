@@ -19,6 +19,7 @@ import io.swarmd.model.task.TaskTemplate;
 import io.swarmd.model.update.ServiceAction;
 import io.swarmd.store.Table;
 import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.image.SoleImages;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,8 @@ class PlansTest {
 
   static List<BindableService> plans(ManagerContext manager) {
     return List.of(
-        new PlansService(manager, ImageLookup.NONE, (_, _) -> List.of(), (_, _) -> PreviewDrainResponse.getDefaultInstance()));
+        new PlansService(manager, ImageLookup.NONE, (_, _) -> List.of(), (_, _) -> PreviewDrainResponse.getDefaultInstance(),
+            SoleImages.NONE));
   }
 
   @AfterEach

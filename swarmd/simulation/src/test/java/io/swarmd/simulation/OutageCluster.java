@@ -60,6 +60,13 @@ final class OutageCluster {
     IntStream.rangeClosed(1, workers).forEach(number -> cluster.addWorker("w" + number));
     cluster.network().conditions(Conditions.GOOD);
     cluster.workers().forEach(worker -> worker.machine().behavior(TaskBehavior.CALM));
+    cluster.onHandOver(member -> {
+      boolean isPossible = disconnected.isEmpty() && cluster.managers().get(member).isRunning();
+      if (isPossible) {
+        cluster.group().elect(member);
+      }
+      return isPossible;
+    });
     cluster.start();
     advance(2);
     NetworkSpec.Builder network = NetworkSpec.newBuilder().setAnnotations(Annotations.newBuilder().setName("app"));

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.agent.system.Sockets;
+import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.DepartureGrpc;
 import io.swarmd.api.v1.LeaveSwarmProgress;
 import io.swarmd.api.v1.LeaveSwarmRequest;
@@ -13,16 +14,19 @@ import io.swarmd.identity.file.DirectoryState;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmd.executor.Leftovers;
+import java.io.Console;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code swarmd leave}: makes the node that runs on a state directory leave, or erases the directory if none runs. */
 @Command(name = "swarmd leave", sortOptions = false, usageHelpAutoWidth = true, description = {
-    "Leave the swarm: stop this node's tasks, remove it from the swarm, erase its state and stop swarmd.",
+    "Leave the swarm: move or stop this node's tasks, remove it from the swarm, erase its state and stop swarmd.",
     "A manager needs --force, and is demoted first."})
 public final class LeaveCommand {
 
@@ -32,6 +36,12 @@ public final class LeaveCommand {
   @Option(names = {"-f", "--force"}, description =
       "Leave even as a manager; if swarmd is not running, clean up and erase the state")
   boolean force;
+
+  @Option(names = "--wait", description = "Give tasks 10 minutes to move instead of 45 s, and stay in the swarm if they have not")
+  boolean awaitsMoves;
+
+  @Option(names = {"-y", "--yes"}, description = "Do not ask, even if data or images stay behind")
+  boolean yes;
 
   @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit")
   boolean help;
@@ -53,8 +63,9 @@ public final class LeaveCommand {
   private void ask(Path socket, PrintStream out, PrintStream warnings) {
     ManagedChannel channel = ControlSocket.channel(socket).build();
     try {
-      Iterator<LeaveSwarmProgress> steps = DepartureGrpc.newBlockingStub(channel)
-          .leave(LeaveSwarmRequest.newBuilder().setForce(force).build());
+      LeaveSwarmRequest request = LeaveSwarmRequest.newBuilder().setForce(force).setAwaitMoves(awaitsMoves).build();
+      review(plan(channel, request), out, warnings);
+      Iterator<LeaveSwarmProgress> steps = DepartureGrpc.newBlockingStub(channel).leave(request);
       while (steps.hasNext()) {
         LeaveSwarmProgress progress = steps.next();
         (progress.getWarning() ? warnings : out)
@@ -66,6 +77,34 @@ public final class LeaveCommand {
           : failed.getStatus().getDescription(), failed);
     } finally {
       channel.shutdownNow();
+    }
+  }
+
+  /** The daemon may be of a release before 0.6. */
+  private static ChangePlan plan(ManagedChannel channel, LeaveSwarmRequest request) {
+    try {
+      return DepartureGrpc.newBlockingStub(channel).planLeave(request);
+    } catch (StatusRuntimeException failed) {
+      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw failed;
+      }
+      return ChangePlan.getDefaultInstance();
+    }
+  }
+
+  /** Scripts get the warnings, but no question. */
+  private void review(ChangePlan plan, PrintStream out, PrintStream warnings) {
+    Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    if (terminal.isPresent() || awaitsMoves) {
+      plan.getChangesList().forEach(change -> out.println(VisibleText.message(change)));
+    }
+    plan.getWarningsList().forEach(warning -> warnings.println("Warning: " + VisibleText.message(warning)));
+    if (terminal.isPresent() && !yes && plan.getWarningsCount() > 0) {
+      String answer = String.valueOf(terminal.get().readLine("Leave anyway? [y/N] ")).strip();
+      if (!answer.equalsIgnoreCase("y") && !answer.equalsIgnoreCase("yes")) {
+        throw new IdentityException("this node stays in the swarm; to move its volumes first, run "
+            + "'swarmctl node drain NODE --move-data' on a manager");
+      }
     }
   }
 

@@ -10,11 +10,16 @@ import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.RaftMemberStatus.Reachability;
 import io.swarmd.api.UpdateNodeRequest;
+import io.swarmd.api.v1.ChangePlan;
+import io.swarmd.api.v1.Evacuation;
+import io.swarmd.api.v1.LeaveSwarmRequest;
 import io.swarmd.dockerapi.swarm.SwarmRefusal;
 import io.swarmd.loop.FailureCause;
+import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmd.failure.FailureMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a node leave its cluster. A manager is first removed from the Raft group, so that no dead member counts towards the
- * quorum; then its tasks stop, the managers are notified, and its state is erased (docs/reference/identity/members.md, 13.10 and
- * 15.10). Once started, this continues regardless of the managers' responses; the caller is warned about failed notifications.
- * Blocks; thread-safe.
+ * Makes a node leave its cluster. It is evacuated, and a manager is removed from the Raft group, so that no dead member counts
+ * towards the quorum; then its tasks stop, the managers are notified, and its state is erased
+ * (docs/reference/identity/members.md, 13.10 and 15.10). Once started, this continues regardless of the managers' responses;
+ * the caller is warned about failed notifications. Blocks; thread-safe.
  */
 public final class LeaveCoordinator {
 
@@ -68,20 +73,45 @@ public final class LeaveCoordinator {
    * @throws Refused if the node stays unchanged
    */
   public void leave(boolean force, Consumer<Progress> listener) {
-    leave(force, listener, report -> notifier.reportDown(node.nodeId()));
+    leave(LeaveSwarmRequest.newBuilder().setForce(force).build(), listener, report -> notifier.reportDown(node.nodeId()));
   }
 
   /** As {@link #leave(boolean, Consumer)}, but the node is removed, too. */
-  void leaveAndRemove(boolean force, Consumer<Progress> listener) {
-    leave(force, listener, this::removeNode);
+  void leaveAndRemove(LeaveSwarmRequest request, Consumer<Progress> listener) {
+    leave(request, listener, this::removeNode);
   }
 
-  private void leave(boolean force, Consumer<Progress> listener, Consumer<Reporter> notifyManagers) {
+  /** Empty if the managers have no part in this leave, or if it will be refused anyway. */
+  ChangePlan plan(LeaveSwarmRequest request) {
+    if (node.isClone() || (node.isManager() && !request.getForce())) {
+      return ChangePlan.getDefaultInstance();
+    }
+    try (OwnEvacuation evacuation = new OwnEvacuation(node, notifier, Evacuation.Cause.LEAVE)) {
+      return evacuation.plan();
+    }
+  }
+
+  /**
+   * Tells the managers that this node stops its tasks, so that it does not get their replacements.
+   *
+   * @param awaitsMoves whether to wait until those that can move have done so
+   */
+  public void announceShutdown(boolean awaitsMoves) {
+    if (node.isClone()) {
+      return;
+    }
+    try (OwnEvacuation evacuation = new OwnEvacuation(node, notifier, Evacuation.Cause.SHUTDOWN)) {
+      evacuation.run(awaitsMoves ? OwnEvacuation.SHORT_TIMEOUT : Duration.ZERO, line -> log.info("stopping: {}", line))
+          .ifPresent(reason -> log.info("stopping without a complete evacuation: {}", reason));
+    }
+  }
+
+  private void leave(LeaveSwarmRequest request, Consumer<Progress> listener, Consumer<Reporter> notifyManagers) {
     if (!leaving.compareAndSet(false, true)) {
       throw new Refused("this node is already leaving");
     }
     try {
-      leave(force, new Reporter(listener), notifyManagers);
+      leave(request, new Reporter(listener), notifyManagers);
     } catch (Refused refused) {
       leaving.set(false);
       throw refused;
@@ -97,16 +127,17 @@ public final class LeaveCoordinator {
     node.end(failure);
   }
 
-  private void leave(boolean force, Reporter report, Consumer<Reporter> notifyManagers) {
+  private void leave(LeaveSwarmRequest request, Reporter report, Consumer<Reporter> notifyManagers) {
     // A clone would have the original demoted, marked as down or removed.
     boolean isClone = node.isClone();
-    if (node.isManager()) {
+    if (node.isManager() && !request.getForce()) {
       OwnManager manager = new OwnManager(node);
-      if (!force) {
-        throw new Refused(LeaveErrors.of(manager.isInTouch(), manager.counts()));
-      }
-      if (!isClone) {
-        stepDown(manager, report);
+      throw new Refused(LeaveErrors.of(manager.isInTouch(), manager.counts()));
+    }
+    if (!isClone) {
+      evacuate(request.getAwaitMoves(), report);
+      if (node.isManager()) {
+        stepDown(new OwnManager(node), report);
       }
     }
     if (!node.beginEnd()) {
@@ -122,6 +153,18 @@ public final class LeaveCoordinator {
     report.info("erasing the state of this node");
     node.erase();
     report.info("Node left the swarm.");
+  }
+
+  private void evacuate(boolean isRequired, Reporter report) {
+    try (OwnEvacuation evacuation = new OwnEvacuation(node, notifier, Evacuation.Cause.LEAVE)) {
+      evacuation.run(isRequired ? Evacuations.DEFAULT_TIMEOUT : OwnEvacuation.SHORT_TIMEOUT, report::info).ifPresent(reason -> {
+        if (isRequired) {
+          throw new Refused("this node stays in the swarm, because its tasks have not moved (" + reason + ")"
+              + (evacuation.cancel() ? "" : "; if it gets no new tasks, restart swarmd"));
+        }
+        report.warn("tasks stop before their replacements run (" + reason + ")");
+      });
+    }
   }
 
   private void stepDown(OwnManager manager, Reporter report) {

@@ -62,6 +62,11 @@ public final class LeaveNotifier {
     return failure;
   }
 
+  /** @param asked the addresses to skip; the chosen one is added */
+  Optional<ManagedChannel> connectToAnother(Set<String> asked) {
+    return another(asked).map(KnownManager::address).filter(asked::add).map(connect);
+  }
+
   private Optional<KnownManager> another(Set<String> asked) {
     try {
       return Optional.of(managers.select(asked));

@@ -3,9 +3,11 @@ package io.swarmd.swarmd.leave;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.DepartureGrpc;
 import io.swarmd.api.v1.LeaveSwarmProgress;
 import io.swarmd.api.v1.LeaveSwarmRequest;
+import io.swarmd.controlapi.call.Calls;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.authorization.Authorization;
 import io.swarmd.identity.tls.NodeIdentity;
@@ -14,6 +16,7 @@ import io.swarmd.swarmd.failure.FailureMessage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,9 +72,14 @@ public final class NodeSocket implements AutoCloseable {
       Thread.ofVirtual().name("leave").start(() -> run(request, observer));
     }
 
+    @Override
+    public void planLeave(LeaveSwarmRequest request, StreamObserver<ChangePlan> observer) {
+      Calls.answer(observer, () -> CompletableFuture.supplyAsync(() -> departure.plan(request), Thread::startVirtualThread));
+    }
+
     private void run(LeaveSwarmRequest request, StreamObserver<LeaveSwarmProgress> observer) {
       try {
-        departure.leaveAndRemove(request.getForce(), progress -> observer.onNext(
+        departure.leaveAndRemove(request, progress -> observer.onNext(
             LeaveSwarmProgress.newBuilder().setText(progress.text()).setWarning(progress.warning()).build()));
         observer.onCompleted();
         departure.end(Optional.empty());

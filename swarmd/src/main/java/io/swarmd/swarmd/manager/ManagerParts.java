@@ -51,6 +51,7 @@ import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.leader.StatusSource;
+import io.swarmd.leader.evacuation.EvacuationsFeature;
 import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.Metrics;
@@ -176,7 +177,8 @@ final class ManagerParts implements AutoCloseable {
         new StacksFeature(store, deploys, images, probes, usage.requests(), waiting::advice, this::recordAuthor);
     StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks, new SessionsFeature(dispatcher)));
     this.statuses = board.source(environment, store, group);
-    this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board));
+    this.features = List.of(routes, backups, homes, stacks, new EvacuationsFeature(soleImages),
+        new AlertsFeature(new HttpWebhook(workers), board));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
     this.history = new SwarmHistory(new ManagerContext(longLived, store, group, workers), self.identity().current().nodeId(),
@@ -217,7 +219,7 @@ final class ManagerParts implements AutoCloseable {
         new LogBrokerService(logBroker::get, workers),
         new NetworksService(networks, workers),
         waiting,
-        new PlansService(context, images, waiting::advice, DrainPreview::of),
+        new PlansService(context, images, waiting::advice, DrainPreview::of, soleImages),
         new CapacityService(store, workers),
         UsageServices.reports(usage),
         UsageServices.lists(usage),

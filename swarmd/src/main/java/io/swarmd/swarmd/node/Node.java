@@ -370,7 +370,15 @@ public final class Node implements AutoCloseable {
     if (liveRestore && !Files.exists(STOP_TASKS)) {
       return end("the tasks keep running until the next start", agent::detach, () -> Duration.ZERO);
     }
-    return end("tasks first, then the manager", () -> agent.stop(FINAL_REPORT_TIMEOUT), () -> NodeLeave.longestGrace(agent));
+    return end("tasks first, then the manager", this::stopTasks, () -> NodeLeave.longestGrace(agent));
+  }
+
+  private CompletableFuture<Void> stopTasks() {
+    boolean machineStops = Files.exists(STOP_TASKS);
+    if (machineStops || NodeLeave.liveTasks(agent).findAny().isPresent()) {
+      leaveCoordinator.announceShutdown(machineStops);
+    }
+    return agent.stop(FINAL_REPORT_TIMEOUT);
   }
 
   private boolean end(String how, Supplier<CompletableFuture<Void>> stopAgent, Supplier<Duration> grace) {

@@ -2,6 +2,7 @@ package io.swarmd.swarmd.node;
 
 import io.grpc.Channel;
 import io.swarmd.agent.Agent;
+import io.swarmd.api.Task;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.model.task.ShownTask;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The parts of a node that are needed for leaving.
@@ -73,8 +75,12 @@ record NodeLeave(NodeIdentity identity, ManagerSupervisor supervisor, Agent agen
 
   /** The longest time that any task may take to stop; zero once the agent has ended. */
   static Duration longestGrace(Agent agent) {
+    return liveTasks(agent).map(ShownTask::grace).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+  }
+
+  static Stream<Task> liveTasks(Agent agent) {
     return agent.tasks().completeOnTimeout(List.of(), 10, TimeUnit.SECONDS).exceptionally(_ -> List.of()).join().stream()
-        .filter(TaskStates::onAgent).map(ShownTask::grace).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+        .filter(TaskStates::onAgent);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.swarmd.swarmd.leave;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Channel;
+import io.swarmd.api.v1.LeaveSwarmRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ class CloneLeaveTest {
   void cloneLeavesWithoutTellingTheManagers(boolean isManager) {
     List<String> steps = new ArrayList<>();
     new LeaveCoordinator(new Leaving("n1", isManager, true, Optional.empty()), null)
-        .leaveAndRemove(true, progress -> steps.add(progress.text()));
+        .leaveAndRemove(LeaveSwarmRequest.newBuilder().setForce(true).build(), progress -> steps.add(progress.text()));
 
     assertThat(steps)
         .containsExactly("stopping the tasks of this node", "erasing the state of this node", "Node left the swarm.");

@@ -13,6 +13,7 @@ import io.swarmd.stacks.apply.DeployLoop;
 import io.swarmd.stacks.plan.Planner;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.stacks.verify.Baselines;
+import io.swarmd.stacks.verify.MoveVerifier;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.group.ManagerGroup;
@@ -36,7 +37,8 @@ public record StacksFeature(Store store, DeployActivity activity, ImageLookup im
 
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
-    return List.of(
+    Baselines baselines = new Baselines(probes, counts, environment.newLoop("move-baselines"));
+    return List.of(new LeaderLoop(MoveVerifier.NAME, environment, () -> new MoveVerifier(baselines)),
         new LeaderLoop(DeployLoop.NAME, environment, () -> new DeployLoop(environment, store, probes, counts, authors)));
   }
 

@@ -11,8 +11,13 @@ import java.util.Optional;
 public final class Evacuations {
 
   public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
   private Evacuations() {}
+
+  public static boolean isValidTimeout(Duration timeout) {
+    return !timeout.isNegative() && timeout.compareTo(MAX_TIMEOUT) <= 0;
+  }
 
   /** Empty as soon as the node is activated after a drain, or has started again after another cause. */
   public static Optional<Evacuation> of(Node node) {

@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -12,6 +13,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The status of a node. Pure. */
 public final class NodeStatuses {
@@ -33,7 +36,8 @@ public final class NodeStatuses {
     if (node.getStatus().getState() != NodeStatus.State.READY) {
       return disconnected(node, clock);
     }
-    Optional<ObjectStatus> problem = new PressureStatuses(node, services).status().or(() -> DamagedFileRules.of(node));
+    Optional<ObjectStatus> problem = new PressureStatuses(node, services).status().or(() -> DamagedFileRules.of(node))
+        .or(() -> evacuated(node));
     return problem.orElseGet(() -> named(node, switch (node.getSpec().getAvailability()) {
       case DRAIN -> StateName.DRAINED.with(Level.IDLE, "accepts no tasks");
       case PAUSE -> StateName.PAUSED.with(Level.IDLE, "accepts no new tasks");
@@ -41,10 +45,19 @@ public final class NodeStatuses {
     }).build());
   }
 
+  private static Optional<ObjectStatus> evacuated(Node node) {
+    StateName state = NodeFitness.drained(node) ? StateName.DRAINED : StateName.PAUSED;
+    String reason = Stream.concat(Evacuations.describe(node).map("it "::concat).stream(),
+        Stream.of("its tasks are moving to other nodes").filter(_ -> Evacuations.isMoving(node)))
+        .collect(Collectors.joining("; "));
+    return reason.isEmpty() ? Optional.empty() : Optional.of(named(node, state.with(Level.PROGRESS, reason)).build());
+  }
+
   private static ObjectStatus down(Node node) {
     Optional<String> failure = ExecutorFailure.of(node.getDescription());
     ObjectStatus.Builder status =
-        StateName.DOWN.with(Level.CRITICAL, failure.orElse("the managers receive no heartbeats from it"))
+        StateName.DOWN.with(Level.CRITICAL, failure.or(() -> Evacuations.describe(node).map("it "::concat))
+            .orElse("the managers receive no heartbeats from it"))
         .setCause(StatusRules.causedByNode(node.getId()))
         .setNextStep(failure.isPresent() ? NextStep.CHECK_ENGINE.text(NodeName.of(node)) : checkMachine(node));
     if (node.getStatus().hasDownSince()) {

@@ -2,6 +2,7 @@ package io.swarmd.orchestrator.rebalance;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.TaskMove.Step;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -14,18 +15,35 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The move of a slot to another node: two tasks on two nodes, both up to date. It is derived from the tasks alone, so that a
+ * The move of a slot to another node: two tasks, both up to date. It is derived from the tasks alone, so that a
  * new leader continues the move.
  *
  * @param old the task to replace
- * @param newcomer the replacement, created for a fixed node
+ * @param newcomer the replacement
  */
 record MovingSlot(Task old, Task newcomer) {
 
   /** How long a newcomer may wait for resources on its node. */
   private static final Duration REFUSED_TIMEOUT = Duration.ofSeconds(10);
 
-  /** @param slot all tasks of the slot */
+  /**
+   * The move that a task's {@code move} field names.
+   *
+   * @param slot all tasks of the slot
+   */
+  static Optional<MovingSlot> recorded(Collection<Task> slot) {
+    for (Task newcomer : slot) {
+      if (newcomer.hasMove() && TaskStates.wanted(newcomer)) {
+        List<Task> others = slot.stream().filter(task -> task != newcomer && TaskStates.wanted(task)).toList();
+        if (others.size() == 1 && others.getFirst().getId().equals(newcomer.getMove().getOldTaskId())) {
+          return Optional.of(new MovingSlot(others.getFirst(), newcomer));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The move of a service with the rebalance label. Managers of all releases make these, so no field names it. */
   static Optional<MovingSlot> of(Collection<Task> slot, TaskDrift drift) {
     List<Task> wanted = slot.stream().filter(TaskStates::wanted).toList();
     if (wanted.size() != 2 || wanted.stream().anyMatch(drift::dirty)) {
@@ -53,6 +71,14 @@ record MovingSlot(Task old, Task newcomer) {
   /** Whether the newcomer's status says why it cannot be placed on its node or cannot get its resources. */
   boolean refused() {
     return !newcomer.getStatus().getErr().isEmpty();
+  }
+
+  boolean isRecorded() {
+    return newcomer.getMove().getOldTaskId().equals(old.getId());
+  }
+
+  boolean hasFailed() {
+    return TaskStates.terminal(newcomer) || newcomer.getMove().getStep() == Step.FAILED;
   }
 
   /** When to give up a newcomer that was refused. */

@@ -1,5 +1,6 @@
 package io.swarmd.orchestrator.slot;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.node.NodeFitness;
@@ -8,7 +9,9 @@ import io.swarmd.model.task.Slot;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.move.TaskMoves;
 import java.util.Collection;
+import java.util.Optional;
 
 /** Finds slots and their tasks in the store. */
 public final class Slots {
@@ -27,7 +30,11 @@ public final class Slots {
 
   /** Whether the task has a node that may no longer hold it. */
   public static boolean lostItsNode(Task task, StoreView view) {
-    return !task.getNodeId().isEmpty() && NodeFitness.losesTasks(view.get(Table.NODE, task.getNodeId()));
+    if (task.getNodeId().isEmpty()) {
+      return false;
+    }
+    Optional<Node> node = view.get(Table.NODE, task.getNodeId());
+    return NodeFitness.losesTasks(node) && node.filter(drained -> TaskMoves.awaitsMove(task, drained, view)).isEmpty();
   }
 
   /** How the service runs its tasks at present; {@link ServiceMode#UNSET} when it is deleted. */

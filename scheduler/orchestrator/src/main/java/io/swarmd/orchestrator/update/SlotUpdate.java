@@ -20,6 +20,7 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.move.TaskMoves;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -215,7 +216,7 @@ public final class SlotUpdate {
    */
   private static List<Task> superfluous(List<Task> old) {
     Optional<Task> stays = old.stream().filter(task -> !TaskStates.terminal(task) && !task.getWaitsForOthers())
-        .max(Comparator.comparing(TaskStates::observed));
+        .max(Comparator.comparing(TaskStates::observed).thenComparing(task -> !TaskMoves.isUnverified(task)));
     return old.stream().filter(task -> stays.filter(task::equals).isEmpty()).toList();
   }
 

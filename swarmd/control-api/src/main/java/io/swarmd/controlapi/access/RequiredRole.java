@@ -53,6 +53,8 @@ public enum RequiredRole {
       MEMBER swarmd.v1.VolumeBackups UndoVolumeRestore CancelVolumeRun AcceptVolumeBackups PlanVolumeRun
       MEMBER swarmd.v1.Plans PlanServiceUpdate
       VIEWER swarmd.v1.Plans PlanAvailability
+      VIEWER swarmd.v1.Evacuations PlanEvacuation GetEvacuation
+      OPERATOR swarmd.v1.Evacuations StartEvacuation EndEvacuation
       ANY_ROLE swarmd.v1.Routes ListRoutes
       MEMBER swarmd.v1.Routes RetryCertificate
       ANY_ROLE swarmd.v1.Problems ListHiddenProblems

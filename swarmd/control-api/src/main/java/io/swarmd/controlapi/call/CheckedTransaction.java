@@ -20,6 +20,7 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.history.ServiceHistory;
+import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.sticky.DataHome;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.VolumeHome;
@@ -284,7 +285,7 @@ final class CheckedTransaction implements Transaction {
     if (changed.getSpec().getDesiredRole() != old.getSpec().getDesiredRole()) {
       throw Refusal.denied(user, "change the role of node " + name + ": that is for admins");
     }
-    if (!withoutOperatorsFields(changed).equals(withoutOperatorsFields(old))) {
+    if (!withoutOperatorsFields(Evacuations.end(changed)).equals(withoutOperatorsFields(Evacuations.end(old)))) {
       throw Refusal.denied(user, "change more than the availability and labels of node " + name);
     }
   }

@@ -23,7 +23,7 @@ enum Repeatability {
   /** Audit events are among them, because a duplicate is better than a gap. */
   private static final Set<String> OTHER_IDEMPOTENT = Set.of("NodeCertificateStatus", "TestDeployment", "Heartbeat",
       "UpdateTaskStatus", "UpdateVolumeStatus", "Report", "ReportProxyChecks", "ReportEvent", "ReportOwnNodeDown",
-      "RemoveOwnNode", "Join", "Ask", "IssueUserCertificate");
+      "RemoveOwnNode", "Join", "Ask", "IssueUserCertificate", "StartEvacuation", "EndEvacuation");
 
   /** Networks can also be removed by name, which a later network may have. */
   private static final Pattern CONDITIONAL_WRITES = Pattern.compile("DetachNetwork"

@@ -13,14 +13,18 @@ import io.swarmd.api.NodeSpec;
 import io.swarmd.api.RaftMemberStatus.Reachability;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateNodeResponse;
+import io.swarmd.api.v1.Evacuation;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.KnownValues;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
+import io.swarmd.loop.Environment;
 import io.swarmd.model.certificate.CertificateFields;
+import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
+import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
@@ -28,9 +32,11 @@ import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
 import io.swarmd.store.group.Quorum;
 import io.swarmd.store.home.MountedVolumes;
+import io.swarmd.store.move.TaskMoves;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -38,9 +44,18 @@ import java.util.stream.Collectors;
 public final class Nodes {
 
   private final ManagerGroup managers;
+  private final Optional<Environment> environment;
 
+  public Nodes(ManagerGroup managers, Environment environment) {
+    this.managers = managers;
+    this.environment = Optional.of(environment);
+  }
+
+  /** @deprecated without a clock, a drain stops all tasks at once */
+  @Deprecated
   public Nodes(ManagerGroup managers) {
     this.managers = managers;
+    this.environment = Optional.empty();
   }
 
   public Function<StoreView, GetNodeResponse> get(GetNodeRequest request) {
@@ -78,16 +93,33 @@ public final class Nodes {
       Node seen = find(snapshot, request.getNodeId());
       Promotion.check(seen, request.getSpec());
       Demotion.check(snapshot, seen, request.getSpec(), managers);
+      boolean hasOthers = request.getSpec().getAvailability() == NodeSpec.Availability.DRAIN
+          && snapshot.all(Table.NODE).stream()
+              .anyMatch(other -> !other.getId().equals(seen.getId()) && TaskMoves.isAvailable(other));
       return tx -> {
         Node stored = find(tx, request.getNodeId());
         Promotion.checkRelease(tx, stored, request.getSpec());
         Node changed = stored.toBuilder().setSpec(request.getSpec())
             .setMeta(Meta.newBuilder(stored.getMeta()).setVersion(request.getNodeVersion())).build();
         boolean drains = NodeFitness.drained(changed) && !NodeFitness.drained(stored);
+        if (drains && hasOthers) {
+          changed = withEvacuation(changed, Calls.unfiltered(tx));
+        } else if (Evacuations.of(changed).isEmpty()) {
+          changed = Evacuations.end(changed);
+        }
         return UpdateNodeResponse.newBuilder().setNode(CertificateFields.withoutKeys(tx.update(Table.NODE, changed)))
             .addAllWarnings(drains ? MountedVolumes.drainPlan(stored, Calls.unfiltered(tx)).drainWarnings() : List.of()).build();
       };
     };
+  }
+
+  /** An older leader would stop the tasks of a drained node in the middle of their moves. */
+  private Node withEvacuation(Node drained, StoreView view) {
+    boolean hasMoves = !NodeFitness.down(drained) && UpgradeGate.isOpen(view, Release.SIXTH)
+        && view.find(Index.TASK_BY_NODE, drained.getId()).stream().anyMatch(task -> TaskMoves.isMovable(task, drained, view));
+    return environment.filter(_ -> hasMoves)
+        .map(clock -> Evacuations.start(drained, Evacuation.Cause.DRAIN, Evacuations.DEFAULT_TIMEOUT, clock.now()))
+        .orElse(drained);
   }
 
   public static Node find(StoreView view, String id) {

@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.ChangePlan;
+import io.swarmd.api.v1.Evacuation;
 import io.swarmd.api.v1.PlanAvailabilityRequest;
 import io.swarmd.api.v1.PlansGrpc;
 import io.swarmd.api.v1.PreviewDrainResponse;
@@ -21,6 +22,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.image.ImageLookup;
+import io.swarmd.store.image.SoleImages;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -32,16 +34,18 @@ public final class PlansService extends PlansGrpc.PlansImplBase {
   private final ManagerContext manager;
   private final Calls calls;
   private final ImageLookup images;
+  private final SoleImages soleImages;
   private final BiFunction<Service, StoreView, List<String>> advice;
   private final BiFunction<StoreView, String, PreviewDrainResponse> drainPreview;
   private final StoredPolicy policy = new StoredPolicy();
 
   /** The scheduler supplies the two functions. */
   public PlansService(ManagerContext manager, ImageLookup images, BiFunction<Service, StoreView, List<String>> advice,
-      BiFunction<StoreView, String, PreviewDrainResponse> drainPreview) {
+      BiFunction<StoreView, String, PreviewDrainResponse> drainPreview, SoleImages soleImages) {
     this.manager = manager;
     this.calls = manager.newCalls();
     this.images = images;
+    this.soleImages = soleImages;
     this.advice = advice;
     this.drainPreview = drainPreview;
   }
@@ -83,9 +87,9 @@ public final class PlansService extends PlansGrpc.PlansImplBase {
     // Callers see every name, but not the driver options that count here.
     calls.read(observer, () -> _ -> {
       StoreView state = manager.store().view();
-      NodePlan plan = new NodePlan(Nodes.find(state, request.getNodeId()), state);
-      return request.getDrain() ? plan.drain(request.getMoveData(), drainPreview.apply(state, request.getNodeId()))
-          : plan.activation();
+      NodePlan plan = new NodePlan(Nodes.find(state, request.getNodeId()), state, manager.managers(), soleImages);
+      return !request.getDrain() ? plan.activation()
+          : plan.evacuation(Evacuation.Cause.DRAIN, request.getMoveData(), drainPreview.apply(state, request.getNodeId()));
     });
   }
 }

@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Simulated managers, workers and their network, all controlled by one seed. */
@@ -80,6 +81,7 @@ public class Cluster implements Managers {
   private final List<SimulatedManager> managers = new ArrayList<>();
   private final List<SimulatedWorker> workers = new ArrayList<>();
   /** When the last leader crashed. Elections forced by the simulation do not change it. */
+  private IntPredicate handOver = _ -> false;
   private Optional<Long> ledUntil = Optional.empty();
 
   /** Creates a cluster without workers. Nothing runs before {@link #start}. */
@@ -96,12 +98,17 @@ public class Cluster implements Managers {
     this.volumeCalls = new VolumeCalls(environment, network, managers, workers);
     this.disks = new Disks(environment, observer, this::isMember);
     for (int i = 0; i < managerCount; i++) {
-      Members members = new Members(i + 1, this::members, () -> ledUntil);
+      Members members = new Members(i + 1, this::members, () -> ledUntil, raftId -> handOver.test((int) raftId - 1));
       String place = SimulatedManager.place(i);
       managers.add(new SimulatedManager(
           environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images.from(place),
           () -> backups.from(place), volumeCalls.from(place), observer));
     }
+  }
+
+  /** Elections are up to the caller. It gets the member that a leader hands over to, and returns whether it has elected it. */
+  public void onHandOver(IntPredicate elects) {
+    handOver = elects;
   }
 
   /** Has a manager keep a history from its next start on. Its timers would slow down simulations that do not need it. */

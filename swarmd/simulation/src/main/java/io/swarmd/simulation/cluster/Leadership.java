@@ -15,6 +15,7 @@ import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.StatusSource;
+import io.swarmd.leader.evacuation.EvacuationsFeature;
 import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
@@ -27,6 +28,7 @@ import io.swarmd.simulation.observe.Observer;
 import io.swarmd.stacks.StacksFeature;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.SoleImages;
 import io.swarmd.volumes.DriverControllers;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -66,7 +68,8 @@ final class Leadership {
         secrets, NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
         drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images, stacks.activity()),
-        List.of(routes, backups, homes, stacks, new AlertsFeature(observer::webhookIsCalled, board)));
+        List.of(routes, backups, homes, stacks, new EvacuationsFeature(SoleImages.NONE),
+            new AlertsFeature(observer::webhookIsCalled, board)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

@@ -33,13 +33,17 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs {@code swarmctl} on the calling thread. Simulated time passes while it waits. */
-record SimulatedSwarmctl(SimulatedEnvironment environment, List<BindableService> services, User user)
+public record SimulatedSwarmctl(SimulatedEnvironment environment, List<BindableService> services, User user)
     implements ServerInterceptor {
   private static final Duration TICK = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Returns the output of a command that must succeed. */
-  String run(String... line) {
+  public String run(String... line) {
+    return run(0, line);
+  }
+
+  public String run(int expectedCode, String... line) {
     String name = InProcessServerBuilder.generateName();
     InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor().intercept(this);
     services.forEach(builder::addService);
@@ -52,7 +56,7 @@ record SimulatedSwarmctl(SimulatedEnvironment environment, List<BindableService>
       int code = SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, _ -> null, _ -> channel,
           environment::now, environment::monotonicNanos, environment::runFor)).run(line);
       String output = written.toString(StandardCharsets.UTF_8);
-      assertThat(code).as("%s: %s", List.of(line), output).isZero();
+      assertThat(code).as("%s: %s", List.of(line), output).isEqualTo(expectedCode);
       return output;
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);

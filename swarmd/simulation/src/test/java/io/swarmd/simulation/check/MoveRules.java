@@ -15,14 +15,15 @@ import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.move.TaskMoves;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks tasks that move to other nodes (docs/reference/labels.md). Only services with the rebalance label move tasks, the update
- * parallelism limits the number of moving slots, and the old task stops only when the new one is ready.
+ * Checks tasks that move to other nodes (docs/reference/labels.md). Without a recorded move, that takes the rebalance label, and
+ * the update parallelism limits the number of moving slots. The old task stops only when the new one is ready.
  */
 final class MoveRules {
 
@@ -50,7 +51,7 @@ final class MoveRules {
       }
       Optional<Service> service = after.get(Table.SERVICE, task.getServiceId());
       if (change instanceof Change.Created<?>) {
-        service.filter(it -> newcomer(task, it)).ifPresent(it -> begins(it, task, after));
+        service.filter(it -> !task.hasMove() && newcomer(task, it)).ifPresent(it -> begins(it, task, after));
       } else if (change instanceof Change.Updated<?> updated && service.isPresent()
           && updated.old() instanceof Task old && TaskStates.wanted(old) && !TaskStates.wanted(task)) {
         stops(service.get(), task, after);
@@ -86,8 +87,12 @@ final class MoveRules {
         || NodeFitness.losesTasks(after.get(Table.NODE, old.getNodeId()))) {
       return;
     }
+    boolean isOutdated = new TaskDrift(service, id -> after.get(Table.NODE, id)).dirty(old);
+    wanted(old, after).stream().filter(task -> !isOutdated && task.getMove().getOldTaskId().equals(old.getId()))
+        .filter(task -> TaskMoves.isUnverified(task) || TaskStates.observed(task) < TaskState.READY_VALUE)
+        .forEach(task -> violations.add("stopped before its replacement worked: " + TaskRules.describe(old)));
     boolean startsFirst = UpdateRule.of(service).order() == UpdateOrder.START_FIRST;
-    if (!startsFirst && new TaskDrift(service, id -> after.get(Table.NODE, id)).dirty(old)) {
+    if (!startsFirst && isOutdated) {
       // An update has reached the slot and stops the tasks it replaces first.
       return;
     }

@@ -135,7 +135,7 @@ final class TaskRules {
     Stream<Service> before = committed.changes().stream().filter(Change.Updated.class::isInstance)
         .map(change -> ((Change.Updated<?>) change).old()).filter(Service.class::isInstance).map(Service.class::cast)
         .filter(service -> service.getId().equals(task.getServiceId()));
-    return Stream.concat(now, before).anyMatch(service ->
+    return task.hasMove() || Stream.concat(now, before).anyMatch(service ->
         MoveRules.newcomer(task, service) || UpdateRule.of(service).order() == UpdateOrder.START_FIRST);
   }
 

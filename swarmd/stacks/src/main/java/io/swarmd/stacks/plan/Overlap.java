@@ -1,34 +1,23 @@
 package io.swarmd.stacks.plan;
 
-import com.google.protobuf.TextFormat;
 import io.swarmd.api.Node;
-import io.swarmd.api.PortConfig;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.DeployStep.Baseline;
-import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.SharedNamespace;
-import io.swarmd.model.network.FixedAddresses;
-import io.swarmd.model.network.HostNetwork;
-import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.node.NodeName;
 import io.swarmd.model.placement.NodeRules;
-import io.swarmd.model.release.Release;
-import io.swarmd.model.resource.Available;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.sticky.PlacementGroup;
-import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.home.GroupNodes;
+import io.swarmd.store.stack.OverlapObstacles;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -72,9 +61,9 @@ final class Overlap {
     List<Node> involved = Stream.concat(nodes.stream(),
         serving.stream().flatMap(task -> view.get(Table.NODE, task.getNodeId()).stream())).toList();
     boolean hasPort = baseline.map(known -> known.getPortsCount() > 0).orElse(!Specs.declaredPorts(old.getSpec()).isEmpty());
-    return ofSpec(old.getSpec()).or(() -> ofSpec(next.getSpec()))
+    return OverlapObstacles.ofSpec(old.getSpec(), view).or(() -> OverlapObstacles.ofSpec(next.getSpec(), view))
         .or(() -> when(serving.isEmpty(), "it has no running task"))
-        .or(() -> involved.stream().flatMap(node -> ofNode(node).stream()).findFirst())
+        .or(() -> involved.stream().flatMap(node -> OverlapObstacles.ofNode(node).stream()).findFirst())
         .or(() -> when(!hasPort, baseline.isPresent() ? "it listens on no TCP port" : "no port of it is known"))
         .or(() -> when(givesUpPort(old.getSpec()), "another service takes over its published port"))
         .or(() -> when(!room.claim(next, nodes, serving), "there is no room for both versions"));
@@ -82,36 +71,6 @@ final class Overlap {
 
   private boolean givesUpPort(ServiceSpec old) {
     return revision.stream().anyMatch(other -> !Specs.name(other).equals(Specs.name(old)) && Specs.sharePort(old, other));
-  }
-
-  /** A stock Engine sends traffic to every running task, and processes without networks compete for their ports. */
-  private static Optional<String> ofNode(Node node) {
-    return when(NetworkCarrier.of(node) != NetworkCarrier.SWARMD || Release.THIRD.isUnknownTo(node.getDescription()),
-        "node " + NodeName.of(node) + " cannot switch traffic between tasks");
-  }
-
-  private Optional<String> ofSpec(ServiceSpec spec) {
-    return when(Specs.hasWritableMount(spec) || Sticky.isOn(spec), "it has a writable mount")
-        .or(() -> when(VolumeWriter.isDatabase(spec), "it is a database"))
-        .or(() -> when(!spec.hasReplicated(), "it is a global service"))
-        .or(() -> when(NodeLoss.of(spec.getAnnotations()) != NodeLoss.REPLACE, "it has the label " + NodeLoss.LABEL))
-        .or(() -> when(usesHostPorts(spec), "it uses ports of its node"))
-        .or(() -> when(FixedAddresses.areSet(spec.getAnnotations()), "it has a fixed address"))
-        .or(() -> when(usesDevices(spec), "it uses devices"))
-        // The second set has other slot numbers.
-        .or(() -> when(TextFormat.printer().printToString(spec.getTask()).contains(".Task.Slot"), "it uses its slot number"));
-  }
-
-  private boolean usesHostPorts(ServiceSpec spec) {
-    return spec.getEndpoint().getPortsList().stream().anyMatch(port -> port.getPublishMode() == PortConfig.PublishMode.HOST)
-        || spec.getTask().getNetworksList().stream()
-            .anyMatch(network -> view.get(Table.NETWORK, network.getTarget()).filter(HostNetwork::is).isPresent());
-  }
-
-  private static boolean usesDevices(ServiceSpec spec) {
-    return Available.reservedBy(spec.getTask()).getGenericCount() > 0
-        || Stream.of(ContainerSetting.GPUS, ContainerSetting.DEVICES).map(ContainerSetting::label)
-            .anyMatch(spec.getAnnotations()::containsLabels);
   }
 
   private static Optional<String> when(boolean applies, String reason) {

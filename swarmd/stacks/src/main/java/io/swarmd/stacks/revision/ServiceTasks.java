@@ -24,6 +24,7 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.move.TaskMoves;
 import io.swarmd.store.route.RouteTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,7 +61,8 @@ public record ServiceTasks(Service service, StoreView view) {
 
   /** Those that run and get traffic, of any version. */
   public List<Task> serving() {
-    return all().stream().filter(task -> isRunning(task) && TaskRole.of(service, task).getsTraffic()).toList();
+    return all().stream().filter(task -> isRunning(task) && TaskRole.of(service, task).getsTraffic())
+        .filter(task -> !TaskMoves.isUnverified(task)).toList();
   }
 
   /** Those of the current spec or job run, also ended ones. */

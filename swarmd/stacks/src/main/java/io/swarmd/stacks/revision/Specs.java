@@ -2,7 +2,6 @@ package io.swarmd.stacks.revision;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.TextFormat;
-import io.swarmd.api.Mount;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -15,6 +14,7 @@ import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.storage.VolumeWriter;
+import io.swarmd.store.stack.OverlapObstacles;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -90,14 +90,10 @@ public final class Specs {
     return VolumeWriter.of(one).stream().anyMatch(writer -> VolumeWriter.of(other).stream().anyMatch(writer::sharesFilesWith));
   }
 
-  public static boolean hasWritableMount(ServiceSpec spec) {
-    return VolumeWriter.mounts(spec).stream().anyMatch(mount -> !mount.getReadonly() && mount.getType() != Mount.Type.TMPFS);
-  }
-
   /** Whether the earlier spec would run another image on files that the current database may have converted. */
   public static boolean downgradesDatabase(ServiceSpec current, ServiceSpec earlier) {
-    boolean hasSameFiles = shareData(current, earlier) || (name(current).equals(name(earlier)) && hasWritableMount(current)
-        && VolumeWriter.mounts(current).equals(VolumeWriter.mounts(earlier)));
+    boolean hasSameFiles = shareData(current, earlier) || (name(current).equals(name(earlier))
+        && OverlapObstacles.hasWritableMount(current) && VolumeWriter.mounts(current).equals(VolumeWriter.mounts(earlier)));
     return hasSameFiles && (VolumeWriter.isDatabase(current) || VolumeWriter.isDatabase(earlier))
         && !image(current).equals(image(earlier));
   }

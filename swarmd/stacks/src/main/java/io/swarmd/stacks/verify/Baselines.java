@@ -36,11 +36,14 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
     if (serving.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    ServiceSpec spec = tasks.service().getSpec();
     Counts total = serving.stream().flatMap(task -> counts.of(task.getId()).stream()).reduce(new Counts(0, 0), Counts::plus);
-    Task oldest = Collections.min(serving, TaskTime.FIRST_MADE_FIRST);
+    return of(Collections.min(serving, TaskTime.FIRST_MADE_FIRST), tasks, total);
+  }
+
+  CompletableFuture<Optional<Baseline>> of(Task task, ServiceTasks tasks, Counts total) {
+    ServiceSpec spec = tasks.service().getSpec();
     // A node that is too busy to respond is no reason to check less.
-    CompletableFuture<Optional<Served>> probe = probes.probe(oldest, spec.getAnnotations()).exceptionally(_ -> assumed(spec));
+    CompletableFuture<Optional<Served>> probe = probes.probe(task, spec.getAnnotations()).exceptionally(_ -> assumed(spec));
     loop.schedule(TIMEOUT, () -> probe.complete(assumed(spec)));
     return probe.thenApply(served -> served.map(known -> baseline(known, tasks, total)));
   }

@@ -1,0 +1,136 @@
+package io.swarmd.swarmctl.node;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeSpec;
+import io.swarmd.api.UpdateNodeRequest;
+import io.swarmd.api.v1.ChangePlan;
+import io.swarmd.api.v1.Evacuation;
+import io.swarmd.api.v1.PlanAvailabilityRequest;
+import io.swarmd.model.node.Evacuations;
+import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.swarmctl.command.ArgumentRule;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.lookup.Objects;
+import io.swarmd.swarmctl.sticky.DrainedSlots;
+import io.swarmd.swarmctl.volume.DrainedVolumes;
+import java.util.ArrayList;
+import java.util.List;
+
+/** {@code swarmctl node drain}. It asks and waits only on a terminal or with a flag, as scripts expect neither. */
+final class NodeDrain {
+
+  private static final Flag WAIT =
+      Flag.toggle("--wait", "show the plan, and wait until the tasks have moved (default on a terminal)");
+  private static final Flag YES = Flag.toggle("--yes", "-y", "do not ask on a terminal, even if services will be down");
+  private static final Flag TIMEOUT = Flag.span("--timeout", "10m0s", "stop the tasks that have not moved after this time");
+
+  private final Invocation in;
+  private final boolean isInteractive;
+  private final List<DrainedVolumes> volumes = new ArrayList<>();
+  private final List<Runnable> slots = new ArrayList<>();
+  private final List<Node> drained = new ArrayList<>();
+
+  private NodeDrain(Invocation in) {
+    this.in = in;
+    this.isInteractive = in.writesToTerminal() && in.typesOnTerminal();
+  }
+
+  static Command command() {
+    return Command.of("drain", "Drain nodes", "<node ID>...", ArgumentRule.some("missing node ID"),
+        List.of(DrainedVolumes.MOVE, DrainedVolumes.TO, DrainedSlots.DETACH, WAIT, TIMEOUT, YES), in -> new NodeDrain(in).run());
+  }
+
+  /** All nodes are drained before the first move, so that no data goes to one that is next. */
+  private void run() {
+    boolean detaches = in.on(DrainedSlots.DETACH.name());
+    if (detaches && in.on(WAIT.name())) {
+      throw new UsageException(WAIT.name() + " and " + DrainedSlots.DETACH.name() + " exclude each other");
+    }
+    if (in.given(TIMEOUT.name()) && !Evacuations.isValidTimeout(in.span(TIMEOUT.name()))) {
+      throw new UsageException(TIMEOUT.name() + " must be between 0 and 24h");
+    }
+    try {
+      in.forEachArgument(this::drain);
+    } finally {
+      // The tasks with data on the drained nodes have stopped, also if another node was refused.
+      volumes.forEach(DrainedVolumes::begin);
+    }
+    if (!detaches) {
+      volumes.forEach(DrainedVolumes::follow);
+    }
+    slots.forEach(Runnable::run);
+    if (!detaches && (isInteractive || in.on(WAIT.name()))) {
+      drained.forEach(this::await);
+    }
+  }
+
+  private void drain(String typed) {
+    Node node = Objects.node(in.control(), typed);
+    boolean continues = in.on(DrainedVolumes.MOVE.name()) || in.on(WAIT.name()) || in.given(TIMEOUT.name())
+        || (isInteractive && Evacuations.isMoving(node));
+    if (NodeFitness.drained(node) && !continues) {
+      throw new UsageException("Node " + typed + " was already drained");
+    }
+    DrainedVolumes own = DrainedVolumes.check(in, node);
+    Runnable sticky = DrainedSlots.of(in, node.getId());
+    if (!NodeFitness.drained(node)) {
+      own.omit(review(node));
+      Node current = Objects.node(in.control(), node.getId());
+      in.control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(node.getId())
+          .setNodeVersion(current.getMeta().getVersion())
+          .setSpec(current.getSpec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN)).build());
+    }
+    volumes.add(own);
+    slots.add(sticky);
+    drained.add(node);
+    if (in.given(TIMEOUT.name())) {
+      unlessManagersAreOlder(() -> new NodeEvacuation(in, node, Evacuation.Cause.DRAIN).start(in.span(TIMEOUT.name())));
+    }
+  }
+
+  /** Returns what it has printed. */
+  private ChangePlan review(Node node) {
+    ChangePlan plan = plan(in, node, in.on(DrainedVolumes.MOVE.name()));
+    ChangePlan shown = isInteractive || in.on(WAIT.name()) ? plan : plan.toBuilder().clearChanges().build();
+    NodeEvacuation.print(in, shown);
+    if (isInteractive && plan.getWarningsCount() > 0) {
+      in.confirm(YES, "This drains " + NodeName.of(node) + ".", NodeName.of(node) + " was not drained");
+    }
+    return shown;
+  }
+
+  /** A manager that lacks this call or fails it must not prevent the drain. */
+  static ChangePlan plan(Invocation in, Node node, boolean moveData) {
+    try {
+      return in.plans().planAvailability(
+          PlanAvailabilityRequest.newBuilder().setNodeId(node.getId()).setDrain(true).setMoveData(moveData).build());
+    } catch (StatusRuntimeException unavailable) {
+      return ChangePlan.getDefaultInstance();
+    }
+  }
+
+  private void await(Node node) {
+    unlessManagersAreOlder(() -> {
+      new NodeEvacuation(in, node, Evacuation.Cause.DRAIN).await();
+      in.out().println(VisibleText.message(NodeName.of(node) + " is drained."));
+    });
+  }
+
+  private void unlessManagersAreOlder(Runnable call) {
+    try {
+      call.run();
+    } catch (StatusRuntimeException failed) {
+      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw failed;
+      }
+      in.warn(List.of("managers before release 0.6 stop all tasks at once, and cannot report when their replacements run"));
+    }
+  }
+}
