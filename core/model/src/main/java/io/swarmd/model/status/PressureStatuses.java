@@ -20,10 +20,9 @@ import java.util.stream.Stream;
  */
 record PressureStatuses(Node node, Function<String, Optional<String>> services) {
 
-  /** The most urgent problem gives the state and the next step. The others keep their reasons and alerts. */
+  /** The most urgent problem gives the state. */
   Optional<ObjectStatus> status() {
-    return Stream.of(fullDisk(), failingStarts(), memory(), fillingDisk()).flatMap(Optional::stream).reduce((first, next) ->
-        first.toBuilder().setReason(first.getReason() + "; " + next.getReason()).addAllAlerts(next.getAlertsList()).build());
+    return Stream.of(fullDisk(), failingStarts(), memory(), fillingDisk()).flatMap(Optional::stream).reduce(StatusList::worse);
   }
 
   private Optional<ObjectStatus> failingStarts() {

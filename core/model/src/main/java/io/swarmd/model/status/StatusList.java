@@ -37,7 +37,8 @@ public final class StatusList {
     return list.grouped();
   }
 
-  private static ObjectStatus worse(ObjectStatus one, ObjectStatus other) {
+  /** Merges two statuses of one object. At the same level, the first gives the state. */
+  static ObjectStatus worse(ObjectStatus one, ObjectStatus other) {
     boolean otherIsWorse = other.getLevelValue() > one.getLevelValue();
     ObjectStatus.Builder shown = (otherIsWorse ? other : one).toBuilder();
     ObjectStatus lesser = otherIsWorse ? one : other;
