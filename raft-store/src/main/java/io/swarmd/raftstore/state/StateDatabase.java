@@ -167,6 +167,11 @@ final class StateDatabase implements AutoCloseable {
     }
   }
 
+  /** The bytes in its files. */
+  long size() {
+    return db.getColumnFamilyMetaData().size();
+  }
+
   /** Writes the last change of each object and the new position, atomically. */
   void write(Collection<Change<?>> changes, Position position) throws IOException {
     try (WriteBatch batch = new WriteBatch()) {

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -40,6 +42,10 @@ public final class StateKeeper implements AutoCloseable {
    * once. Changes not yet written when the process is killed are replayed from the log.
    */
   private static final Duration GATHERING = Duration.ofSeconds(1);
+  /** Only a leader can tell which entries to replay. Until there is one, a manager that crashed has just what was flushed. */
+  private static final Duration FLUSH_DELAY = Duration.ofSeconds(5);
+  /** Flushes cause compactions, which rewrite the state. So a large one is flushed less often. */
+  private static final long BYTES_PER_SECOND = 1 << 20;
 
   private final Path directory;
   private final Sealer sealer;
@@ -57,6 +63,8 @@ public final class StateKeeper implements AutoCloseable {
   /** Used by the writing thread only, except for the flag that starts it. */
   private final Reencryption reencryption = new Reencryption();
   private boolean reencryptAll;
+  /** When written changes are flushed, in {@link System#nanoTime}; empty if there are none. For the writing thread only. */
+  private OptionalLong flushAt = OptionalLong.empty();
   /** Requests to check the files, for the writing thread. */
   private final Queue<CompletableFuture<Void>> checks = new ConcurrentLinkedQueue<>();
   private volatile Optional<LocalRepair> lastRepair = Optional.empty();
@@ -202,7 +210,7 @@ public final class StateKeeper implements AutoCloseable {
     recent.add(position);
     applied = position;
     while (queue.isFull() && !closed && database != null) {
-      pauseQuietly();
+      pauseQuietly(Long.MAX_VALUE);
     }
     if (database == null || closed) {
       return;
@@ -220,9 +228,9 @@ public final class StateKeeper implements AutoCloseable {
   }
 
   /** No thread that waits here is meant to be interrupted; if one is, it checks its condition and waits again. */
-  private void pauseQuietly() {
+  private void pauseQuietly(long nanos) {
     try {
-      wait();
+      TimeUnit.NANOSECONDS.timedWait(this, nanos);
     } catch (InterruptedException ignored) {
       log.debug("a wait for the state to be written was interrupted");
     }
@@ -235,6 +243,7 @@ public final class StateKeeper implements AutoCloseable {
           write(steps.get());
           schedule.takeIfDue(database, written);
         }
+        flushIfDue();
         reencryptSome();
         verifyIfRequested();
         if (done() && !steps.get().isEmpty()) {
@@ -257,7 +266,11 @@ public final class StateKeeper implements AutoCloseable {
       if (closed) {
         return Optional.empty();
       }
-      pauseQuietly();
+      long left = database == null ? Long.MAX_VALUE : nanosUntilFlush();
+      if (left <= 0) {
+        break;
+      }
+      pauseQuietly(left);
     }
     writing = true;
     if (reencryptAll) {
@@ -271,12 +284,26 @@ public final class StateKeeper implements AutoCloseable {
     Position position = steps.getLast().position();
     beforeWriting.run();
     database.write(AppliedEntry.lastChanges(steps), position);
+    if (flushAt.isEmpty()) {
+      flushAt = OptionalLong.of(System.nanoTime() + FLUSH_DELAY.plusSeconds(database.size() / BYTES_PER_SECOND).toNanos());
+    }
     long bytes = AppliedEntry.bytes(steps);
     synchronized (this) {
       written = position;
       queue.written(bytes);
       schedule.written(bytes);
       notifyAll();
+    }
+  }
+
+  private long nanosUntilFlush() {
+    return flushAt.isEmpty() ? Long.MAX_VALUE : flushAt.getAsLong() - System.nanoTime();
+  }
+
+  private void flushIfDue() throws IOException {
+    if (nanosUntilFlush() <= 0) {
+      flushAt = OptionalLong.empty();
+      database.flush();
     }
   }
 
@@ -301,7 +328,7 @@ public final class StateKeeper implements AutoCloseable {
   /** Closes the database because it is about to be replaced; changes applied from now on are not written. */
   public synchronized void suspend() {
     while (writing) {
-      pauseQuietly();
+      pauseQuietly(Long.MAX_VALUE);
     }
     queue.clear();
     reencryption.giveUp();
