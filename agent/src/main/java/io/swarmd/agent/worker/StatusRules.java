@@ -118,7 +118,9 @@ final class StatusRules {
       case TemporaryFailure temporary -> temporary.code();
       default -> ReasonCode.OTHER;
     };
-    return new TaskReason(code, text(failure));
+    TaskReason reason = new TaskReason(code, text(failure));
+    return FailureCause.of(failure) instanceof TemporaryFailure temporary && !temporary.blockingNode().isEmpty()
+        ? reason.blockedByNode(temporary.blockingNode()) : reason;
   }
 
   private static Optional<ExitFailure> exit(Throwable failure) {

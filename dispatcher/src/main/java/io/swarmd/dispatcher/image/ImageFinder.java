@@ -1,6 +1,5 @@
 package io.swarmd.dispatcher.image;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
@@ -8,33 +7,33 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.AskRegistry;
-import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
-import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageDescription;
-import io.swarmd.api.v1.ImagePermit;
-import io.swarmd.api.v1.ImageServer;
 import io.swarmd.api.v1.ImageSource;
-import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.WaitForImage;
 import io.swarmd.dispatcher.image.KnownImage.RegistryState;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
 import io.swarmd.dispatcher.image.SourceRules.Step;
-import io.swarmd.dispatcher.network.NodeItem;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.image.UnneededImages;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,19 +51,16 @@ public final class ImageFinder implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ImageFinder.class);
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
-  /** A node may have to save the image first. */
-  private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(10);
   /** After this the node is told to wait, which shows users the reason. */
   private static final Duration RESPONSE_DEADLINE = Duration.ofSeconds(15);
   private static final Duration SEARCH_TTL = Duration.ofMinutes(10);
-  private static final int PERMIT_BYTES = 16;
   private static final int MAX_NAMES = 3;
 
   private final Environment environment;
   private final EventLoop loop;
   private final Store store;
   private final ImageCalls nodes;
-  private final RandomGenerator secrets;
+  private final TransferPermits permits;
   private final Map<WantedImage, Search> searches = new HashMap<>();
   private final Map<Object, CompletableFuture<FindImageResponse>> open = new ConcurrentHashMap<>();
   private volatile boolean closed;
@@ -74,6 +70,8 @@ public final class ImageFinder implements AutoCloseable {
     private final WantedImage wanted;
     private KnownImage known;
     private long usedNanos;
+    /** The nodes that were queried, and have stayed ready since. */
+    private final Set<String> queried = new HashSet<>();
     /** Requesters that resume once the nodes respond; null if no query is running. */
     private List<Requester> waiting;
 
@@ -93,7 +91,7 @@ public final class ImageFinder implements AutoCloseable {
     this.loop = environment.newLoop("images-" + term);
     this.store = store;
     this.nodes = nodes;
-    this.secrets = secrets;
+    this.permits = new TransferPermits(nodes, secrets);
   }
 
   /** Handles a node's request; fails with a gRPC status. */
@@ -191,12 +189,28 @@ public final class ImageFinder implements AutoCloseable {
         }
         proceed(search, requester);
       }
-      case Step.Wait wait -> respond(requester, waiting(wait.waitsFor().isEmpty() ? wait.reason()
-          : names(wait.waitsFor(), view) + (wait.waitsFor().size() == 1 ? " is fetching it first" : " are fetching it first"),
+      case Step.Wait wait when wait.waitsFor().isEmpty() -> waitWithoutSource(search, requester, wait, view);
+      case Step.Wait wait -> respond(requester, waiting(
+          names(wait.waitsFor(), view) + (wait.waitsFor().size() == 1 ? " is fetching it first" : " are fetching it first"),
           wait.seconds()));
       case Step.Fail fail -> requester.answer()
           .completeExceptionally(Status.NOT_FOUND.withDescription(fail.reason()).asRuntimeException());
     }
+  }
+
+  /** A node that has become ready may have the image, so it is queried at once. */
+  private void waitWithoutSource(Search search, Requester requester, Step.Wait wait, StoreView view) {
+    Set<String> ready = NodeQuery.queryable(view).stream().map(Node::getId).collect(Collectors.toSet());
+    search.queried.retainAll(ready);
+    if (!search.queried.equals(ready)) {
+      queryAllNodes(search, requester, view);
+      return;
+    }
+    FindImageResponse.Builder response = waiting(wait.reason(), wait.seconds()).toBuilder();
+    view.get(Table.TASK, requester.taskId()).flatMap(task -> Progress.downNodeWithImage(task, view)).ifPresent(node ->
+        response.getWaitBuilder().setDownNodeId(node.getId())
+            .setReason("its image is on " + NodeName.of(node) + ", which is down; " + wait.reason()));
+    respond(requester, response.build());
   }
 
   /** False in a rollback: it has no fallback, so its tasks should wait. */
@@ -224,7 +238,7 @@ public final class ImageFinder implements AutoCloseable {
     return FindImageResponse.newBuilder().setSource(source).build();
   }
 
-  private static ImageSource.Builder source(String nodeId, ImageDescription image, StoreView view) {
+  static ImageSource.Builder source(String nodeId, ImageDescription image, StoreView view) {
     return ImageSource.newBuilder().setNodeId(nodeId).setNodeName(NodeName.of(view.get(Table.NODE, nodeId), nodeId))
         .setImage(image);
   }
@@ -242,11 +256,10 @@ public final class ImageFinder implements AutoCloseable {
   }
 
   private void queryAllNodes(Search search, Requester requester, StoreView view) {
-    DescribeImageRequest pendingQuery =
-        DescribeImageRequest.newBuilder().setReference(search.wanted.reference()).setBrief(true).build();
-    NodeQuery<ImageDescription> query =
-        new NodeQuery<>(ImageCall.newBuilder().setDescribe(pendingQuery).build(), ImageDescription.parser(), SHORT_TIMEOUT);
-    whileWaiting(search, requester, query.queryAll(NodeQuery.queryable(view).stream().map(Node::getId).toList(), nodes),
+    NodeQuery<ImageDescription> query = NodeQuery.brief(search.wanted.reference(), SHORT_TIMEOUT);
+    List<String> ready = NodeQuery.queryable(view).stream().map(Node::getId).toList();
+    search.queried.addAll(ready);
+    whileWaiting(search, requester, query.queryAll(ready, nodes),
         (outcomes, impossible) -> {
           Map<String, ImageDescription> found = new HashMap<>(TagChoice.found(outcomes));
           found.values().removeIf(image -> !search.wanted.fits(image));
@@ -259,9 +272,7 @@ public final class ImageFinder implements AutoCloseable {
   private void describe(Search search, Requester requester, String nodeId) {
     ImageDescription known = search.known.copies().get(nodeId);
     String reference = search.wanted.isPinned() || known.getId().isEmpty() ? search.wanted.reference() : known.getId();
-    NodeQuery<ImageDescription> query = new NodeQuery<>(ImageCall.newBuilder()
-        .setDescribe(DescribeImageRequest.newBuilder().setReference(reference)).build(), ImageDescription.parser(), SAVE_TIMEOUT);
-    whileWaiting(search, requester, query.query(nodeId, nodes), (image, failure) ->
+    whileWaiting(search, requester, NodeQuery.withManifest(reference).query(nodeId, nodes), (image, failure) ->
         search.known = failure == null && !image.getManifest().isEmpty() && search.wanted.fits(image)
             ? search.known.withCopy(nodeId, image) : search.known.withoutCopy(nodeId));
   }
@@ -272,18 +283,10 @@ public final class ImageFinder implements AutoCloseable {
     boolean stillReceives = !search.known.copies().containsKey(nodeId);
     Transfer transfer = new Transfer(requester.nodeId(), nodeId, image);
     search.known = search.known.withTransfer(requester.taskId(), transfer);
-    byte[] random = new byte[PERMIT_BYTES];
-    secrets.nextBytes(random);
-    ByteString permit = ByteString.copyFrom(random);
-    ImageCall call = ImageCall.newBuilder().setPermit(ImagePermit.newBuilder().setNodeId(requester.nodeId())
-        .setImageDigest(image.getDigest()).setPermit(permit).setPlace(networkNode(requester.nodeId()))
-        .setStillReceives(stillReceives))
-        .build();
-    new NodeQuery<>(call, ImageServer.parser(), SHORT_TIMEOUT).query(nodeId, nodes).whenCompleteAsync((server, failure) -> {
+    permits.issue(transfer, stillReceives, store.view()).whenCompleteAsync((source, failure) -> {
       // Managers relay few images at a time. Relaying one that has not arrived yet could deadlock.
-      boolean isServed = failure == null && !(stillReceives && server.getAddress().isEmpty());
-      if (isServed && requester.answer().complete(found(
-          source(nodeId, image, store.view()).setPermit(permit).setAddress(server.getAddress()).setPlace(networkNode(nodeId))))) {
+      boolean isServed = failure == null && !(stillReceives && source.getAddress().isEmpty());
+      if (isServed && requester.answer().complete(found(source.toBuilder()))) {
         return;
       }
       if (transfer.equals(search.known.transfers().get(requester.taskId()))) {
@@ -294,10 +297,6 @@ public final class ImageFinder implements AutoCloseable {
       }
       proceed(search, requester);
     }, loop);
-  }
-
-  private NetworkNode networkNode(String nodeId) {
-    return store.view().get(Table.NODE, nodeId).map(NodeItem::of).orElse(NetworkNode.getDefaultInstance());
   }
 
   /** A tag stays resolved for a service as long as that exists. */
@@ -338,6 +337,17 @@ public final class ImageFinder implements AutoCloseable {
               .filter(node -> WantedImage.of(task, node).architecture().equals(wanted.architecture()))
               .ifPresent(node -> copies.put(node.getId(), ImageDescription.getDefaultInstance())));
       return copies;
+    }
+
+    /** A node that is down, and on which another task of the service had a container with this task's image. */
+    static Optional<Node> downNodeWithImage(Task task, StoreView view) {
+      String image = ResolvedImages.exactReference(task.getSpec().getContainer());
+      return view.all(Table.NODE).stream().filter(NodeFitness::down)
+          .filter(node -> view.find(Index.TASK_BY_NODE, node.getId()).stream()
+              .filter(other -> other.getServiceId().equals(task.getServiceId()))
+              .filter(other -> isPrepared(other) || !other.getStatus().getContainer().getContainerId().isEmpty())
+              .anyMatch(other -> ResolvedImages.exactReference(other.getSpec().getContainer()).equals(image)))
+          .min(Comparator.comparing(Node::getId));
     }
 
     /** Records which nodes have since received the image, given up, or disappeared. */

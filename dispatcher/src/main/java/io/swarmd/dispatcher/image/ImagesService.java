@@ -54,7 +54,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   /** More would delay this manager's Raft traffic. */
   private static final int MAX_CONCURRENT_IMAGES = 2;
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(10);
-  /** Nodes may have to save an image, or delete many. */
+  /** Nodes may have to delete many images. */
   private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
 
   private final Store store;
@@ -72,7 +72,10 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   public void read(ReadImageRequest request, StreamObserver<ImageBytes> observer) {
     String caller = Caller.current().nodeId();
     try {
-      OwnTask.require(request.getTaskId(), caller, store.view());
+      // A second copy has no task. The source checks the permit in either case.
+      if (!request.getTaskId().isEmpty() || request.getPermit().isEmpty()) {
+        OwnTask.require(request.getTaskId(), caller, store.view());
+      }
     } catch (StatusRuntimeException refused) {
       observer.onError(refused);
       return;
@@ -89,7 +92,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
     List<String> asked = request.getNodeId().isEmpty()
         ? NodeQuery.queryable(store.view()).stream().map(Node::getId).toList() : List.of(request.getNodeId());
     String managerId = Caller.current().nodeId();
-    var response = describing(request.toBuilder().setBrief(true).build(), SHORT_TIMEOUT).queryAll(asked, nodes)
+    var response = NodeQuery.brief(request.getReference(), SHORT_TIMEOUT).queryAll(asked, nodes)
         .thenCompose(outcomes -> {
           List<CompletableFuture<Optional<ImageDescription>>> whole = preferredOfEachPlatform(outcomes, managerId).stream()
               .map(found -> request.getBrief() || found.getValue().getFromRegistry()
@@ -102,10 +105,6 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
     Responses.sendLater(observer, response);
   }
 
-  private static NodeQuery<ImageDescription> describing(DescribeImageRequest request, Duration timeout) {
-    return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), timeout);
-  }
-
   /** Gives an image of a registry the digest that it has there under the wanted name. */
   private static ImageDescription withDigest(ImageDescription image, String reference) {
     return image.getRegistryNamesList().stream().map(ImageName::of).filter(ImageName.of(reference)::isOfRepository)
@@ -114,7 +113,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   /** Empty if the node fails meanwhile. */
   private CompletableFuture<Optional<ImageDescription>> fullDescription(String nodeId, ImageDescription brief) {
-    return describing(DescribeImageRequest.newBuilder().setReference(brief.getId()).build(), LONG_TIMEOUT).query(nodeId, nodes)
+    return NodeQuery.withManifest(brief.getId()).query(nodeId, nodes)
         .thenApply(image -> Optional.of(image).filter(found -> !found.getManifest().isEmpty())
             .map(found -> found.toBuilder().setTaggedBySwarmd(brief.getTaggedBySwarmd()).build()))
         .exceptionally(failure -> Optional.empty());

@@ -5,7 +5,6 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.PullProgress;
@@ -113,7 +112,7 @@ public final class NodeImageLookup implements ImageLookup {
     // Earlier releases describe an image without its volumes.
     List<Node> queried = candidates.stream()
         .filter(node -> NodeQuery.isQueryable(node) && !Release.FOURTH.isUnknownTo(node.getDescription())).toList();
-    return describing(ResolvedImages.exactReference(spec.getTask().getContainer()), timeout)
+    return NodeQuery.brief(ResolvedImages.exactReference(spec.getTask().getContainer()), timeout)
         .queryAll(queried.stream().map(Node::getId).toList(), nodes)
         .thenApply(outcomes -> volumes(candidates, queried, outcomes));
   }
@@ -132,7 +131,7 @@ public final class NodeImageLookup implements ImageLookup {
   }
 
   /** The response of a node with a remote Engine or a custom executor, in all releases. */
-  private static boolean offersNoImages(Outcome<?> outcome) {
+  static boolean offersNoImages(Outcome<?> outcome) {
     return !outcome.isAnswer() && String.valueOf(outcome.failure().getMessage()).contains("this node has no images");
   }
 
@@ -155,11 +154,6 @@ public final class NodeImageLookup implements ImageLookup {
 
   private static <T> CompletableFuture<Optional<T>> result(T value) {
     return CompletableFuture.completedFuture(Optional.of(value));
-  }
-
-  private static NodeQuery<ImageDescription> describing(String reference, Duration timeout) {
-    DescribeImageRequest request = DescribeImageRequest.newBuilder().setReference(reference).setBrief(true).build();
-    return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), timeout);
   }
 
   /** The queries for one spec. */
@@ -185,7 +179,7 @@ public final class NodeImageLookup implements ImageLookup {
     /** @param running the name and digest that the service has for this tag */
     CompletableFuture<Resolution> resolve(Optional<String> running) {
       CompletableFuture<ImageDescription> onManager = firstNodeId.equals(managerId) && !isRegistryOnly()
-          ? describing(container.getImage(), TIMEOUT).query(managerId, nodes)
+          ? NodeQuery.brief(container.getImage(), TIMEOUT).query(managerId, nodes)
           : CompletableFuture.completedFuture(ImageDescription.getDefaultInstance());
       return onManager.thenCompose(own -> resolveWith(own, running)).exceptionally(_ ->
           running.map(image -> keep(image, "the manager's node did not respond")).orElse(Resolution.of(Optional.empty())));
@@ -327,7 +321,7 @@ public final class NodeImageLookup implements ImageLookup {
     }
 
     private CompletableFuture<Map<String, Outcome<ImageDescription>>> queryAllNodes(String reference) {
-      return describing(reference, ALL_NODES_TIMEOUT).queryAll(NodeQuery.queryable(view).stream().map(Node::getId).toList(),
+      return NodeQuery.brief(reference, ALL_NODES_TIMEOUT).queryAll(NodeQuery.queryable(view).stream().map(Node::getId).toList(),
           nodes);
     }
 

@@ -4,7 +4,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.ImageCall;
+import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.store.StoreView;
@@ -21,6 +23,21 @@ import java.util.concurrent.CompletableFuture;
  * @param <T> the response type
  */
 record NodeQuery<T extends Message>(ImageCall call, Parser<T> parser, Duration timeout) {
+
+  /** A node may have to save the image first. */
+  private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(10);
+
+  static NodeQuery<ImageDescription> brief(String reference, Duration timeout) {
+    return describing(DescribeImageRequest.newBuilder().setReference(reference).setBrief(true), timeout);
+  }
+
+  static NodeQuery<ImageDescription> withManifest(String reference) {
+    return describing(DescribeImageRequest.newBuilder().setReference(reference), SAVE_TIMEOUT);
+  }
+
+  private static NodeQuery<ImageDescription> describing(DescribeImageRequest.Builder request, Duration timeout) {
+    return new NodeQuery<>(ImageCall.newBuilder().setDescribe(request).build(), ImageDescription.parser(), timeout);
+  }
 
   /** The ready nodes that run containers, without Docker Engines, which do not know the call. */
   static List<Node> queryable(StoreView view) {

@@ -23,7 +23,7 @@ final class SourceRules {
   private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(10);
   private static final Duration INITIAL_RATE_LIMIT_BACKOFF = Duration.ofMinutes(1);
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(30);
-  private static final int MAX_WAIT_SECONDS = 10;
+  private static final int MAX_WAIT_SECONDS = 2;
 
   private SourceRules() {}
 
@@ -64,7 +64,7 @@ final class SourceRules {
     Set<String> excluded = downstreamOf(image.transfers().values(), nodeId);
     excluded.addAll(failed);
     excluded.add(nodeId);
-    Optional<String> source = source(image, excluded);
+    Optional<String> source = source(image, excluded, nodeId);
     if (source.isPresent()) {
       boolean isDescribed = image.offer(source.get()).filter(offer -> !offer.getManifest().isEmpty()).isPresent();
       return isDescribed ? new Step.CopyFrom(source.get()) : new Step.Describe(source.get());
@@ -130,17 +130,21 @@ final class SourceRules {
 
   /**
    * The node to read from. Each serves one other at a time where possible, also while it still receives; the first bytes then
-   * reach the last node early.
+   * reach the last node early. All tasks of a node share one transfer, so they get one source and count as one reader.
    */
-  private static Optional<String> source(KnownImage image, Set<String> excluded) {
+  private static Optional<String> source(KnownImage image, Set<String> excluded, String reader) {
     Stream<Candidate> copies = image.copies().entrySet().stream()
         .map(copy -> new Candidate(copy.getKey(), readers(image, copy.getKey()), false, copy.getValue().getManifest().isEmpty()));
     Stream<Candidate> receivers = image.transfers().values().stream().map(Transfer::to).distinct()
         .filter(other -> !image.copies().containsKey(other) && !image.silent().contains(other))
         .map(other -> new Candidate(other, readers(image, other), true, false));
+    Set<String> current = image.transfers().values().stream().filter(transfer -> transfer.to().equals(reader))
+        .map(Transfer::from).collect(Collectors.toSet());
     return Stream.concat(copies, receivers).filter(candidate -> !excluded.contains(candidate.nodeId()))
-        .filter(candidate -> candidate.readers() < (candidate.stillReceives() ? 1 : MAX_READERS))
-        .min(Candidate.ORDER).map(Candidate::nodeId);
+        .filter(candidate -> current.contains(candidate.nodeId())
+            || candidate.readers() < (candidate.stillReceives() ? 1 : MAX_READERS))
+        .min(Comparator.comparing((Candidate candidate) -> !current.contains(candidate.nodeId())).thenComparing(Candidate.ORDER))
+        .map(Candidate::nodeId);
   }
 
   private record Candidate(String nodeId, long readers, boolean stillReceives, boolean isUndescribed) {
@@ -150,7 +154,8 @@ final class SourceRules {
   }
 
   private static long readers(KnownImage image, String nodeId) {
-    return image.transfers().values().stream().filter(transfer -> transfer.from().equals(nodeId)).count();
+    return image.transfers().values().stream().filter(transfer -> transfer.from().equals(nodeId)).map(Transfer::to).distinct()
+        .count();
   }
 
   /**

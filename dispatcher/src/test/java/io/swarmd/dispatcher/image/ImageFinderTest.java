@@ -427,4 +427,35 @@ class ImageFinderTest {
     assertThat(SourceRules.failure(KnownImage.NOTHING.registry(), report, 0))
         .isEqualTo(new KnownImage.RegistryState.Failed(text, 1, isFinal, Duration.ofSeconds(seconds).toNanos()));
   }
+
+  @Test
+  void allTasksOfANodeShareItsTransfer() {
+    nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1));
+    for (int number = 1; number <= 10; number++) {
+      task("t" + number, "n2", "sha256:id-built");
+      assertThat(source("t" + number)).isEqualTo("n1");
+    }
+    task("other", "n3", "sha256:id-built");
+    assertThat(source("other")).as("n2 is one reader").isEqualTo("n1");
+  }
+
+  @Test
+  void aTaskNamesTheDownNodeWithItsImageAndGetsItOnceThatReturns() {
+    nodes.put("n1", PINNED, ScriptedNodes.image("built", false, 1));
+    task("t1", "n1", "sha256:id-built");
+    reaches("t1", TaskState.RUNNING);
+    setState("n1", NodeStatus.State.DOWN);
+    task("t2", "n2", "sha256:id-built");
+    assertThat(waits("t2")).startsWith("its image is on n1, which is down");
+    assertThat(find("t2").getWait().getDownNodeId()).isEqualTo("n1");
+
+    setState("n1", NodeStatus.State.READY);
+
+    assertThat(source("t2")).isEqualTo("n1");
+  }
+
+  private void setState(String nodeId, NodeStatus.State state) {
+    store.commit(store.store().view().get(Table.NODE, nodeId).orElseThrow().toBuilder()
+        .setStatus(NodeStatus.newBuilder().setState(state)).build());
+  }
 }

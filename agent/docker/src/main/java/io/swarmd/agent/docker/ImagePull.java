@@ -149,11 +149,11 @@ final class ImagePull {
 
   /** Does what the managers say until the image is here. */
   private LocalImage find(ImageExchange images) {
-    Optional<String> known = image.isPinned() ? images.localId(image.text()) : resolvedId.flatMap(images::localId);
+    // Another task may fetch it during the pause.
+    Optional<String> known = localId(images).or(() -> pause() ? localId(images) : Optional.empty());
     if (known.isPresent()) {
       return named(images, known.get(), Optional.empty());
     }
-    pause();
     Set<String> failedNodes = new LinkedHashSet<>();
     Optional<PullFailure> registryError = Optional.empty();
     while (true) {
@@ -193,13 +193,17 @@ final class ImagePull {
         case WAIT -> {
           WaitForImage wait = found.get().getWait();
           notBeforeNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(wait.getSeconds());
-          throw new TemporaryFailure(wait.getReason());
+          throw TemporaryFailure.blockedByNode(wait.getDownNodeId(), wait.getReason());
         }
         case ANSWER_NOT_SET -> {
           return pullOrUseLocal();
         }
       }
     }
+  }
+
+  private Optional<String> localId(ImageExchange images) {
+    return image.isPinned() ? images.localId(image.text()) : resolvedId.flatMap(images::localId);
   }
 
   private Optional<FindImageResponse> ask(ImageExchange images, Set<String> failedNodes, Optional<PullFailure> registryError) {
@@ -226,12 +230,14 @@ final class ImagePull {
     }
   }
 
-  /** Waits as long as the managers said, while the task shows their reason. */
-  private synchronized void pause() {
+  /** Waits as long as the managers said, while the task shows their reason. Returns whether it had to. */
+  private synchronized boolean pause() {
+    boolean waits = notBeforeNanos - System.nanoTime() > 0;
     try {
       for (long left = notBeforeNanos - System.nanoTime(); left > 0 && !cancelled; left = notBeforeNanos - System.nanoTime()) {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
+      return waits;
     } catch (InterruptedException interrupted) {
       throw new IllegalStateException("interrupted", interrupted);
     }

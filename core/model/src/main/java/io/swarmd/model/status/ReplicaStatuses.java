@@ -5,6 +5,7 @@ import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.model.defaults.SafeDefaults;
@@ -55,7 +56,13 @@ record ReplicaStatuses(ServiceSpec service, NodeFacts nodes, StatusClock clock) 
       return Optional.of(StateName.UNHEALTHY.with(Level.WARNING, error).setTaskId(task.getId())
           .setSince(task.getMeta().getCreatedAt()).setNextStep(inspect(task)));
     }
-    return Optional.of(replica.failures().isEmpty() ? starting(task) : failing(replica));
+    return Optional.of(replica.failures().isEmpty() || isBlocked(replica) ? starting(task) : failing(replica));
+  }
+
+  /** What holds up the current task says more than the end of the last one, unless that is part of a crash loop. */
+  private static boolean isBlocked(Replica replica) {
+    TaskStatus status = replica.current().getStatus();
+    return status.getState() == TaskState.PREPARING && !status.getErr().isEmpty() && !replica.failsRepeatedly();
   }
 
   private ObjectStatus.Builder failing(Replica replica) {

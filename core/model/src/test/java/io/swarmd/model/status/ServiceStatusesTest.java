@@ -15,7 +15,9 @@ import io.swarmd.model.restart.RestartHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -74,5 +76,26 @@ class ServiceStatusesTest {
         Optional.empty(), NodeFacts.of(List.of())), Optional.empty(), new StatusClock(Instant.EPOCH.plus(Duration.ofHours(1))))
         .getState()).isEqualTo(state);
     assertThat(RestartHistory.NONE.allowsRestartOf(task.build())).isEqualTo(state.equals("Failed"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"m1, Pending, bring node m1 back", "'', Starting, see the details"})
+  void whatBlocksTheCurrentTaskComesBeforeTheEndOfTheLast(String blocker, String state, String nextStep) {
+    Service.Builder service = Service.newBuilder().setId("web");
+    service.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
+    Task.Builder last = Task.newBuilder().setId("a").setSlot(1).setNodeId("m1").setDesiredState(TaskState.SHUTDOWN);
+    last.getStatusBuilder().setState(TaskState.FAILED).setErr("the node was stopped");
+    Task.Builder next = Task.newBuilder().setId("b").setSlot(1).setNodeId("m2").setDesiredState(TaskState.RUNNING);
+    next.getMetaBuilder().getCreatedAtBuilder().setSeconds(1);
+    TaskReason reason = TaskReason.other("no node has the image");
+    (blocker.isEmpty() ? reason : reason.blockedByNode(blocker)).writeTo(next.getStatusBuilder().setState(TaskState.PREPARING));
+
+    ObjectStatus status = ServiceStatuses.of(new ServiceStatuses.Input(service.build(), List.of(last.build(), next.build()),
+        Optional.empty(), Optional.empty(), new NodeFacts(Map.of("m1", "m1", "m2", "m2"), Set.of("m1"), Set.of(), Map.of())),
+        Optional.empty(), new StatusClock(Instant.EPOCH.plus(Duration.ofHours(1))));
+
+    assertThat(status.getState()).isEqualTo(state);
+    assertThat(status.getReason()).contains(reason.text());
+    assertThat(status.getNextStep()).startsWith(nextStep);
   }
 }
