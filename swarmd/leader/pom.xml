@@ -41,5 +41,10 @@
       <artifactId>control-api</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>dispatcher</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 </project>

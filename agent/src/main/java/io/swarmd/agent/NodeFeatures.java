@@ -9,6 +9,7 @@ import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.agent.usage.HostMeter;
 import io.swarmd.agent.usage.KernelFiles;
 import io.swarmd.api.NodeDescription;
+import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.OpenConnection.ToCase;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ public final class NodeFeatures {
   private volatile Optional<Path> savedLogs = Optional.empty();
   private volatile Optional<Path> measuredState = Optional.empty();
   private volatile Supplier<List<Path>> engineData = List::of;
+  private volatile Supplier<List<NetworkChange>> proxyItems = List::of;
   private volatile Watchdog watchdog = Watchdog.NONE;
   private volatile Supplier<Map<String, String>> labels = Map::of;
   private volatile Predicate<String> keptVolumes = _ -> false;
@@ -62,6 +64,16 @@ public final class NodeFeatures {
   /** Sets the listener for network updates. It must be set before the node is first described, or it misses the full state. */
   public void onNetworks(NetworkListener listener) {
     networks = Optional.of(listener);
+  }
+
+  /** Sets the source of {@link #localProxyItems}. */
+  public void readProxyItemsFrom(Supplier<List<NetworkChange>> localManager) {
+    proxyItems = localManager;
+  }
+
+  /** The routes and keys in the store of this node's manager, for a start without a quorum. Empty on a worker. */
+  public List<NetworkChange> localProxyItems() {
+    return proxyItems.get();
   }
 
   /** Has the agent keep the logs of removed tasks in a directory. Call this before the agent is created. */

@@ -1,6 +1,7 @@
 package io.swarmd.network;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -74,6 +76,7 @@ final class NetworkReconciler {
   private final Adoption adoption;
   private final DownTasks down = new DownTasks();
   private Optional<SavedNetworks> saved = Optional.empty();
+  private Supplier<List<NetworkChange>> localProxyItems = List::of;
   private final PeerMonitor peers;
   private final BusyPorts busyPorts;
   private final CompletableFuture<Void> published = new CompletableFuture<>();
@@ -152,7 +155,8 @@ final class NetworkReconciler {
     }
   }
 
-  void saveIn(SavedNetworks file) {
+  void saveIn(SavedNetworks file, Supplier<List<NetworkChange>> proxyItems) {
+    localProxyItems = proxyItems;
     saved = Optional.of(file);
   }
 
@@ -168,7 +172,9 @@ final class NetworkReconciler {
       log.info("no manager responds, using the saved network state");
       configure(snapshot.node());
       down.addStopped(snapshot.state(), node.getId(), id -> tasks.get(id).isPresent() || adoption.isMissing(id));
-      receive(snapshot.state());
+      ClusterNetworks known = snapshot.state();
+      receive(known.proxy().config().isPresent() ? known
+          : known.after(NetworksMessage.newBuilder().setVersion(known.version()).addAllChanges(localProxyItems.get()).build()));
       // At once, because tasks start next.
       write();
     });

@@ -11,6 +11,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.CarriedNetwork;
+import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
@@ -226,7 +227,12 @@ public final class NodeNetworks implements TaskNetworks {
 
   /** Keeps the managers' state in a file, for {@link #restore}. */
   public void saveIn(Path file) {
-    loop.execute(() -> reconciler.saveIn(new SavedNetworks(file, loop)));
+    saveIn(file, List::of);
+  }
+
+  /** @param proxyItems supplies the routes that the file omits because of their keys */
+  public void saveIn(Path file, Supplier<List<NetworkChange>> proxyItems) {
+    loop.execute(() -> reconciler.saveIn(new SavedNetworks(file, loop), proxyItems));
   }
 
   @Override

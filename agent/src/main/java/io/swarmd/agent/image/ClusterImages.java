@@ -3,6 +3,7 @@ package io.swarmd.agent.image;
 import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
+import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.NodeImages;
 import io.swarmd.api.v1.ReadImageRequest;
 import java.io.IOException;
@@ -32,6 +33,9 @@ public interface ClusterImages {
    * @throws IllegalStateException if the image is not found
    */
   Optional<FindImageResponse> find(FindImageRequest request);
+
+  /** Announces reads from a source that did not come from {@link #find}. */
+  default void addSource(ImageSource source) {}
 
   /** Reads a part of an image from another node. The stream ends early when that node fails. The caller closes it. */
   InputStream read(ReadImageRequest request) throws IOException;

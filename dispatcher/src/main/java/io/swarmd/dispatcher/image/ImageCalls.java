@@ -11,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface ImageCalls {
 
+  /** For managers that cannot call nodes. */
+  ImageCalls NONE = (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("this node has no images"));
+
   /** Returns the response type that the call specifies. Fails with a gRPC status if the node is unreachable or rejects it. */
   CompletableFuture<ByteString> send(String nodeId, ImageCall call, Duration timeout);
 

@@ -1,5 +1,6 @@
 package io.swarmd.dispatcher.network;
 
+import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.dispatcher.stream.OpenStream;
 import io.swarmd.dispatcher.stream.Outlet;
@@ -9,8 +10,10 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
+import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Subscription;
@@ -75,6 +78,17 @@ public final class NetworkFeed {
       }
     });
     return handle;
+  }
+
+  /** The routes and keys for this manager's own proxy while there is no leader. Empty if the node has no proxy. */
+  public List<NetworkChange> lastKnownProxyItems(String nodeId) {
+    StoreView view = store.view();
+    if (view.find(Index.TASK_BY_NODE, nodeId).stream().noneMatch(RouteProxy::is)) {
+      return List.of();
+    }
+    Topics topics = new Topics();
+    new ProxyItems(topics).replace(view);
+    return List.copyOf(topics.proxy().items().all());
   }
 
   private TopicUpdater topicUpdater() {

@@ -3,14 +3,17 @@ package io.swarmd.scheduler.waiting;
 import com.google.protobuf.Message;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec.Availability;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.MovedTask;
 import io.swarmd.api.v1.PreviewDrainResponse;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.loss.AtMostOne;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.route.RouteProxy;
+import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.Scheduler;
@@ -66,16 +69,47 @@ public final class DrainPreview {
     return preview.build();
   }
 
-  private static void decide(StoreState swarm, Collection<Task> replaced, PreviewDrainResponse.Builder preview) {
-    Map<String, Task> placed = new LinkedHashMap<>();
+  /**
+   * The replacements of a node's tasks if it failed, by the ids of these. One that has to wait has no node, but an error. Tasks
+   * that would not be replaced are absent.
+   */
+  public static Map<String, Task> afterFailure(StoreView view, Node node) {
+    Map<String, Task> replaced = new LinkedHashMap<>();
+    view.find(Index.TASK_BY_NODE, node.getId()).stream()
+        .filter(task -> !TaskStates.terminal(task) && TaskStates.wanted(task) && isReplaced(task, view))
+        .filter(task -> !waitsForLostNode(task, node, view)).forEach(task -> replaced.put(task.getId(), waiting(task)));
+    if (!replaced.isEmpty()) {
+      Node down = node.toBuilder().setStatus(node.getStatus().toBuilder().setState(NodeStatus.State.DOWN)).build();
+      schedule(with(view, Stream.concat(Stream.of(down), replaced.values().stream()))).forEach(replaced::replace);
+    }
+    return replaced;
+  }
+
+  private static boolean waitsForLostNode(Task task, Node node, StoreView view) {
+    return switch (NodeLoss.of(view.get(Table.SERVICE, task.getServiceId()).orElseThrow().getSpec().getAnnotations())) {
+      case REPLACE -> false;
+      case WAIT -> true;
+      case AT_MOST_ONE -> !AtMostOne.isStoppedBy(node, task);
+    };
+  }
+
+  /** Returns the tasks that the scheduler changes, by id. */
+  private static Map<String, Task> schedule(StoreState swarm) {
+    Map<String, Task> decided = new LinkedHashMap<>();
     // A new scheduler knows of no recent failures, so any time will do.
     for (Unit unit : new Scheduler().start(swarm, Instant.EPOCH)) {
       for (Unit.Write write : unit.writes()) {
-        if (write instanceof Unit.Update<?> update && update.object() instanceof Task task && !task.getNodeId().isEmpty()) {
-          placed.put(task.getId(), task);
+        if (write instanceof Unit.Update<?> update && update.object() instanceof Task task) {
+          decided.put(task.getId(), task);
         }
       }
     }
+    return decided;
+  }
+
+  private static void decide(StoreState swarm, Collection<Task> replaced, PreviewDrainResponse.Builder preview) {
+    Map<String, Task> placed = schedule(swarm);
+    placed.values().removeIf(task -> task.getNodeId().isEmpty());
     WaitingReasons reasons = new WaitingReasons(swarm.with(placed.values().toArray(Message[]::new)));
     for (Task task : replaced) {
       Task decided = placed.get(task.getId());
@@ -107,6 +141,9 @@ public final class DrainPreview {
   }
 
   private static StoreState with(StoreView view, Stream<Message> changed) {
+    if (view instanceof StoreState state) {
+      return state.with(changed.toArray(Message[]::new));
+    }
     List<Message> objects = new ArrayList<>();
     RELEVANT_TABLES.forEach(table -> objects.addAll(view.all(table)));
     return StoreState.load(view.version(), objects).with(changed.toArray(Message[]::new));

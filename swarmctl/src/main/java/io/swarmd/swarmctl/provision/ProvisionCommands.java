@@ -8,6 +8,7 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.connection.SshTarget;
+import io.swarmd.swarmctl.status.LossReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,6 +110,7 @@ public final class ProvisionCommands {
       if (isApproved(plan, "Swarm: " + swarm.id() + ", at " + swarm.joinAddress(), machines)) {
         new Setup(machines, plan, AddressPools.DEFAULT, in).apply();
         in.out().println(targets.size() == 1 ? "The node is ready." : "The nodes are ready.");
+        LossReport.printForSwarm(in);
       }
     }
   }

@@ -28,8 +28,10 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
 import io.swarmd.swarmctl.service.LeaderRelease;
+import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.service.progress.StackProgress;
+import io.swarmd.swarmctl.status.LossReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,6 +177,9 @@ final class StackDeployment {
     writer.removeUnusedFiles(response.getNeededFilesList());
     new RevisionProgress(in, project.name(), response).follow(() -> wanted.services.keySet().stream()
         .filter(stored.services::containsKey).map(stored.services::get).toList());
+    if (Progress.isWanted(in) && !in.on(StackCommands.QUIET.name())) {
+      LossReport.printForStack(in, project.name());
+    }
   }
 
   private void writeServices(StackWriter writer, DeployPreview preview) {

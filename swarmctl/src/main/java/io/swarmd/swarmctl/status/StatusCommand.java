@@ -32,7 +32,7 @@ public final class StatusCommand {
     if (in.given(FORMAT.name()) && !FORMAT.values().contains(in.text(FORMAT.name()))) {
       throw FORMAT.refusal(in.text(FORMAT.name()), "must be table or json");
     }
-    ListStatusesResponse response = ManagerStatuses.list(in, ListStatusesRequest.newBuilder());
+    ListStatusesResponse response = ManagerStatuses.list(in, ListStatusesRequest.newBuilder().setWithForecast(true));
     // A stack only repeats the problems of its parts.
     List<ObjectStatus> all =
         response.getStatusesList().stream().filter(status -> !status.getKind().equals(StatusRules.STACK)).toList();
@@ -44,6 +44,11 @@ public final class StatusCommand {
       problems.stream().collect(Collectors.groupingBy(StatusCommand::groupKey, LinkedHashMap::new, Collectors.toList()))
           .values().forEach(group -> print(in, group));
       in.out().println(complete ? summary(problems.size(), all) : "Incomplete: " + response.getIncomplete());
+      List<String> losses = LossReport.lines(response.getForecast(), _ -> true);
+      if (!losses.isEmpty()) {
+        in.out().println();
+        losses.forEach(in.out()::println);
+      }
     }
     if (!problems.isEmpty() || !complete) {
       throw new CommandExit(1);

@@ -1,10 +1,12 @@
 package io.swarmd.alerts;
 
+import io.swarmd.api.v1.LossForecast;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.leader.StatusSource;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.status.StatusClock;
 import io.swarmd.model.status.StatusList;
 import io.swarmd.model.status.StatusRules;
@@ -13,6 +15,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageCopies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,10 +31,19 @@ public final class StatusBoard {
 
   private final List<ManagerFeature> features;
   private final ServiceStatusCache services = new ServiceStatusCache();
+  private final ImageCopies images;
+  /** A forecast takes longer than statuses, and must not hold them up. */
+  private final Object forecastLock = new Object();
+  private NodeFailures failures;
   private FeatureStatuses forAdmins = new FeatureStatuses(-1, Instant.EPOCH, List.of());
 
   public StatusBoard(List<ManagerFeature> features) {
+    this(features, new ImageCopies());
+  }
+
+  public StatusBoard(List<ManagerFeature> features, ImageCopies images) {
     this.features = features;
+    this.images = images;
   }
 
   List<ManagerFeature> features() {
@@ -52,6 +64,21 @@ public final class StatusBoard {
         view.all(Table.NODE).stream().map(node -> SwarmStatuses.ofNode(node, visible, clock)),
         visible.all(Table.VOLUME).stream().map(volume -> SwarmStatuses.ofVolume(volume, view)),
         SwarmStatuses.betweenNodes(view, visible, managers)).flatMap(statuses -> statuses));
+  }
+
+  /**
+   * What the failure of each node would cost. Only the leader knows enough.
+   *
+   * @param stack empty for the whole swarm
+   */
+  public LossForecast forecast(StoreView view, Rights rights, List<ManagerGroup.Member> managers, String stack, Instant now) {
+    synchronized (forecastLock) {
+      if (failures == null || !failures.isUsableFor(view, now)) {
+        failures = new NodeFailures(view, now);
+      }
+      return UnreadableRecordException.skipping(() -> new LossForecaster(failures, images, managers, rights, stack).forecast())
+          .orElse(LossForecast.newBuilder().setNote("unknown, as a record is unreadable").build());
+    }
   }
 
   private Stream<ObjectStatus> visibleServices(StoreView view, Rights rights, Instant now) {

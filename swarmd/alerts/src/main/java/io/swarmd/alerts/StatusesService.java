@@ -68,10 +68,16 @@ final class StatusesService extends StatusesGrpc.StatusesImplBase {
         leads ? manager.managers().members() : List.of(), manager.environment().now()).stream();
     ListStatusesResponse.Builder response = ListStatusesResponse.newBuilder();
     if (!upToDate) {
-      statuses = Stream.concat(lostQuorum(view), statuses.map(StatusesService::unconfirmed));
+      List<ObjectStatus> known = statuses.map(StatusesService::unconfirmed).toList();
+      statuses = lostQuorum(view).findFirst()
+          .map(quorum -> SwarmStatuses.withLostQuorum(quorum, known, view, manager.managers().members()))
+          .orElseGet(known::stream);
       response.setIncomplete("no leader responds, so this is the last state that this manager knows");
     } else if (!leads) {
       response.setIncomplete("routes and managers are not checked: the leader " + whyNotAsked(view));
+    } else if (request.getWithForecast()) {
+      response.setForecast(board.forecast(view, policy.rightsOf(user, view), manager.managers().members(), request.getStack(),
+          manager.environment().now()));
     }
     return response.addAllStatuses(statuses.filter(status -> isSelected(status, request)).toList()).build();
   }

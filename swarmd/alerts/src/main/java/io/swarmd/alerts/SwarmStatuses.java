@@ -1,6 +1,7 @@
 package io.swarmd.alerts;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.Task;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
@@ -22,10 +23,13 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.route.RouteTable;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -73,14 +77,38 @@ final class SwarmStatuses {
 
   /** A manager cannot tell whether the others are down or have a leader without it. */
   static ObjectStatus withoutLeader(String nodeId, StoreView view, List<ManagerGroup.Member> managers) {
-    String unreachable = managers.stream().filter(member -> !member.reachable()).map(member -> name(member.nodeId(), view))
-        .sorted().collect(Collectors.joining(", "));
+    String unreachable = managers.stream().filter(member -> !member.reachable())
+        .map(member -> name(member.nodeId(), view) + " (" + member.address() + ")").sorted().collect(Collectors.joining(", "));
     String reason = "quorum is lost, or this manager is cut off; " + (managers.size() / 2 + 1) + " of " + managers.size()
         + " managers are needed" + (unreachable.isEmpty() ? "" : ", and it cannot reach " + unreachable);
     ObjectStatus.Builder status = StateName.NO_LEADER.with(Level.CRITICAL, reason).setKind(ProblemRules.QUORUM)
         .setId(ProblemRules.QUORUM + " " + nodeId).setName(name(nodeId, view))
         .setNextStep(NextStep.RESTORE_QUORUM.text());
     return status.addAlerts(StatusRules.alert(status, "has no leader: " + reason).setGrave(true)).build();
+  }
+
+  /** Lists the lost quorum, then the services and routes that ran only on unreachable managers, then the other statuses. */
+  static Stream<ObjectStatus> withLostQuorum(ObjectStatus quorum, List<ObjectStatus> lastKnown, StoreView view,
+      List<ManagerGroup.Member> managers) {
+    Set<String> unreachable = managers.stream().filter(member -> !member.reachable()).map(ManagerGroup.Member::nodeId)
+        .collect(Collectors.toSet());
+    boolean lacksProxy = RouteTable.proxy(view).filter(proxy -> runsOnlyOn(unreachable, proxy.getId(), view)).isPresent();
+    Map<Boolean, List<ObjectStatus>> affected = lastKnown.stream().collect(Collectors.partitioningBy(status ->
+        !StatusRules.isProblem(status) && !status.getServiceId().isEmpty()
+            && (runsOnlyOn(unreachable, status.getServiceId(), view)
+                || (lacksProxy && status.getKind().equals(StatusRules.ROUTE)))));
+    String cause = affected.get(true).isEmpty() ? "" : quorum.getId();
+    ObjectStatus down = StateName.UNREACHABLE.with(Level.CRITICAL, "it was served only by managers that are unreachable")
+        .setCause(cause).setNextStep(quorum.getNextStep()).build();
+    return Stream.of(Stream.of(quorum.toBuilder().setCause(cause).build()),
+        affected.get(true).stream().map(status -> status.toBuilder().clearSince().mergeFrom(down).build()),
+        affected.get(false).stream()).flatMap(statuses -> statuses);
+  }
+
+  private static boolean runsOnlyOn(Set<String> nodeIds, String serviceId, StoreView view) {
+    List<String> used =
+        view.find(Index.TASK_BY_SERVICE, serviceId).stream().filter(NodeFailures::serves).map(Task::getNodeId).toList();
+    return !used.isEmpty() && nodeIds.containsAll(used);
   }
 
   static ObjectStatus ofNode(Node node, StoreView visible, StatusClock clock) {

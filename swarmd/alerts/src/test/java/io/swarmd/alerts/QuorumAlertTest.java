@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QuorumAlertTest {
 
   private static final String PROBLEM = "Problem: manager m1: has no leader: quorum is lost, or this manager is cut off; "
-      + "2 of 2 managers are needed, and it cannot reach m2";
+      + "2 of 2 managers are needed, and it cannot reach m2 (10.0.0.2:4242)";
   private static final String RESOLVED = "Resolved: manager m1 has a leader again";
 
   private final GivenGroup managers =

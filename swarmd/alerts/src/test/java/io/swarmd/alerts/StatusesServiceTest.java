@@ -3,23 +3,36 @@ package io.swarmd.alerts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ListStatusesRequest;
 import io.swarmd.api.v1.ListStatusesResponse;
+import io.swarmd.api.v1.LossForecast;
+import io.swarmd.api.v1.NodeLoss;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.StatusesGrpc;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.ControlFixture;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.service.Stack;
+import io.swarmd.store.state.StoreState;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -86,5 +99,26 @@ class StatusesServiceTest {
     ObjectStatus first = cache.all(control.store.view(), control.environment.now()).getFirst();
     addUnhealthy("shop");
     assertThat(cache.all(control.store.view(), control.environment.now())).hasSize(2).first().isSameAs(first);
+  }
+
+  @Test
+  void forecastOfALargeSwarmCoversTheMostExposedNodes() {
+    List<Message> objects = new ArrayList<>();
+    Stream.of("wide", "single")
+        .forEach(id -> objects.add(Service.newBuilder().setId(id).setSpec(ControlFixture.spec(id)).build()));
+    for (int number = 0; number < 1000; number++) {
+      String id = "n" + number;
+      objects.add(Node.newBuilder().setId(id).setStatus(NodeStatus.newBuilder().setState(NodeStatus.State.READY))
+          .setDescription(NodeDescription.newBuilder().setHostname(id)).build());
+      objects.add(Task.newBuilder().setId(id).setNodeId(id).setServiceId(number == 700 ? "single" : "wide")
+          .setDesiredState(TaskState.RUNNING).setStatus(TaskStatus.newBuilder().setState(TaskState.RUNNING))
+          .setSlot(number + 1L).setSpec(TaskSpec.newBuilder().setRestart(RestartPolicy.newBuilder()
+              .setCondition(RestartPolicy.RestartCondition.ANY))).build());
+    }
+
+    LossForecast forecast = board.forecast(StoreState.load(1, objects), Rights.EVERYTHING, List.of(), "", Instant.EPOCH);
+
+    assertThat(forecast.getNodesList()).map(NodeLoss::getNodeId).containsExactly("n700");
+    assertThat(forecast.getUncheckedNodes()).isEqualTo(980);
   }
 }

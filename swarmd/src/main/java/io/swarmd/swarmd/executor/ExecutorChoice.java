@@ -151,7 +151,7 @@ public enum ExecutorChoice {
   private static TaskExecutor networked(TaskExecutor executor, TaskNetworks networks, Path stateDirectory,
       NodeFeatures features) {
     if (networks instanceof NodeNetworks real) {
-      real.saveIn(Networks.savedState(stateDirectory));
+      real.saveIn(Networks.savedState(stateDirectory), features::localProxyItems);
     }
     NetworkedExecutor networked = new NetworkedExecutor(
         networks instanceof NodeNetworks real ? new ProxyExecutor(executor, real, proxies(stateDirectory)) : executor, networks);

@@ -11,6 +11,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
+import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.backups.BackupsFeature;
 import io.swarmd.ca.issuance.SelfIssuance;
@@ -154,7 +155,7 @@ public final class Manager implements AutoCloseable {
       VolumeNodes volumeNodes = new NodeVolumeCalls(connections.rpc)::query;
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
           settings.self(), backups, volumeNodes, new NodeTaskProbes(connections.rpc, store::view), connections.lookup,
-          Optional.of(backups.keeperIn(settings.directory().path())::keep),
+          ImageCalls.over(connections.rpc), Optional.of(backups.keeperIn(settings.directory().path())::keep),
           SwarmHistory.Storage.of(new DiskFiles(ManagerData.in(settings.directory()).history()), links)));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(volumeNodes);
@@ -264,6 +265,10 @@ public final class Manager implements AutoCloseable {
   boolean hasRecentLeader() {
     return raft.group().leaderlessSinceNanos()
         .map(since -> environment.monotonicNanos() - since < ISOLATION_TIMEOUT.toNanos()).orElse(true);
+  }
+
+  List<NetworkChange> proxyItems(String nodeId) {
+    return parts.networks().lastKnownProxyItems(nodeId);
   }
 
   Optional<ManagerCondition> condition() {

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.agent.exec.MachineDescription;
 import io.swarmd.api.HealthCheckRequest;
 import io.swarmd.api.HealthGrpc;
+import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.ca.bootstrap.ClusterSettings;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.identity.IdentityException;
@@ -111,6 +112,11 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
   }
 
   private record Launched(Manager manager, CompletableFuture<?> joined, AdvertisedAddress address) implements RunningManager {
+
+    @Override
+    public List<NetworkChange> proxyItems(String nodeId) {
+      return manager.proxyItems(nodeId);
+    }
 
     @Override
     public boolean hasRecentLeader() {

@@ -30,6 +30,7 @@ import io.swarmd.controlapi.service.StackMountsService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.DispatcherSettings;
+import io.swarmd.dispatcher.image.ImageCalls;
 import io.swarmd.dispatcher.logs.LogBroker;
 import io.swarmd.dispatcher.logs.LogBrokerService;
 import io.swarmd.dispatcher.logs.LogLimits;
@@ -48,6 +49,7 @@ import io.swarmd.identity.external.CfsslAuthorities;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.identity.transport.NodeChannels;
+import io.swarmd.leader.ImageCopiesFeature;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.leader.StatusSource;
@@ -73,8 +75,8 @@ import io.swarmd.scheduler.waiting.WaitingService;
 import io.swarmd.stacks.StacksFeature;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageCopies;
 import io.swarmd.store.image.ImageLookup;
-import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.route.ProxyReports;
 import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.store.stack.TaskProbes;
@@ -135,7 +137,7 @@ final class ManagerParts implements AutoCloseable {
   private final StatusSource statuses;
   private final SwarmHistory history;
   private final ImageLookup images;
-  private final SoleImages soleImages = SoleImages.NONE;
+  private final ImageCopies soleImages = new ImageCopies();
   private final WaitingService waiting;
   private final DeployActivity deploys = new DeployActivity();
 
@@ -148,7 +150,8 @@ final class ManagerParts implements AutoCloseable {
    */
   ManagerParts(Environment environment, Environment longLived, Metrics metrics, Store store, ManagerGroup group,
       Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, VolumeNodes volumeNodes,
-      TaskProbes probes, ImageLookup images, Optional<BackupService.Keeper> keeper, SwarmHistory.Storage historyStorage) {
+      TaskProbes probes, ImageLookup images, ImageCalls imageCalls, Optional<BackupService.Keeper> keeper,
+      SwarmHistory.Storage historyStorage) {
     this.environment = environment;
     this.longLived = longLived;
     this.metrics = metrics;
@@ -175,10 +178,10 @@ final class ManagerParts implements AutoCloseable {
     this.waiting = new WaitingService(store, workers, RouteHealth::advice);
     StacksFeature stacks =
         new StacksFeature(store, deploys, images, probes, usage.requests(), waiting::advice, this::recordAuthor);
-    StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks, new SessionsFeature(dispatcher)));
+    StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks, new SessionsFeature(dispatcher)), soleImages);
     this.statuses = board.source(environment, store, group);
-    this.features = List.of(routes, backups, homes, stacks, new EvacuationsFeature(soleImages),
-        new AlertsFeature(new HttpWebhook(workers), board));
+    this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board),
+        new ImageCopiesFeature(imageCalls, new SecureRandom(), soleImages), new EvacuationsFeature(soleImages));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
     this.history = new SwarmHistory(new ManagerContext(longLived, store, group, workers), self.identity().current().nodeId(),

@@ -2,6 +2,7 @@ package io.swarmd.swarmd.manager;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.tls.NodeIdentity;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -125,6 +127,11 @@ public final class ManagerSupervisor implements AutoCloseable {
   /** A channel to the node's own manager while that can serve the node. */
   public Optional<Channel> channel() {
     return serving().map(Running::channel);
+  }
+
+  /** The routes and keys that the node's own manager has stored for its proxy. They need no leader. */
+  public List<NetworkChange> proxyItems() {
+    return member().map(now -> now.manager().proxyItems(identity.current().nodeId())).orElse(List.of());
   }
 
   /** The control socket of the node's own manager while that can serve the node. */

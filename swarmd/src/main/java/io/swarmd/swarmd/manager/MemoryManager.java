@@ -13,6 +13,7 @@ import io.swarmd.controlapi.forward.LeaderProxy;
 import io.swarmd.controlapi.forward.Port;
 import io.swarmd.controlapi.health.HealthService;
 import io.swarmd.controlapi.home.VolumeNodes;
+import io.swarmd.dispatcher.image.ImageCalls;
 import io.swarmd.dispatcher.secret.SecretProvider;
 import io.swarmd.history.SwarmHistory;
 import io.swarmd.history.segment.MemoryFiles;
@@ -84,7 +85,8 @@ public final class MemoryManager implements AutoCloseable {
       parts = undo.keep(new ManagerParts(environment, loops, Metrics.NONE, store, connections.group(), store::readBarrier,
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), BackupsFeature.withoutStorage(), VolumeNodes.NONE,
-          TaskProbes.NONE, ImageLookup.NONE, Optional.empty(), SwarmHistory.Storage.of(new MemoryFiles(), connections.others())));
+          TaskProbes.NONE, ImageLookup.NONE, ImageCalls.NONE, Optional.empty(),
+          SwarmHistory.Storage.of(new MemoryFiles(), connections.others())));
       List<Leadership.Part> leading = new ArrayList<>(
           parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {

@@ -1,8 +1,10 @@
 package io.swarmd.swarmd.manager;
 
+import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -27,6 +29,11 @@ interface RunningManager extends AutoCloseable {
 
   /** Whether it has a leader, or lost one so recently that a new one is to be expected. */
   boolean hasRecentLeader();
+
+  /** What its store has for the proxy of a node, also without a leader. */
+  default List<NetworkChange> proxyItems(String nodeId) {
+    return List.of();
+  }
 
   /** Its current view of the cluster. */
   ManagerState state();

@@ -159,6 +159,7 @@ public final class Node implements AutoCloseable {
     CompletableFuture<Void> managing = manager.begin(!known || data.holdsMember() || managers.all().isEmpty());
     networks = new Networks(environment, options.dataPath(), options.tunnel, managers, Optional.of(identity), directory.path());
     features = new NodeFeatures(ManagerConnections.of(manager::channel, managers, identity));
+    features.readProxyItemsFrom(manager::proxyItems);
     standby.ifPresent(StandbyDriver::close);
     executor = resources.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()
         : choice.open(directory.path(), engine, identity.current().nodeId(), networks, features));

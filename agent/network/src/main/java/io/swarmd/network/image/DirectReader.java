@@ -51,7 +51,7 @@ final class DirectReader implements ClusterImages {
   @Override
   public Optional<FindImageResponse> find(FindImageRequest request) {
     Optional<FindImageResponse> found = throughManagers.find(request);
-    found.map(FindImageResponse::getSource).filter(source -> !source.getAddress().isEmpty()).ifPresent(this::remember);
+    found.map(FindImageResponse::getSource).ifPresent(this::addSource);
     return found;
   }
 
@@ -60,7 +60,11 @@ final class DirectReader implements ClusterImages {
     return throughManagers.selectNeeded(images);
   }
 
-  private void remember(ImageSource source) {
+  @Override
+  public void addSource(ImageSource source) {
+    if (source.getAddress().isEmpty()) {
+      return;
+    }
     synchronized (sources) {
       sources.put(source.getPermit(), source.toBuilder().clearImage().build());
     }

@@ -66,6 +66,18 @@ public final class MountedVolumes {
   }
 
   public static DrainPlan drainPlan(Node node, StoreView view) {
+    return new DrainPlan(node, pinnedOrMounted(node, view),
+        user -> Sticky.of(view.get(Table.SERVICE, user.getServiceId()).orElseThrow().getSpec()));
+  }
+
+  /** The volumes and directories whose data would be lost with the node. */
+  public static List<LocalVolume> dataOn(Node node, StoreView view) {
+    return pinnedOrMounted(node, view).stream()
+        .filter(volume -> volume.getHasHome() ? volume.getNodeId().equals(node.getId()) : isWritten(volume.getName(), view))
+        .toList();
+  }
+
+  private static List<LocalVolume> pinnedOrMounted(Node node, StoreView view) {
     List<Task> tasks = view.find(Index.TASK_BY_NODE, node.getId()).stream()
         .filter(task -> !Homes.mountedBy(task).isEmpty() && isLatest(task, view)).toList();
     Stream<String> pinned = view.find(Index.HOME_BY_NODE, node.getId()).stream()
@@ -74,14 +86,12 @@ public final class MountedVolumes {
         tasks.stream().flatMap(task -> Homes.mountedBy(task).stream())
             .filter(name -> !VolumeNames.isDirectory(name) || isWritten(name, view));
     Set<String> servicesHere = tasks.stream().map(Task::getServiceId).collect(Collectors.toSet());
-    return new DrainPlan(node,
-        Stream.concat(pinned, mounted).distinct().sorted().map(name -> describe(name, node, servicesHere, view)).toList(),
-        user -> Sticky.of(view.get(Table.SERVICE, user.getServiceId()).orElseThrow().getSpec()));
+    return Stream.concat(pinned, mounted).distinct().sorted().map(name -> describe(name, node, servicesHere, view)).toList();
   }
 
-  private static boolean isWritten(String directory, StoreView view) {
-    return users(directory, view).stream().map(Service::getSpec).anyMatch(spec -> VolumeWriter.mounts(spec).stream()
-        .anyMatch(mount -> VolumeNames.holdsData(mount, spec) && VolumeNames.mounted(mount, spec).contains(directory)));
+  private static boolean isWritten(String name, StoreView view) {
+    return users(name, view).stream().map(Service::getSpec).anyMatch(spec -> VolumeWriter.mounts(spec).stream()
+        .anyMatch(mount -> VolumeNames.holdsData(mount, spec) && VolumeNames.mounted(mount, spec).contains(name)));
   }
 
   /** A stopped service has its data where its last task ran. */

@@ -93,7 +93,8 @@ public class Cluster implements Managers {
     this.network = new Network(environment);
     this.acme = new SimulatedAcme(environment);
     this.group = new SimulatedGroup(environment, managerCount, faults);
-    this.images = new SimulatedImages(environment, network);
+    this.images = new SimulatedImages(environment, network,
+        id -> workers.stream().anyMatch(worker -> worker.nodeId().equals(id) && worker.isRunning()));
     this.backups = new SimulatedBackups(environment, network);
     this.volumeCalls = new VolumeCalls(environment, network, managers, workers);
     this.disks = new Disks(environment, observer, this::isMember);
@@ -101,7 +102,7 @@ public class Cluster implements Managers {
       Members members = new Members(i + 1, this::members, () -> ledUntil, raftId -> handOver.test((int) raftId - 1));
       String place = SimulatedManager.place(i);
       managers.add(new SimulatedManager(
-          environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images.from(place),
+          environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images,
           () -> backups.from(place), volumeCalls.from(place), observer));
     }
   }
@@ -141,6 +142,7 @@ public class Cluster implements Managers {
     SimulatedWorker worker = new SimulatedWorker(environment, nodeId, machines.describe(nodeId),
         new SimulatedConnections(environment, network, this, nodeId), disks.on(nodeId), observer);
     worker.machine().data().setRemoteReader(volumeCalls::read);
+    worker.machine().fetchImagesBy(task -> images.fetch(nodeId, task));
     workers.add(worker);
     return worker;
   }

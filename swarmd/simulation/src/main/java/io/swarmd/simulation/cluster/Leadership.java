@@ -13,22 +13,23 @@ import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.identity.external.ExternalAuthorities;
+import io.swarmd.leader.ImageCopiesFeature;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.StatusSource;
 import io.swarmd.leader.evacuation.EvacuationsFeature;
 import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SharedLoop;
-import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.routes.RoutesFeature;
 import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.simulation.certificate.SimulatedIssuer;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
+import io.swarmd.simulation.storage.SimulatedImages;
 import io.swarmd.stacks.StacksFeature;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.store.image.SoleImages;
+import io.swarmd.store.image.ImageCopies;
 import io.swarmd.volumes.DriverControllers;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -45,13 +46,14 @@ final class Leadership {
   private final String nodeId;
   private final Observer observer;
   private final List<LeaderLoop> loops;
+  private final ImageCopies imageCopies = new ImageCopies();
   private final StatusSource statuses;
   private final Deque<Runnable> stops = new ArrayDeque<>();
   private Optional<Long> term = Optional.empty();
   private Optional<Dispatcher> dispatcher = Optional.empty();
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
-      HostAuthorities hosts, ImagesOnNodes images, BackupKeepers keepers,
+      HostAuthorities hosts, SimulatedImages images, BackupKeepers keepers,
       BackupNodes volumes, VolumeNodes volumeNodes, UsageTracker usage, StacksFeature stacks, Observer observer) {
     this.environment = environment;
     this.store = store;
@@ -62,14 +64,14 @@ final class Leadership {
     RoutesFeature routes = new RoutesFeature(hosts, usage.proxies());
     BackupsFeature backups = new BackupsFeature(volumes, keepers, Optional.empty(), secrets);
     HomesFeature homes = new HomesFeature(volumeNodes);
-    StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks));
+    StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks), imageCopies);
     this.statuses = board.source(environment, store, group);
     this.loops = LeaderLoop.all(environment, new SharedLoop(environment, "loops"), group, new LeaderLoop.Settings(
         secrets, NetworkKeyRotation.PERIOD, SimulatedIssuer::of,
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
-        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images, stacks.activity()),
-        List.of(routes, backups, homes, stacks, new EvacuationsFeature(SoleImages.NONE),
-            new AlertsFeature(observer::webhookIsCalled, board)));
+        drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images.from(nodeId), stacks.activity()),
+        List.of(routes, backups, homes, stacks, new AlertsFeature(observer::webhookIsCalled, board),
+            new ImageCopiesFeature(images::call, secrets, imageCopies), new EvacuationsFeature(imageCopies)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 
@@ -78,6 +80,10 @@ final class Leadership {
     observer.commandRuns(taskId, job);
     int code = command.getWordsList().contains("false") ? 1 : 0;
     return CompletableFuture.completedFuture(CommandEnd.newBuilder().setExitCode(code).build());
+  }
+
+  ImageCopies imageCopies() {
+    return imageCopies;
   }
 
   StatusSource statuses() {

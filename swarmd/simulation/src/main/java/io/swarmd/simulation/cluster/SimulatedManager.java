@@ -22,15 +22,16 @@ import io.swarmd.history.SwarmHistory;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
-import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.restic.Restic;
 import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.simulation.machine.ProcessEnvironment;
 import io.swarmd.simulation.observe.Observer;
+import io.swarmd.simulation.storage.SimulatedImages;
 import io.swarmd.stacks.StacksFeature;
 import io.swarmd.stacks.StacksService;
 import io.swarmd.store.Store;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageCopies;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.simulated.SimulatedGroup;
@@ -57,7 +58,7 @@ public final class SimulatedManager {
   private final ManagerGroup members;
   private final DriverControllers drivers;
   private final HostAuthorities hosts;
-  private final ImagesOnNodes images;
+  private final SimulatedImages images;
   private final Supplier<BackupKeepers> keepers;
   private final VolumeNodes volumeNodes;
   private final Observer observer;
@@ -73,7 +74,7 @@ public final class SimulatedManager {
       StacksFeature stacks) {}
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
-      DriverControllers drivers, HostAuthorities hosts, ImagesOnNodes images, Supplier<BackupKeepers> keepers,
+      DriverControllers drivers, HostAuthorities hosts, SimulatedImages images, Supplier<BackupKeepers> keepers,
       VolumeNodes volumeNodes, Observer observer) {
     this.machine = machine;
     this.group = group;
@@ -154,6 +155,10 @@ public final class SimulatedManager {
   public Optional<StacksService> stacks() {
     return running.map(now ->
         now.stacks().service(new ManagerContext(now.process(), now.stacks().store(), members, Runnable::run)));
+  }
+
+  public Optional<ImageCopies> imageCopies() {
+    return running.map(now -> now.leadership().imageCopies());
   }
 
   public Optional<StacksFeature> stacksFeature() {

@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -47,6 +48,7 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   private final Observer observer;
   private final MachineDisks disks;
   private final SlotData data;
+  private Predicate<Task> fetchImage = _ -> true;
   private NodeDescription description;
   private final TreeMap<String, SimulatedTask> tasks = new TreeMap<>();
   private final Map<String, Timer> watchdogs = new HashMap<>();
@@ -273,5 +275,14 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
     observer.agentStarted(nodeId);
     data.agentStarted();
     tasks.values().stream().filter(task -> !knownTaskIds.contains(task.id())).toList().forEach(SimulatedTask::remove);
+  }
+
+  /** @param fetch returns false while the task's image is unavailable */
+  public void fetchImagesBy(Predicate<Task> fetch) {
+    fetchImage = fetch;
+  }
+
+  boolean fetchImage(Task task) {
+    return fetchImage.test(task);
   }
 }

@@ -94,6 +94,9 @@ public final class SimulatedTask implements TaskController {
     if (machine.chance(machine.behavior().failTransiently())) {
       return CompletableFuture.failedFuture(new TemporaryFailure("the registry does not answer"));
     }
+    if (!machine.fetchImage(task)) {
+      return CompletableFuture.failedFuture(new TemporaryFailure("no node has the image"));
+    }
     if (preparing.isEmpty()) {
       CompletableFuture<Void> prepared = new CompletableFuture<>();
       preparing = Optional.of(prepared);

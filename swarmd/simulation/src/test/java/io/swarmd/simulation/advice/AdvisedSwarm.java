@@ -178,7 +178,8 @@ abstract class AdvisedSwarm {
 
   private StatusBoard board() {
     return new StatusBoard(List.of(new HomesFeature(VolumeNodes.NONE), BackupsFeature.withoutStorage(),
-        new RoutesFeature(cluster.acme(), proxyReports()), leader().stacksFeature().orElseThrow()));
+        new RoutesFeature(cluster.acme(), proxyReports()), leader().stacksFeature().orElseThrow()),
+        leader().imageCopies().orElseThrow());
   }
 
   List<ObjectStatus> statuses() {

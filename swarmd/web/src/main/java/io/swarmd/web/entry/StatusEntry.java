@@ -1,5 +1,8 @@
 package io.swarmd.web.entry;
 
+import io.swarmd.api.v1.ListStatusesResponse;
+import io.swarmd.api.v1.LossEffect;
+import io.swarmd.api.v1.NodeLoss;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.Problem;
 
@@ -25,5 +28,16 @@ public final class StatusEntry {
     return new Entry().text("kind", problem.getKind()).text("object", problem.getId()).text("name", problem.getName())
         .text("text", problem.getText()).flag("grave", problem.getGrave()).time("since", problem.getSince())
         .time("from", problem.getCountsFrom()).toString();
+  }
+
+  /** Whether the statuses are complete, and what the failure of each node would cost. */
+  public static String ofSwarm(ListStatusesResponse response) {
+    Entry entry = new Entry().text("trouble", response.getIncomplete()).text("lossNote", response.getForecast().getNote());
+    for (NodeLoss loss : response.getForecast().getNodesList()) {
+      entry.json().withArrayProperty("losses").add(new Entry().text("node", loss.getNodeId())
+          .flag("lasting", loss.getEffectsList().stream().anyMatch(LossEffect::getLasting))
+          .texts("effects", loss.getEffectsList().stream().map(LossEffect::getText).toList()).json());
+    }
+    return entry.toString();
   }
 }

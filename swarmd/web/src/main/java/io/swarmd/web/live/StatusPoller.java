@@ -7,7 +7,6 @@ import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.digest.Sha256;
-import io.swarmd.web.entry.Entry;
 import io.swarmd.web.entry.StatusEntry;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,7 +46,7 @@ final class StatusPoller {
 
   private ListStatusesResponse query() {
     try {
-      return managers.statuses().listStatuses(ListStatusesRequest.getDefaultInstance());
+      return managers.statuses().listStatuses(ListStatusesRequest.newBuilder().setWithForecast(true).build());
     } catch (StatusRuntimeException failed) {
       return unknown(Objects.requireNonNullElse(failed.getStatus().getDescription(), failed.getMessage()));
     } catch (Failure noManager) {
@@ -75,7 +74,7 @@ final class StatusPoller {
     updates.changeItems(items -> {
       items.replace(LiveItems.Kind.STATUSES, statuses);
       items.replace(LiveItems.Kind.PROBLEMS, problems);
-      items.put(LiveItems.Kind.SWARM, "status", new Entry().text("trouble", response.getIncomplete()).toString());
+      items.put(LiveItems.Kind.SWARM, "status", StatusEntry.ofSwarm(response));
     });
   }
 }

@@ -10,6 +10,7 @@ import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.HistoryEvent;
 import io.swarmd.api.v1.ListEventsResponse;
 import io.swarmd.api.v1.ListStatusesResponse;
+import io.swarmd.api.v1.LossEffect;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
@@ -98,6 +99,19 @@ class PageInBrowserTest {
 
   private void report(Stream<ObjectStatus.Builder> statuses) {
     manager.respond(ListStatusesResponse.newBuilder().addAllStatuses(statuses.map(ObjectStatus.Builder::build).toList()).build());
+  }
+
+  @Test
+  void overviewAndNodesShowWhatAFailureWouldCost() {
+    ListStatusesResponse.Builder response = ListStatusesResponse.newBuilder();
+    response.getForecastBuilder().addNodesBuilder().setNodeId("w1")
+        .addEffects(LossEffect.newBuilder().setLasting(true).setText("data without a backup: shop_data"))
+        .addEffects(LossEffect.newBuilder().setText("down until restarted elsewhere: " + HARMFUL));
+    manager.respond(response.build());
+
+    user.opens("").sees("No problems", "If a node fails", "Data without a backup: shop_data");
+    user.opens("nodes").sees("Labels", "If a node fails").audits("losses");
+    user.opens("node/w1").sees("If this node fails", "Down until restarted elsewhere: " + HARMFUL);
   }
 
   @Test

@@ -43,6 +43,7 @@ public final class ImageExchange implements AutoCloseable {
   private final ImageRetention retention;
   private final LocalNames names;
   private final ReceivedBlobs received;
+  private final RequestedPulls pulls = new RequestedPulls(this);
   private final ReadPermits permits = new ReadPermits();
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("image-sweep").factory());
@@ -140,7 +141,7 @@ public final class ImageExchange implements AutoCloseable {
   }
 
   public OfferedImages offered() {
-    return new ImageRequestHandler(images, names, new RegistryLookup(engine), new RequestedPulls(engine), received, permits);
+    return new ImageRequestHandler(images, names, new RegistryLookup(engine), pulls, received, permits);
   }
 
   Engine engine() {

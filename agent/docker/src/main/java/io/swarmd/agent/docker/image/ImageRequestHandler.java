@@ -67,7 +67,7 @@ final class ImageRequestHandler implements OfferedImages {
         }
       }
       case REGISTRY -> answer.write(registries.lookup(call.getRegistry()).toByteArray());
-      case PULL -> answer.write(pulls.poll(call.getPull()).toByteArray());
+      case PULL, KEEP -> answer.write(pulls.poll(call).toByteArray());
       case LIST -> answer.write(list().toByteArray());
       case REMOVE -> answer.write(remove(call.getRemove().getIdsList()).toByteArray());
       case PERMIT -> {

@@ -43,6 +43,7 @@ public final class ImageTransfer implements BlobSources {
   private boolean pulled;
 
   /**
+   * @param taskId empty for a second copy, which has only one source
    * @param name the image's display name
    * @param progress receives a progress message at most every ten seconds
    */
@@ -203,6 +204,9 @@ public final class ImageTransfer implements BlobSources {
 
   /** Asks the managers for a node that has the same image and did not fail. */
   private ImageSource nextSource() throws IOException {
+    if (taskId.isEmpty()) {
+      throw new IOException("the transfer from " + source.node.getNodeName() + " failed");
+    }
     try {
       Optional<FindImageResponse> found = exchange.cluster().find(
           FindImageRequest.newBuilder().setTaskId(taskId).addAllFailedNodes(failed).build());

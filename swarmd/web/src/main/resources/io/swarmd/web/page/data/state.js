@@ -5,7 +5,10 @@ import {byName} from './format.js';
 /** @import {ClusterVolume, Level, Named, Network, Service, Status, SwarmNode, Task} from './types.js' */
 
 export const swarm = {
-  /** @type {Map<string, {host?: string, trouble?: string, leader?: string, unreachable?: string[], login?: boolean}>} */
+  /**
+   * @type {Map<string, {host?: string, trouble?: string, leader?: string, unreachable?: string[], login?: boolean,
+   *   losses?: {node: string, lasting?: boolean, effects: string[]}[], lossNote?: string}>}
+   */
   swarm: new Map(),
   /** @type {Map<string, SwarmNode>} */ nodes: new Map(),
   /** @type {Map<string, Service>} */ services: new Map(),

@@ -13,7 +13,7 @@ import {filterBox, tabs} from '../parts/controls.js';
 import {pageWith} from '../parts/heading.js';
 import {nodeLink} from '../parts/links.js';
 import {hostColumns, nodeRole, worstNodesFirst} from '../parts/node-table.js';
-import {problemList, statusPanel} from '../parts/problems.js';
+import {lossCard, problemList, statusPanel} from '../parts/problems.js';
 import {dataTable} from '../parts/table.js';
 import {taskTable} from '../parts/task-table.js';
 import {networkCharts, timelineView} from '../parts/timeline.js';
@@ -40,7 +40,8 @@ export function nodesPage() {
       ...hostColumns('wide'),
       {title: 'Labels', cell: node => nodeLabels(node).map(label => html`<span class="tag">${label}</span> `),
         style: 'wide text'},
-    ])}</div>`);
+    ])}</div>
+    ${lossCard()}`);
 }
 
 /** @param {string} nameOrId */
@@ -56,6 +57,7 @@ export function nodePage(nameOrId) {
     parent, status, summary: [nodeRole(node), node.address, plural(tasksOn(node).length, 'task')], actions: nodeActions(node),
   }, html`${statusPanel(status)}
     <div class="card">${factList(Object.fromEntries(hostColumns().map(column => [column.title, column.cell(node)])))}</div>
+    ${lossCard({node: node.id})}
     ${tabs({
       Tasks: () => html`${when(volumes.length, () => card('Pinned volumes', volumeTable(volumes)))}
         <div class="card">${taskTable(tasksOn(node), usage({node: node.id}))}</div>`,

@@ -13,7 +13,7 @@ import {rangePicker} from '../parts/controls.js';
 import {pageWith} from '../parts/heading.js';
 import {routeLink} from '../parts/links.js';
 import {machineTable, worstNodesFirst} from '../parts/node-table.js';
-import {problemList} from '../parts/problems.js';
+import {lossCard, problemList} from '../parts/problems.js';
 import {replicaCount, totalUsage, worstServicesFirst} from '../parts/service-table.js';
 import {eventLine, timelineEvents, usageCharts} from '../parts/timeline.js';
 import {routeStatus} from './routes.js';
@@ -24,6 +24,7 @@ import {routeStatus} from './routes.js';
 const PROXY_SERVICE = 'swarmd-door';
 const MAX_CARD_SERVICES = 6;
 const MAX_OVERVIEW_NODES = 8;
+const MAX_LOSSES = 3;
 const MAX_RECENT_EVENTS = 7;
 
 /** @returns {{state: string, level: Level}} */
@@ -136,5 +137,6 @@ export function overviewPage() {
         html`<a class="muted" href="#/timeline">Timeline</a>`)}
       ${card('Machines', machineTable(worstNodesFirst().slice(0, MAX_OVERVIEW_NODES)),
         html`<a class="muted" href="#/nodes">All nodes</a>`)}
-    </div>`);
+    </div>
+    ${lossCard({limit: MAX_LOSSES})}`);
 }

@@ -3,12 +3,13 @@
 import {suggestedAction} from '../actions/service.js';
 import {stackRollbackButton} from '../actions/stack.js';
 import {request, withParams} from '../data/api.js';
+import {capitalize} from '../data/format.js';
 import {href} from '../data/location.js';
 import {resource} from '../data/resource.js';
-import {swarm} from '../data/state.js';
+import {fact, swarm} from '../data/state.js';
 import {html, nothing} from '../lib/lit-html.js';
 import {colored} from './ansi.js';
-import {age, badge, stacked, when} from './basics.js';
+import {age, badge, card, stacked, when} from './basics.js';
 import {nodeLink, objectLink} from './links.js';
 
 /** @import {Resource} from '../data/resource.js' */
@@ -32,6 +33,24 @@ export function problemList(all) {
     ${when(group.length > 1, () => html`<ul class="chips"><li class="muted">Same cause:</li>
       ${group.slice(1).map(one => html`<li>${statusLink(one)}</li>`)}</ul>`)}
   </section>`);
+}
+
+/**
+ * What the failure of a node would cost.
+ *
+ * @param {{node?: string, limit?: number}} [selection] by default all nodes
+ */
+export function lossCard({node, limit} = {}) {
+  const {losses = [], lossNote} = fact('status');
+  const selected = losses.filter(loss => !node || loss.node === node);
+  const shown = selected.slice(0, limit);
+  const note = node && shown.length ? '' : lossNote;
+  return when(shown.length || note, () => card(node ? 'If this node fails' : 'If a node fails', html`<ul class="rows losses">
+    ${shown.map(loss => html`<li>${when(!node, () => nodeLink(loss.node))}
+      <div class=${loss.lasting ? '' : 'muted'}>${stacked(loss.effects.map(capitalize))}</div></li>`)}
+    ${when(shown.length < selected.length,
+      () => html`<li><a class="muted" href="#/nodes">and ${selected.length - shown.length} more</a></li>`)}
+    ${when(note, () => html`<li class="muted">${capitalize(note ?? '')}</li>`)}</ul>`));
 }
 
 /** @param {Status} status */
