@@ -6,13 +6,16 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.defaults.SafeDefaults;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.rebalance.Rebalancer;
+import io.swarmd.orchestrator.restart.DelayedStart;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.orchestrator.sticky.StickyPlan;
 import io.swarmd.orchestrator.update.UpdateSupervisor;
@@ -25,6 +28,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.route.LastProxy;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Finds the slots and services that a committed change affects. A changed task affects only its own slot. */
 final class ChangeRouter {
@@ -146,6 +150,18 @@ final class ChangeRouter {
     }
     if (specChanged) {
       work().wantService(id);
+    }
+    if (change.wasOrIs(Service.class, either -> !either.getSpecVersion().equals(service.getSpecVersion()))) {
+      endBackoff(id, view, now);
+    }
+  }
+
+  /** Whoever updates a service again may have fixed the cause of its crashes. */
+  private void endBackoff(String serviceId, StoreView view, Instant now) {
+    for (Task task : view.find(Index.TASK_BY_SERVICE, serviceId)) {
+      if (SafeDefaults.backsOff(task) && state.starts().waiting(task.getId())) {
+        state.starts().add(DelayedStart.of(task, Slots.of(task, view), RestartRule.DEFAULT_DELAY, Optional.empty(), now), view);
+      }
     }
   }
 

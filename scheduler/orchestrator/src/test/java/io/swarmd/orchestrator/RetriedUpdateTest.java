@@ -15,7 +15,6 @@ import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.loop.SimulatedEnvironment;
-import io.swarmd.model.defaults.SafeDefaults;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Table;
 import java.time.Duration;
@@ -51,11 +50,6 @@ class RetriedUpdateTest {
     for (int seconds = 20; seconds < 40; seconds++) {
       retry();
       run(seconds);
-      if (state() == UpdateState.UPDATING) {
-        // A retry waits for the restart backoff of the crashing task.
-        assertThat(rig.wanted("s")).anyMatch(task -> SafeDefaults.restartDelay(task).toSeconds() > 5);
-        run(120);
-      }
       assertThat(oldTasks()).isEqualTo(old);
       assertThat(state()).isEqualTo(UpdateState.PAUSED);
     }

@@ -51,6 +51,10 @@ public final class SafeDefaults {
     return OptionalInt.of(Math.max(1, (int) (MAX_OOM_SCORE - MAX_OOM_SCORE * share)));
   }
 
+  public static boolean backsOff(Task task) {
+    return task.getEarlyFailures() > FAILURES_BEFORE_BACKOFF;
+  }
+
   /** How long a replacement waits before it starts. */
   public static Duration restartDelay(Task task) {
     int doublings = Math.min(MAX_DOUBLINGS, task.getEarlyFailures() - FAILURES_BEFORE_BACKOFF);
