@@ -15,6 +15,7 @@ import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.identity.IdentityException;
@@ -122,6 +123,31 @@ class LeaveTest {
   }
 
   @Test
+  void aLeaveMovesTasksFirstAndWarnsOfThoseThatStay() throws IOException {
+    swarm.join("w1", "m1", tokens().getWorker());
+    await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> nodes("m1").containsKey("w1"));
+    String manager = nodes("m1").get("m1").getId();
+    createTwoReplicas("web", "node.hostname!=none");
+    createTwoReplicas("bound", "node.hostname==w1");
+    await().atMost(WAIT_TIMEOUT).until(() -> running() == 4);
+
+    leave("w1", "--wait");
+
+    assertThat(warned()).isEqualTo("Warning: Downtime: bound is down until another node can run it.\n");
+    assertThat(said()).containsSubsequence("Replaces 1 task on other nodes", "bound.1 stays on w1", "stopping the tasks");
+    assertThat(swarm.control("m1").listTasks(ListTasksRequest.getDefaultInstance()).getTasksList())
+        .filteredOn(Task::hasMove).extracting(Task::getNodeId).containsExactly(manager);
+  }
+
+  private void createTwoReplicas(String name, String constraint) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder().setAnnotations(Annotations.newBuilder().setName(name));
+    spec.getReplicatedBuilder().setReplicas(2);
+    spec.getTaskBuilder().setContainer(ContainerSpec.newBuilder().setImage("host")).getPlacementBuilder()
+        .addConstraints(constraint);
+    swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
+  }
+
+  @Test
   void cleanSaysHowToStopARunningDaemon() {
     CleanCommand command = new CleanCommand();
     new CommandLine(command).parseArgs("--state-dir", base.resolve("m1").toString());
@@ -163,8 +189,8 @@ class LeaveTest {
     assertThatThrownBy(() -> leave("m2")).isInstanceOf(IdentityException.class)
         .hasMessageContaining("participating as a manager");
     leave("m2", "--force");
-    assertThat(warned()).startsWith("Warning: the other managers have not removed this one")
-        .contains("swarmctl node demote " + id).hasLineCount(1);
+    assertThat(warned()).containsSubsequence("Warning: the managers cannot tell which data", "Warning: tasks stop before",
+        "Warning: the other managers have not removed this one", "swarmctl node demote " + id).hasLineCount(3);
     awaitEmpty("m2");
   }
 
