@@ -30,7 +30,9 @@ import io.swarmd.dispatcher.write.WriteQueue;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
+import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.RunningMessage;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.status.SessionStatuses;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -323,7 +325,9 @@ public final class Dispatcher implements AutoCloseable {
         if (!update.hasStatus()) {
           log.warn("node {} reports task {} without a status", session.nodeId(), update.getTaskId());
         } else if (task.isPresent()) {
-          TaskStatus status = endedBefore(session, task.get(), update.getStatus())
+          boolean stoppedWithNode = update.getStatus().getStateValue() > TaskState.RUNNING_VALUE
+              && TaskReason.of(update.getStatus()).is(ReasonCode.STOPPED_WITH_NODE);
+          TaskStatus status = stoppedWithNode || endedBefore(session, task.get(), update.getStatus())
               ? update.getStatus().toBuilder().setNodeWasAway(true).build() : update.getStatus();
           reports.merge(update.getTaskId(), status, TaskReports::merge);
         }

@@ -54,6 +54,12 @@ public final class ExitFailure extends RuntimeException {
     return new ExitFailure(ReasonCode.OWNER_STOPPED, "stopped with " + owner + ", whose namespace it shares", status);
   }
 
+  /** The end of a task that its Engine stopped when it shut down. */
+  public static ExitFailure engineStopped(ContainerStatus status) {
+    String message = status.getExitCode() == 0 ? "the Engine was stopped" : exit(status);
+    return new ExitFailure(ReasonCode.STOPPED_WITH_NODE, message, status);
+  }
+
   public ReasonCode code() {
     return code;
   }

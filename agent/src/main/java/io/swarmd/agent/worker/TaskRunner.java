@@ -361,12 +361,13 @@ final class TaskRunner {
   }
 
   private void stoppedWithNode(TaskStatus before, String error, boolean isFinal) {
+    TaskReason reason = new TaskReason(ReasonCode.STOPPED_WITH_NODE, error);
     if (before.getState() != TaskState.RUNNING) {
-      settle(StatusRules.ended(before, TaskReason.other(error)), Optional.empty());
+      settle(StatusRules.ended(before, reason), Optional.empty());
       return;
     }
     if (!isIn(Phase.EXITED)) {
-      settle(LocalRestarts.exited(before, TaskReason.other(error)), Optional.empty());
+      settle(LocalRestarts.exited(before, reason), Optional.empty());
     }
     if (isFinal || context.managers().isResponding()) {
       setStatus(LocalRestarts.finalStatus(task.getStatus()));

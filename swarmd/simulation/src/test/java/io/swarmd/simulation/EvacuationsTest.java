@@ -162,11 +162,7 @@ class EvacuationsTest {
       awaitDone(id);
       assertThat(swarm.cluster.leader().orElseThrow().place()).isNotEqualTo(id);
       assertThat(nodesOf("shop_db")).containsExactly("manager-1");
-      swarm.crash(id, true);
-      shop.advance(60);
-      swarm.start(id);
-      shop.await(() -> NodeFitness.takesTasks(node(id)));
-      shop.advance(20);
+      reboot(id);
     }
 
     assertThat(shop.outages).containsOnlyKeys("db");
@@ -244,6 +240,27 @@ class EvacuationsTest {
     awaitDone("w1");
     assertThat(shop.outages).isEmpty();
     assertThat(shop.running()).containsExactly("web:2");
+  }
+
+  @Test
+  void aShutdownJustAfterADeployDoesNotUndoIt() {
+    deployOn("w1", shop.spec("db", 1, Program.GOOD));
+    shop.submit(shop.request(shop.spec("db", 2, Program.GOOD)));
+    shop.await(() -> shop.newest().getState() == StackRevision.State.WATCHING);
+
+    reboot("w1");
+
+    assertThat(shop.outcome().getState()).isEqualTo(StackRevision.State.SUCCEEDED);
+  }
+
+  private void reboot(String id) {
+    swarm.node(id).stopTasks();
+    shop.advance(2);
+    swarm.crash(id, true);
+    shop.advance(60);
+    swarm.start(id);
+    shop.await(() -> NodeFitness.takesTasks(node(id)));
+    shop.advance(20);
   }
 
   private ServiceSpec.Builder web(int replicas) {

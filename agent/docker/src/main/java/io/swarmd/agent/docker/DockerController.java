@@ -24,7 +24,6 @@ import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
-import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.oneoff.OneOff;
@@ -37,11 +36,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -65,10 +61,7 @@ final class DockerController implements TaskController {
   private final DockerExecutorContext context;
   private final ImagePull pull;
   private final IncomingVolumes incoming;
-  /** The services whose namespaces the task shares. */
-  private final List<String> owners;
-  /** Pass the events of the owners' tasks on to this one, by their ids. */
-  private final Map<String, CompletableFuture<Void>> ownerWatches = new ConcurrentHashMap<>();
+  private final OwnerWatch owners;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<ContainerStatus> status = Optional.empty();
   private volatile Optional<PortStatus> ports = Optional.empty();
@@ -83,8 +76,6 @@ final class DockerController implements TaskController {
   private volatile boolean checked;
   private volatile boolean ending;
   private volatile boolean over;
-  /** Whether the container was stopped because an owner had. */
-  private volatile boolean leftOwner;
   private volatile Optional<ContainerMeter> meter = Optional.empty();
   private volatile Optional<Instant> startedAt = Optional.empty();
   /** The health check, where the Engine does not run it. */
@@ -99,7 +90,7 @@ final class DockerController implements TaskController {
     this.volumes = volumes;
     this.context = context;
     this.engineLosses = context.events().losses();
-    this.owners = SharedNamespace.owners(wanted.task().getServiceAnnotations());
+    this.owners = new OwnerWatch(wanted.task(), context);
     this.pull = new ImagePull(wanted, context);
     this.incoming = new IncomingVolumes(wanted.task(), context.moves());
     context.networks().use(taskId(), wanted.networks());
@@ -158,7 +149,7 @@ final class DockerController implements TaskController {
         incoming.copy();
       }
       incoming.beforeCreation();
-      if (owners.isEmpty()) {
+      if (owners.names().isEmpty()) {
         create();
       } else {
         // The container names those of the owners, which may be replaced before it starts.
@@ -171,51 +162,24 @@ final class DockerController implements TaskController {
     status = Optional.of(new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run().status());
   }
 
-  private boolean hasLostOwner(Container container) {
-    return !owners.isEmpty() && NamespaceOwners.tasksJoinedBy(container, context.engine()).isEmpty();
-  }
-
   /** Creates the container of a task with shared namespaces, unless it has one for the current owners. */
   private void joinOwners(boolean again) {
-    find().filter(found -> found.isOfTask(taskId()) && (found.isNew() || again) && hasLostOwner(found))
+    find().filter(found -> found.isOfTask(taskId()) && (found.isNew() || again) && owners.hasLostOne(found))
         .ifPresent(_ -> context.engine().tryRemove(client -> client.removeContainerCmd(wanted.name()).exec()));
     if (find().isEmpty()) {
       create();
     }
   }
 
-  /** Stops the task when an owner has stopped, as it would stay in the abandoned namespace. */
-  private void followOwners(Container container) {
-    if (owners.isEmpty() || container.hasEnded()) {
-      return;
-    }
-    Optional<List<String>> ownerTasks = NamespaceOwners.tasksJoinedBy(container, context.engine());
-    if (ownerTasks.isEmpty()) {
-      leftOwner = true;
-      stop();
-      return;
-    }
-    ownerTasks.get().forEach(id -> ownerWatches.computeIfAbsent(id, _ -> context.events().until(id, () -> {
-      context.events().wakeUp(taskId());
-      return false;
-    })));
-  }
-
   /** The container of a started task. Fails if it was stopped with an owner. */
   private Container requireStarted() {
     Container container = require();
-    followOwners(container);
-    if (leftOwner) {
+    if (owners.follow(container, this::stop)) {
       Container stopped = find().orElse(container);
       recordStatus(stopped);
-      throw ExitFailure.ownerStopped(stopped.status(), String.join(" or ", owners));
+      throw ExitFailure.ownerStopped(stopped.status(), String.join(" or ", owners.names()));
     }
     return container;
-  }
-
-  private void forgetOwners() {
-    ownerWatches.values().forEach(watch -> watch.cancel(false));
-    ownerWatches.clear();
   }
 
   private void requireWanted() {
@@ -268,8 +232,7 @@ final class DockerController implements TaskController {
     health = Optional.empty();
     meter = Optional.empty();
     over = false;
-    leftOwner = false;
-    forgetOwners();
+    owners.reset();
     context.plugin().ifPresent(plugin -> {
       // An Engine that was killed has not deleted the endpoints of the last run.
       plugin.forget(taskId());
@@ -297,7 +260,7 @@ final class DockerController implements TaskController {
   /** @param again whether to start a container that has exited */
   private void startNow(boolean again) {
     requireWanted();
-    if (!owners.isEmpty()) {
+    if (!owners.names().isEmpty()) {
       joinOwners(again);
     }
     Container container = require();
@@ -318,8 +281,8 @@ final class DockerController implements TaskController {
       try {
         startContainer();
       } catch (EngineRefusal refused) {
-        if (hasLostOwner(container)) {
-          throw TemporaryFailure.waitsFor(String.join(" and ", owners) + " to start again");
+        if (owners.hasLostOne(container)) {
+          throw TemporaryFailure.waitsFor(String.join(" and ", owners.names()) + " to start again");
         }
         if (!refused.isNotFound()) {
           throw context.runtime().explain(refused);
@@ -462,8 +425,15 @@ final class DockerController implements TaskController {
       if (!container.hasEnded()) {
         exitWatch.unhealthy();
       }
-      requireHealthy(container);
-      requireOwnExit(container);
+      try {
+        requireHealthy(container);
+      } catch (ExitFailure exit) {
+        boolean wasSignaled = exit.code() == ReasonCode.TASK_EXITED && EngineShutdown.mayCause(exit.status().getExitCode());
+        throw wasSignaled && mayHaveStoppedWithEngine(container) ? ExitFailure.engineStopped(exit.status()) : exit;
+      }
+      if (stoppedWithEngine(container)) {
+        throw ExitFailure.engineStopped(container.status());
+      }
       return true;
     });
   }
@@ -491,10 +461,17 @@ final class DockerController implements TaskController {
   }
 
   /** Podman's containers do not depend on its API service. */
-  private void requireOwnExit(Container exited) {
-    if (!context.probing()
-        && EngineShutdown.hasStopped(exited, context.engine(), () -> context.events().losses() != engineLosses)) {
-      throw new IllegalStateException("the Engine was stopped");
+  private boolean stoppedWithEngine(Container exited) {
+    return !context.probing()
+        && EngineShutdown.hasStopped(exited, context.engine(), () -> context.events().losses() != engineLosses);
+  }
+
+  /** The task has failed in any case, so its replacement must not wait until the Engine is back. */
+  private boolean mayHaveStoppedWithEngine(Container exited) {
+    try {
+      return stoppedWithEngine(exited);
+    } catch (TemporaryFailure unavailable) {
+      return true;
     }
   }
 
@@ -536,7 +513,7 @@ final class DockerController implements TaskController {
   @Override
   public CompletableFuture<Void> shutdown() {
     ending = true;
-    forgetOwners();
+    owners.cancel();
     exitWatch.cancel();
     over = true;
     pull.cancel();
@@ -636,7 +613,7 @@ final class DockerController implements TaskController {
 
   @Override
   public void close() {
-    forgetOwners();
+    owners.cancel();
     over = true;
     exitWatch.cancel();
     pull.cancel();

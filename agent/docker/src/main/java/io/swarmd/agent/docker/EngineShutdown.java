@@ -5,6 +5,7 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.exec.TemporaryFailure;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -13,7 +14,15 @@ import java.util.function.BooleanSupplier;
  */
 final class EngineShutdown {
 
+  /** After SIGTERM and SIGKILL, and for a container that the Engine no longer finds. */
+  private static final Set<Integer> EXIT_CODES = Set.of(143, 137, 255);
+
   private EngineShutdown() {}
+
+  /** Whether a failure with this exit code is worth the check. */
+  static boolean mayCause(int exitCode) {
+    return EXIT_CODES.contains(exitCode);
+  }
 
   /**
    * Blocks, and fails temporarily while the Engine is unavailable.

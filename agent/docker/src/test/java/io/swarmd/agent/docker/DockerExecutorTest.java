@@ -28,6 +28,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.engine.EngineApi;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.EngineImage;
 import java.io.IOException;
@@ -339,7 +341,8 @@ class DockerExecutorTest extends RealEngine {
 
     engine.stop();
     engine.start();
-    assertThat(node.await(task, TaskState.FAILED).getErr()).isEqualTo("the Engine was stopped");
+    assertThat(TaskReason.of(node.await(task, TaskState.FAILED)))
+        .isEqualTo(new TaskReason(ReasonCode.STOPPED_WITH_NODE, "the Engine was stopped"));
 
     node.close();
     node = newNode(unaware);

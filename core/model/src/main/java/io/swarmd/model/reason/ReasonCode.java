@@ -35,6 +35,8 @@ public enum ReasonCode {
   WRONG_DATA("waits for its data: ", String::startsWith),
   NOT_HEALTHY_YET("not healthy yet: ", String::startsWith),
   STOPPING_WITH_NODE("stopping with its node", String::equals),
+  /** The task ended because swarmd or the Engine stopped. */
+  STOPPED_WITH_NODE("", (_, _) -> false),
   NOT_SERVING("not serving: ", String::startsWith),
   CLEANING_UP("stopped, cleaning up", String::equals),
   REJECTED_BY_MANAGER("task rejected by ", String::startsWith),

@@ -30,6 +30,7 @@ class ReasonCodeTest {
         WRONG_DATA [waits for its data: ]
         NOT_HEALTHY_YET [not healthy yet: ]
         STOPPING_WITH_NODE [stopping with its node]
+        STOPPED_WITH_NODE []
         NOT_SERVING [not serving: ]
         CLEANING_UP [stopped, cleaning up]
         REJECTED_BY_MANAGER [task rejected by ]

@@ -85,6 +85,11 @@ public final class SimulatedWorker {
     running = Optional.of(new Running(process, agent));
   }
 
+  /** Stops its tasks and reports that, as when the machine shuts down. Crash it afterwards. */
+  public void stopTasks() {
+    running.ifPresent(now -> now.agent().stop(Duration.ofSeconds(2)));
+  }
+
   /** Crashes the agent. Its tasks keep running. */
   void crash() {
     running.ifPresent(now -> {

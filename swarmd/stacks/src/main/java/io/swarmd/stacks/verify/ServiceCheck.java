@@ -11,6 +11,7 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.progress.ServiceProgress;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.DeployLabels;
@@ -22,6 +23,8 @@ import io.swarmd.model.update.StuckTimer;
 import io.swarmd.model.update.Survival;
 import io.swarmd.orchestrator.enforcer.Rejection;
 import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,9 +97,18 @@ public final class ServiceCheck {
       return Optional.empty();
     }
     recordExits(step, tasks);
-    return tooManyExits(step, tasks, 0).or(() -> probe(revision, step, tasks, now))
+    return tooManyExits(step, tasks, 0).or(() -> probe(revision, step, tasks, now)
         .or(() -> errors.read(tasks.serving(), context.counts(), step.getBaseline().getErrorRatio(), now)
-            .map(why -> failure(Reason.ERROR_BURST, step, tasks, newVersion(step) + why)));
+            .map(why -> failure(Reason.ERROR_BURST, step, tasks, newVersion(step) + why)))
+        .filter(_ -> !hasLostTasks(revision, step, tasks.view())));
+  }
+
+  /** Errors say nothing about a version if a node has meanwhile taken down a task of the stack, such as its database. */
+  private static boolean hasLostTasks(StackRevision revision, DeployStep step, StoreView view) {
+    return revision.getStepsList().stream().flatMap(other -> view.find(Index.TASK_BY_SERVICE, other.getServiceId()).stream())
+        .filter(task -> Table.TASK.version(task) > step.getWrittenAt() && !TaskStates.leaving(task))
+        .anyMatch(task -> task.getStatus().getNodeWasAway() || TaskStates.lost(task)
+            || RunningMessage.of(task.getStatus()).phase() == RunningMessage.Phase.STOPPING_WITH_NODE);
   }
 
   /** Tasks without traffic may fail until another service of their stage is up, which costs no request. */
