@@ -1,9 +1,11 @@
 package io.swarmd.swarmctl.connection;
 
+import io.grpc.MethodDescriptor;
 import io.swarmd.http.HttpHead;
 import io.swarmd.http.OutboundClient;
 import io.swarmd.http.TrustedAuthorities;
 import io.swarmd.model.certificate.CertificateText;
+import io.swarmd.proto.CallFrame;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
@@ -81,10 +83,17 @@ public final class ApiEndpoint {
   private final Path certificates;
   private final Function<String, String> environment;
   private final Map<String, String> headers;
+  private final boolean hasAlternatives;
   private SSLContext tls;
 
   public ApiEndpoint(DockerHost host, Function<String, String> environment) throws IOException {
+    this(host, environment, false);
+  }
+
+  /** @param hasAlternatives whether other managers are tried if this one fails */
+  ApiEndpoint(DockerHost host, Function<String, String> environment, boolean hasAlternatives) throws IOException {
     this.host = host;
+    this.hasAlternatives = hasAlternatives;
     this.certificates = host.certificates();
     this.environment = environment;
     // They may hold a token, which only a verified server gets.
@@ -99,6 +108,30 @@ public final class ApiEndpoint {
   HttpHead complete(HttpHead request) {
     headers.forEach(request::with);
     return request.with("Host", host.isTcp() ? hostAndPort() : "localhost");
+  }
+
+  HttpHead post(MethodDescriptor<?, ?> method) {
+    return complete(HttpHead.request("POST", CallFrame.PATH + method.getFullMethodName()));
+  }
+
+  /** Sends a unary call, and reads the response up to its frame. */
+  GatewayResponse call(Connection connection, MethodDescriptor<?, ?> method, byte[] frame) throws IOException {
+    connection.send(post(method).with("Content-Type", CallFrame.MEDIA_TYPE).encode(frame));
+    GatewayResponse response = GatewayResponse.read(connection.in());
+    if (!response.hasFrame()) {
+      throw response.rejection(connection, this);
+    }
+    return response;
+  }
+
+  /** Docker's text goes on to advise {@code docker swarm init}, which is wrong for a machine that has left the user's swarm. */
+  String explainUnavailable(String message) {
+    String reason = message.replaceFirst("\\. Use \"docker swarm init.*", "");
+    if (hasAlternatives) {
+      return reason;
+    }
+    return host.isSsh() && host.context().isPresent() && !reason.equals(message) ? reason + ". To repair the context, run "
+        + "'swarmctl cluster create --name " + host.context().get() + "' with the swarm's machines" : message;
   }
 
   private String hostAndPort() {
@@ -172,7 +205,8 @@ public final class ApiEndpoint {
   Connection open() throws IOException {
     SSLContext context = usesTls() ? tls() : null;
     try {
-      return host.isSsh() ? SshProcess.open(host.address(), environment) : host.isUnix() ? openUnix() : openTcp(context);
+      return host.isSsh() ? SshProcess.open(host.address(), environment, hasAlternatives)
+          : host.isUnix() ? openUnix() : openTcp(context);
     } catch (IOException failed) {
       throw unreachable(OutboundClient.reason(failed) + (OutboundClient.isUntrusted(failed)
           ? ": see " + certificates.resolve(CA_FILE) + ", or --tlscacert of 'swarmctl login'" : ""), failed);

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +47,9 @@ public final class Destination {
   }
 
   private Channel open(String address) {
-    Optional<DockerHost> api = api(address, environment);
+    List<DockerHost> apis = apis(address, environment);
     try {
-      return api.isEmpty() ? SocketConnection.connect(address) : new GatewayChannel(new ApiEndpoint(api.get(), environment));
+      return apis.isEmpty() ? SocketConnection.connect(address) : new GatewayChannel(new ManagerChoice(apis, environment));
     } catch (IOException unusable) {
       throw unavailable(unusable);
     }
@@ -61,17 +62,26 @@ public final class Destination {
     SharedSocket.deleteAll();
   }
 
-  /** The Docker API that an address leads to; empty for a control socket. */
+  /** The first Docker API that an address leads to; empty for a control socket. */
   public static Optional<DockerHost> api(String address, Function<String, String> environment) {
+    return apis(address, environment).stream().findFirst();
+  }
+
+  private static List<DockerHost> apis(String address, Function<String, String> environment) {
     try {
       if (address.startsWith(HOST)) {
-        return Optional.of(DockerHost.at(address.substring(HOST.length()), "from --host", environment).withTls());
+        List<DockerHost> hosts = new ArrayList<>();
+        // The path of a socket may have commas.
+        for (String host : address.substring(HOST.length()).split(", *(?=\\w+://)", -1)) {
+          hosts.add(DockerHost.at(host, "from --host", environment).withTls());
+        }
+        return hosts;
       }
       if (address.startsWith(CONTEXT)) {
         String name = address.substring(CONTEXT.length());
-        return Optional.of(DockerHost.ofContext(name, "context " + name, environment).withTls());
+        return List.of(DockerHost.ofContext(name, "context " + name, environment).withTls());
       }
-      return fallbackFor(address, environment).map(DockerHost::withTls);
+      return fallbackFor(address, environment).map(DockerHost::withTls).stream().toList();
     } catch (IOException unusable) {
       throw unavailable(unusable);
     }

@@ -29,9 +29,11 @@ import java.util.stream.Stream;
  * @param host empty if the context does not exist
  * @param isLogin whether {@code swarmctl login} wrote it
  */
-public record DockerContext(Path home, String name, String host, boolean isLogin) {
+public record DockerContext(Path home, String name, String host, boolean isLogin, KnownSwarm swarm) {
 
   private static final String MARK = "swarmctl login";
+  /** docker keeps members of the metadata that it does not know. */
+  private static final String SWARM = "swarmd";
   private static final String SETTINGS = "config.json";
 
   static Optional<String> variable(Function<String, String> environment, String name) {
@@ -46,7 +48,7 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
   }
 
   public static DockerContext named(String name, Function<String, String> environment) throws IOException {
-    DockerContext missing = new DockerContext(home(environment), name, "", false);
+    DockerContext missing = new DockerContext(home(environment), name, "", false, KnownSwarm.NONE);
     return Files.exists(missing.file()) ? read(missing.home, missing.file()) : missing;
   }
 
@@ -110,8 +112,9 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
 
   private static DockerContext read(Path home, Path file) throws IOException {
     Struct meta = json(file);
-    return new DockerContext(home, text(meta, "Name"), text(meta, "Endpoints", "docker", "Host"),
-        text(meta, "Metadata", "Description").startsWith(MARK));
+    String host = text(meta, "Endpoints", "docker", "Host");
+    return new DockerContext(home, text(meta, "Name"), host, text(meta, "Metadata", "Description").startsWith(MARK),
+        KnownSwarm.fromJson(member(meta, "Metadata", SWARM).getStructValue(), host));
   }
 
   private static Struct json(Path file) throws IOException {
@@ -134,11 +137,20 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
 
   /** Returns a text in a JSON object, or in objects within it; empty if it is missing. */
   public static String text(Struct object, String... path) {
+    return member(object, path).getStringValue();
+  }
+
+  static Value member(Struct object, String... path) {
     Value value = Values.of(object);
     for (String member : path) {
       value = value.getStructValue().getFieldsOrDefault(member, Value.getDefaultInstance());
     }
-    return value.getStringValue();
+    return value;
+  }
+
+  private static Struct with(Struct object, List<String> path, Value value) {
+    return object.toBuilder().putFields(path.getFirst(), path.size() == 1 ? value
+        : Values.of(with(member(object, path.getFirst()).getStructValue(), path.subList(1, path.size()), value))).build();
   }
 
   private String id() {
@@ -169,6 +181,13 @@ public record DockerContext(Path home, String name, String host, boolean isLogin
   /** Creates or replaces the context, as {@code docker context create} does. */
   public void save(SshTarget manager, String description) throws IOException {
     describe(manager.url(), description);
+  }
+
+  /** Changes an existing context, and keeps its other settings. */
+  public void update(String address, KnownSwarm known) throws IOException {
+    Struct meta = with(json(file()), List.of("Endpoints", "docker", "Host"), Values.of(address));
+    replace(file(), JsonFormat.printer().omittingInsignificantWhitespace()
+        .print(with(meta, List.of("Metadata", SWARM), Values.of(known.toJson(address)))));
   }
 
   /** Makes this the current context, as {@code docker context use} does. Other settings are kept. */

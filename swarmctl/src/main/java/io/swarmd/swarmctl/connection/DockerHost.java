@@ -110,7 +110,7 @@ public record DockerHost(String address, String origin, Optional<String> context
     }
   }
 
-  static SshTarget sshTarget(String address) {
+  public static SshTarget sshTarget(String address) {
     Matcher parts = SSH_WITH_SOCKET.matcher(address);
     return SshTarget.parse(parts.matches() ? parts.group(1) : address);
   }
@@ -127,8 +127,12 @@ public record DockerHost(String address, String origin, Optional<String> context
     return address.startsWith(TCP);
   }
 
-  boolean isSsh() {
+  public boolean isSsh() {
     return address.startsWith(SshTarget.SCHEME);
+  }
+
+  DockerHost withAddress(String other) throws IOException {
+    return new DockerHost(normalize(other, origin), origin, context, certificates, hasTls);
   }
 
   DockerHost withTls() {

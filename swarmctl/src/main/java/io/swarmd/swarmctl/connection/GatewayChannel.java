@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -33,16 +34,29 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class GatewayChannel extends Channel {
 
-  private final ApiEndpoint endpoint;
+  private final ManagerChoice managers;
   private final ManagerConnections connections;
 
-  GatewayChannel(ApiEndpoint endpoint) {
-    this.endpoint = endpoint;
-    this.connections = new ManagerConnections(endpoint);
+  GatewayChannel(ManagerChoice managers) {
+    this.managers = managers;
+    this.connections = new ManagerConnections(managers);
   }
 
+  /** The manager in use. */
   public DockerHost host() {
-    return endpoint.host();
+    return managers.current().host();
+  }
+
+  /** All that it would try. */
+  public List<DockerHost> hosts() {
+    return managers.hosts();
+  }
+
+  /** Moves to another manager, if there is one, before this machine stops. No call may be in progress. */
+  public void avoid(SshTarget machine) {
+    if (managers.avoid(machine)) {
+      connections.reconnect();
+    }
   }
 
   /** The variables that lead {@code docker} to this manager, if possible without another ssh login. */
@@ -57,7 +71,7 @@ public final class GatewayChannel extends Channel {
 
   /** As {@link ApiEndpoint#get}, over the connection of the calls. */
   public String get(HttpHead request, Duration limit) throws IOException {
-    return connections.request(connection -> endpoint.get(connection, request, limit));
+    return connections.request(connection -> managers.current().get(connection, request, limit));
   }
 
   @Override
@@ -141,20 +155,12 @@ public final class GatewayChannel extends Channel {
       try {
         return end.isDone() ? Status.CANCELLED : isUnary() ? unary(connection) : streams(connection);
       } catch (IOException broken) {
-        throw endpoint.explain(broken);
+        throw managers.current().explain(broken);
       }
-    }
-
-    private HttpHead post() {
-      return endpoint.complete(HttpHead.request("POST", CallFrame.PATH + method.getFullMethodName()));
     }
 
     private Status unary(Connection connection) throws IOException {
-      connection.send(post().with("Content-Type", CallFrame.MEDIA_TYPE).encode(unsent.toByteArray()));
-      GatewayResponse response = GatewayResponse.read(connection.in());
-      if (!response.hasFrame()) {
-        throw response.rejection(connection, host());
-      }
+      GatewayResponse response = managers.current().call(connection, method, unsent.toByteArray());
       CallFrame answer = CallFrame.read(connection.in(), Integer.MAX_VALUE);
       if (response.keepsConnection() && used.compareAndSet(connection, null)) {
         connections.release(connection);
@@ -167,10 +173,11 @@ public final class GatewayChannel extends Channel {
     }
 
     private Status streams(Connection connection) throws IOException {
-      connection.send(post().with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL).encode(new byte[0]));
+      ApiEndpoint endpoint = managers.current();
+      connection.send(endpoint.post(method).with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL).encode(new byte[0]));
       GatewayResponse response = GatewayResponse.read(connection.in());
       if (!response.upgradesTo(CallFrame.PROTOCOL)) {
-        throw response.rejection(connection, host());
+        throw response.rejection(connection, endpoint);
       }
       synchronized (writing) {
         upgraded = true;

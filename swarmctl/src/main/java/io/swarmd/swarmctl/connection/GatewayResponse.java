@@ -54,7 +54,8 @@ record GatewayResponse(String head) {
   }
 
   /** Reads the server's reason for any other response. */
-  StatusRuntimeException rejection(ApiEndpoint.Connection connection, DockerHost host) throws IOException {
+  StatusRuntimeException rejection(ApiEndpoint.Connection connection, ApiEndpoint endpoint) throws IOException {
+    DockerHost host = endpoint.host();
     Matcher length = LENGTH.matcher(head);
     int bytes = length.find() ? Math.min(MAX_BYTES, Integer.parseInt(length.group(1))) : 0;
     String message = message(connection.in().readNBytes(bytes));
@@ -63,7 +64,7 @@ record GatewayResponse(String head) {
           + "an earlier release, or another program\n" + connection.remarks().get()).strip()).asRuntimeException();
     }
     return (status().equals("403") ? Status.PERMISSION_DENIED : Status.UNAVAILABLE)
-        .withDescription(host.describe() + ": " + message).asRuntimeException();
+        .withDescription(host.describe() + ": " + endpoint.explainUnavailable(message)).asRuntimeException();
   }
 
   private static String message(byte[] body) {

@@ -45,7 +45,7 @@ final class ManagerConnections {
 
   private record Idle(Connection connection, long sinceNanos) {}
 
-  private final ApiEndpoint endpoint;
+  private final ManagerChoice managers;
   private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
   private final Semaphore separateRequests = new Semaphore(MAX_SEPARATE_REQUESTS);
   /** Its result is empty for an older manager. */
@@ -54,8 +54,8 @@ final class ManagerConnections {
   private volatile boolean isMultiplexed;
 
   /** Starts to connect in the background. */
-  ManagerConnections(ApiEndpoint endpoint) {
-    this.endpoint = endpoint;
+  ManagerConnections(ManagerChoice managers) {
+    this.managers = managers;
     this.attempt = connect();
   }
 
@@ -66,6 +66,7 @@ final class ManagerConnections {
       Substream stream = shared.get().open();
       return new Connection(stream.input(), new SinkOutputStream(stream::write), stream);
     }
+    ApiEndpoint endpoint = managers.current();
     for (Idle last = idle.pollLast(); last != null; last = idle.pollLast()) {
       if (System.nanoTime() - last.sinceNanos() < (endpoint.host().isSsh() ? MAX_SSH_IDLE_NANOS : MAX_IDLE_NANOS)) {
         return last.connection();
@@ -73,6 +74,16 @@ final class ManagerConnections {
       last.connection().close();
     }
     return endpoint.open();
+  }
+
+  /** Calls in progress fail. */
+  synchronized void reconnect() {
+    attempt.exceptionally(_ -> Optional.empty()).join().ifPresent(Multiplexer::close);
+    for (Idle last = idle.pollLast(); last != null; last = idle.pollLast()) {
+      last.connection().close();
+    }
+    failureSeenNanos = OptionalLong.empty();
+    attempt = connect();
   }
 
   /** As {@link #open}, for a request that ends soon, so that others can wait for it. */
@@ -117,26 +128,14 @@ final class ManagerConnections {
   private CompletableFuture<Optional<Multiplexer>> connect() {
     return CompletableFuture.supplyAsync(() -> {
       try {
-        return upgradeOrClose(endpoint.open());
+        return managers.connect(this::upgrade);
       } catch (IOException failed) {
         throw new CompletionException(failed);
       }
     }, Thread.ofPlatform().daemon().name("connect")::start);
   }
 
-  private Optional<Multiplexer> upgradeOrClose(Connection connection) throws IOException {
-    try {
-      return upgrade(connection);
-    } catch (IOException broken) {
-      connection.close();
-      throw endpoint.explain(broken);
-    } catch (StatusRuntimeException rejected) {
-      connection.close();
-      throw rejected;
-    }
-  }
-
-  private Optional<Multiplexer> upgrade(Connection connection) throws IOException {
+  private Optional<Multiplexer> upgrade(ApiEndpoint endpoint, Connection connection) throws IOException {
     connection.send(endpoint.complete(HttpHead.request("POST", UPGRADE_PATH)).with("Connection", "Upgrade")
         .with("Upgrade", Multiplexer.PROTOCOL).encode(new byte[0]));
     GatewayResponse response = GatewayResponse.read(connection.in());
@@ -149,7 +148,7 @@ final class ManagerConnections {
       return Optional.of(streams);
     }
     if (!response.hasFrame()) {
-      throw response.rejection(connection, endpoint.host());
+      throw response.rejection(connection, endpoint);
     }
     CallFrame.read(connection.in(), Integer.MAX_VALUE);
     if (response.keepsConnection()) {

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 /** A connection to a machine's Docker API through the system's {@code ssh}, which prompts on the terminal by itself. */
 final class SshProcess {
 
-  private static final List<String> OPTIONS = List.of("-T", "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=15",
+  private static final List<String> OPTIONS = List.of("-T", "-o", "ServerAliveInterval=15",
       "-o", "ClearAllForwardings=yes", "-o", "RemoteCommand=none");
   /**
    * docker starts much faster than a JVM, and also serves releases without {@code swarmd dial-stdio}. It is one line without
@@ -52,27 +52,30 @@ final class SshProcess {
   private static final AtomicBoolean HAS_HOOK = new AtomicBoolean();
 
   private final Process process;
+  private final boolean hasAlternatives;
   private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
   private final Thread errorReader = Thread.ofPlatform().daemon().name("ssh").unstarted(this::readErrors);
   private volatile boolean hasResponse;
 
-  private SshProcess(Process process) {
+  private SshProcess(Process process, boolean hasAlternatives) {
+    this.hasAlternatives = hasAlternatives;
     this.process = process;
   }
 
   /** Returns at once. If ssh fails, a read fails with what it has printed. */
-  static Connection open(String address, Function<String, String> environment) throws IOException {
+  static Connection open(String address, Function<String, String> environment, boolean hasAlternatives) throws IOException {
     Path program = Executables.find("ssh", DockerContext.variable(environment, "PATH").orElse(""))
         .orElseThrow(() -> new IOException("ssh is not on the PATH: install an OpenSSH client"));
     Optional<String> socket = DockerHost.sshSocket(address);
     List<String> command = new ArrayList<>(DockerHost.sshTarget(address).command(OPTIONS,
         "sh -c 's=%s; fallback=%s; %s'".formatted(socket.orElse(Destination.PACKAGED_API_SOCKET), socket.isEmpty(), SCRIPT)));
     command.set(0, program.toString());
+    command.addAll(1, List.of("-o", "ConnectTimeout=" + (hasAlternatives ? 10 : 30)));
     if (!Executables.IS_WINDOWS) {
       // Ctrl-C reaches all processes of the terminal, but an interrupted command needs the connection to clean up.
       command.addAll(0, List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "sh"));
     }
-    SshProcess ssh = new SshProcess(new ProcessBuilder(command).start());
+    SshProcess ssh = new SshProcess(new ProcessBuilder(command).start(), hasAlternatives);
     ssh.supervise();
     return new Connection(ssh.new Responses(), ssh.process.getOutputStream(), ssh::stop, ssh::printed);
   }
@@ -170,7 +173,7 @@ final class SshProcess {
       if (all.isEmpty()) {
         return "ssh exited without a response: see whether swarmd runs there";
       }
-      return NO_MANAGER.matcher(all).find() ? all + "; if that manager is down, name another with --host" : all;
+      return !hasAlternatives && NO_MANAGER.matcher(all).find() ? all + "; if that manager is down, name another with --host" : all;
     }
   }
 

@@ -1,27 +1,67 @@
 package io.swarmd.swarmctl.provision;
 
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.swarmctl.connection.DockerContext;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The output of {@code swarmd check}, followed by "exit N" if it failed. Pure. */
-record CheckResult(List<String> lines) {
+/**
+ * The result of {@code swarmd check}. Pure.
+ *
+ * @param problems all but the passed checks
+ * @param remarks its other output
+ */
+record CheckResult(boolean hasFailed, List<Finding> problems, List<String> remarks) {
 
-  boolean hasFailed() {
-    return lines.stream().anyMatch(line -> line.startsWith("exit "));
+  /** 0.5 has no JSON, and its texts no longer change. */
+  private static final Pattern FIFTH_RELEASE = Pattern.compile(
+      "(?m)^(ok|WARN|FAIL) +(\\S+) +((?:overlay traffic does not get to (\\S+))?.*)(?:\n +Fix: (.*))?");
+
+  /** @param peer the address of the node that it is about, or empty */
+  record Finding(String level, String subject, String text, String peer, String fix) {}
+
+  static CheckResult of(Replies output) {
+    return of(output, output.all("line").stream().flatMap(line -> Replies.json(line).stream())
+        .map(json -> new Finding(DockerContext.text(json, "level"), DockerContext.text(json, "subject"),
+            DockerContext.text(json, "text"), DockerContext.text(json, "peer"), DockerContext.text(json, "fix"))),
+        output.all("line").stream().filter(line -> Replies.json(line).isEmpty()));
   }
 
-  /** All but the passed checks, each with its fix. */
-  List<String> findings() {
-    return Stream.of(String.join("\n", lines).split("\n(?! )"))
-        .filter(finding -> !finding.matches("(ok |exit |No other node|Error: \\d+ checks? failed).*|")).toList();
+  private static CheckResult of(Replies output, Stream<Finding> findings, Stream<String> remarks) {
+    return new CheckResult(output.has("failed"), findings.filter(finding -> !finding.level.equalsIgnoreCase("ok")).toList(),
+        remarks.filter(line -> !line.isBlank()).toList());
+  }
+
+  static CheckResult ofFifthRelease(Replies output) {
+    String text = String.join("\n", output.all("line"));
+    return of(output, FIFTH_RELEASE.matcher(text).results().map(found -> new Finding(found.group(1), found.group(2),
+        found.group(3), Objects.toString(found.group(4), ""), Objects.toString(found.group(5), ""))),
+        FIFTH_RELEASE.matcher(text).replaceAll("").lines());
+  }
+
+  /** For the user: each problem with its fix, and the remarks if no problem explains a failure. */
+  List<String> lines() {
+    boolean isExplained = !hasFailed || problems.stream().anyMatch(problem -> problem.level.equals("FAIL"));
+    return Stream.concat(problems.stream().flatMap(problem -> Stream.of(
+        "%-5s %-10s %s".formatted(problem.level, problem.subject, problem.text), " ".repeat(17) + "Fix: " + problem.fix)),
+        isExplained ? Stream.empty() : remarks.stream()).toList();
   }
 
   boolean cannotReach(IpAddress node) {
-    return lines.stream().anyMatch(line -> line.contains("overlay traffic does not get to " + node + " "));
+    return problems.stream().anyMatch(problem -> problem.peer.equals(node.toString()));
   }
 
   boolean lacksEngine() {
-    return lines.stream().anyMatch(line -> line.matches("WARN +Engine .*"));
+    return concerns("Engine");
+  }
+
+  boolean concernsNetwork() {
+    return concerns("manager") || concerns("nodes");
+  }
+
+  private boolean concerns(String subject) {
+    return problems.stream().anyMatch(problem -> problem.subject.equals(subject));
   }
 }

@@ -7,6 +7,7 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.connection.Destination;
+import io.swarmd.swarmctl.connection.KnownSwarm;
 import io.swarmd.swarmctl.connection.SshTarget;
 import io.swarmd.swarmctl.status.LossReport;
 import java.nio.file.Path;
@@ -21,10 +22,10 @@ public final class ProvisionCommands {
   private static final String MACHINES = "<[user@]host[:port]>...";
   private static final ArgumentRule SOME_MACHINES = ArgumentRule.some("name the machines, such as root@server1");
   private static final String MANAGERS = "--managers";
-  private static final Flag PACKAGE =
+  static final Flag PACKAGE =
       Flag.text("--package", "swarmd's .deb file, or a directory that has it; by default it is next to the client");
-  private static final Flag DRY_RUN = Flag.toggle("--dry-run", "only show the plan");
-  private static final Flag YES = Flag.toggle("--yes", "-y", "apply the plan without confirmation");
+  static final Flag DRY_RUN = Flag.toggle("--dry-run", "only show the plan");
+  static final Flag YES = Flag.toggle("--yes", "-y", "apply the plan without confirmation");
 
   private final Invocation in;
   private final List<SshTarget> targets;
@@ -41,7 +42,11 @@ public final class ProvisionCommands {
     if (managers.orElse(1) % 2 == 0) {
       throw new UsageException(MANAGERS + " must be an odd number, such as 1, 3 or 5");
     }
-    packages = in.given(PACKAGE.name()) ? ServerPackage.at(Path.of(in.text(PACKAGE.name()))) : ServerPackage.besideClient();
+    packages = packages(in);
+  }
+
+  static List<ServerPackage> packages(Invocation in) {
+    return in.given(PACKAGE.name()) ? ServerPackage.at(Path.of(in.text(PACKAGE.name()))) : ServerPackage.besideClient();
   }
 
   public static Command clusterCreate() {
@@ -89,9 +94,14 @@ public final class ProvisionCommands {
       SwarmFacts swarm = existing.isPresent() ? SwarmFacts.read(manager) : SwarmFacts.NONE;
       pools.requireSameAs(swarm);
       Plan plan = new Planner(facts, swarm, packages, addresses).create(managers);
-      if (isApproved(plan, "Context: " + context.name() + ", for " + context.host(plan, first.target()), machines)) {
-        new Setup(machines, plan, pools, manager).apply();
-        context.saveAndUse(plan, first.target());
+      SwarmContext.Choice choice = context.choose(plan, first.target());
+      String destination = "Context: " + context.name() + ", for " + choice.host()
+          + choice.replaced().map(old -> " (replaces " + old + ", where no manager answers)").orElse("");
+      if (isApproved(plan, destination, choice.replaced().isPresent(), machines)) {
+        List<KnownSwarm.Member> members = new Setup(machines, plan, pools, manager).apply();
+        SwarmFacts created = SwarmFacts.read(manager);
+        context.saveAndUse(plan, first.target(), choice);
+        context.remember(created, members);
         machines.shell(first).call("finish");
         in.out().println("The swarm is ready. The current context is now " + context.name() + ".");
       }
@@ -107,8 +117,9 @@ public final class ProvisionCommands {
       // The inspection may have waited for an earlier join.
       SwarmFacts swarm = SwarmFacts.read(in);
       Plan plan = new Planner(facts, swarm, packages, addresses).add(managers);
-      if (isApproved(plan, "Swarm: " + swarm.id() + ", at " + swarm.joinAddress(), machines)) {
-        new Setup(machines, plan, AddressPools.DEFAULT, in).apply();
+      if (isApproved(plan, "Swarm: " + swarm.id() + ", at " + swarm.joinAddress(), false, machines)) {
+        List<KnownSwarm.Member> members = new Setup(machines, plan, AddressPools.DEFAULT, in).apply();
+        SwarmContext.inUse(in).ifPresent(context -> context.remember(SwarmFacts.read(in), members));
         in.out().println(targets.size() == 1 ? "The node is ready." : "The nodes are ready.");
         LossReport.printForSwarm(in);
       }
@@ -116,7 +127,7 @@ public final class ProvisionCommands {
   }
 
   /** Shows the plan, and returns false for a dry run. */
-  private boolean isApproved(Plan plan, String destination, Machines machines) {
+  private boolean isApproved(Plan plan, String destination, boolean replacesContext, Machines machines) {
     plan.text(in.terminalWidth()).forEach(in.out()::println);
     in.out().println(destination);
     in.out().flush();
@@ -124,13 +135,17 @@ public final class ProvisionCommands {
     if (in.on(DRY_RUN.name())) {
       return false;
     }
-    if (plan.changesMachines() && !in.on(YES.name())) {
-      if (!in.typesOnTerminal()) {
-        throw new CommandException("there is no terminal to confirm this plan: add --yes");
-      }
-      in.confirm(YES, "This changes the machines as shown.", "nothing was changed");
+    if ((plan.changesMachines() || replacesContext) && !in.on(YES.name())) {
+      confirm(in, "This changes the " + (plan.changesMachines() ? "machines" : "context") + " as shown.");
       machines.requireSameSwarms(plan);
     }
     return true;
+  }
+
+  static void confirm(Invocation in, String warning) {
+    if (!in.on(YES.name()) && !in.typesOnTerminal()) {
+      throw new CommandException("there is no terminal to confirm this plan: add --yes");
+    }
+    in.confirm(YES, warning, "nothing was changed");
   }
 }

@@ -11,8 +11,10 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.connection.KnownSwarm;
 import io.swarmd.swarmctl.connection.SshTarget;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,10 +51,13 @@ final class Setup {
     plan.machines().forEach(machine -> nodeIds.put(machine.facts().target(), machine.facts().nodeId()));
   }
 
-  void apply() {
+  /** Returns the node of each machine. */
+  List<KnownSwarm.Member> apply() {
     try (InterruptNotice _ = new InterruptNotice(manager, "Interrupted. Repeat the command: it continues where it stopped.")) {
       runSteps();
     }
+    return plan.machines().stream().map(machine -> machine.facts().target())
+        .map(target -> new KnownSwarm.Member(nodeIds.get(target), target.url())).toList();
   }
 
   private void runSteps() {
@@ -98,7 +103,7 @@ final class Setup {
     } else if (machine.facts().hasUnfinishedJoin(plan.swarm().id())) {
       shell.call("finish");
     } else if (machine.facts().hasUnfinishedInit() && plan.swarm().nodes().size() == 1) {
-      shell.call("mark_founder");
+      shell.call("mark_founder", machine.facts().nodeId());
     }
   }
 
@@ -106,7 +111,7 @@ final class Setup {
     requirePassed(machine, List.of(""));
     report(machine, "creating the swarm");
     String request = "{" + addressFields(machine) + pools.requestFields() + "}";
-    nodeIds.put(machine.facts().target(), shell(machine).call("init", request).text("node"));
+    shell(machine).call("mark_founder", entered(machine, shell(machine).call("init", request)));
   }
 
   private void join(MachinePlan machine, SwarmFacts swarm) {
@@ -119,7 +124,18 @@ final class Setup {
     report(machine, "joining");
     String request = "{%s, \"RemoteAddrs\": [\"%s\"], \"JoinToken\": \"%s\"}"
         .formatted(addressFields(machine), swarm.joinAddress(), swarm.workerToken());
-    nodeIds.put(machine.facts().target(), shell(machine).call("join_swarm", swarm.id(), request).text("node"));
+    entered(machine, shell(machine).call("join_swarm", swarm.id(), request));
+  }
+
+  /** Returns the id of the new node. */
+  private String entered(MachinePlan machine, Replies replies) {
+    if (replies.has("refusal")) {
+      throw new CommandException(replies.field("refusal", "message").orElse(replies.text("refusal")));
+    }
+    String id = replies.field("info", "Swarm", "NodeID")
+        .orElseThrow(() -> new CommandException("the node has not started: see 'journalctl -u swarmd'"));
+    nodeIds.put(machine.facts().target(), id);
+    return id;
   }
 
   private static String addressFields(MachinePlan machine) {
@@ -127,8 +143,13 @@ final class Setup {
   }
 
   private CheckResult check(MachinePlan machine, String joinAddress) {
-    return new CheckResult(
-        shell(machine).call("check", "--data-path-port", plan.swarm().dataPathPort(), "--join-addr", joinAddress).all("line"));
+    List<String> flags = new ArrayList<>(List.of("--data-path-port", plan.swarm().dataPathPort(), "--join-addr", joinAddress));
+    String version = machine.swarmd().map(ServerPackage::version).orElse(machine.facts().version());
+    if (ServerPackage.VERSIONS.compare(version, Release.SIXTH.toString()) < 0) {
+      return CheckResult.ofFifthRelease(shell(machine).call("check", flags));
+    }
+    flags.addAll(List.of("--format", "json"));
+    return CheckResult.of(shell(machine).call("check", flags));
   }
 
   /** @param managers all of them, as each has its own firewall; an empty address for none */
@@ -143,9 +164,8 @@ final class Setup {
   }
 
   private static CommandException failure(CheckResult result) {
-    boolean isNetwork = result.findings().stream().anyMatch(finding -> finding.matches("(?s)\\w+ +(manager|nodes) .*"));
-    return new CommandException("swarmd check found:\n" + String.join("\n", result.findings())
-        + (isNetwork ? "\n" + NETWORK_ADVICE : ""));
+    return new CommandException("swarmd check found:\n" + String.join("\n", result.lines())
+        + (result.concernsNetwork() ? "\n" + NETWORK_ADVICE : ""));
   }
 
   /** A node is ready even if a firewall drops its tasks' traffic. That shows once the swarm publishes a port. */
@@ -159,7 +179,7 @@ final class Setup {
       CheckResult result = check(machine, swarm.joinAddress());
       if (!result.hasFailed() && peers.stream().noneMatch(result::cannotReach)) {
         synchronized (machines) {
-          result.findings().stream().flatMap(String::lines).forEach(line -> report(machine, line));
+          result.lines().forEach(line -> report(machine, line));
         }
         return;
       }

@@ -1,6 +1,8 @@
 package io.swarmd.swarmctl.provision;
 
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.IdentifyRequest;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
@@ -8,15 +10,18 @@ import io.swarmd.swarmctl.command.Program;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.connection.DockerContext;
+import io.swarmd.swarmctl.connection.DockerHost;
+import io.swarmd.swarmctl.connection.KnownSwarm;
 import io.swarmd.swarmctl.connection.SshTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The docker context that {@code cluster create} leaves current. */
+/** The docker context that {@code cluster create} leaves current, and in which commands record how they reached the nodes. */
 record SwarmContext(Invocation in, String name) {
 
   static final Flag NAME = Flag.text("--name", "swarm", "name of the docker context to create");
@@ -32,6 +37,18 @@ record SwarmContext(Invocation in, String name) {
     return new SwarmContext(in, name);
   }
 
+  /** The one that the command is connected through. */
+  static Optional<SwarmContext> inUse(Invocation in) {
+    return in.dockerHost().flatMap(DockerHost::context).map(name -> new SwarmContext(in, name));
+  }
+
+  /** @param replaced an address that no longer answers, and whose swarm is unknown: the user has to confirm */
+  record Choice(String host, Optional<String> replaced) {}
+
+  KnownSwarm known() {
+    return stored().swarm();
+  }
+
   private DockerContext stored() {
     try {
       return DockerContext.named(name, variable -> in.variable(variable).orElse(null));
@@ -45,34 +62,86 @@ record SwarmContext(Invocation in, String name) {
    *
    * @throws CommandException if it may belong to another swarm
    */
-  String host(Plan plan, SshTarget manager) {
-    String host = stored().host();
-    Optional<MachinePlan> named =
-        plan.machines().stream().filter(machine -> machine.facts().target().url().equals(host)).findFirst();
-    if (host.isEmpty() || named.filter(machine -> machine.role() == MachinePlan.Role.WORKER).isPresent()) {
-      return manager.url();
+  Choice choose(Plan plan, SshTarget manager) {
+    DockerContext context = stored();
+    Choice moved = new Choice(manager.url(), Optional.empty());
+    Choice kept = new Choice(context.host(), Optional.empty());
+    boolean isSameSwarm = plan.swarm().exists() && context.swarm().id().equals(plan.swarm().id());
+    // Machines that are not named may still run the context's swarm.
+    if (!isSameSwarm && context.swarm().members().stream().anyMatch(member -> named(plan, member.address()).isEmpty())) {
+      throw taken(context);
     }
-    if (named.isPresent() || leadsTo(plan.swarm())) {
-      return host;
+    Optional<MachinePlan> named = named(plan, context.host());
+    if (context.host().isEmpty() || named.isPresent()) {
+      return named.filter(machine -> machine.role() != MachinePlan.Role.WORKER).isPresent() ? kept : moved;
     }
-    throw new CommandException("the docker context " + name + " exists, for " + host + ": choose another with --name\n"
-        + Problems.UNCHANGED);
+    if (!plan.swarm().exists()) {
+      throw taken(context);
+    }
+    boolean isSsh = context.host().startsWith(SshTarget.SCHEME);
+    Optional<String> reached = swarmAt(isSsh ? Destination.HOST + context.host() : Destination.CONTEXT + name);
+    if (reached.filter(plan.swarm().id()::equals).isPresent()) {
+      return kept;
+    }
+    if (!isSsh || (reached.isPresent() && !isSameSwarm)) {
+      throw taken(context);
+    }
+    return isSameSwarm ? moved : new Choice(manager.url(), Optional.of(context.host()));
   }
 
-  private boolean leadsTo(SwarmFacts swarm) {
+  private static Optional<MachinePlan> named(Plan plan, String address) {
+    return plan.machines().stream().filter(machine -> machine.facts().target().url().equals(address)).findFirst();
+  }
+
+  private CommandException taken(DockerContext context) {
+    return new CommandException("the docker context " + name + " exists, for " + context.host()
+        + ": choose another with --name\n" + Problems.UNCHANGED);
+  }
+
+  private Optional<String> swarmAt(String address) {
     try {
-      return swarm.exists() && SwarmFacts.read(in.at(Destination.CONTEXT + name)).id().equals(swarm.id());
+      return Optional.of(SwarmFacts.read(in.at(address)).id());
     } catch (StatusRuntimeException unreachable) {
-      return false;
+      return Optional.empty();
+    }
+  }
+
+  /** Adds the machines to those that the context knows, and forgets removed nodes. */
+  void remember(SwarmFacts swarm, List<KnownSwarm.Member> machines) {
+    DockerContext context = stored();
+    List<KnownSwarm.Member> all = new ArrayList<>(machines);
+    all.addAll(context.swarm().members());
+    if (context.host().startsWith(SshTarget.SCHEME) && all.stream().noneMatch(known -> known.address().equals(context.host()))) {
+      nodeAt(context.host()).ifPresent(all::add);
+    }
+    try {
+      context.update(context.host(), swarm.known(all));
+    } catch (IOException unwritten) {
+      in.warn(List.of("the machines cannot be saved in the context " + name + ": " + unwritten.getMessage()));
+    }
+  }
+
+  private Optional<KnownSwarm.Member> nodeAt(String host) {
+    try {
+      return Optional.of(new KnownSwarm.Member(
+          in.at(Destination.HOST + host).managerNode().identify(IdentifyRequest.getDefaultInstance()).getNodeId(), host));
+    } catch (StatusException olderOrUnreachable) {
+      return Optional.empty();
     }
   }
 
   /** Decides again, as another command may have taken the name since the plan was shown. */
-  void saveAndUse(Plan plan, SshTarget manager) {
+  void saveAndUse(Plan plan, SshTarget manager, Choice approved) {
     DockerContext context = stored();
     try {
-      if (!host(plan, manager).equals(context.host())) {
+      Choice choice = choose(plan, manager);
+      if (choice.replaced().isPresent() && !choice.equals(approved)) {
+        throw taken(context);
+      }
+      if (context.host().isEmpty()) {
         context.save(manager, "swarmctl cluster create");
+      } else if (!choice.host().equals(context.host())) {
+        context.update(choice.host(), context.swarm());
       }
       context.use();
     } catch (CommandException taken) {

@@ -9,6 +9,9 @@ import io.swarmd.api.RaftMemberStatus;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.connection.KnownSwarm;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +46,19 @@ record SwarmFacts(Cluster cluster, List<Node> nodes) {
 
   Optional<Node> node(String id) {
     return nodes.stream().filter(node -> node.getId().equals(id)).findFirst();
+  }
+
+  /** For a context: of the machines that are still nodes, the first entry for each node and each address. */
+  KnownSwarm known(List<KnownSwarm.Member> machines) {
+    List<KnownSwarm.Member> kept = new ArrayList<>();
+    for (KnownSwarm.Member machine : machines) {
+      if (node(machine.nodeId()).isPresent() && kept.stream()
+          .noneMatch(other -> other.nodeId().equals(machine.nodeId()) || other.address().equals(machine.address()))) {
+        kept.add(machine);
+      }
+    }
+    kept.sort(Comparator.comparing(machine -> !isManager(node(machine.nodeId()).orElseThrow())));
+    return new KnownSwarm(id(), List.copyOf(kept));
   }
 
   String joinAddress() {

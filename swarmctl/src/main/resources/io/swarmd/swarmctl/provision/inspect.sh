@@ -77,7 +77,7 @@ inspect_swarmd() {
   [ ! -e "$certificate" ] || reply certificate "$(base64 -w 0 "$certificate")"
   [ ! -e /etc/swarmd/unfinished-setup ] || reply unfinished "$(cat /etc/swarmd/unfinished-setup)"
   if is_active swarmd.service; then
-    reply state "$(info_field LocalNodeState 2> /dev/null || echo unknown)"
+    reply state "$(node_state 2> /dev/null || echo unknown)"
   elif grep -qszx 'io[.]swarmd[.]swarmd[.]Main' /proc/[0-9]*/cmdline; then
     reply custom-start yes
   fi

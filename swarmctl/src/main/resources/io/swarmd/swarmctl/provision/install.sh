@@ -32,6 +32,7 @@ when_unlocked() {
 # Installs these packages of the distribution, and the received one.
 install_packages() {
   local packages=("$@") last_error update_error=
+  [[ " $* " != *' docker.io '* ]] || enable_live_restore
   # apt refuses to work after an interrupted dpkg. It reports below what these steps could not repair.
   if [ -e $upload ]; then
     packages+=("$upload" libnftables1)
@@ -46,6 +47,13 @@ install_packages() {
   fi
   apt_install "${packages[@]}" || fail "$update_error"$'\n'"$last_error"
   rm -f $upload
+}
+
+# Containers then outlive a restart of Docker. Settings that exist are the user's; "swarmd check" warns if they lack this one.
+enable_live_restore() {
+  [ ! -s /etc/docker/daemon.json ] || return 0
+  mkdir -p /etc/docker
+  echo '{"live-restore": true}' > /etc/docker/daemon.json
 }
 
 apt_install() { when_unlocked apt-get install -qq --no-remove -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confold "$@"; }

@@ -30,6 +30,10 @@ quietly() {
 }
 
 api() { curl -q -sS --noproxy '*' --max-time 90 --unix-socket /run/swarmd-docker.sock "http://localhost$1" "${@:2}"; }
-info_field() { api /info | sed -n "s/.*\"Swarm\":{[^[{]*\"$1\":\"\([^\"]*\)\".*/\1/p"; }
+# As LocalNodeState of "docker info". The header is "Swarm: STATE" or "Swarm: STATE/ROLE".
+node_state() {
+  local header=$'\n''swarm: ([a-z]+)' head
+  head=$(api /_ping -i) && [[ ${head,,} =~ $header ]] && echo "${BASH_REMATCH[1]}"
+}
 package_status() { dpkg-query -W -f '${db:Status-Status}' "$1" 2> /dev/null || true; }
 is_half_installed() { [[ $(package_status "$1") =~ half-|unpacked ]]; }

@@ -3,8 +3,9 @@
 unfinished=/etc/swarmd/unfinished-setup
 
 check() {
-  local line
-  { swarmd check "$@" 2>&1 || echo "exit $?"; } | while IFS= read -r line; do reply line "$line"; done
+  local line output
+  output=$(swarmd check "$@" 2>&1) || reply failed
+  while IFS= read -r line; do reply line "$line"; done <<< "$output"
 }
 
 # post PATH JSON: the body may hold a token, so it goes through a pipe. A here-string could be a file.
@@ -13,47 +14,41 @@ post() {
     [ "${response##* }" = 200 ]
 }
 
-# enter NOTE PATH JSON
+# enter NOTE PATH JSON: replies with the JSON of "info" or of a "refusal", and sets $state.
 enter() {
-  local response state end=$((SECONDS + 120))
-  state=$(info_field LocalNodeState) || fail "swarmd does not answer: see 'journalctl -u swarmd'"
+  local response end=$((SECONDS + 120))
+  state=$(node_state) || fail "swarmd does not answer: see 'journalctl -u swarmd'"
   [ "$state" = inactive ] || fail 'the machine has entered a swarm since it was inspected'
   echo "$1" > $unfinished
   sync $unfinished
-  post "$2" "$3" && return
-  # The node continues after the request has timed out.
-  while state=$(info_field LocalNodeState) && [ "$state" = pending ] && [ $SECONDS -lt $end ]; do sleep 1; done
-  [ "$state" != inactive ] || finish
-  response=${response#*\"message\":\"}
-  [ "$state" = active ] || fail "${response%\"\}*}"
+  state=active
+  if ! post "$2" "$3"; then
+    # The node continues after the request has timed out.
+    while state=$(node_state) && [ "$state" = pending ] && [ $SECONDS -lt $end ]; do sleep 1; done
+    [ "$state" != inactive ] || finish
+  fi
+  if [ "$state" = active ]; then reply info "$(api /info)"; else reply refusal "${response% *}"; fi
 }
 
-init() {
-  enter create /swarm/init "$1"
-  mark_founder
-}
+init() { enter create /swarm/init "$1"; }
 
+# mark_founder NODE_ID
 mark_founder() {
-  local node
-  node=$(info_field NodeID)
-  [ -n "$node" ] || fail "the node has not started: see 'journalctl -u swarmd'"
-  echo "create $node" > $unfinished.new
+  echo "create $1" > $unfinished.new
   sync $unfinished.new
   mv $unfinished.new $unfinished
-  reply node "$node"
 }
 
 # join_swarm SWARM_ID JSON
 join_swarm() {
   enter "join $1" /swarm/join "$2"
-  finish
-  reply node "$(info_field NodeID)"
+  [ "$state" != active ] || finish
 }
 
 # Discards an attempt that never produced a working node.
 reset_node() {
   local response state
-  state=$(info_field LocalNodeState)
+  state=$(node_state)
   [ "$state" != active ] || fail 'the machine has entered a swarm since it was inspected'
   [ "$state" = inactive ] || post '/swarm/leave?force=true' '' || fail "$response"
 }

@@ -50,6 +50,9 @@ public final class CheckCommand {
       description = "The swarm's UDP port for overlay traffic (default ${DEFAULT-VALUE})")
   int dataPathPort = 4789;
 
+  @Option(names = "--format", paramLabel = "FORMAT", description = "text (default), or json for one object per check and line")
+  String format = "text";
+
   @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help and exit")
   boolean help;
 
@@ -59,6 +62,9 @@ public final class CheckCommand {
   public void run(PrintStream out) {
     if (dataPathPort < 1 || dataPathPort > MAX_PORT) {
       throw new IllegalArgumentException("--data-path-port: " + dataPathPort + " is not from 1 to " + MAX_PORT);
+    }
+    if (!List.of("text", "json").contains(format)) {
+      throw new IllegalArgumentException("--format: must be text or json");
     }
     List<HostAndPort> asked = joinAddress.isBlank() ? List.of() : List.of(withPort(joinAddress.strip()));
     if (new UnixSystem().getUid() != 0) {
@@ -73,7 +79,7 @@ public final class CheckCommand {
     List<Port> ports =
         node.exists() && !node.isManager() ? datagrams : Stream.concat(Stream.of(managing), datagrams.stream()).toList();
 
-    show(out, List.of(LocalChecks.engine(options)));
+    show(out, LocalChecks.engine(options));
     show(out, LocalChecks.kernel(options));
     show(out, new Firewalls(ProgramOutput::of).check(ports));
     if (!hasNetworks && !Sockets.isServed(NodeSocket.in(options.stateDirectory))) {
@@ -92,7 +98,7 @@ public final class CheckCommand {
       show(out, checkInParallel(KnownPeer.all(new LinuxKernel(), node.id()), peer ->
           List.of(RemoteChecks.peer(peer, datagrams.getFirst()))));
     }
-    if (managers.isEmpty()) {
+    if (managers.isEmpty() && format.equals("text")) {
       out.println("No other node was checked: name a manager with --join-addr.");
     }
     long failed = findings.stream().filter(finding -> finding.level() == Finding.Level.FAIL).count();
@@ -146,6 +152,6 @@ public final class CheckCommand {
 
   private void show(PrintStream out, List<Finding> found) {
     findings.addAll(found);
-    found.forEach(finding -> out.println(finding.lines()));
+    found.forEach(finding -> out.println(format.equals("json") ? finding.json() : finding.lines()));
   }
 }

@@ -1,11 +1,18 @@
 package io.swarmd.swarmd.check;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
 /**
  * The result of one check.
  *
  * @param fix what to do; empty if all is well
+ * @param peer the address of the node that overlay traffic does not reach, or empty
  */
-record Finding(Level level, String subject, String text, String fix) {
+record Finding(Level level, String subject, String text, String fix, String peer) {
+
+  Finding(Level level, String subject, String text, String fix) {
+    this(level, subject, text, fix, "");
+  }
 
   enum Level {
     OK,
@@ -24,6 +31,16 @@ record Finding(Level level, String subject, String text, String fix) {
 
   static Finding fail(String subject, String text, String fix) {
     return new Finding(Level.FAIL, subject, text, fix);
+  }
+
+  Finding withPeer(String address) {
+    return new Finding(level, subject, text, fix, address);
+  }
+
+  /** {@code swarmctl} decides by the level, the subject and the peer. */
+  String json() {
+    return JsonNodeFactory.instance.objectNode().put("level", level.name()).put("subject", subject).put("text", text)
+        .put("fix", fix).put("peer", peer).toString();
   }
 
   String lines() {

@@ -39,22 +39,29 @@ final class LocalChecks {
 
   private LocalChecks() {}
 
-  static Finding engine(Options options) {
+  static List<Finding> engine(Options options) {
     boolean isNamed = !options.configuredEngine.isEmpty();
     String address = !isNamed && Files.exists(MOVED_ENGINE) ? "unix://" + MOVED_ENGINE : options.engineAddress();
     if (Set.of("process", "hollow").contains(options.executor)) {
-      return Finding.ok("Engine", "not used with --executor " + options.executor);
+      return List.of(Finding.ok("Engine", "not used with --executor " + options.executor));
     }
     try (Engine engine = new Engine(address)) {
       EngineInfo.requirePing(engine);
       JsonNode version = engine.json("/version");
-      return Finding.ok("Engine", (EngineInfo.isPodman(engine) ? "Podman " : "Docker ") + version.path("Version").asText()
-          + " at " + address);
+      boolean isPodman = EngineInfo.isPodman(engine);
+      Finding found =
+          Finding.ok("Engine", (isPodman ? "Podman " : "Docker ") + version.path("Version").asText() + " at " + address);
+      if (isPodman || engine.json("/info").path("LiveRestoreEnabled").asBoolean()) {
+        return List.of(found);
+      }
+      // swarmctl takes any warning about "Engine" for a missing one.
+      return List.of(found, Finding.warn("Docker", "live-restore is off: restarting or upgrading Docker stops this node's tasks",
+          "set \"live-restore\": true in /etc/docker/daemon.json, then: systemctl reload docker"));
     } catch (IllegalStateException away) {
       String fix = "install and start Docker or Podman, or name its socket with --engine-addr";
-      return isNamed || options.executor.equals("docker")
+      return List.of(isNamed || options.executor.equals("docker")
           ? Finding.fail("Engine", "not reachable at " + address + ": this node cannot run tasks", fix)
-          : Finding.warn("Engine", "not reachable at " + address + ": tasks run as processes, not in containers", fix);
+          : Finding.warn("Engine", "not reachable at " + address + ": tasks run as processes, not in containers", fix));
     }
   }
 

@@ -154,7 +154,8 @@ final class RemoteChecks {
     InetAddress inner = InetAddress.ofLiteral(peer.inner().toString());
     if (!Ping.isAnswered(inner, SMALL_PACKET_BYTES)) {
       return Finding.warn("nodes", "overlay traffic does not get to " + peer.machine() + " and back",
-          "unless that node is down or a stock Docker Engine, open " + dataPath + " on both nodes and between them");
+          "unless that node is down or a stock Docker Engine, open " + dataPath + " on both nodes and between them")
+          .withPeer(peer.machine().toString());
     }
     return Ping.isAnswered(inner, peer.mtu()) ? Finding.ok("nodes", "overlay traffic gets to " + peer.machine() + " and back")
         : Finding.fail("MTU", "only small overlay packets get to " + peer.machine() + " and back",
