@@ -18,7 +18,6 @@ import io.swarmd.swarmctl.command.Program;
 import io.swarmd.swarmctl.command.Section;
 import io.swarmd.swarmctl.completion.CompletionCommands;
 import io.swarmd.swarmctl.connection.Destination;
-import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.dependency.DependencyCommands;
 import io.swarmd.swarmctl.extension.ExtensionCommands;
 import io.swarmd.swarmctl.health.HealthCommand;
@@ -27,6 +26,9 @@ import io.swarmd.swarmctl.login.LoginCommands;
 import io.swarmd.swarmctl.manual.ManualCommand;
 import io.swarmd.swarmctl.network.NetworkCommands;
 import io.swarmd.swarmctl.node.NodeCommands;
+import io.swarmd.swarmctl.provision.ClusterUpgrade;
+import io.swarmd.swarmctl.provision.NodeReboot;
+import io.swarmd.swarmctl.provision.ProvisionCommands;
 import io.swarmd.swarmctl.reach.PortForward;
 import io.swarmd.swarmctl.registry.RegistryCommands;
 import io.swarmd.swarmctl.route.RouteCommands;
@@ -119,7 +121,9 @@ public final class SwarmctlMain {
         Section.of("Resources", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
         Section.of("Swarm management", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
-            ClusterCommands.group(), NodeCommands.group(), StatusCommand.command(), HealthCommand.command(),
+            ClusterCommands.group(ProvisionCommands::clusterCreate, ClusterUpgrade::command),
+            NodeCommands.group(ProvisionCommands::nodeAdd, NodeReboot::command),
+            StatusCommand.command(), HealthCommand.command(),
             EventsCommand.command(), WatchCommand.command(), WebhookCommands.group()),
         Section.of("Extensions", ExtensionCommands.group(), DependencyCommands.resources()),
         Section.of("Client", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),

@@ -30,7 +30,6 @@ import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Objects;
-import io.swarmd.swarmctl.provision.ProvisionCommands;
 import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Pairs;
 import java.io.IOException;
@@ -40,6 +39,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The cluster commands (control sheet, 18.5). */
 public final class ClusterCommands {
@@ -54,14 +54,16 @@ public final class ClusterCommands {
 
   private ClusterCommands() {}
 
-  public static Group group() {
+  /** The commands that work over ssh build on this package. */
+  public static Group group(Supplier<Command> create, Supplier<Command> upgrade) {
     return Group.of("cluster", "Cluster management", () -> List.of(
         Command.of("ls", "List clusters", "", ArgumentRule.none("ls command takes no arguments"), CLUSTERS.flags(),
             in -> CLUSTERS.show(in, () ->
                 in.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList())),
         Command.of("inspect", "Inspect clusters", "<cluster name>...", ArgumentRule.some("cluster name missing"),
             List.of(Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
-        ProvisionCommands.clusterCreate(),
+        create.get(),
+        upgrade.get(),
         ClusterUpdate.command(),
         ClusterBackup.command(),
         SwarmBackupCommands.list(),
@@ -85,10 +87,10 @@ public final class ClusterCommands {
    * {@code cluster backup}: saves the state of the whole cluster in a file, encrypted with a new key. SwarmKit has no such
    * command.
    */
-  private static final class ClusterBackup {
+  public static final class ClusterBackup {
 
     private static final Flag OUTPUT = new Flag("--output", "-o", Flag.Kind.TEXT, "", "File to write; it must not exist");
-    private static final Flag KEY = Flag.text("--restore-key-file",
+    public static final Flag KEY = Flag.text("--restore-key-file",
         "File with the backup's encryption key, in unlock key format; by default one is generated and printed");
 
     private ClusterBackup() {}
@@ -102,7 +104,10 @@ public final class ClusterCommands {
       if (in.text(OUTPUT.name()).isEmpty()) {
         throw new CommandException("--output: name the file to write, as in 'swarmctl cluster backup -o swarm.backup'");
       }
-      Path target = Path.of(in.text(OUTPUT.name()));
+      write(in, Path.of(in.text(OUTPUT.name())));
+    }
+
+    public static void write(Invocation in, Path target) {
       TakeBackupRequest request = TakeBackupRequest.newBuilder().setRestoreKey(key(in)).build();
       try (AtomicFile file = AtomicFile.create(target)) {
         receive(in, in.backup().takeBackup(request), file);

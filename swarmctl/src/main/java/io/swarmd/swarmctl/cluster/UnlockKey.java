@@ -12,7 +12,7 @@ import java.util.Base64;
 import java.util.List;
 
 /** The key that managers need to start when autolock is enabled (control sheet, 18.5). */
-final class UnlockKey {
+public final class UnlockKey {
 
   private static final Flag ROTATE = Flag.toggle("--rotate", "rotate the key first");
   private static final Flag QUIET = Flag.toggle(Output.QUIET.name(), "-q", "show the key only");
@@ -46,7 +46,7 @@ final class UnlockKey {
   }
 
   /** Empty when autolock is disabled. */
-  static String key(Invocation in) {
+  public static String key(Invocation in) {
     byte[] key = in.authority().getUnlockKey(GetUnlockKeyRequest.getDefaultInstance()).getUnlockKey().toByteArray();
     return key.length == 0 ? "" : "SWMKEY-1-" + Base64.getEncoder().withoutPadding().encodeToString(key);
   }

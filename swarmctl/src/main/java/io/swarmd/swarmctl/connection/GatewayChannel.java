@@ -174,7 +174,8 @@ public final class GatewayChannel extends Channel {
 
     private Status streams(Connection connection) throws IOException {
       ApiEndpoint endpoint = managers.current();
-      connection.send(endpoint.post(method).with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL).encode(new byte[0]));
+      connection.send(endpoint.post(method).with("Connection", "Upgrade").with("Upgrade", CallFrame.PROTOCOL)
+          .encode(new byte[0]));
       GatewayResponse response = GatewayResponse.read(connection.in());
       if (!response.upgradesTo(CallFrame.PROTOCOL)) {
         throw response.rejection(connection, endpoint);

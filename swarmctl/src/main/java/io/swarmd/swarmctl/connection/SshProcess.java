@@ -173,7 +173,8 @@ final class SshProcess {
       if (all.isEmpty()) {
         return "ssh exited without a response: see whether swarmd runs there";
       }
-      return !hasAlternatives && NO_MANAGER.matcher(all).find() ? all + "; if that manager is down, name another with --host" : all;
+      return !hasAlternatives && NO_MANAGER.matcher(all).find()
+          ? all + "; if that manager is down, name another with --host" : all;
     }
   }
 

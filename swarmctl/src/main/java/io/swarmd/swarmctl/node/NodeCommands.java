@@ -39,7 +39,6 @@ import io.swarmd.swarmctl.listing.Filters;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Objects;
-import io.swarmd.swarmctl.provision.ProvisionCommands;
 import io.swarmd.swarmctl.task.TaskHistory;
 import io.swarmd.swarmctl.task.TaskTable;
 import io.swarmd.swarmctl.text.Columns;
@@ -53,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,13 +65,14 @@ public final class NodeCommands {
 
   private NodeCommands() {}
 
-  public static Group group() {
+  /** The commands that work over ssh build on this package. */
+  public static Group group(Supplier<Command> add, Supplier<Command> reboot) {
     return Group.of("node", "Node management", () -> List.of(
         NodeList.command(), TopCommands.ofNodes(NodeList.FILTERS.flag(), NodeList::find),
         Command.of("inspect", "Inspect nodes", "<node ID>...", ArgumentRule.some("node ID missing"),
             List.of(ALL, Output.INSPECT_FORMAT, Output.PRETTY), in -> Output.each(in, typed -> inspect(in, typed))),
         TaskHistory.command("node", "node ID", NodeCommands::addTasks), NodeChanges.update(), NodeChanges.activate(),
-        NodeChanges.pause(), NodeDrain.command(), NodeChanges.promote(), NodeChanges.demote(), ProvisionCommands.nodeAdd(),
+        NodeChanges.pause(), NodeDrain.command(), NodeChanges.promote(), NodeChanges.demote(), add.get(), reboot.get(),
         Command.of("remove", "Remove nodes", "<node ID>...", ArgumentRule.some("missing node ID"), List.of(FORCE),
             NodeCommands::remove).alias("rm")));
   }

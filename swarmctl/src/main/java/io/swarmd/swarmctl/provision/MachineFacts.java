@@ -80,6 +80,26 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
     return found.text("version");
   }
 
+  /** Also if its installation was interrupted. */
+  boolean hasDebianPackage() {
+    return found.has("deb");
+  }
+
+  /** Whether tasks outlive a restart of swarmd. */
+  boolean hasLiveRestore() {
+    return found.has("live-restore");
+  }
+
+  /** Changes with each reboot. */
+  String boot() {
+    return found.text("boot");
+  }
+
+  /** Whether a recent {@code node reboot} has rebooted it, and did not finish. */
+  boolean wasRebooted() {
+    return found.has("rebooted-from") && !found.text("rebooted-from").equals(boot());
+  }
+
   /** As in {@code docker info}, or "unknown" without an answer; empty if the service does not run. */
   String state() {
     return found.text("state");

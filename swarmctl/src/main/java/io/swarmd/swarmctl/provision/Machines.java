@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The named machines, each with an open shell. */
 final class Machines implements AutoCloseable {
@@ -24,12 +25,17 @@ final class Machines implements AutoCloseable {
     List<MachineFacts> found = new ArrayList<>();
     for (SshTarget target : targets) {
       report(target, "inspecting");
-      RemoteShell shell = RemoteShell.open(target, in.variable("PATH").orElse(""), text -> report(target, text));
-      shells.put(target, shell);
-      problems.attempt(MachineFacts.name(target), () -> found.add(MachineFacts.of(target, shell.logInAndInspect())));
+      problems.attempt(MachineFacts.name(target), () -> found.add(logIn(target)));
     }
     problems.failIfAny(Problems.UNCHANGED);
     return found;
+  }
+
+  /** Replaces an earlier shell. */
+  MachineFacts logIn(SshTarget target) {
+    RemoteShell shell = RemoteShell.open(target, in.variable("PATH").orElse(""), text -> report(target, text));
+    Optional.ofNullable(shells.put(target, shell)).ifPresent(RemoteShell::close);
+    return MachineFacts.of(target, shell.logInAndInspect());
   }
 
   /** The user may have confirmed the plan long after the inspection. */

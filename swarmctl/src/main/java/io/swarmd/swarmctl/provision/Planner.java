@@ -17,7 +17,7 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
 
   private static final int DEFAULT_MANAGERS = 3;
   /** The disk space needed to download and install swarmd. Docker needs the same amount. */
-  private static final long INSTALL_MIB = 500;
+  static final long INSTALL_MIB = 500;
   private static final String RENAME = "run 'hostnamectl set-hostname NAME' there";
 
   /**
@@ -162,6 +162,10 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
   private void requireDiskSpace(MachineFacts machine) {
     long needed = (newerPackage(machine).isPresent() ? INSTALL_MIB : 0)
         + (machine.missingPackages().contains("docker.io") ? INSTALL_MIB : 0);
+    requireFreeMib(machine, needed);
+  }
+
+  static void requireFreeMib(MachineFacts machine, long needed) {
     machine.freeMib().ifPresent(free ->
         require(free >= needed, "has " + free + " MiB free in /usr or /var, but the installation needs " + needed));
   }
@@ -202,7 +206,7 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
     return newManagers.contains(machine) ? MachinePlan.Role.TO_PROMOTE : MachinePlan.Role.WORKER;
   }
 
-  private static void require(boolean holds, String problem) {
+  static void require(boolean holds, String problem) {
     if (!holds) {
       throw new CommandException(problem);
     }

@@ -10,6 +10,8 @@ import java.util.List;
 final class Problems {
 
   static final String UNCHANGED = "Nothing was changed.";
+  static final String REPEAT = "Fix this and repeat the command: it continues where it stopped.";
+  static final String INTERRUPTED = "Interrupted. Repeat the command: it continues where it stopped.";
 
   private final List<String> lines = new ArrayList<>();
 

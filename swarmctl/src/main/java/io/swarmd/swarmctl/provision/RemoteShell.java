@@ -28,7 +28,7 @@ final class RemoteShell implements AutoCloseable {
 
   private static final List<String> SSH_OPTIONS = List.of("-T", "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=15",
       "-o", "ServerAliveCountMax=8", "-o", "ClearAllForwardings=yes", "-o", "RemoteCommand=none");
-  private static final List<String> SCRIPTS = List.of("session.sh", "inspect.sh", "install.sh", "swarm.sh");
+  private static final List<String> SCRIPTS = List.of("session.sh", "inspect.sh", "install.sh", "swarm.sh", "maintain.sh");
   private static final Pattern REPLY = Pattern.compile("@swarmctl (\\S+) ?(.*)");
   private static final int MAX_ERROR_LINES = 25;
 
@@ -75,6 +75,13 @@ final class RemoteShell implements AutoCloseable {
   Replies call(String function, List<String> arguments) {
     return exchange(line(Stream.concat(Stream.of("exclusively", function), arguments.stream()).toList()),
         InputStream.nullInputStream());
+  }
+
+  /** For the next {@code install_packages}. */
+  void copy(ServerPackage file) {
+    progress.accept("copying the package (" + (file.bytes() >> 20) + " MiB)");
+    upload(file);
+    call("verify_package", file.path().toString());
   }
 
   /** Takes no lock, which a stalled connection would hold for hours. */

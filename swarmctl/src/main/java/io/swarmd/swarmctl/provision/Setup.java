@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.provision;
 
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.RemoveNodeRequest;
@@ -8,7 +7,6 @@ import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.release.Release;
 import io.swarmd.swarmctl.command.CommandException;
-import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.KnownSwarm;
@@ -53,7 +51,7 @@ final class Setup {
 
   /** Returns the node of each machine. */
   List<KnownSwarm.Member> apply() {
-    try (InterruptNotice _ = new InterruptNotice(manager, "Interrupted. Repeat the command: it continues where it stopped.")) {
+    try (InterruptNotice _ = new InterruptNotice(manager, Problems.INTERRUPTED)) {
       runSteps();
     }
     return plan.machines().stream().map(machine -> machine.facts().target())
@@ -78,16 +76,12 @@ final class Setup {
     plan.machines().stream().filter(selection).map(machine -> CompletableFuture.runAsync(
             () -> problems.attempt(machine.facts().name(), () -> step.accept(machine)), Thread.ofPlatform().daemon()::start))
         .toList().forEach(CompletableFuture::join);
-    problems.failIfAny("Fix this and repeat the command: it continues where it stopped.");
+    problems.failIfAny(Problems.REPEAT);
   }
 
   private void prepare(MachinePlan machine) {
     RemoteShell shell = shell(machine);
-    machine.swarmd().ifPresent(file -> {
-      report(machine, "copying the package (" + (file.bytes() >> 20) + " MiB)");
-      shell.upload(file);
-      shell.call("verify_package", file.path().toString());
-    });
+    machine.swarmd().ifPresent(shell::copy);
     if (!machine.installs().isEmpty()) {
       report(machine, "installing " + String.join(", ", machine.installs()));
       shell.call("install_packages", machine.packages());
@@ -208,20 +202,10 @@ final class Setup {
 
   /** Repeats failed calls too: the node's version or the leader may change. */
   private void await(MachinePlan machine, Predicate<Node> condition) {
-    long start = manager.nanos();
-    String advice = "";
-    while (manager.nanos() - start < READY_TIMEOUT.toNanos()) {
-      try {
-        if (node(machine).filter(condition).isPresent()) {
-          return;
-        }
-        advice = "see 'journalctl -u swarmd' there; managers must reach each other at port 2377";
-      } catch (StatusRuntimeException failure) {
-        advice = FailureReason.of(failure.getStatus());
-      }
-      manager.sleep(POLL_INTERVAL);
-    }
-    throw new CommandException("is not ready after " + READY_TIMEOUT.toMinutes() + " minutes: " + advice);
+    Polling.untilNone(manager, READY_TIMEOUT, POLL_INTERVAL, () -> node(machine).filter(condition).isPresent() ? Optional.empty()
+        : Optional.of("see 'journalctl -u swarmd' there; managers must reach each other at port 2377")).ifPresent(advice -> {
+          throw new CommandException("is not ready after " + READY_TIMEOUT.toMinutes() + " minutes: " + advice);
+        });
   }
 
   private Optional<Node> node(MachinePlan machine) {

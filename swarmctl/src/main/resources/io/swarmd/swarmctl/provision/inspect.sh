@@ -24,6 +24,7 @@ inspect() {
   done
   for free in $(df -Pm /usr /var 2> /dev/null | awk 'NR > 1 { print $4 }'); do reply free-mib "$free"; done
   for member in $(getent group docker | cut -d: -f4 | tr , ' '); do reply docker-group "$member"; done
+  inspect_boot
   inspect_engine
   # A request to swarmd could start a stopped Engine.
   if is_in_docker_swarm; then reply docker-swarm yes; else inspect_swarmd; fi
@@ -66,11 +67,13 @@ inspect_swarmd() {
   elif rpm -q swarmd &> /dev/null; then
     reply version "$(rpm -q --qf '%{VERSION}' swarmd)"
   fi
+  if [ "$(package_status swarmd)" = installed ] || is_half_installed swarmd; then reply deb yes; fi
   flags=$({ sed -E 's/(^|\s)#.*//' /etc/swarmd/swarmd.conf; systemctl show -p Environment swarmd; } 2> /dev/null |
     tr '\r\n"=' ' ') || true
   if [ -e /etc/swarmd/swarmd.conf ] && [[ $flags != *fd://* || $flags =~ --(join-addr|restore|take-over) ]]; then
     reply custom-start yes
   fi
+  [[ $flags != *--live-restore* || $flags =~ --live-restore\ +false ]] || reply live-restore yes
   directory=/var/lib/swarmd
   [[ ! " $flags" =~ .*\ (--state-dir|-d)\ +([^ ]+) ]] || directory=${BASH_REMATCH[2]}
   certificate=$directory/certificates/swarm-node.crt

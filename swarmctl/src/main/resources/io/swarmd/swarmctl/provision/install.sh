@@ -29,9 +29,18 @@ when_unlocked() {
   done
 }
 
+# May wait for minutes, so an upgrade does it before it checks the quorum. One broken repository does not matter if the others
+# have the packages.
+update_lists() {
+  local last_error
+  [ ! -v update_error ] || return 0
+  update_error=
+  when_unlocked apt-get -qq --error-on=any update || update_error=$last_error
+}
+
 # Installs these packages of the distribution, and the received one.
 install_packages() {
-  local packages=("$@") last_error update_error=
+  local packages=("$@") last_error
   [[ " $* " != *' docker.io '* ]] || enable_live_restore
   # apt refuses to work after an interrupted dpkg. It reports below what these steps could not repair.
   if [ -e $upload ]; then
@@ -39,8 +48,7 @@ install_packages() {
     ! is_half_installed swarmd || when_unlocked dpkg --unpack $upload || true
   fi
   when_unlocked dpkg --force-confold --configure -a || true
-  # One broken repository does not matter if the others have the packages.
-  when_unlocked apt-get -qq --error-on=any update || update_error=$last_error
+  update_lists
   [ -z "$(dpkg --audit)" ] || apt_install --fix-broken || true
   if [[ " $* " = *' docker.io '* && $(apt-cache depends docker.io 2> /dev/null) = *'Recommends: docker-cli'* ]]; then
     packages+=(docker-cli)

@@ -29,7 +29,7 @@ class PlannerTest {
   private List<String> advertised = List.of();
 
   /** @param changes as "key=value,value;key="; "member=SWARM" stands for a certificate, which is a manager's on m1 */
-  private static MachineFacts machine(int number, String changes) {
+  static MachineFacts machine(int number, String changes) {
     Map<String, List<String>> values = new HashMap<>();
     String bare = "identity=#;hostname=m#;user=root;architecture=amd64;distribution=debian 13;systemd=yes;missing=docker.io;"
         + "address=eth0 198.51.100.#/24;ssh-address=198.51.100.#;";

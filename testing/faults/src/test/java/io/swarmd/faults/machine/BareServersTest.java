@@ -1,15 +1,18 @@
 package io.swarmd.faults.machine;
 
+import static io.swarmd.faults.machine.Laptop.LAPTOP;
+import static io.swarmd.faults.machine.Laptop.NODES;
+import static io.swarmd.faults.machine.Laptop.SHELL;
+import static io.swarmd.faults.machine.Laptop.fails;
+import static io.swarmd.faults.machine.Laptop.type;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -36,9 +39,6 @@ class BareServersTest {
   private static final Machine FIRST = new Machine(1, Map.of());
   private static final Machine SECOND = new Machine(2, Map.of());
   private static final Machine SPARE = new Machine(4, Map.of());
-  private static final Machine LAPTOP = new Machine(8, Map.of());
-  private static final String SHELL = "export PATH=~/swarmctl/bin:$PATH CURL_CA_BUNDLE=/srv/root.crt\n";
-  private static final String NODES = "docker node ls --format '{{.Hostname}} {{.Status}} {{if .ManagerStatus}}manager{{end}}'";
 
   private static final ManualPage PAGE = new ManualPage("docs/start/servers.md");
   private static final ManualPage SETUP = new ManualPage("docs/operate/setup.md");
@@ -57,20 +57,11 @@ class BareServersTest {
   static void startMachines(@TempDir Path directory) throws IOException {
     Machine.prepare();
     if (System.getProperty("packages") == null) {
-      Machine.onHost("swarmd/packaging/test/quick-deb", Machine.ROOT, directory.resolve("new.deb"));
-      Output.of(new ProcessBuilder("sh", "-c", "mv new.deb $(dpkg-deb -W --showformat \"$0\" new.deb)",
-          "swarmd_${Version}_${Architecture}.deb").directory(directory.toFile())).orFail();
-      Machine.onHost("swarmd/packaging/client/build", directory);
+      Laptop.pack(Machine.ROOT, directory);
     }
-    Machine.onHost("swarmd/packaging/test/bare-servers", System.getProperty("packages", directory.toString()), 1, 2, 3, 4);
+    Laptop.start(System.getProperty("packages", directory.toString()));
     Machine.onHost("swarmd/packaging/test/machines", "private", 1, 2, 3, 4);
     LAPTOP.run("nft 'table ip client { chain input { type filter hook input priority 0; ip protocol icmp drop; }; }'");
-    Path shopRoot = Files.createDirectories(Checkout.file("target/shop")).resolve("root.tar");
-    if (Files.notExists(shopRoot)) {
-      Machine.onHost("docs/examples/shop/images/make", "root", shopRoot.resolveSibling("draft.tar"));
-      Files.move(shopRoot.resolveSibling("draft.tar"), shopRoot);
-    }
-    Output.of(Machine.script("on", "8", "cat > /srv/shop-root.tar").redirectInput(shopRoot.toFile())).orFail();
   }
 
   @BeforeEach
@@ -81,16 +72,6 @@ class BareServersTest {
   @AfterAll
   static void switchOff() {
     Machine.stopAll();
-  }
-
-  private static String type(String commands) {
-    return LAPTOP.attemptAs("me", SHELL + commands).orFail();
-  }
-
-  private static String fails(String commands) {
-    Output output = LAPTOP.attemptAs("me", SHELL + commands);
-    assertThat(output.exitCode()).as(output.text()).isEqualTo(255);
-    return output.text();
   }
 
   @Test
@@ -129,21 +110,13 @@ class BareServersTest {
     assertThat(shown.replaceAll(" +", " ")).contains("[y/N]")
         .contains(PAGE.block("Context: ").replaceAll(" +", " ").lines().skip(1).toList());
     assertThat(type(NODES).lines()).containsExactly("m1 Ready manager", "m2 Ready manager", "m3 Ready manager");
+    assertThat(type("docker info -f {{.LiveRestoreEnabled}}")).isEqualTo("true");
   }
 
   @Test
   @Order(4)
   void theShopAnswersOverHttps() {
-    LAPTOP.run("""
-        curl -sSf -d '{"host": "shop.example.com", "addresses": ["198.51.100.2", "198.51.100.3", "198.51.100.4"]}' m8:8055/add-a
-        curl -sSf --cacert /srv/pebble.crt -o /srv/root.crt https://198.51.100.9:15000/roots/0
-        """);
-    // The machines share two cores with other tests, so heartbeats may be late.
-    type("""
-        docker swarm update --dispatcher-heartbeat 20s
-        swarmctl cluster update default --acme-url https://198.51.100.9:14000/dir --acme-ca /srv/pebble.crt
-        shop/images/make build /srv/shop-root.tar
-        """);
+    Laptop.prepareShop("198.51.100.2", "198.51.100.3", "198.51.100.4");
     assertThat(type(PAGE.block("curl"))).contains("\"version\":\"1\"");
     assertThat(type("docker network inspect -f '{{.IPAM.Config}}' $(docker network ls -qf name=shop)")).contains("10.1.0.0/24");
   }
@@ -156,7 +129,7 @@ class BareServersTest {
     Output.of(new ProcessBuilder("actionlint", "-"), job.getBytes(StandardCharsets.UTF_8)).orFail();
     LAPTOP.run("useradd -m ci; cp -r ~me/shop ~ci; chown -R ci: ~ci; cp ~me/swarmctl_*.tar.gz /srv/client.tar.gz");
     Map<String, String> settings = Map.of("secrets.SSH_KEY", type("cat .ssh/id_ed25519"),
-        "vars.KNOWN_HOSTS", type("ssh-keygen -F m1"), "vars.CLIENT_URL", "http://m8:8000/client.tar.gz");
+        "vars.KNOWN_HOSTS", type("ssh-keygen -F m1; ssh-keygen -F m2"), "vars.CLIENT_URL", "http://m8:8000/client.tar.gz");
     String variables = Pattern.compile("([A-Z_]+): (?:\"\\$\\{\\{ )?([\\w.]+)").matcher(job).results()
         .map(found -> found.group(1) + "='" + settings.getOrDefault(found.group(2), found.group(2)) + "'")
         .collect(Collectors.joining(" ", "export CI=true ", "; cd shop\n"));
@@ -282,7 +255,7 @@ class BareServersTest {
     assertThat(fails("swarmctl -H ssh://root@m2 node add -y root@m1"))
         .contains("which is down", "swarmctl node demote", "--managers 3");
 
-    type(SETUP.block("node demote").replace("node add", "node add --yes"));
+    type(new ManualPage("docs/operate/maintenance.md").block("node demote").replace("root@m4", "--yes root@m1"));
 
     assertThat(type(NODES).lines()).containsExactly("m1 Ready manager", "m2 Ready manager", "m3 Ready manager", "m4 Ready");
     SETUP.assertAllCommandsWereUsed();

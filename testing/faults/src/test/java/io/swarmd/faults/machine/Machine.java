@@ -92,6 +92,10 @@ record Machine(int number, Map<String, String> settings) {
     execute(command("off")).orFail();
   }
 
+  void powerOff() {
+    execute(command("poweroff")).orFail();
+  }
+
   void reboot() {
     execute(command("reboot")).orFail();
   }

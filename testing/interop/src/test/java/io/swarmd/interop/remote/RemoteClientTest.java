@@ -145,6 +145,24 @@ class RemoteClientTest {
   }
 
   @Test
+  void theNextManagerIsTried() {
+    String list = "swarmctl --context known node ls";
+    String context = """
+        docker context rm -f known; docker context create known --docker host=ssh://$m1:2222
+        cat > $(docker context inspect -f {{.Storage.MetadataPath}} known)/meta.json << END
+        {"Name": "known", "Endpoints": {"docker": {"Host": "ssh://$m1:2222"}}, "Metadata": {"swarmd": {"Host": "ssh://$m1:2222",
+          "ID": "%s", "Nodes": [{"ID": "a", "Host": "ssh://$old"}, {"ID": "b", "Host": "ssh://$m1/run/swarmd-docker.sock"}]}}}
+        END
+        """ + list;
+    assertThat(failure(context.formatted("lost"))).contains("no manager answers").doesNotContain("now leads");
+    assertThat(onLaptop(context.formatted(onManager("swarmctl cluster ls -q"))))
+        .contains("Connection refused", "is now in another swarm", "now leads to", " m1 ");
+    assertThat(onLaptop("docker -c known node ls; " + list)).contains(" m1 ").doesNotContain("Warning");
+    assertThat(onLaptop("docker context update known --docker host=ssh://$old; " + list)).contains(" old ");
+    assertThat(onLaptop("swarmctl -H ssh://$m1:2222,ssh://$m1 node ls")).contains(" m1 ");
+  }
+
+  @Test
   void aControlSocketComesFirst() {
     assertThat(onManager("DOCKER_HOST=ssh://$old swarmctl node ls")).contains(" m1 ");
     assertThat(failure("DOCKER_CONTEXT=old swarmctl -s /var/run/swarmd.sock node ls")).contains("cannot connect to a manager at");

@@ -1,0 +1,150 @@
+package io.swarmd.swarmctl.provision;
+
+import io.swarmd.api.Node;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
+import io.swarmd.swarmctl.cluster.ClusterCommands.ClusterBackup;
+import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.text.Columns;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** {@code cluster upgrade}. Tasks keep running, so it needs no evacuation, and no call that 0.5 lacks. */
+public final class ClusterUpgrade {
+
+  private static final Flag BACKUP = Flag.text("--backup", "file for the backup; by default swarm-DATE-TIME.backup");
+
+  private final Invocation in;
+  private final Maintenance maintenance;
+  private final Map<String, ServerPackage> packageByNode = new HashMap<>();
+
+  private ClusterUpgrade(Invocation in, Maintenance maintenance) {
+    this.in = in;
+    this.maintenance = maintenance;
+  }
+
+  public static Command command() {
+    return Command.of("upgrade", "Back up the swarm, and upgrade its nodes over ssh one at a time", "[node ID]...", _ -> { },
+        List.of(BACKUP, ProvisionCommands.DRY_RUN, ProvisionCommands.PACKAGE, ClusterBackup.KEY, Maintenance.TIMEOUT,
+            ProvisionCommands.YES), in -> {
+          List<ServerPackage> packages = ProvisionCommands.packages(in);
+          try (Maintenance maintenance = new Maintenance(in)) {
+            new ClusterUpgrade(in, maintenance).run(packages);
+          }
+        });
+  }
+
+  /** Empty if the machine is up to date. Pure. */
+  static Optional<ServerPackage> packageFor(MachineFacts machine, String running, List<ServerPackage> packages) {
+    Planner.require(machine.hasDebianPackage() && machine.hasSystemd(),
+        "does not run swarmd's .deb: upgrade it by hand (docs/operate/upgrade.md), and name only the other nodes");
+    ServerPackage file = packages.stream().filter(each -> each.architecture().equals(machine.architecture())).findFirst()
+        .orElseThrow(() -> new CommandException(
+            "needs swarmd_VERSION_" + machine.architecture() + ".deb: name it or its directory with --package"));
+    String current = machine.version().isEmpty() ? running : machine.version();
+    Planner.require(ServerPackage.VERSIONS.compare(file.version(), current) >= 0,
+        "has " + current + ", which is newer than " + file.path() + ": name another with --package");
+    if (ServerPackage.VERSIONS.compare(file.version(), machine.version()) == 0) {
+      return Optional.empty();
+    }
+    Planner.requireFreeMib(machine, Planner.INSTALL_MIB);
+    return Optional.of(file);
+  }
+
+  private void run(List<ServerPackage> packages) {
+    List<Node> nodes = maintenance.nodes();
+    maintenance.inspect(nodes, _ -> false);
+    plan(nodes, packages);
+    Path backup = Path.of(in.given(BACKUP.name()) ? in.text(BACKUP.name())
+        : DateTimeFormatter.ofPattern("'swarm-'yyyyMMdd-HHmmss'.backup'").withZone(ZoneOffset.UTC).format(in.now()));
+    print(nodes);
+    if (!packageByNode.isEmpty()) {
+      in.out().println("Backup: " + backup);
+      if (!maintenance.isApproved(warnings(nodes), "This restarts swarmd on one node at a time.")) {
+        return;
+      }
+      ClusterBackup.write(in, backup);
+    } else if (in.on(ProvisionCommands.DRY_RUN.name())) {
+      return;
+    }
+    in.out().flush();
+    // An interrupted command has not seen its last node work, or has left it half installed.
+    maintenance.oneAtATime(nodes.stream().filter(node -> !isPending(node)).toList(), this::awaitNewVersion);
+    Map<Boolean, List<Node>> byInterruption = nodes.stream().filter(this::isPending)
+        .collect(Collectors.partitioningBy(node -> maintenance.facts(node).version().isEmpty()));
+    maintenance.oneAtATime(byInterruption.get(true), this::upgrade);
+    maintenance.oneAtATime(byInterruption.get(false), this::upgrade);
+    in.out().println(in.arguments().isEmpty() ? "All nodes are up to date." : "The named nodes are up to date.");
+  }
+
+  private boolean isPending(Node node) {
+    return packageByNode.containsKey(node.getId());
+  }
+
+  private void plan(List<Node> nodes, List<ServerPackage> packages) {
+    Problems problems = new Problems();
+    for (Node node : nodes) {
+      MachineFacts machine = maintenance.facts(node);
+      problems.attempt(machine.name(), () -> packageFor(machine, Release.versionOf(node.getDescription()), packages)
+          .ifPresent(file -> packageByNode.put(node.getId(), file)));
+    }
+    problems.failIfAny(Problems.UNCHANGED);
+  }
+
+  private void print(List<Node> nodes) {
+    Columns table = Columns.table(2, "Node", "Machine", "Role", "Version", "Changes");
+    nodes.forEach(node -> table.line(NodeName.of(node), maintenance.facts(node).name(),
+        node.getManagerStatus().getLeader() ? "leader" : node.hasManagerStatus() ? "manager" : "worker",
+        Release.versionOf(node.getDescription()),
+        isPending(node) ? "install " + packageByNode.get(node.getId()).path().getFileName() : "none"));
+    table.text(in.terminalWidth()).stream().flatMap(String::lines).forEach(in.out()::println);
+  }
+
+  private List<String> warnings(List<Node> nodes) {
+    List<String> warnings = new ArrayList<>();
+    maintenance.rules().pause(packageByNode.keySet()).ifPresent(warnings::add);
+    for (Node node : nodes.stream().filter(this::isPending).toList()) {
+      String name = NodeName.of(node);
+      maintenance.rules().quorumRisk(node.getId()).ifPresent(risk -> warnings.add(name + " cannot restart yet, as " + risk));
+      if (!maintenance.facts(node).hasLiveRestore()) {
+        warnings.add("the tasks of " + name + " will stop, as its swarmd.conf lacks --live-restore");
+      } else if (Release.FIFTH.isUnknownTo(node.getDescription())) {
+        warnings.add("the tasks of " + name + " cannot resolve the names of services while it restarts");
+      }
+    }
+    if (!nodes.stream().allMatch(this::isPending)) {
+      warnings.add("some nodes are upgraded already: for a downgrade, keep the backup from before the first");
+    }
+    return warnings;
+  }
+
+  private void upgrade(Node node) {
+    ServerPackage file = packageByNode.get(node.getId());
+    maintenance.shell(node).copy(file);
+    maintenance.shell(node).call("update_lists");
+    maintenance.avoid(node);
+    RunningServices before = maintenance.services();
+    maintenance.requireQuorumWithout(node);
+    maintenance.report(node, "installing " + file.version());
+    maintenance.shell(node).call("install_packages");
+    awaitNewVersion(node);
+    maintenance.awaitServices(node, before);
+    maintenance.report(node, "ready");
+  }
+
+  private void awaitNewVersion(Node node) {
+    maintenance.report(node, "waiting for the node");
+    List<String> installed = List.of(maintenance.shell(node).call("program_version").text("version").split(" "));
+    maintenance.awaitReady(node, description -> installed.contains(description.getVersion()));
+  }
+}

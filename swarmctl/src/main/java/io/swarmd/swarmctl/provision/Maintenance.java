@@ -1,0 +1,227 @@
+package io.swarmd.swarmctl.provision;
+
+import io.swarmd.api.ListTasksRequest;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
+import io.swarmd.api.TaskState;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.time.Durations;
+import io.swarmd.swarmctl.cluster.UnlockKey;
+import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.InterruptNotice;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.connection.DockerHost;
+import io.swarmd.swarmctl.connection.KnownSwarm;
+import io.swarmd.swarmctl.connection.SshTarget;
+import io.swarmd.swarmctl.lookup.Objects;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** What {@code cluster upgrade} and {@code node reboot} share: they restart one node at a time (docs/operate/maintenance.md). */
+final class Maintenance implements AutoCloseable {
+
+  static final Flag TIMEOUT = Flag.span("--timeout", "10m", "how long to wait for each step of a node");
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  /** "ufw limit" blocks a client at its sixth login in 30 s. */
+  private static final Duration LOGIN_INTERVAL = Duration.ofSeconds(7);
+
+  private final Invocation in;
+  private final Machines machines;
+  private final Duration timeout;
+  private final SwarmFacts swarm;
+  private final String unlockKey;
+  private final Map<String, MachineFacts> byNode = new HashMap<>();
+
+  Maintenance(Invocation in) {
+    this.in = in;
+    machines = new Machines(in);
+    timeout = in.given(TIMEOUT.name()) ? in.span(TIMEOUT.name()) : Durations.parse(TIMEOUT.shownDefault()).orElseThrow();
+    if (!timeout.isPositive()) {
+      throw TIMEOUT.refusal(in.text(TIMEOUT.name()), "must be positive");
+    }
+    swarm = SwarmFacts.read(in);
+    if (swarm.workerToken().isEmpty()) {
+      throw new CommandException("only admins may upgrade or reboot nodes");
+    }
+    unlockKey = UnlockKey.key(in);
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
+  /** As of the command's start. */
+  RestartRules rules() {
+    return new RestartRules(swarm);
+  }
+
+  /** Those that the command names, or else all that run swarmd, in their order. */
+  List<Node> nodes() {
+    return rules().order((in.arguments().isEmpty()
+        ? swarm.nodes().stream().filter(node -> Release.of(node.getDescription()).isPresent())
+        : in.arguments().stream().map(typed -> Objects.node(in.control(), typed))).map(Node::getId).toList());
+  }
+
+  /**
+   * Logs in to the machines of the nodes. A machine's certificate tells which node it is.
+   *
+   * @param isRebooting whether to wait for the machine
+   */
+  void inspect(List<Node> nodes, Predicate<Node> isRebooting) {
+    KnownSwarm known = SwarmContext.inUse(in).map(SwarmContext::known).orElse(KnownSwarm.NONE);
+    Set<SshTarget> targets = new LinkedHashSet<>();
+    for (Node node : nodes) {
+      known.address(node.getId()).map(DockerHost::sshTarget).ifPresent(target -> {
+        targets.add(target);
+        if (isRebooting.test(node)) {
+          awaitMachine(target, _ -> Optional.empty());
+        }
+      });
+    }
+    if (targets.size() < nodes.size() && known.members().isEmpty()) {
+      in.gateway().stream().flatMap(gateway -> gateway.hosts().stream()).filter(DockerHost::isSsh)
+          .forEach(host -> targets.add(DockerHost.sshTarget(host.address())));
+    }
+    machines.inspect(List.copyOf(targets)).forEach(facts -> byNode.put(facts.nodeId(), facts));
+    List<String> unknown = nodes.stream().filter(node -> !byNode.containsKey(node.getId())).map(NodeName::of).toList();
+    if (!unknown.isEmpty()) {
+      throw new CommandException("no ssh address is known for " + String.join(", ", unknown) + ": first run 'swarmctl cluster "
+          + "create" + SwarmContext.inUse(in).map(context -> " --name " + context.name()).orElse("") + " USER@HOST...' with the "
+          + "swarm's machines, which only saves them in the context\n" + Problems.UNCHANGED);
+    }
+  }
+
+  MachineFacts facts(Node node) {
+    return byNode.get(node.getId());
+  }
+
+  RemoteShell shell(Node node) {
+    return machines.shell(facts(node));
+  }
+
+  void report(Node node, String text) {
+    machines.report(facts(node).target(), text);
+  }
+
+  /** Ends the plan, and returns false for a dry run. */
+  boolean isApproved(List<String> warnings, String question) {
+    in.out().flush();
+    in.warn(warnings);
+    if (!unlockKey.isEmpty()) {
+      in.warn(List.of("managers are unlocked after their restart; keep the unlock key at hand in case this is interrupted"));
+    }
+    in.warn(RunningServices.read(in).incomplete().stream().map(name -> "service " + name + " lacks tasks already").toList());
+    if (in.on(ProvisionCommands.DRY_RUN.name())) {
+      return false;
+    }
+    ProvisionCommands.confirm(in, question);
+    return true;
+  }
+
+  /** Stops at the first problem. Chooses each node anew, as the leader may change. */
+  void oneAtATime(List<Node> nodes, Consumer<Node> step) {
+    List<String> remaining = new ArrayList<>(nodes.stream().map(Node::getId).toList());
+    try (InterruptNotice _ = new InterruptNotice(in, Problems.INTERRUPTED)) {
+      while (!remaining.isEmpty()) {
+        Node next = new RestartRules(ask(() -> SwarmFacts.read(in))).order(remaining).stream().findFirst()
+            .orElseThrow(() -> new CommandException("a node was removed meanwhile: repeat the command"));
+        Problems problems = new Problems();
+        problems.attempt(facts(next).name(), () -> step.accept(next));
+        problems.failIfAny(Problems.REPEAT);
+        remaining.remove(next.getId());
+      }
+    }
+  }
+
+  /** Moves this command and the context to another manager. */
+  void avoid(Node node) {
+    if (swarm.reachableManagers().size() > 1) {
+      in.gateway().ifPresent(gateway -> gateway.avoid(facts(node).target()));
+    }
+  }
+
+  /** The last step before a node stops. */
+  void requireQuorumWithout(Node node) {
+    new RestartRules(ask(() -> SwarmFacts.read(in))).quorumRisk(node.getId()).ifPresent(risk -> {
+      throw new CommandException(risk);
+    });
+  }
+
+  /** Logs in again and again, until that works and the machine has no obstacle. */
+  void awaitMachine(SshTarget target, Function<MachineFacts, Optional<String>> obstacle) {
+    await(LOGIN_INTERVAL, () -> {
+      try {
+        return obstacle.apply(machines.logIn(target));
+      } catch (CommandException unreachable) {
+        return Optional.of(unreachable.getMessage());
+      }
+    });
+  }
+
+  /** @param isCurrent whether the managers' description of the node is from after its restart */
+  void awaitReady(Node node, Predicate<NodeDescription> isCurrent) {
+    await(POLL_INTERVAL, () -> {
+      String state = shell(node).call("resume", node.hasManagerStatus() ? unlockKey : "").text("state");
+      boolean isReady = state.equals("active") && SwarmFacts.read(in).node(node.getId())
+          .filter(now -> SwarmFacts.isReady(now) && isCurrent.test(now.getDescription())).isPresent();
+      return isReady ? Optional.empty() : Optional.of("the node is not ready: see 'journalctl -u swarmd' there");
+    });
+  }
+
+  RunningServices services() {
+    return ask(() -> RunningServices.read(in));
+  }
+
+  void awaitServices(Node node, RunningServices before) {
+    Set<String> reported = new HashSet<>();
+    await(POLL_INTERVAL, () -> {
+      List<String> worse = RunningServices.read(in).worseThan(before);
+      worse.stream().filter(reported::add).forEach(name -> report(node, "waiting for service " + name));
+      return worse.isEmpty() ? Optional.empty()
+          : Optional.of("tasks of " + String.join(", ", worse) + " do not run again: see 'swarmctl status'");
+    });
+  }
+
+  /** For a node that an interrupted command has restarted, when nobody knows what ran before. */
+  void awaitStartingTasks(Node node) {
+    await(POLL_INTERVAL, () -> in.listTasks(
+        ListTasksRequest.Filters.newBuilder().addNodeIds(node.getId()).addDesiredStates(TaskState.RUNNING)).stream()
+        .filter(task -> task.getStatus().getStateValue() >= TaskState.ASSIGNED_VALUE
+            && task.getStatus().getStateValue() < TaskState.RUNNING_VALUE)
+        .findFirst().map(_ -> "its tasks do not start: see 'swarmctl node ps " + NodeName.of(node) + "'"));
+  }
+
+  /** Only for calls that change nothing. */
+  private <T> T ask(Supplier<T> read) {
+    List<T> answer = new ArrayList<>();
+    await(POLL_INTERVAL, () -> {
+      answer.add(read.get());
+      return Optional.empty();
+    });
+    return answer.getFirst();
+  }
+
+  private void await(Duration interval, Supplier<Optional<String>> obstacle) {
+    Polling.untilNone(in, timeout, interval, obstacle).ifPresent(last -> {
+      throw new CommandException("timed out: " + last);
+    });
+  }
+
+  @Override
+  public void close() {
+    machines.close();
+  }
+}

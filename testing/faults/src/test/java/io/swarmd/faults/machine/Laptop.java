@@ -1,0 +1,63 @@
+package io.swarmd.faults.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.testtools.Checkout;
+import io.swarmd.testtools.engine.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** The laptop of {@code swarmd/packaging/test/bare-servers}. */
+final class Laptop {
+
+  static final Machine LAPTOP = new Machine(8, Map.of());
+  static final String SHELL = "export PATH=~/swarmctl/bin:$PATH CURL_CA_BUNDLE=/srv/root.crt\n";
+  static final String NODES = "docker node ls --format '{{.Hostname}} {{.Status}} {{if .ManagerStatus}}manager{{end}}'";
+
+  private Laptop() {}
+
+  /** Writes the .deb and the client archive of a built checkout. */
+  static void pack(Path checkout, Path directory) {
+    Machine.onHost("swarmd/packaging/test/quick-deb", checkout, directory.resolve("new.deb"));
+    Output.of(new ProcessBuilder("sh", "-c", "mv new.deb $(dpkg-deb -W --showformat \"$0\" new.deb)",
+        "swarmd_${Version}_${Architecture}.deb").directory(directory.toFile())).orFail();
+    Machine.onHost(checkout.resolve("swarmd/packaging/client/build").toString(), directory);
+  }
+
+  /** Starts it with these packages, and the servers m1 to m4. */
+  static void start(String packages) throws IOException {
+    Machine.onHost("swarmd/packaging/test/bare-servers", packages, 1, 2, 3, 4);
+    Path shopRoot = Files.createDirectories(Checkout.file("target/shop")).resolve("root.tar");
+    if (Files.notExists(shopRoot)) {
+      Machine.onHost("docs/examples/shop/images/make", "root", shopRoot.resolveSibling("draft.tar"));
+      Files.move(shopRoot.resolveSibling("draft.tar"), shopRoot);
+    }
+    Output.of(Machine.script("on", "8", "cat > /srv/shop-root.tar").redirectInput(shopRoot.toFile())).orFail();
+  }
+
+  /** Provides what the internet would: the shop's name, a CA and base images. */
+  static void prepareShop(String... addresses) {
+    LAPTOP.run("""
+        curl -sSf -d '{"host": "shop.example.com", "addresses": ["%s"]}' m8:8055/add-a
+        curl -sSf --cacert /srv/pebble.crt -o /srv/root.crt https://198.51.100.9:15000/roots/0
+        """.formatted(String.join("\", \"", addresses)));
+    // The machines share two cores with other tests, so heartbeats may be late.
+    type("""
+        docker swarm update --dispatcher-heartbeat 20s
+        swarmctl cluster update default --acme-url https://198.51.100.9:14000/dir --acme-ca /srv/pebble.crt
+        shop/images/make build /srv/shop-root.tar
+        """);
+  }
+
+  static String type(String commands) {
+    return LAPTOP.attemptAs("me", SHELL + commands).orFail();
+  }
+
+  static String fails(String commands) {
+    Output output = LAPTOP.attemptAs("me", SHELL + commands);
+    assertThat(output.exitCode()).as(output.text()).isEqualTo(255);
+    return output.text();
+  }
+}
