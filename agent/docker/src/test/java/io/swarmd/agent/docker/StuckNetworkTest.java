@@ -23,7 +23,8 @@ class StuckNetworkTest extends NetworkedEngine {
     node.assign(other);
     node.await(other, TaskState.RUNNING);
     assertThat(node.status(stuck).getState()).isEqualTo(TaskState.STARTING);
-    await().atMost(Duration.ofMinutes(1)).until(() -> node.status(stuck).getState() == TaskState.FAILED);
+    // The Engine waits 30 s to create the endpoint and 30 s to delete it. Then the node checks its runtime.
+    await().atMost(Duration.ofMinutes(2)).until(() -> node.status(stuck).getState() == TaskState.FAILED);
     assertThat(node.status(stuck).getErr()).contains("this node's network is not ready after 30 s");
     node.remove(other);
     networks.stuck.complete(null);
