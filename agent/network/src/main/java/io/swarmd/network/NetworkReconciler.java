@@ -5,6 +5,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.loop.Backoff;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.image.LruCache;
@@ -216,7 +217,7 @@ final class NetworkReconciler {
         retryScheduled = false;
         repair();
       });
-      retryDelay = retryDelay.multipliedBy(2);
+      retryDelay = new Backoff(INITIAL_RETRY_DELAY, COMPARE_INTERVAL).next(retryDelay);
     }
   }
 

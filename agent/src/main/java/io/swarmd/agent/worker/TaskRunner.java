@@ -5,6 +5,7 @@ import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.loop.Backoff;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.reason.ReasonCode;
@@ -322,9 +323,8 @@ final class TaskRunner {
     });
   }
 
-  private static Duration longer(Duration pause) {
-    Duration twice = pause.multipliedBy(2);
-    return twice.compareTo(REMOVAL_PAUSE_MAX) < 0 ? twice : REMOVAL_PAUSE_MAX;
+  private Duration longer(Duration pause) {
+    return new Backoff(context.retryPause(), REMOVAL_PAUSE_MAX).next(pause);
   }
 
   private CompletableFuture<Void> removeSafely() {

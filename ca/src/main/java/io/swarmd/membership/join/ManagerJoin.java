@@ -3,6 +3,7 @@ package io.swarmd.membership.join;
 import io.grpc.Status;
 import io.swarmd.api.JoinRequest;
 import io.swarmd.api.JoinResponse;
+import io.swarmd.loop.Backoff;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.release.Release;
@@ -21,8 +22,7 @@ public final class ManagerJoin implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ManagerJoin.class);
   /** One try: 5 s and two elections (identity sheet, 13.8). */
   static final Duration TRY_LIMIT = Duration.ofSeconds(25);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
   /** Status codes after which retrying is useless. */
   private static final Set<Status.Code> FINAL = Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.PERMISSION_DENIED,
       Status.Code.UNAUTHENTICATED, Status.Code.UNIMPLEMENTED, Status.Code.NOT_FOUND);
@@ -54,7 +54,7 @@ public final class ManagerJoin implements AutoCloseable {
     JoinRequest request = JoinRequest.newBuilder().setAddr(address).setCanManage(true).setKnowsTeams(true)
         .setRelease(Release.CURRENT.number()).build();
     Attempt attempt = new Attempt(request, environment.monotonicNanos() + patience.toNanos(), answer);
-    loop.execute(() -> attempt.begin(FIRST_PAUSE));
+    loop.execute(() -> attempt.begin(BACKOFF.initial()));
     return answer;
   }
 
@@ -84,8 +84,7 @@ public final class ManagerJoin implements AutoCloseable {
           answer.completeExceptionally(Status.fromThrowable(failure).asRuntimeException());
         } else {
           log.info("not yet admitted as a manager: {}", Status.fromThrowable(failure).getDescription());
-          Duration doubled = pause.multipliedBy(2);
-          loop.schedule(pause, () -> begin(doubled.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : doubled));
+          loop.schedule(pause, () -> begin(BACKOFF.next(pause)));
         }
       }, loop);
     }

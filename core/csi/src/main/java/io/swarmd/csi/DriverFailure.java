@@ -2,6 +2,7 @@ package io.swarmd.csi;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.loop.Backoff;
 import io.swarmd.loop.FailureCause;
 import java.time.Duration;
 import java.util.Set;
@@ -13,9 +14,7 @@ public final class DriverFailure {
   private static final Set<Status.Code> PERMANENT = Set.of(
       Status.Code.INVALID_ARGUMENT, Status.Code.ALREADY_EXISTS, Status.Code.OUT_OF_RANGE, Status.Code.UNIMPLEMENTED,
       Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED);
-  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
-  private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
-  private static final int MAX_DOUBLINGS = 10;
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofMinutes(1));
 
   private DriverFailure() {}
 
@@ -26,8 +25,7 @@ public final class DriverFailure {
 
   /** The backoff before the next attempt, which grows with each failure. */
   public static Duration backoff(int failures) {
-    Duration pause = INITIAL_BACKOFF.multipliedBy(1L << Math.clamp(failures - 1, 0, MAX_DOUBLINGS));
-    return pause.compareTo(MAX_BACKOFF) < 0 ? pause : MAX_BACKOFF;
+    return BACKOFF.after(failures);
   }
 
   /** The plugin's error message, or the status code if there is none. */

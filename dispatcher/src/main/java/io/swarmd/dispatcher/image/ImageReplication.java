@@ -12,6 +12,7 @@ import io.swarmd.api.v1.KeepImage;
 import io.swarmd.api.v1.PullProgress;
 import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
+import io.swarmd.loop.Backoff;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.record.UnreadableRecordException;
@@ -33,7 +34,6 @@ import io.swarmd.store.image.NeededImage;
 import io.swarmd.store.image.SoleImages.Copy;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -67,7 +67,7 @@ public final class ImageReplication extends Reconciler<String> {
   private static final int MAX_FAILURES = 3;
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
   private static final CallPolicy TRANSFER = CallPolicy.withTimeout(Duration.ofHours(1));
-  private static final Duration MAX_BACKOFF = Duration.ofMinutes(30);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(30));
   /** After an election all nodes change within seconds. */
   private static final Duration NODE_DEBOUNCE = Duration.ofMillis(500);
 
@@ -116,7 +116,7 @@ public final class ImageReplication extends Reconciler<String> {
     }
 
     void backOff(Instant now) {
-      retryAt = now.plus(Collections.min(List.of(Duration.ofSeconds(1L << Math.min(failures++, Short.SIZE)), MAX_BACKOFF)));
+      retryAt = now.plus(BACKOFF.after(++failures));
       queried.clear();
       silent.clear();
     }

@@ -3,6 +3,7 @@ package io.swarmd.dispatcher.image;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.dispatcher.image.KnownImage.RegistryState;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
+import io.swarmd.loop.Backoff;
 import io.swarmd.model.image.PullFailureKind;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,9 +21,8 @@ final class SourceRules {
   /** More concurrent readers through managers would not be faster. */
   private static final int MAX_READERS = 2;
   private static final Duration NODE_QUERY_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(10);
-  private static final Duration INITIAL_RATE_LIMIT_BACKOFF = Duration.ofMinutes(1);
-  private static final Duration MAX_BACKOFF = Duration.ofMinutes(30);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(30));
+  private static final Backoff RATE_LIMIT_BACKOFF = new Backoff(Duration.ofMinutes(1), BACKOFF.max());
   private static final int MAX_WAIT_SECONDS = 2;
 
   private SourceRules() {}
@@ -190,10 +190,9 @@ final class SourceRules {
   static RegistryState.Failed failure(RegistryState before, FindImageRequest report, long nowNanos) {
     int failures = 1 + failures(before);
     PullFailureKind refusal = PullFailureKind.reported(report.getRegistryReason(), report.getRegistryError());
-    Duration first = refusal == PullFailureKind.LIMIT ? INITIAL_RATE_LIMIT_BACKOFF : INITIAL_BACKOFF;
-    Duration pause = first.multipliedBy(1L << Math.min(failures - 1, 10));
+    Backoff backoff = refusal == PullFailureKind.LIMIT ? RATE_LIMIT_BACKOFF : BACKOFF;
     return new RegistryState.Failed(report.getRegistryError(), failures, refusal == PullFailureKind.DENIED,
-        nowNanos + (pause.compareTo(MAX_BACKOFF) < 0 ? pause : MAX_BACKOFF).toNanos());
+        nowNanos + backoff.after(failures).toNanos());
   }
 
   /** The number of consecutive registry failures. */

@@ -5,6 +5,7 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.v1.Notice;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.api.v1.WebhookSettings;
+import io.swarmd.loop.Backoff;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
@@ -38,8 +39,7 @@ public final class QuorumAlert {
   /** A leader that is lost again at once resolves nothing. */
   private static final Duration RESOLVE_DELAY = Duration.ofSeconds(10);
   private static final Duration CHECK_PERIOD = Duration.ofSeconds(1);
-  private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(5);
-  private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
   private static final int MAX_PENDING = 20;
 
   private final Environment environment;
@@ -52,7 +52,7 @@ public final class QuorumAlert {
   private final List<Notice> pending = new ArrayList<>();
   private Timer nextCheck = () -> { };
   private Optional<Long> ledSinceNanos = Optional.empty();
-  private Duration retryDelay = FIRST_RETRY_DELAY;
+  private Duration retryDelay = BACKOFF.initial();
   private boolean open;
 
   /**
@@ -122,7 +122,7 @@ public final class QuorumAlert {
 
   private void delivered(List<Notice> notices) {
     pending.subList(0, notices.size()).clear();
-    retryDelay = FIRST_RETRY_DELAY;
+    retryDelay = BACKOFF.initial();
     setMarker(!notices.getLast().getEnded());
     if (!pending.isEmpty()) {
       send();
@@ -130,11 +130,11 @@ public final class QuorumAlert {
   }
 
   private void retryLater(DeliveryError error) {
-    if (retryDelay.equals(FIRST_RETRY_DELAY)) {
+    if (retryDelay.equals(BACKOFF.initial())) {
       log.warn("webhook delivery failed: {}", error.message());
     }
     loop.schedule(Collections.max(List.of(retryDelay, error.retryAfter())), this::send);
-    retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
+    retryDelay = BACKOFF.next(retryDelay);
   }
 
   private void setMarker(boolean exists) {

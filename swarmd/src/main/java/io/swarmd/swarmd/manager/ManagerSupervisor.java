@@ -7,6 +7,7 @@ import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.ControlSocket;
+import io.swarmd.loop.Backoff;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.FailureCause;
@@ -45,8 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class ManagerSupervisor implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ManagerSupervisor.class);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(30));
   private static final Duration STORE_RETRY_DELAY = Duration.ofSeconds(5);
   /** The log is replayed in the background, so damage may show only after the manager has started. */
   private static final Duration START_PERIOD = Duration.ofSeconds(30);
@@ -78,7 +78,7 @@ public final class ManagerSupervisor implements AutoCloseable {
   private volatile Optional<X509Certificate> removedCertificate = Optional.empty();
   /** The timer for the next start; used on the loop only, like the fields below. */
   private Optional<Timer> retry = Optional.empty();
-  private Duration pause = FIRST_PAUSE;
+  private Duration pause = BACKOFF.initial();
   private int launches;
   private boolean vital;
   private boolean nodeIsStarting;
@@ -205,7 +205,7 @@ public final class ManagerSupervisor implements AutoCloseable {
       return;
     }
     if (failure == null) {
-      pause = FIRST_PAUSE;
+      pause = BACKOFF.initial();
       recovery.joined();
       log.info("this node is a manager");
     } else if (recover(failure)) {
@@ -222,8 +222,7 @@ public final class ManagerSupervisor implements AutoCloseable {
     log.warn("the manager of this node failed to start, retrying in {} ms: {}", pause.toMillis(),
         FailureMessage.of(failure));
     retry = Optional.of(loop.schedule(pause, this::follow));
-    Duration doubled = pause.multipliedBy(2);
-    pause = doubled.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : doubled;
+    pause = BACKOFF.next(pause);
   }
 
   private void cancelRetry() {
@@ -294,7 +293,7 @@ public final class ManagerSupervisor implements AutoCloseable {
         throw new IdentityException("can't initialize raft node: " + unrepairable.getMessage(), unrepairable);
       }
       recovery.stopped(Kind.DAMAGED, "the manager is stopped: " + unrepairable.getMessage());
-      retry = Optional.of(loop.schedule(MAX_PAUSE, this::follow));
+      retry = Optional.of(loop.schedule(BACKOFF.max(), this::follow));
       return;
     } catch (IOException failure) {
       recovery.stopped(Kind.DISK_FAILURE, "the manager is stopped, as its repair failed: " + FailureMessage.of(failure));

@@ -1,6 +1,7 @@
 package io.swarmd.swarmd.swarmmode;
 
 import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.loop.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,8 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeStart<T> {
 
-  private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
   /** One try to start the node. */
   interface Attempt<T> {
@@ -44,7 +44,7 @@ final class NodeStart<T> {
   }
 
   private T retry(Attempt<T> attempt) {
-    Duration pause = INITIAL_BACKOFF;
+    Duration pause = BACKOFF.initial();
     while (true) {
       try {
         return attempt.run();
@@ -54,8 +54,7 @@ final class NodeStart<T> {
         }
         attempt.failed(failure, pause);
         sleep(pause, failure);
-        Duration doubled = pause.multipliedBy(2);
-        pause = doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
+        pause = BACKOFF.next(pause);
       }
     }
   }

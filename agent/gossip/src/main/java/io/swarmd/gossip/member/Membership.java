@@ -17,6 +17,7 @@ import io.swarmd.gossip.wire.Message.PushPull;
 import io.swarmd.gossip.wire.Message.Suspect;
 import io.swarmd.gossip.wire.Message.User;
 import io.swarmd.gossip.wire.MessageWriter;
+import io.swarmd.loop.Backoff;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
@@ -262,8 +263,7 @@ public final class Membership {
    */
   private final class Joins {
 
-    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(5));
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final int MAX_CONCURRENT_JOINS = 8;
 
@@ -273,7 +273,7 @@ public final class Membership {
       String name = "";
       boolean asked;
       long notBeforeNanos = Long.MIN_VALUE;
-      Duration pause = MIN_BACKOFF;
+      Duration pause = BACKOFF.initial();
     }
 
     private final Map<Address, JoinTarget> all = new HashMap<>();
@@ -294,7 +294,7 @@ public final class Membership {
       for (Map.Entry<Address, JoinTarget> entry : all.entrySet()) {
         JoinTarget wanted = entry.getValue();
         if (present.contains(entry.getKey()) || roster.find(wanted.name).filter(Contact::present).isPresent()) {
-          wanted.pause = MIN_BACKOFF;
+          wanted.pause = BACKOFF.initial();
           continue;
         }
         missing = true;
@@ -305,7 +305,7 @@ public final class Membership {
         }
       }
       if (!all.isEmpty()) {
-        next = loop.schedule(missing ? MIN_BACKOFF : CHECK_INTERVAL, this::check);
+        next = loop.schedule(missing ? BACKOFF.initial() : CHECK_INTERVAL, this::check);
       }
     }
 
@@ -316,7 +316,7 @@ public final class Membership {
       }
       long pause = wanted.pause.toNanos();
       wanted.notBeforeNanos = environment.monotonicNanos() + pause + environment.random().nextLong(pause / 2);
-      wanted.pause = Duration.ofNanos(Math.min(2 * pause, MAX_BACKOFF.toNanos()));
+      wanted.pause = BACKOFF.next(wanted.pause);
     }
   }
 }

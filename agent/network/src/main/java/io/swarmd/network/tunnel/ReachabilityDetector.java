@@ -1,5 +1,6 @@
 package io.swarmd.network.tunnel;
 
+import io.swarmd.loop.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,8 +22,7 @@ final class ReachabilityDetector {
    */
   private static final Duration INITIATOR_REPLY_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration FIRST_PROBATION = Duration.ofSeconds(30);
-  private static final Duration MAX_PROBATION = Duration.ofMinutes(10);
+  private static final Backoff PROBATION = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(10));
 
   /** A packet without data, which is not answered. */
   private static final int KEEP_ALIVE_BYTES = 32;
@@ -70,7 +70,7 @@ final class ReachabilityDetector {
     /** While marked unreachable: when it started responding again. */
     private Optional<Duration> backSince = Optional.empty();
     private Optional<Duration> recoveredAt = Optional.empty();
-    private Duration probation = FIRST_PROBATION;
+    private Duration probation = PROBATION.initial();
 
     void fall() {
       unreachable = true;
@@ -91,7 +91,8 @@ final class ReachabilityDetector {
       if (unreachable) {
         probe(now, silent);
       } else if (silent) {
-        probation = hasElapsed(recoveredAt, MAX_PROBATION, now) || recoveredAt.isEmpty() ? FIRST_PROBATION : doubled();
+        probation = hasElapsed(recoveredAt, PROBATION.max(), now) || recoveredAt.isEmpty() ? PROBATION.initial()
+          : PROBATION.next(probation);
         fall();
       }
     }
@@ -112,12 +113,7 @@ final class ReachabilityDetector {
       }
     }
 
-    private Duration doubled() {
-      Duration longer = probation.multipliedBy(2);
-      return longer.compareTo(MAX_PROBATION) < 0 ? longer : MAX_PROBATION;
-    }
-
-    private static boolean hasElapsed(Optional<Duration> since, Duration time, Duration now) {
+      private static boolean hasElapsed(Optional<Duration> since, Duration time, Duration now) {
       return since.filter(begin -> now.minus(begin).compareTo(time) >= 0).isPresent();
     }
   }

@@ -1,5 +1,6 @@
 package io.swarmd.identity.join;
 
+import io.swarmd.loop.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.random.RandomGenerator;
@@ -7,7 +8,6 @@ import java.util.random.RandomGenerator;
 /** When certificates are renewed, and how long to wait after failures (identity sheet, 5.2 and 9.1 to 9.3). */
 public final class RenewalTimes {
 
-  private static final int MAX_DOUBLINGS = 30;
 
   private RenewalTimes() {}
 
@@ -27,8 +27,8 @@ public final class RenewalTimes {
 
   /** The pause after the n-th failure, counted from 1: random below base + base * 2^(n-1), never above the cap. */
   public static Duration backoff(int failures, Duration base, Duration cap, RandomGenerator random) {
-    Duration bound = base.plus(base.multipliedBy(1L << Math.clamp(failures - 1, 0, MAX_DOUBLINGS)));
-    Duration capped = bound.isNegative() || bound.compareTo(cap) > 0 ? cap : bound;
+    Duration bound = base.plus(new Backoff(base, cap).after(failures));
+    Duration capped = bound.compareTo(cap) > 0 ? cap : bound;
     return Duration.ofNanos(random.nextLong(capped.toNanos()));
   }
 }

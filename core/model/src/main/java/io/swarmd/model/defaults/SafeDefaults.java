@@ -2,6 +2,7 @@ package io.swarmd.model.defaults;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.loop.Backoff;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.route.RouteProxy;
@@ -9,8 +10,6 @@ import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.TaskTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
@@ -24,8 +23,7 @@ public final class SafeDefaults {
   private static final int MAX_OOM_SCORE = 1000;
   /** Tasks often crash for the first minute of a deploy, until their database is up. */
   private static final int FAILURES_BEFORE_BACKOFF = 10;
-  private static final int MAX_DOUBLINGS = 5;
-  private static final Duration MAX_DELAY = Duration.ofMinutes(2);
+  private static final Backoff BACKOFF = new Backoff(RestartRule.DEFAULT_DELAY.multipliedBy(2), Duration.ofMinutes(2));
   private static final Duration STABLE_RUN = Duration.ofMinutes(1);
 
   private SafeDefaults() {}
@@ -57,9 +55,8 @@ public final class SafeDefaults {
 
   /** How long a replacement waits before it starts. */
   public static Duration restartDelay(Task task) {
-    int doublings = Math.min(MAX_DOUBLINGS, task.getEarlyFailures() - FAILURES_BEFORE_BACKOFF);
-    return doublings <= 0 ? RestartRule.of(task.getSpec()).delay()
-        : Collections.min(List.of(MAX_DELAY, RestartRule.DEFAULT_DELAY.multipliedBy(1L << doublings)));
+    return backsOff(task) ? BACKOFF.after(task.getEarlyFailures() - FAILURES_BEFORE_BACKOFF)
+        : RestartRule.of(task.getSpec()).delay();
   }
 
   /** An estimate: a task does not record when it started. */

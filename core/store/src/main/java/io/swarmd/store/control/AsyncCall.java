@@ -63,7 +63,7 @@ public final class AsyncCall<T> {
       resetBackoff();
     } else {
       failingSince = Optional.of(failingSince.orElse(now));
-      retryDelay = policy.nextRetryDelay(retryDelay);
+      retryDelay = policy.backoff().next(retryDelay);
     }
     if (retryDelay.isPositive()) {
       calls.setTimer(this, now, retryDelay, _ -> onChange.run());

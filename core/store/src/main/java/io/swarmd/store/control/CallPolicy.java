@@ -1,8 +1,7 @@
 package io.swarmd.store.control;
 
+import io.swarmd.loop.Backoff;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,20 +9,17 @@ import java.util.Optional;
  *
  * @param timeout empty for a call that may run indefinitely
  */
-public record CallPolicy(Optional<Duration> timeout, Duration minRetryDelay, Duration maxRetryDelay) {
+public record CallPolicy(Optional<Duration> timeout, Backoff backoff) {
 
-  public static final CallPolicy NO_TIMEOUT = new CallPolicy(Optional.empty(), Duration.ZERO, Duration.ZERO);
+  private static final Backoff NO_DELAY = new Backoff(Duration.ZERO, Duration.ZERO);
+  public static final CallPolicy NO_TIMEOUT = new CallPolicy(Optional.empty(), NO_DELAY);
 
   /** Has no retry delay, for loops that store the time of the next attempt or that never retry. */
   public static CallPolicy withTimeout(Duration timeout) {
-    return new CallPolicy(Optional.of(timeout), Duration.ZERO, Duration.ZERO);
+    return new CallPolicy(Optional.of(timeout), NO_DELAY);
   }
 
   public CallPolicy retryAfter(Duration min, Duration max) {
-    return new CallPolicy(timeout, min, max);
-  }
-
-  Duration nextRetryDelay(Duration previous) {
-    return previous.isZero() ? minRetryDelay : Collections.min(List.of(previous.multipliedBy(2), maxRetryDelay));
+    return new CallPolicy(timeout, new Backoff(min, max));
   }
 }

@@ -1,11 +1,11 @@
 package io.swarmd.store.control;
 
+import io.swarmd.loop.Backoff;
 import io.swarmd.store.Outcome;
 import io.swarmd.store.Unit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -25,34 +25,10 @@ final class WorkQueue<K> {
   /** No chain of keys that enqueue each other is as long as this. */
   private static final int MAX_ROUNDS = 1_000;
 
-  /** How long a key waits after a unit of it was not written: twice as long each time, within bounds. */
-  private enum Backoff {
-    /** The conflicting write will be seen shortly. */
-    CONFLICT(Duration.ofMillis(10), Duration.ofMillis(100)),
-    /** The same unit would be rejected again until something else changes. */
-    REFUSAL(Duration.ofSeconds(10), Duration.ofMinutes(10));
-
-    private final Duration minDelay;
-    private final Duration maxDelay;
-
-    Backoff(Duration minDelay, Duration maxDelay) {
-      this.minDelay = minDelay;
-      this.maxDelay = maxDelay;
-    }
-
-    static Optional<Backoff> after(Outcome outcome) {
-      return switch (outcome) {
-        case Outcome.Committed committed -> Optional.empty();
-        case Outcome.Conflict conflict -> Optional.of(CONFLICT);
-        case Outcome.Unknown unknown -> Optional.of(CONFLICT);
-        case Outcome.Refused refused -> Optional.of(REFUSAL);
-      };
-    }
-
-    Duration next(Duration last) {
-      return Collections.max(List.of(minDelay, Collections.min(List.of(last.multipliedBy(2), maxDelay))));
-    }
-  }
+  /** The conflicting write will be seen shortly. */
+  private static final Backoff CONFLICT = new Backoff(Duration.ofMillis(10), Duration.ofMillis(100));
+  /** The same unit would be rejected again until something else changes. */
+  private static final Backoff REFUSAL = new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
   /** The units in flight of one key. */
   private static final class InFlight<K> {
@@ -166,7 +142,7 @@ final class WorkQueue<K> {
     K key = known.key;
     boolean enqueued = ready.contains(key);
     settled.accept(key);
-    Backoff.after(outcome).ifPresent(backoff -> {
+    backoffAfter(outcome).ifPresent(backoff -> {
       known.backoff = Optional.of(backoff);
       if (!enqueued) {
         ready.remove(key);
@@ -179,6 +155,14 @@ final class WorkQueue<K> {
       }
       known.backoff.ifPresentOrElse(backoff -> waitFor(backoff, key, now), () -> backoffs.remove(key));
     }
+  }
+
+  private static Optional<Backoff> backoffAfter(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Committed _ -> Optional.empty();
+      case Outcome.Conflict _, Outcome.Unknown _ -> Optional.of(CONFLICT);
+      case Outcome.Refused _ -> Optional.of(REFUSAL);
+    };
   }
 
   private void waitFor(Backoff backoff, K key, Instant now) {

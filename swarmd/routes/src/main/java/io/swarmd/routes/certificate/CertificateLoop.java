@@ -7,6 +7,7 @@ import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.loop.Backoff;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
@@ -63,8 +64,7 @@ public final class CertificateLoop extends Reconciler<String> {
   private static final CallPolicy CA_CALL = CallPolicy.withTimeout(Duration.ofMinutes(5));
   /** A stack that is deployed again needs no new order. */
   private static final Duration RETENTION = Duration.ofDays(30);
-  private static final Duration MIN_POLL_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(1);
+  private static final Backoff POLL_BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
   /** Some CAs ask for a day, which would outlast the order. */
   private static final Duration MAX_REQUESTED_POLL_INTERVAL = Duration.ofMinutes(10);
   private static final int MAX_QUERY_RETRIES = 4;
@@ -91,14 +91,14 @@ public final class CertificateLoop extends Reconciler<String> {
     Optional<Probe> reach = Optional.empty();
     Instant polledAt = Instant.EPOCH;
     Instant pollAt = Instant.EPOCH;
-    Duration pollDelay = MIN_POLL_INTERVAL;
+    Duration pollDelay = POLL_BACKOFF.initial();
     Instant nextQueryAt = Instant.EPOCH;
     int queryRetries;
 
     void pollLater(Instant now) {
       polledAt = now;
       pollAt = now.plus(pollDelay);
-      pollDelay = Collections.min(List.of(pollDelay.multipliedBy(2), MAX_POLL_INTERVAL));
+      pollDelay = POLL_BACKOFF.next(pollDelay);
     }
 
     void queryLater(Optional<Instant> requested, Instant now) {
@@ -390,7 +390,7 @@ public final class CertificateLoop extends Reconciler<String> {
 
     private boolean order(HostCertificate from) {
       return call(from, () -> authorities.order(account, from), (order, at) -> {
-        progress.pollDelay = MIN_POLL_INTERVAL;
+        progress.pollDelay = POLL_BACKOFF.initial();
         progress.pollAt = at;
         return OrderRules.ordered(from, order, at);
       });

@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.engine;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.EventType;
 import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.loop.Backoff;
 import java.io.Closeable;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,8 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class ContainerEvents implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ContainerEvents.class);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
   private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
   /** The event names of Docker and those of Podman. */
   private static final String[] EVENTS = {"start", "die", "died", "destroy", "remove", "health_status"};
@@ -90,7 +90,7 @@ public final class ContainerEvents implements AutoCloseable {
   }
 
   private void listenUntilClosed() {
-    Duration pause = FIRST_PAUSE;
+    Duration pause = BACKOFF.initial();
     while (true) {
       Stream stream = new Stream();
       current = stream;
@@ -101,12 +101,12 @@ public final class ContainerEvents implements AutoCloseable {
       if (stream.wasOpen && !closed) {
         losses.addAndGet(liveRestore.getAsBoolean() ? 0 : 1);
         lost.run();
-        pause = FIRST_PAUSE;
+        pause = BACKOFF.initial();
         log.warn("{}: its tasks keep their states until it is back", end);
       }
       connected = false;
       LockSupport.parkNanos(pause.toNanos());
-      pause = pause.multipliedBy(2).compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : pause.multipliedBy(2);
+      pause = BACKOFF.next(pause);
     }
   }
 

@@ -11,10 +11,12 @@ import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
+import io.swarmd.loop.Backoff;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeHome;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,8 +41,7 @@ public final class IncomingVolumes {
   private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
   /** Each report causes a write on the managers. */
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long INITIAL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-  private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(10));
   private static final long MAX_COOLDOWN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final Task task;
@@ -51,7 +52,7 @@ public final class IncomingVolumes {
   private volatile Task latest;
   private volatile boolean cancelled;
   private Optional<TemporaryFailure> lastFailure = Optional.empty();
-  private long backoffNanos = INITIAL_BACKOFF_NANOS;
+  private Duration retryDelay = BACKOFF.initial();
   private long notBeforeNanos;
   private long reportNanos;
   private long bytes;
@@ -105,8 +106,8 @@ public final class IncomingVolumes {
   /** Pauses for longer after a long attempt, so that a copy that always fails late does not keep disks and network busy. */
   private TemporaryFailure failed(String name, Exception failure, long began) {
     long now = System.nanoTime();
-    notBeforeNanos = now + backoffNanos + (bytes == 0 ? 0 : Math.min(now - began, MAX_COOLDOWN_NANOS));
-    backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+    notBeforeNanos = now + retryDelay.toNanos() + (bytes == 0 ? 0 : Math.min(now - began, MAX_COOLDOWN_NANOS));
+    retryDelay = BACKOFF.next(retryDelay);
     String reason = String.valueOf(failure.getMessage());
     boolean isRemote = Status.fromThrowable(failure).getCode() == Status.Code.FAILED_PRECONDITION;
     // Omits the cause: the agent silently retries after a timeout or cancellation.
