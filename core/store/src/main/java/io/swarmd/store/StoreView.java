@@ -3,6 +3,7 @@ package io.swarmd.store;
 import com.google.protobuf.Message;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The cluster's objects at one version, immutable. Any thread may read a view and keep it for any time; getting one costs
@@ -27,4 +28,13 @@ public interface StoreView {
 
   /** Objects whose id starts with this prefix. Visits matches only. */
   <T extends Message> Collection<T> byIdPrefix(Table<T> table, String prefix);
+
+  /**
+   * Reports at least the objects that were added, removed or changed between the two views, a changed one in both versions. Views
+   * of one store skip the others without visiting them.
+   */
+  default <T extends Message> void forEachDifference(StoreView other, Table<T> table, Consumer<T> different) {
+    all(table).forEach(different);
+    other.all(table).forEach(different);
+  }
 }

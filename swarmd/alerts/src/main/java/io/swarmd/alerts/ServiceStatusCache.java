@@ -1,6 +1,5 @@
 package io.swarmd.alerts;
 
-import com.google.common.base.Suppliers;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.ObjectStatus;
@@ -14,11 +13,12 @@ import io.swarmd.store.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Evaluates a service only when its input has changed or a deadline has passed. Not thread-safe. */
 final class ServiceStatusCache {
@@ -30,6 +30,8 @@ final class ServiceStatusCache {
 
   private final Map<String, Evaluation> byService = new HashMap<>();
   private NodeFacts nodes = NodeFacts.of(List.of());
+  /** The view of the last call of {@link #all}. */
+  private Optional<StoreView> listed = Optional.empty();
 
   void readNodes(StoreView view) {
     NodeFacts current = NodeFacts.of(view.all(Table.NODE));
@@ -39,15 +41,22 @@ final class ServiceStatusCache {
 
   List<ObjectStatus> all(StoreView view, Instant now) {
     readNodes(view);
-    // One pass over the tasks costs less than a search for each.
-    var tasks = Suppliers.memoize(() -> view.all(Table.TASK).stream().collect(Collectors.groupingBy(Task::getServiceId)));
+    Set<String> changed = new HashSet<>();
+    listed.ifPresent(last -> view.forEachDifference(last, Table.TASK, task -> changed.add(task.getServiceId())));
     List<ObjectStatus> all = view.all(Table.SERVICE).stream()
-        .map(service -> evaluate(service, () -> tasks.get().getOrDefault(service.getId(), List.of()), view, now).status())
-        .toList();
+        .map(service -> evaluate(service, () -> tasks(service.getId(), changed, view), view, now).status()).toList();
+    listed = Optional.of(view);
     if (byService.size() > all.size()) {
       byService.keySet().removeIf(id -> view.get(Table.SERVICE, id).isEmpty());
     }
     return all;
+  }
+
+  /** Returns the same list as before if no task has changed, so that comparing inputs does not visit them. */
+  private List<Task> tasks(String serviceId, Set<String> changed, StoreView view) {
+    return Optional.ofNullable(byService.get(serviceId)).filter(_ -> !changed.contains(serviceId))
+        .filter(known -> listed.filter(last -> last.version() == known.version()).isPresent()).map(known -> known.input().tasks())
+        .orElseGet(() -> List.copyOf(view.find(Index.TASK_BY_SERVICE, serviceId)));
   }
 
   /** Uses the nodes that were last read. */

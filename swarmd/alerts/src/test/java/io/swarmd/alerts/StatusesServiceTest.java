@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -97,8 +98,12 @@ class StatusesServiceTest {
     ServiceStatusCache cache = new ServiceStatusCache();
     addUnhealthy("pay");
     ObjectStatus first = cache.all(control.store.view(), control.environment.now()).getFirst();
+    Supplier<List<Task>> tasks =
+        () -> cache.get(first.getId(), control.store.view(), control.environment.now()).orElseThrow().input().tasks();
+    List<Task> before = tasks.get();
     addUnhealthy("shop");
     assertThat(cache.all(control.store.view(), control.environment.now())).hasSize(2).first().isSameAs(first);
+    assertThat(tasks.get()).isNotEmpty().isSameAs(before);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
  * An immutable map ordered by key. Changing it gives a new map that shares all but O(log n) of the old one; its size is
@@ -86,6 +87,11 @@ public final class OrderedMap<V> {
   /** The values whose key begins with the prefix, in the order of their keys; walks those only. */
   public Collection<V> valuesWithPrefix(String prefix) {
     return new Values<>(this, prefix, prefix.isEmpty() ? null : prefix + AFTER_ALL, (key, value) -> value);
+  }
+
+  /** Reports the value instances that only one of the maps has. If one derives from the other, each change costs O(log n). */
+  public void forEachDifference(OrderedMap<V> other, Consumer<V> different) {
+    TreeDifference.forEach(root, other.root, different);
   }
 
   /** All keys, in order. */

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * All objects of the cluster at one version. Immutable; a change returns a new state that shares nearly everything with the old
@@ -111,6 +112,15 @@ public final class StoreState implements StoreView {
   @Override
   public <T extends Message> Collection<T> byIdPrefix(Table<T> table, String prefix) {
     return state(table).byIdPrefix(prefix);
+  }
+
+  @Override
+  public <T extends Message> void forEachDifference(StoreView other, Table<T> table, Consumer<T> different) {
+    if (other instanceof StoreState related) {
+      state(table).forEachDifference(related.state(table), different);
+    } else {
+      StoreView.super.forEachDifference(other, table, different);
+    }
   }
 
   /** Whether both hold equal objects; compares all of them, for tests. */

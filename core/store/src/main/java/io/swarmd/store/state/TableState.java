@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The objects of one table and its indexes. Immutable. */
@@ -57,6 +58,10 @@ final class TableState<T extends Message> {
 
   Collection<T> all() {
     return objects.values();
+  }
+
+  void forEachDifference(TableState<T> other, Consumer<T> different) {
+    objects.forEachDifference(other.objects, different);
   }
 
   Collection<T> byIdPrefix(String prefix) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,24 @@ class OrderedMapTest {
       assertThat(new ArrayList<>(map.valuesWithPrefix(prefix))).isEqualTo(expected);
       assertThat(map.valuesWithPrefix(prefix)).hasSize(expected.size());
     }
+  }
+
+  @Property(tries = 200)
+  void differenceHasExactlyTheValuesOfOneMap(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<OrderedMap<String>> versions = new ArrayList<>(List.of(OrderedMap.empty()));
+    for (int i = 0; i < 200; i++) {
+      String key = Integer.toString(random.nextInt(80));
+      versions.add(random.nextInt(3) == 0 ? versions.getLast().without(key) : versions.getLast().with(key, "v" + i));
+    }
+    OrderedMap<String> one = versions.get(random.nextInt(versions.size()));
+    OrderedMap<String> other = versions.get(random.nextInt(versions.size()));
+    List<String> different = new ArrayList<>();
+
+    one.forEachDifference(other, different::add);
+
+    assertThat(different).containsExactlyInAnyOrderElementsOf(Stream.concat(one.values().stream(), other.values().stream())
+        .filter(value -> one.values().contains(value) != other.values().contains(value)).toList());
   }
 
   @Test
