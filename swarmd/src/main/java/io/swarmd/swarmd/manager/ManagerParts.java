@@ -43,7 +43,7 @@ import io.swarmd.dispatcher.service.CurrentDispatcher;
 import io.swarmd.dispatcher.service.DispatcherService;
 import io.swarmd.dispatcher.usage.UsageServices;
 import io.swarmd.dispatcher.usage.UsageTracker;
-import io.swarmd.history.HistoryServices;
+import io.swarmd.history.HistoryFeature;
 import io.swarmd.history.SwarmHistory;
 import io.swarmd.identity.external.CfsslAuthorities;
 import io.swarmd.identity.tls.NodeIdentity;
@@ -180,12 +180,13 @@ final class ManagerParts implements AutoCloseable {
         new StacksFeature(store, deploys, images, probes, usage.requests(), waiting::advice, this::recordAuthor);
     StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks, new SessionsFeature(dispatcher)), soleImages);
     this.statuses = board.source(environment, store, group);
-    this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board),
-        new ImageCopiesFeature(imageCalls, new SecureRandom(), soleImages), new EvacuationsFeature(soleImages));
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(
         address -> NodeChannels.toManager(self.identity(), address).build()));
     this.history = new SwarmHistory(new ManagerContext(longLived, store, group, workers), self.identity().current().nodeId(),
         historyStorage, new SwarmHistory.Sources(statuses, usage::list, usage.proxies()));
+    this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board),
+        new ImageCopiesFeature(imageCalls, new SecureRandom(), soleImages), new EvacuationsFeature(soleImages),
+        new HistoryFeature(history));
     if (RECORDS_HISTORY) {
       history.start();
     }
@@ -226,8 +227,6 @@ final class ManagerParts implements AutoCloseable {
         new CapacityService(store, workers),
         UsageServices.reports(usage),
         UsageServices.lists(usage),
-        HistoryServices.queries(history),
-        HistoryServices.segments(history),
         new BackupService(environment, store::view,
             () -> group.members().stream().map(ManagerGroup.Member::address).toList(), barrier, workers, keeper))).toList();
   }

@@ -138,16 +138,27 @@ public final class Segments implements AutoCloseable {
     try {
       return files.read(segment.name(), offset, maxBytes);
     } catch (IOException failure) {
-      forget(segment, failure);
+      forgetIfDeleted(segment, failure);
       return new byte[0];
     }
   }
 
   /** A segment that was deleted by hand is copied again. */
-  private synchronized void forget(Segment segment, IOException failure) {
-    if (sizes.remove(segment) != null) {
-      open.remove(segment.category(), segment);
+  private synchronized void forgetIfDeleted(Segment segment, IOException failure) {
+    if (sizes.containsKey(segment)) {
       warn(failure);
+      if (isDeleted(segment)) {
+        sizes.remove(segment);
+        open.remove(segment.category(), segment);
+      }
+    }
+  }
+
+  private boolean isDeleted(Segment segment) {
+    try {
+      return !files.sizes().containsKey(segment.name());
+    } catch (IOException unknown) {
+      return false;
     }
   }
 

@@ -3,6 +3,7 @@ package io.swarmd.history.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.loop.SimulatedEnvironment;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +73,40 @@ class SegmentsTest {
     assertThat(values()).containsExactly(1);
     assertThat(segments.sizesByName().values().stream().mapToLong(size -> size).sum()).isBetween(7L << 20, 8L << 20);
     assertThat(segments.missing(everWritten)).isEmpty();
+  }
+
+  @Test
+  void oneFailedReadHidesNothingFromLaterOnes() {
+    segments = new Segments(environment, new FirstReadFails(new MemoryFiles(), new AtomicBoolean()));
+    write(START, 1);
+    assertThat(values()).isEmpty();
+    assertThat(values()).containsExactly(1);
+  }
+
+  private record FirstReadFails(SegmentFiles files, AtomicBoolean hasFailed) implements SegmentFiles {
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
+      return files.sizes();
+    }
+
+    @Override
+    public byte[] read(String name, long offset, int maxBytes) throws IOException {
+      if (!hasFailed.getAndSet(true)) {
+        throw new FileNotFoundException("Too many open files");
+      }
+      return files.read(name, offset, maxBytes);
+    }
+
+    @Override
+    public void append(String name, long offset, byte[] data) throws IOException {
+      files.append(name, offset, data);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+      files.delete(name);
+    }
   }
 
   @Test

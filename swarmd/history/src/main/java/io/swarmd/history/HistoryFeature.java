@@ -12,17 +12,32 @@ import io.swarmd.api.v1.ListUsageHistoryRequest;
 import io.swarmd.api.v1.ListUsageHistoryResponse;
 import io.swarmd.api.v1.ReadSegmentRequest;
 import io.swarmd.api.v1.ReadSegmentResponse;
+import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.history.segment.SegmentSource;
 import io.swarmd.identity.transport.Responses;
+import io.swarmd.leader.LeaderLoop;
+import io.swarmd.leader.ManagerFeature;
+import io.swarmd.loop.Environment;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.store.group.ManagerGroup;
+import java.util.List;
 
-/** The gRPC services in front of a {@link SwarmHistory}. */
-public final class HistoryServices {
+/** A manager's history of events and usage. */
+public record HistoryFeature(SwarmHistory history) implements ManagerFeature {
 
-  private HistoryServices() {}
+  /** Followers record too, so the history has its own loop. */
+  @Override
+  public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
+    return List.of();
+  }
+
+  @Override
+  public List<BindableService> services(ManagerContext manager) {
+    return List.of(queries(), segments(history));
+  }
 
   /** For clients. */
-  public static BindableService queries(SwarmHistory history) {
+  private BindableService queries() {
     return new HistoryGrpc.HistoryImplBase() {
       @Override
       public void listEvents(ListEventsRequest request, StreamObserver<ListEventsResponse> observer) {
@@ -37,7 +52,7 @@ public final class HistoryServices {
   }
 
   /** For other managers. */
-  public static BindableService segments(SegmentSource source) {
+  private static BindableService segments(SegmentSource source) {
     return new HistorySegmentsGrpc.HistorySegmentsImplBase() {
       @Override
       public void listSegments(ListSegmentsRequest request, StreamObserver<ListSegmentsResponse> observer) {
