@@ -362,7 +362,7 @@ public final class ImageReplication extends Reconciler<String> {
 
   private void copy(Image image, String from, String to, CopyPlacement placement, Instant now) {
     String name = placement.first().name();
-    String what = "image " + name + " from " + NodeName.of(nodes.get(from)) + " to " + NodeName.of(nodes.get(to));
+    String what = name + " from " + NodeName.of(nodes.get(from)) + " to " + NodeName.of(nodes.get(to));
     image.transferNodes = Set.of(from, to);
     image.transfer.start(now, () -> NodeQuery.withManifest(image.reference).query(from, calls)
         .thenCompose(whole -> permits.issue(new Transfer(to, from, require(whole)), false, placement.view()))
@@ -370,10 +370,10 @@ public final class ImageReplication extends Reconciler<String> {
         .thenCompose(_ -> NodeQuery.brief(image.reference, CALL_TIMEOUT).query(to, calls)).thenApply(ImageReplication::require),
         (result, at) -> {
           if (result instanceof CallResult.Succeeded<ImageDescription>(ImageDescription copy)) {
-            log.info("copied {}, as no registry has it", what);
+            log.info("copied image {}, as no registry has it", what);
             image.holders.put(to, copy);
           } else {
-            log.warn("cannot copy {}: {}", what, result.fold(_ -> "", Throwable::getMessage));
+            log.warn("cannot copy image {}: {}", what, result.fold(_ -> "", Throwable::getMessage));
             image.backOff(at);
           }
         });

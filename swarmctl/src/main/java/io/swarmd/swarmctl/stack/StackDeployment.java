@@ -177,7 +177,8 @@ final class StackDeployment {
     writer.removeUnusedFiles(response.getNeededFilesList());
     new RevisionProgress(in, project.name(), response).follow(() -> wanted.services.keySet().stream()
         .filter(stored.services::containsKey).map(stored.services::get).toList());
-    if (Progress.isWanted(in) && !in.on(StackCommands.QUIET.name())) {
+    // A deploy that changes nothing makes only one call.
+    if (response.getRevision().getNumber() > 0 && Progress.isWanted(in) && !in.on(StackCommands.QUIET.name())) {
       LossReport.printForStack(in, project.name());
     }
   }

@@ -16,6 +16,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ListStatusesRequest;
 import io.swarmd.api.v1.ListStatusesResponse;
+import io.swarmd.api.v1.LossEffect;
 import io.swarmd.api.v1.LossForecast;
 import io.swarmd.api.v1.NodeLoss;
 import io.swarmd.api.v1.ObjectStatus;
@@ -125,5 +126,13 @@ class StatusesServiceTest {
 
     assertThat(forecast.getNodesList()).map(NodeLoss::getNodeId).containsExactly("n700");
     assertThat(forecast.getUncheckedNodes()).isEqualTo(980);
+  }
+
+  @Test
+  void forecastOfASingleNodeIsOneLine() {
+    StoreState single = StoreState.of(Node.newBuilder().setId("m1").setDescription(NodeDescription.getDefaultInstance()).build());
+
+    assertThat(board.forecast(single, Rights.EVERYTHING, List.of(), "", Instant.EPOCH).getNodes(0).getEffectsList())
+        .map(LossEffect::getCode).containsExactly(LossEffect.Code.ONLY_NODE);
   }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.v1.AccessPolicy;
+import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.cluster.SimulatedWorker;
@@ -191,5 +193,18 @@ class ImageCopiesTest extends AdvisedSwarm {
           free: {image: registry.example/app:1}
           bound: {image: registry.example/app:1, deploy: {placement: {constraints: [node.hostname==w1]}}}
         """))).containsOnlyOnce("fails:").endsWith("If w1 fails:\n  cannot restart, no other suitable node: site_bound\n");
+  }
+
+  @Test
+  void statusShowsABackupAndTheOnlyProxy() {
+    var _ = store().update(tx ->
+        tx.create(Table.SECRET, TargetSecrets.secret(BackupTarget.newBuilder().setName("offsite").build())));
+    advance(1);
+    swarmctl("volume backup " + VOLUME);
+    Stream.of("manager-1", "manager-3").forEach(name -> swarmctl("node update --availability drain " + name));
+    swarmctl("network create --name front --driver overlay");
+    create("site", "--network front --label swarmd.route=site.test:80");
+
+    assertThat(swarmctl("status")).contains("If manager-2 fails:\n  all routes fail", "data to restore from a backup: " + VOLUME);
   }
 }
