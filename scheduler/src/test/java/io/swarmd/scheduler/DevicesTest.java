@@ -65,7 +65,7 @@ class DevicesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-41")
+  @Tag("automation-41")
   void twoTasksGetDifferentGpusAndAThirdWaits() {
     cluster.put(Table.NODE, TWO_GPUS);
     assertThat(TaskGpus.of(decided(reserving("a")))).containsExactly("0");
@@ -105,8 +105,8 @@ class DevicesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-42")
-  @Tag("looks-after-itself-43")
+  @Tag("automation-42")
+  @Tag("automation-43")
   void taskWaitsForDeviceAndReportsReason() {
     cluster.put(Table.NODE, having("n1", "/dev/kvm"), node("stock"));
     assertThat(decided(labelled(pending("a", "s"), 1, "devices", "/dev/dri")).getStatus().getErr())

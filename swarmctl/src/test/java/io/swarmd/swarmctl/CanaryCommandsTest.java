@@ -113,7 +113,7 @@ class CanaryCommandsTest {
   }
 
   @Test
-  @Tag("looks-after-itself-25")
+  @Tag("automation-25")
   void waitSucceedsUnlessVersionFailed() {
     line.shows("service", "update", "web", "--image", "web:7", "--wait");
     assertThat(line.err).contains("service web is waiting: 1 of 2 tasks runs the new version", "swarmctl service promote web");

@@ -20,8 +20,8 @@ class DockerCanaryTest {
   }
 
   @Test
-  @Tag("looks-after-itself-25")
-  @Tag("looks-after-itself-28")
+  @Tag("automation-25")
+  @Tag("automation-28")
   void aCanaryWaitsUntilItIsPromotedAndARollbackBringsTheOldVersion() throws IOException {
     try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
       node.output("service", "create", "-d", "--no-resolve-image", "--name", "web", "--replicas", "3",

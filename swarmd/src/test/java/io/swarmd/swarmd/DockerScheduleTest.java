@@ -36,8 +36,8 @@ class DockerScheduleTest {
   }
 
   @Test
-  @Tag("looks-after-itself-1")
-  @Tag("looks-after-itself-9")
+  @Tag("automation-1")
+  @Tag("automation-9")
   void scheduledJobIsCreatedAndRunsOnDemand() throws IOException {
     try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
       assertThat(node.docker("service", "create", "--no-resolve-image", "--label", "swarmd.schedule=60 * * * *", "img")
@@ -54,8 +54,8 @@ class DockerScheduleTest {
   }
 
   @Test
-  @Tag("looks-after-itself-33")
-  @Tag("looks-after-itself-35")
+  @Tag("automation-33")
+  @Tag("automation-35")
   void aServiceStopsAtOnceAndStartsWithItsCount() throws IOException {
     try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
       node.output("service", "create", "-d", "--no-resolve-image", "--name", "web", "--replicas", "5", "img");
@@ -70,7 +70,7 @@ class DockerScheduleTest {
   }
 
   @Test
-  @Tag("looks-after-itself-12")
+  @Tag("automation-12")
   void aCommandOfOfeliaRunsInOneTask() throws IOException {
     Path base = LocalSwarm.temporaryDirectory();
     try (LocalSwarm swarm = new LocalSwarm(base)) {
@@ -102,11 +102,11 @@ class DockerScheduleTest {
 
   /** Hollow tasks have no usage data, so only clients change the count here. */
   @Test
-  @Tag("looks-after-itself-19")
-  @Tag("looks-after-itself-20")
-  @Tag("looks-after-itself-21")
-  @Tag("looks-after-itself-22")
-  @Tag("looks-after-itself-24")
+  @Tag("automation-19")
+  @Tag("automation-20")
+  @Tag("automation-21")
+  @Tag("automation-22")
+  @Tag("automation-24")
   void deploysDoNotFightWithScaling() throws IOException {
     Path base = LocalSwarm.temporaryDirectory();
     try (DockerDrivenNode node = new DockerDrivenNode(base, "alpha").createSwarm()) {
@@ -144,7 +144,7 @@ class DockerScheduleTest {
   }
 
   @Test
-  @Tag("looks-after-itself-50")
+  @Tag("automation-50")
   void updateWithoutSwarmdLabelsMatchesDocker() throws IOException {
     try (DockerDrivenNode node = new DockerDrivenNode(LocalSwarm.temporaryDirectory(), "alpha").createSwarm()) {
       node.output("service", "create", "-d", "--no-resolve-image", "--name", "web", "--update-monitor", "1ms",
@@ -183,8 +183,8 @@ class DockerScheduleTest {
   }
 
   @Test
-  @Tag("looks-after-itself-10")
-  @Tag("looks-after-itself-11")
+  @Tag("automation-10")
+  @Tag("automation-11")
   void aStackOfSwarmCronjobIsDeployedAsItIs() throws IOException {
     Path base = LocalSwarm.temporaryDirectory();
     Path file = Files.writeString(base.resolve("compose.yml"), """

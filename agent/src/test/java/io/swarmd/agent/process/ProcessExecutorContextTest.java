@@ -232,7 +232,7 @@ class ProcessExecutorContextTest {
   }
 
   @Test
-  @Tag("looks-after-itself-49")
+  @Tag("automation-49")
   void aTaskWithoutLimitsIsMeasuredAlsoByTheNextAgent() throws IOException {
     Task task = with(command("measured", "unused"),
         shell("held=$(head -c 20m /dev/zero | tr '\\0' x); cat /proc/self/cgroup; sleep 60; echo ${#held}").build());

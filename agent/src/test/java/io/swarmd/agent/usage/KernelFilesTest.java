@@ -134,7 +134,7 @@ class KernelFilesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-49")
+  @Tag("automation-49")
   void withoutGroupsTheProcessesAreAddedUp() throws IOException {
     process(7, 1, 7, 1);
     process(8, 7, 8, 10); // a child with a session of its own
@@ -157,7 +157,7 @@ class KernelFilesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-46")
+  @Tag("automation-46")
   void aRoundOpensSevenFilesForAContainer() throws IOException {
     List<ContainerMeter> meters = new ArrayList<>();
     for (int pid = 1; pid <= 100; pid++) {
@@ -173,7 +173,7 @@ class KernelFilesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-46")
+  @Tag("automation-46")
   void tasksWithoutGroupsShareOneListOfProcesses() throws IOException {
     ProcessMeters all = new ProcessMeters(files);
     List<ProcessMeters.Meter> meters = new ArrayList<>();

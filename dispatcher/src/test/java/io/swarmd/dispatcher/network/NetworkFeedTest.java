@@ -145,7 +145,7 @@ class NetworkFeedTest {
   }
 
   @Test
-  @Tag("looks-after-itself-32")
+  @Tag("automation-32")
   void aPromotionIsOneMessageThatDoesNotWait() {
     store.commit(web(0, 0), ofSet(0, "a1", "a"), in("b1", "b", TaskState.SHUTDOWN));
     RecordingOutlet<NetworksMessage> outlet = quiet("a");

@@ -43,7 +43,7 @@ class ScheduleCallsTest {
   }
 
   @ParameterizedTest
-  @Tag("looks-after-itself-9")
+  @Tag("automation-9")
   @CsvSource(delimiter = '|', textBlock = """
       swarmd.schedule         | 60 * * * * | label swarmd.schedule: '60' is not in the minutes, 0 to 59
       swarmd.schedule.zone    | Berlin     | label swarmd.schedule: 'Berlin' is not a time zone: write one such as Europe/Berlin or UTC
@@ -84,7 +84,7 @@ class ScheduleCallsTest {
   }
 
   @Test
-  @Tag("looks-after-itself-13")
+  @Tag("automation-13")
   void anUpdateBeginsNoRunWhileThereIsASchedule() {
     Service job = control.create(job("@daily"));
     assertThat(job.getJobStatus().hasLastExecution()).isFalse();

@@ -58,7 +58,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  @Tag("looks-after-itself-25")
+  @Tag("automation-25")
   void aCanaryWaitsAndTheSameSpecChangesNothing() {
     create(10, "canary=1");
     deploy("2");
@@ -74,7 +74,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  @Tag("looks-after-itself-26")
+  @Tag("automation-26")
   void tasksThatDieComeBackWithTheVersionOfTheirSlot() {
     create(8, "canary=25%");
     deploy("2");
@@ -90,7 +90,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  @Tag("looks-after-itself-27")
+  @Tag("automation-27")
   void scalingAddsNoCanariesAndARollbackKeepsTheCount() {
     create(4, "canary=50%");
     deploy("2");
@@ -110,7 +110,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  @Tag("looks-after-itself-28")
+  @Tag("automation-28")
   void promotionUpdatesAllAndRollbackRestoresOldVersion() {
     create(5, "canary=1");
     deploy("2");
@@ -127,7 +127,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  @Tag("looks-after-itself-30")
+  @Tag("automation-30")
   void countersAreReadOnlyDuringTrialAndErrorsRollBack() {
     List<String> read = new ArrayList<>();
     cluster.workers().forEach(worker -> {
@@ -174,7 +174,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  @Tag("looks-after-itself-29")
+  @Tag("automation-29")
   void failedCanaryIsRolledBack() {
     create(4, "canary=1", "canary.for=10s");
     List<String> others = ids().subList(1, 4);
@@ -203,7 +203,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  @Tag("looks-after-itself-31")
+  @Tag("automation-31")
   void neitherANewLeaderNorItsClockShortensTheWait() {
     create(4, "canary=1", "canary.for=10m");
     deploy("2");
@@ -255,7 +255,7 @@ class CarefulUpdateTest {
   }
 
   @Test
-  @Tag("looks-after-itself-32")
+  @Tag("automation-32")
   void blueGreenMovesAllTrafficAtOnceAndBack() {
     create(3, BLUE_GREEN);
     deploy("2");

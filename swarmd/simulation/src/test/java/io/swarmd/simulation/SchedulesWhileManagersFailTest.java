@@ -39,7 +39,7 @@ class SchedulesWhileManagersFailTest {
   private SimulatedEnvironment environment;
 
   @Test
-  @Tag("looks-after-itself-3")
+  @Tag("automation-3")
   @Tag(Seeds.TAG)
   void eachScheduledTimeRunsOnceDespiteManagerFaults() {
     List<String> failures = new ArrayList<>();
@@ -55,7 +55,7 @@ class SchedulesWhileManagersFailTest {
 
   /** Leaders are lost within moments of each planned time: before, while and after they write it. */
   @Test
-  @Tag("looks-after-itself-12")
+  @Tag("automation-12")
   void aCommandRunsAtMostOnceForEachTimeWhileLeadersAreLost() {
     Map<Long, Integer> runs = new HashMap<>();
     SimulatedEnvironment time = new SimulatedEnvironment(12);

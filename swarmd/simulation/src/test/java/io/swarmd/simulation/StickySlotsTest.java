@@ -54,7 +54,7 @@ class StickySlotsTest {
   private final Answers answers = new Answers();
 
   @Test
-  @Tag("looks-after-itself-36")
+  @Tag("automation-36")
   void slotsReturnToTheirNodes() {
     start("true", 3);
     Map<Long, String> first = running();
@@ -82,7 +82,7 @@ class StickySlotsTest {
   }
 
   @Test
-  @Tag("looks-after-itself-37")
+  @Tag("automation-37")
   void slotWaitsForItsNodeAndReportsWhy() {
     start("true", 1);
     String home = task().getNodeId();
@@ -156,7 +156,7 @@ class StickySlotsTest {
   }
 
   @Test
-  @Tag("looks-after-itself-38")
+  @Tag("automation-38")
   void drainMovesData() {
     String source = beginMove();
     assertThat(home()).isEqualTo(source);
@@ -167,7 +167,7 @@ class StickySlotsTest {
   }
 
   @Test
-  @Tag("looks-after-itself-39")
+  @Tag("automation-39")
   void anotherTargetIsChosenWhenOneDiesAndTheSourceIsWaitedFor() {
     String source = beginMove();
     String target = task().getNodeId();

@@ -77,7 +77,7 @@ class UsageAcrossLeadersTest {
   }
 
   @Test
-  @Tag("looks-after-itself-47")
+  @Tag("automation-47")
   void metricsAreNeverStored() {
     start(1);
     long before = leader().store().orElseThrow().view().version();

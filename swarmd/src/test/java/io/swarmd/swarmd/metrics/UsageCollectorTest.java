@@ -47,7 +47,7 @@ class UsageCollectorTest {
   }
 
   @Test
-  @Tag("looks-after-itself-48")
+  @Tag("automation-48")
   void tasksHaveTheNamesAndLabelsOfCadvisor() throws Exception {
     Task.Builder container = task("t1");
     container.getSpecBuilder().getContainerBuilder().putLabels(Stack.LABEL, "shop");

@@ -34,8 +34,9 @@ class LinksTest {
   }
 
   private static List<Path> pages() throws IOException {
-    try (Stream<Path> top = Files.list(ROOT); Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-      return Stream.of(top, docs, Stream.of(ROOT.resolve("testing/bench/README.md"))).flatMap(files -> files)
+    try (Stream<Path> top = Files.list(ROOT); Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
+        Stream<Path> scenarios = Files.list(ROOT.resolve("testing/scenarios"))) {
+      return Stream.of(top, docs, scenarios, Stream.of(ROOT.resolve("testing/bench/README.md"))).flatMap(files -> files)
           .filter(file -> file.toString().endsWith(".md")).toList();
     }
   }

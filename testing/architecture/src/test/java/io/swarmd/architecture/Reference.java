@@ -18,24 +18,24 @@ import java.util.stream.Stream;
  * The pages of docs/reference, and the design notes. Each topic is a directory with unique section numbers.
  *
  * @param sections by page: the numbers of its sections and their rules (7.1 has a rule 7.1.8)
- * @param scenarios by page of the scenarios directory: the numbers that tests may cite
+ * @param scenarios by page of testing/scenarios: the numbers that tests may cite
  */
 record Reference(Map<String, Set<String>> sections, Map<String, Set<String>> scenarios) {
 
   private static final Path PAGES = Checkout.file("docs/reference");
+  private static final Path SCENARIOS = Checkout.file("testing/scenarios");
   private static final Pattern HEADING = Pattern.compile("#+ ((?:[A-Z]\\d*|\\d+)(?:\\.\\d+)*)\\.? .*");
   /** A numbered line of a list, or a row of a table that begins with one or several numbers. */
   private static final Pattern RULE = Pattern.compile("(?:(\\d+)\\. |\\| (\\d[\\w., ]*) \\|).*");
-  private static final String SCENARIOS = "scenarios/";
 
   static Reference read() throws IOException {
     Reference reference = new Reference(new HashMap<>(), new HashMap<>());
     for (String page : pages()) {
-      Set<String> numbers = numbers(Files.readAllLines(PAGES.resolve(page)));
-      if (page.startsWith(SCENARIOS)) {
-        reference.scenarios.put(page.substring(SCENARIOS.length()), numbers);
-      } else {
-        reference.sections.put(page, numbers);
+      reference.sections.put(page, numbers(Files.readAllLines(PAGES.resolve(page))));
+    }
+    try (Stream<Path> files = Files.list(SCENARIOS)) {
+      for (Path page : files.toList()) {
+        reference.scenarios.put(page.getFileName().toString(), numbers(Files.readAllLines(page)));
       }
     }
     reference.sections.put("design-notes.md", numbers(Files.readAllLines(Checkout.file("docs/internals/design-notes.md"))));

@@ -103,11 +103,11 @@ class ReferenceTest {
     assertThat(lost).isEmpty();
   }
 
-  /** They have pages of their own, so that the others hold rules only. */
+  /** They belong in testing/scenarios, so that the manual holds rules only. */
   @Test
   void scenariosHaveSeparatePages() {
     assertThat(TEXTS).allSatisfy((file, text) -> {
-      if (file.toString().contains("/docs/") && !file.toString().contains("/scenarios/")) {
+      if (file.startsWith(ROOT.resolve("docs"))) {
         assertThat(text).doesNotContainPattern("(?m)^\\d+\\. Given ");
       }
     });

@@ -158,8 +158,8 @@ class ContainerSettingsTest {
 
   /** The GPUs are added while the node runs. */
   @Test
-  @Tag("looks-after-itself-40")
-  @Tag("looks-after-itself-41")
+  @Tag("automation-40")
+  @Tag("automation-41")
   void anEngineWithCdiGivesItsDevices() throws IOException {
     assumeTrue(HAS_CDI, "needs OTHER_ENGINE with Docker Engine 28.2 or later");
     toys.checkToy();
@@ -180,9 +180,9 @@ class ContainerSettingsTest {
   }
 
   @Test
-  @Tag("looks-after-itself-42")
-  @Tag("looks-after-itself-43")
-  @Tag("looks-after-itself-44")
+  @Tag("automation-42")
+  @Tag("automation-43")
+  @Tag("automation-44")
   void onlyANodeWithTheDeviceGetsTheTask() {
     assumeTrue(DeviceFiles.isHostDev() && Files.isDirectory(Path.of("/dev/net")), "needs the /dev of a machine");
     toys.create("has", "swarmd.devices=/dev/net", 2);

@@ -358,7 +358,7 @@ class DockerExecutorTest extends RealEngine {
 
   @Test
   @Needs("curl")
-  @Tag("looks-after-itself-45")
+  @Tag("automation-45")
   void countersAgreeWithTheEnginesAlsoAfterARestart() throws IOException {
     Task.Builder task = shell("exec perl -MIO::Socket::INET -e '$| = 1; $held = q(x) x 30e6;"
         + " $out = IO::Socket::INET->new(Proto => q(udp), PeerAddr => qq($ARGV[0]:9));"

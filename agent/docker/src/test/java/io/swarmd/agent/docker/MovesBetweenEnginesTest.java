@@ -190,7 +190,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   @Test
-  @Tag("looks-after-itself-38")
+  @Tag("automation-38")
   void volumeMovesIntactAndReplacesOldCopyOnReturn() {
     String before = filled("a");
     Task.Builder first = assign("a", "", "sleep 1000");
@@ -248,7 +248,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   @Test
-  @Tag("looks-after-itself-39")
+  @Tag("automation-39")
   void taskWaitsThroughEveryFaultOfTheCopy() throws InterruptedException {
     String before = filled("a");
     way = parts -> new ByteArrayInputStream(parts, 0, parts.length - 40);

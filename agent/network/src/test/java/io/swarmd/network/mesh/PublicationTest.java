@@ -71,7 +71,7 @@ class PublicationTest {
   }
 
   @Test
-  @Tag("looks-after-itself-32")
+  @Tag("automation-32")
   void aNodeThatLagsBehindAPromotionDoesNotGetItsConnectionsBack() {
     LocalTask idle = task("t1", false, PublishMode.INGRESS, 8080, "172.31.0.2");
     Task.Builder attached = idle.task().toBuilder();

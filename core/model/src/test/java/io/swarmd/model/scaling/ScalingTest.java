@@ -130,11 +130,11 @@ class ScalingTest {
   }
 
   @ParameterizedTest
-  @Tag("looks-after-itself-19")
-  @Tag("looks-after-itself-20")
-  @Tag("looks-after-itself-21")
-  @Tag("looks-after-itself-22")
-  @Tag("looks-after-itself-24")
+  @Tag("automation-19")
+  @Tag("automation-20")
+  @Tag("automation-21")
+  @Tag("automation-22")
+  @Tag("automation-24")
   @CsvSource(delimiter = '|', textBlock = """
       8 | COUNT_NOT_GIVEN |  1 |  8 |
       8 | COUNT_OF_FILE   |  3 |  8 | keeps its 8 tasks: it is autoscaled, and the file has replicas: 3 as before

@@ -35,7 +35,7 @@ class CronTest {
   private static final Instant SINCE = Instant.parse("2026-01-01T00:00:00.5Z");
 
   @ParameterizedTest
-  @Tag("looks-after-itself-8")
+  @Tag("automation-8")
   @CsvSource(delimiter = '|', textBlock = """
       30 2 * * *                  | Europe/Berlin       | 2026-03-28T12:00+01:00 | 2026-03-29T03:00+02:00 | 2026-03-30T02:30+02:00
       30 2 * * *                  | Europe/Berlin       | 2026-10-24T12:00+02:00 | 2026-10-25T02:30+02:00 | 2026-10-26T02:30+01:00
@@ -65,7 +65,7 @@ class CronTest {
   }
 
   @ParameterizedTest
-  @Tag("looks-after-itself-9")
+  @Tag("automation-9")
   @CsvSource(delimiter = '|', textBlock = """
       60 * * * *    | '60' is not in the minutes, 0 to 59
       0 0 30 2 *    | '0 0 30 2 *' never fires: no such day exists

@@ -64,7 +64,7 @@ class RolloutsTest {
   }
 
   @Test
-  @Tag("looks-after-itself-30")
+  @Tag("automation-30")
   void higherErrorRateRollsBackAfter100Requests() {
     counts.put(OLD, new Counts(500_000, 1_000_000));
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A service with two tasks and an hourly command. The clock begins at noon. */
-@Tag("looks-after-itself-12")
+@Tag("automation-12")
 class ExecJobsTest {
 
   private static final Duration HOUR = Duration.ofHours(1);

@@ -38,7 +38,7 @@ class SchedulePlanTest {
   }
 
   @Test
-  @Tag("looks-after-itself-4")
+  @Tag("automation-4")
   void catchesUpOnlyLatestMissedRun() {
     job = job("*/5 * * * *");
     reconcileAt(NOON);
@@ -47,7 +47,7 @@ class SchedulePlanTest {
   }
 
   @Test
-  @Tag("looks-after-itself-4")
+  @Tag("automation-4")
   void skipsRunThatIsTooLate() {
     job = job("0 13 * * *");
     reconcileAt(NOON);
@@ -56,7 +56,7 @@ class SchedulePlanTest {
   }
 
   @Test
-  @Tag("looks-after-itself-5")
+  @Tag("automation-5")
   void aClockThatIsSetBackRepeatsNothing() {
     reconcileAt(NOON);
     assertThat(reconcileAt(NOON.plus(Duration.ofHours(1)))).isEqualTo(1);
@@ -66,7 +66,7 @@ class SchedulePlanTest {
   }
 
   @Test
-  @Tag("looks-after-itself-6")
+  @Tag("automation-6")
   void aClockThatWasAYearAheadStopsNothing() {
     reconcileAt(NOON);
     long runs = reconcileAt(NOON.plus(Duration.ofDays(365)));

@@ -136,7 +136,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-1")
+  @Tag("automation-1")
   void aJobWaitsForItsFirstTimeAndSaysSo() {
     given(nightly());
     rig.pass(Duration.ofHours(14));
@@ -146,7 +146,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-2")
+  @Tag("automation-2")
   void itRunsOnceAtEachTime() {
     given(nightly());
     for (int night = 2; night < 9; night++) {
@@ -160,7 +160,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-3")
+  @Tag("automation-3")
   void aLeaderThatIsLostWithItsWriteLeavesOneRun() {
     for (boolean written : new boolean[] {true, false}) {
       LoopRig rig = new LoopRig(new CombinedLoop(new Schedules(), new TaskOrchestrator(new SimulatedEnvironment(1))));
@@ -177,7 +177,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-7")
+  @Tag("automation-7")
   void activeRunIsKeptOrReplaced() {
     given(labelled(nightly(), "swarmd.schedule", "@hourly"));
     rig.pass(Duration.ofMinutes(61));
@@ -192,7 +192,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-13")
+  @Tag("automation-13")
   void aDeployChangesTheNextRunOnly() {
     given(TestObjects.withRestart(nightly(), TestObjects.restart(RestartCondition.ON_FAILURE, Duration.ZERO)));
     rig.pass(Duration.ofHours(16));
@@ -327,7 +327,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-10")
+  @Tag("automation-10")
   void labelsOfSwarmCronjobCount() {
     given(labelled(TestObjects.replicated(JOB, 0), "swarm.cronjob.enable", "true", "swarm.cronjob.schedule", "0 * * * * *",
         "swarm.cronjob.replicas", "2", "swarm.cronjob.skip-running", "true"));
@@ -339,7 +339,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-11")
+  @Tag("automation-11")
   void ignoresLabelsWhileSwarmCronjobRuns() {
     Service helper = TestObjects.withImage(TestObjects.replicated("helper", 1), "crazymax/swarm-cronjob:1.14");
     rig.given(helper);
@@ -353,7 +353,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-33")
+  @Tag("automation-33")
   void stoppedServiceKeepsUpdatesUntilStarted() {
     given(TestObjects.replicated(JOB, 5));
     rig.update(Table.SERVICE, JOB, service -> labelled(service, "swarmd.stopped", "true")).settle();
@@ -366,7 +366,7 @@ class SchedulesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-34")
+  @Tag("automation-34")
   void aGlobalServiceStopsAndStarts() {
     given(TestObjects.global(JOB));
     assertThat(live()).hasSize(2);

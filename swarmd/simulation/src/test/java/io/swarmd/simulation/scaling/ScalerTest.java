@@ -38,14 +38,14 @@ class ScalerTest {
   }
 
   @Test
-  @Tag("looks-after-itself-16")
+  @Tag("automation-16")
   void scalesUpWithoutReportsFromAThirdOfNodes() {
     web.silentNodes = LoadedService.NODES / 3;
     assertThat(web.run(600, 10)).isBetween(13L, 17L);
   }
 
   @Test
-  @Tag("looks-after-itself-17")
+  @Tag("automation-17")
   void keepsCountWithoutReports() {
     web.silentNodes = LoadedService.NODES;
     assertThat(web.run(900, 10)).isEqualTo(6);
@@ -54,7 +54,7 @@ class ScalerTest {
   }
 
   @Test
-  @Tag("looks-after-itself-18")
+  @Tag("automation-18")
   void aNewLeaderShrinksNothingForFiveMinutes() {
     web.run(240, LOW);
     web.becomeLeader();
@@ -72,7 +72,7 @@ class ScalerTest {
   }
 
   @Test
-  @Tag("looks-after-itself-23")
+  @Tag("automation-23")
   void pausesAtZeroUntilScaledUpManually() {
     scale(0);
     assertThat(web.run(900, 10)).isZero();
@@ -88,7 +88,7 @@ class ScalerTest {
   }
 
   @Test
-  @Tag("looks-after-itself-24")
+  @Tag("automation-24")
   void neverExceedsMaxReplicas() {
     web.change(service -> service.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.scale.max", "8"));
     web.run(600, 10);

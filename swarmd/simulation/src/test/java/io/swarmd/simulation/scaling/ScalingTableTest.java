@@ -47,7 +47,7 @@ class ScalingTableTest {
   }
 
   @Test
-  @Tag("looks-after-itself-14")
+  @Tag("automation-14")
   void aFivefoldLoadIsFollowedUpAndDown() {
     List<LoadedService> runs = runs(3, 1, PLAIN, 2_400, UP_AND_BACK);
     row("2 to 10 processors and back", 15, 18, 1, runs);
@@ -68,7 +68,7 @@ class ScalingTableTest {
   }
 
   @Test
-  @Tag("looks-after-itself-15")
+  @Tag("automation-15")
   void steadyLoadCausesNoReversal() {
     row("steady, with that burning", 7, 8, 0, runs(7, 1, BUSY_AT_STARTUP, HOUR, second -> 4.5));
   }

@@ -173,7 +173,7 @@ class ImagesBetweenNodesTest {
   /** Volumes are copied between nodes like images, so this test reuses these machines. */
   @Test
   @Tag("soak")
-  @Tag("looks-after-itself-38")
+  @Tag("automation-38")
   void drainsMoveVolumeWithoutDataLoss() {
     manager.docker("service", "create", "--detach", "--name", "counter", "--label", "swarmd.sticky=move", "--no-resolve-image",
         "--mount", "type=volume,target=/data", "--restart-delay", "0s", "--stop-grace-period", "0s", PythonImage.NAME,
@@ -213,7 +213,7 @@ class ImagesBetweenNodesTest {
    */
   @Test
   @Tag("soak")
-  @Tag("looks-after-itself-39")
+  @Tag("automation-39")
   @Timeout(900)
   void aVolumeArrivesWholeWhenADaemonIsKilledWhileItCopies() {
     Swarmd one = machines.nodes().get(1);

@@ -76,7 +76,7 @@ class PodmanTest {
 
   @Test
   @Tag("soak")
-  @Tag("looks-after-itself-38")
+  @Tag("automation-38")
   void volumeMovesFromPodmanToDockerAndBackWithItsOwners() {
     List<String> way = List.of(PodmanSwarm.LINKED, PodmanSwarm.DOCKER, PodmanSwarm.LINKED, PodmanSwarm.FOUND);
     String list = "cd /work && stat -c '%N %u:%g %a %h %Y' * d/* && stat -c %u:%g . && cat h";
@@ -142,7 +142,7 @@ class PodmanTest {
 
   @Test
   @Needs("curl")
-  @Tag("looks-after-itself-48")
+  @Tag("automation-48")
   void workerExportsContainerUsage() {
     swarm.create("measured", ECHO_ADDRESS, on(LINKED), "--publish", "8099:80");
     String container = only("measured").getStatus().getContainer().getContainerId();
@@ -155,8 +155,8 @@ class PodmanTest {
   }
 
   @Test
-  @Tag("looks-after-itself-40")
-  @Tag("looks-after-itself-41")
+  @Tag("automation-40")
+  @Tag("automation-41")
   void containersGetCdiDevicesAndGpusOfTheirOwn() {
     ToyDevices toys = new ToyDevices(swarm.swarm(),
         (container, line) -> swarm.podman(LINKED).docker("exec", container, "sh", "-c", line).orFail());

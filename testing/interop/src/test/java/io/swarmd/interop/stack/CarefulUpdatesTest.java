@@ -90,7 +90,7 @@ class CarefulUpdatesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-32")
+  @Tag("automation-32")
   void aPromotionMovesAllTrafficAtOnce() throws IOException {
     start(1, 2, "--blue-green");
     assertThat(swarmctl.shows("service", "update", "web", "--env", "VERSION=green", "--wait")).contains("service promote web");
@@ -128,7 +128,7 @@ class CarefulUpdatesTest {
   }
 
   @Test
-  @Tag("looks-after-itself-30")
+  @Tag("automation-30")
   void canaryWithMoreErrorsIsRolledBack() throws IOException {
     start(1, 3);
     swarmctl.shows("service", "update", "web", "--env", "VERSION=bad", "--canary", "1", "--canary-errors",

@@ -52,7 +52,7 @@ class PrometheusTest {
   }
 
   @Test
-  @Tag("looks-after-itself-48")
+  @Tag("automation-48")
   void findsEveryNodeAndReadsIt() throws IOException {
     Machine.needPrograms();
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/prometheus")), "no Prometheus");

@@ -45,7 +45,7 @@ class DirectoryTest {
   }
 
   @Test
-  @Tag("looks-after-itself-32")
+  @Tag("automation-32")
   void nextResolvesOnlyToPreviewVersion() {
     NetworkChange web = NetworkStateFixtures.service("front", List.of("web", "www"));
     NetworkChange serving = task("front", "web", List.of("blue"), "10.0.1.11/24");
