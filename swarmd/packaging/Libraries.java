@@ -28,17 +28,19 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Copies the programs' libraries without unused packages, local variable names and native code. Native code for this platform is
- * stored next to them, so that it need not be unpacked at each start. Run it as {@code java Libraries.java PROGRAM.jar... TO}.
+ * Copies the programs' libraries without unused packages, local variable names and native code. Native code for one architecture
+ * is stored next to them, so that it need not be unpacked at each start. Run it as
+ * {@code java [-Darchitecture=arm64] Libraries.java PROGRAM.jar... TO}.
  */
 final class Libraries {
 
   private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|jnilib|dylib|a)");
-  /** This platform, as the libraries name it. Netty's native libraries in Ratis are for an unused transport. */
-  private static final Pattern HERE = Pattern.compile(switch (System.getProperty("os.arch")) {
+  private static final String ARCHITECTURE = System.getProperty("architecture", System.getProperty("os.arch"));
+  /** The platform, as the libraries name it. Netty's native libraries in Ratis are for an unused transport. */
+  private static final Pattern TARGET = Pattern.compile(switch (ARCHITECTURE) {
     case "amd64" -> ".*linux(64|-x86[-_]64|/amd64)[./].*";
-    case "aarch64" -> ".*linux[-/]aarch_?64[./].*";
-    default -> throw new IllegalStateException("There are no packages for " + System.getProperty("os.arch"));
+    case "arm64", "aarch64" -> ".*linux[-/]aarch_?64[./].*";
+    default -> throw new IllegalStateException("There are no packages for " + ARCHITECTURE);
   });
   /** Ratis' own transport and metrics, for which swarmd has others, and the messages of Google's APIs that come with gRPC. */
   private static final Pattern UNUSED = Pattern.compile(String.join("|",
@@ -71,7 +73,7 @@ final class Libraries {
   private static void copy(Path from, Path to) throws IOException {
     try (ZipFile jar = new ZipFile(from.toFile())) {
       for (ZipEntry code : jar.stream().filter(Libraries::isNative).toList()) {
-        if (HERE.matcher(code.getName()).matches()) {
+        if (TARGET.matcher(code.getName()).matches()) {
           Path file = to.resolveSibling(Path.of(code.getName()).getFileName());
           try (InputStream content = jar.getInputStream(code)) {
             Files.write(file, content.readAllBytes());

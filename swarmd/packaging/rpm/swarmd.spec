@@ -3,7 +3,7 @@ Version: %{release_of}
 Release: 1
 Summary: Container orchestrator compatible with Docker Swarm
 License: Apache-2.0
-Requires: bash, shadow-utils, util-linux, glibc >= 2.17, libstdc++
+Requires: bash, shadow-utils, util-linux, glibc >= %{glibc_version}, libstdc++, libz.so.1()(64bit)
 Recommends: nftables
 Recommends: haproxy
 Recommends: restic >= 0.14
