@@ -69,6 +69,8 @@ final class SwarmStatuses {
     List<Node> unreachable = managers.stream().filter(member -> !member.reachable())
         .flatMap(member -> view.get(Table.NODE, member.nodeId()).stream()).toList();
     String next = unreachable.stream().flatMap(node -> ManagerStatuses.nextStep(node).stream()).findFirst()
+        .or(() -> managers.stream().filter(member -> !member.reachable()).flatMap(member -> view.get(Table.NODE, member.nodeId())
+            .flatMap(node -> ManagerStatuses.nextStepIfMoved(node, member.address())).stream()).findFirst())
         .orElse(NextStep.START_MANAGER.text());
     // It is not grouped under a node that is down, where the risk to the quorum would be hidden.
     return ProblemRules.ofManagers(managers.size(), unreachable)

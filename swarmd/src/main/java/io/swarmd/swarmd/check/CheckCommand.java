@@ -3,6 +3,7 @@ package io.swarmd.swarmd.check;
 import com.sun.security.auth.module.UnixSystem;
 import io.swarmd.agent.system.ProgramOutput;
 import io.swarmd.agent.system.Sockets;
+import io.swarmd.dockerapi.swarm.MachineAddress;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.remote.KnownManager;
@@ -15,11 +16,14 @@ import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.overlay.MachineAddresses;
 import io.swarmd.network.proxy.HaproxyDetector;
 import io.swarmd.swarmd.flags.InstalledOptions;
+import io.swarmd.swarmd.flags.KnownAddress;
+import io.swarmd.swarmd.flags.ListenAddress;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.NodeSocket;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -93,7 +97,7 @@ public final class CheckCommand {
       show(out, NetworkChecks.of(options.stateDirectory, new MachineAddresses(kernel.own().read())));
     }
     show(out, List.of(LocalChecks.clock(), LocalChecks.disk(options.stateDirectory)));
-    show(out, checkInParallel(managers, manager -> RemoteChecks.manager(manager, datagrams)));
+    show(out, checkInParallel(managers, manager -> RemoteChecks.manager(manager, datagrams, movedTo(manager, options, node))));
     if (hasNetworks && !datagrams.isEmpty()) {
       show(out, checkInParallel(KnownPeer.all(new LinuxKernel(), node.id()), peer ->
           List.of(RemoteChecks.peer(peer, datagrams.getFirst()))));
@@ -127,6 +131,14 @@ public final class CheckCommand {
     Stream<String> addresses =
         node.exists() ? knownManagers(options).stream().map(KnownManager::address) : Stream.of(options.joinAddress);
     return addresses.filter(address -> !address.isEmpty()).sorted().map(HostAndPort::parse).toList();
+  }
+
+  /** This machine's address, if that manager is its own and advertises one that the machine does not have. */
+  private static Optional<String> movedTo(HostAndPort manager, Options options, StoredNode node) {
+    List<KnownManager> known = node.exists() ? knownManagers(options) : List.of();
+    boolean isOwn = known.stream().anyMatch(one -> one.nodeId().equals(node.id()) && one.address().equals(manager.toString()));
+    return !isOwn || KnownAddress.isLocal(manager.host()) || ListenAddress.isWildcardOrLoopback(manager) ? Optional.empty()
+        : KnownAddress.toAdvertise(node.id(), known).or(MachineAddress::any);
   }
 
   private static int ownPort(Options options, StoredNode node) {

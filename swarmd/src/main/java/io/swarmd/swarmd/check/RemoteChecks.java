@@ -38,8 +38,13 @@ final class RemoteChecks {
 
   private RemoteChecks() {}
 
-  /** @param datagramPorts the UDP ports of every node */
-  static List<Finding> manager(HostAndPort manager, List<Port> datagramPorts) {
+  /**
+   * Connects to a manager.
+   *
+   * @param datagramPorts the UDP ports of every node
+   * @param movedTo explains a failure; behind NAT, an address that the machine does not have may still work
+   */
+  static List<Finding> manager(HostAndPort manager, List<Port> datagramPorts, Optional<String> movedTo) {
     InetAddress host;
     try {
       host = InetAddress.getByName(manager.host());
@@ -54,6 +59,11 @@ final class RemoteChecks {
               manager + " responds, but not with TLS", "name the port that 'swarmctl cluster join-token worker' prints")));
       path(host, socket.getLocalAddress()).ifPresent(found::add);
     } catch (IOException unreached) {
+      if (movedTo.isPresent()) {
+        return List.of(Finding.fail("manager", "this manager advertises " + manager + ", which cannot be reached; its machine is "
+            + "at " + movedTo.get(), "unless that address is forwarded here, restart swarmd with --advertise-remote-api "
+                + new HostAndPort(movedTo.get(), manager.port()) + ", and correct --listen-remote-api if it has the old one"));
+      }
       found.add(Finding.fail("manager", manager + " cannot be reached: " + unreached.getMessage(),
           (unreached instanceof ConnectException ? "start swarmd there, or open " : "open ") + manager.port()
               + "/tcp in the firewalls on the way; run 'swarmd check' there"));

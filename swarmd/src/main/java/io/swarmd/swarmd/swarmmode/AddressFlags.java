@@ -33,7 +33,7 @@ final class AddressFlags {
 
   /** @param daemonFlags the addresses on the daemon's own command line, by their flags */
   AddressFlags(Path directory, Map<String, String> daemonFlags) {
-    this.remembered = new RememberedAddresses(directory);
+    this.remembered = new RememberedAddresses(directory, InterfaceAddresses::ofThisMachine);
     this.daemonFlags = daemonFlags;
     this.chosen = remembered.effective(daemonFlags);
   }

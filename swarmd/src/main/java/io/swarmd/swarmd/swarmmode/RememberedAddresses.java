@@ -2,6 +2,7 @@ package io.swarmd.swarmd.swarmmode;
 
 import io.swarmd.identity.file.DamagedFiles;
 import io.swarmd.identity.file.DurableFile;
+import io.swarmd.model.address.IpAddress;
 import io.swarmd.swarmd.flags.KnownAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +12,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -19,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The addresses given to {@code docker swarm init} and {@code join}, saved beside the node's state for restarts of the daemon.
- * They apply until the daemon is started with a different address on its command line.
+ * They apply until the daemon is started with a different address on its command line, or their interface has a new one.
  */
 final class RememberedAddresses {
 
@@ -33,8 +36,13 @@ final class RememberedAddresses {
   private final Path chosen;
   /** The daemon's command line when they were saved. */
   private final Path daemonFlagsFile;
+  /** The machine's addresses when they were saved. */
+  private final Path interfacesFile;
+  private final Supplier<InterfaceAddresses> machine;
 
-  RememberedAddresses(Path directory) {
+  RememberedAddresses(Path directory, Supplier<InterfaceAddresses> machine) {
+    this.machine = machine;
+    this.interfacesFile = directory.resolve("engine-api.interfaces");
     this.chosen = directory.resolve("engine-api.flags");
     this.daemonFlagsFile = directory.resolve("engine-api.daemon-flags");
   }
@@ -57,7 +65,29 @@ final class RememberedAddresses {
     if (!effective.equals(remembered)) {
       log.info("this node's addresses change from {} to {}, as set by the flags of swarmd", remembered, effective);
     }
+    InterfaceAddresses saved = savedInterfaces();
+    InterfaceAddresses now = machine.get();
+    effective.replaceAll((flag, address) -> address.equals(current.get(flag)) ? address : followed(flag, address, saved, now));
     return effective;
+  }
+
+  private static String followed(String flag, String address, InterfaceAddresses saved, InterfaceAddresses now) {
+    Optional<String> moved = ipOf(address).flatMap(old -> saved.successor(old, now))
+        .map(next -> flag.equals(DATA_PATH) ? next.toString() : address.replace(hostOf(address), next.toString()));
+    moved.ifPresent(next -> log.info("this machine has a new address: {} changes from {} to {}", flag, address, next));
+    return moved.orElse(address);
+  }
+
+  private static Optional<IpAddress> ipOf(String address) {
+    return IpAddress.parse(address).or(() -> IpAddress.parse(hostOf(address)));
+  }
+
+  private InterfaceAddresses savedInterfaces() {
+    try {
+      return InterfaceAddresses.parse(Files.readString(interfacesFile));
+    } catch (IOException missingOrDamaged) {
+      return new InterfaceAddresses(Map.of());
+    }
   }
 
   /**
@@ -102,6 +132,13 @@ final class RememberedAddresses {
     try {
       replace(daemonFlagsFile, current);
       replace(chosen, addresses);
+      InterfaceAddresses saved = savedInterfaces();
+      InterfaceAddresses now = machine.get();
+      // A start while an interface is down must not forget which address it had.
+      if (!now.equals(saved) && addresses.values().stream().flatMap(address -> ipOf(address).stream())
+          .filter(saved::has).allMatch(now::has)) {
+        DurableFile.write(interfacesFile, now.text().getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
+      }
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

@@ -4,10 +4,12 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.Problem;
+import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.problem.ProblemRules;
+import java.util.List;
 import java.util.Optional;
 
 /** The status of a manager's store, while its node reports something about it. Pure. */
@@ -34,6 +36,18 @@ public final class ManagerStatuses {
   public static Optional<String> nextStep(Node node) {
     return condition(node).filter(condition -> condition.kind() != ManagerCondition.Kind.REPAIRED)
         .map(condition -> of(node, condition).getNextStep());
+  }
+
+  /** The next step for an unreachable manager whose node is connected, and does not have the advertised address. */
+  public static Optional<String> nextStepIfMoved(Node node, String advertised) {
+    int colon = Math.max(0, advertised.lastIndexOf(':'));
+    List<IpAddress> own = node.getDescription().getNetwork().getAddressesList().stream()
+        .flatMap(address -> IpAddress.parse(address).stream()).toList();
+    boolean isLost = IpAddress.parse(advertised.substring(0, colon).replaceAll("[\\[\\]]", ""))
+        .filter(address -> !own.contains(address)).isPresent();
+    return IpAddress.parse(node.getStatus().getAddr()).filter(seen -> isLost && own.contains(seen) && !NodeFitness.down(node))
+        .map(seen -> (seen.isIpv4() ? seen.toString() : "[" + seen + "]") + advertised.substring(colon))
+        .map(address -> NextStep.ADVERTISE_ADDRESS.text(NodeName.of(node), advertised, address));
   }
 
   /** The report of a node that is down is outdated. */

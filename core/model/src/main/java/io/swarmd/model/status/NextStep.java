@@ -54,6 +54,7 @@ public enum NextStep {
 
   // Managers.
   START_MANAGER("start the manager, or demote it and promote another node"),
+  ADVERTISE_ADDRESS("%s advertises %s, but its machine is at %s: restart swarmd there with --advertise-remote-api %3$s"),
   RESTORE_QUORUM("start the other managers; if they are permanently lost, see docs/operate/recovery.md"),
   CHECK_DISK("check the disk of %s"),
   RECOVER_STORE("see docs/operate/recovery.md#corrupt-manager-data"),

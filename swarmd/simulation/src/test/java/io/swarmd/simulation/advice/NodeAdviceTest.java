@@ -10,6 +10,7 @@ import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.status.NextStep;
+import io.swarmd.simulation.machine.SimulatedMachine;
 import io.swarmd.store.Table;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -55,6 +56,16 @@ class NodeAdviceTest extends AdvisedSwarm {
   void stoppedManager() {
     cluster.crash(cluster.managers().getLast());
     awaitAdvice(NextStep.START_MANAGER);
+    cluster.start(cluster.managers().getLast());
+  }
+
+  @Test
+  void managerAtAnotherAddress() {
+    NodeDescription.Builder moved = describe("manager-3").toBuilder();
+    moved.getNetworkBuilder().addAddresses(SimulatedMachine.ADDRESS);
+    node("manager-3").changeHardware(moved.build());
+    cluster.crash(cluster.managers().getLast());
+    awaitAdvice(NextStep.ADVERTISE_ADDRESS, "manager-3", "192.0.2.3:4242", SimulatedMachine.ADDRESS + ":4242");
     cluster.start(cluster.managers().getLast());
   }
 

@@ -83,6 +83,29 @@ class MovedManagerTest {
     }
   }
 
+  /** The addresses are those that {@code swarmctl cluster create} gives. Without the moved manager there is no quorum. */
+  @Test
+  void managerFollowsItsMachine() {
+    Machine machine = lan.machine("m2");
+    try (Swarmd first = swarmd(lan.machine("m1"), "0.0.0.0"); Swarmd second = swarmd(machine, "0.0.0.0")) {
+      String address = lan.address(first.machine());
+      first.docker("swarm", "init", "--advertise-addr", address).orFail();
+      String token = first.docker("swarm", "join-token", "-q", "manager").orFail();
+      second.docker("swarm", "join", "--advertise-addr", lan.address(machine), "--token", token, address).orFail();
+      awaitSecondManagerAt(first, lan.address(machine));
+      second.stop();
+      String now = move(machine, lan.address(machine));
+      second.start();
+      awaitSecondManagerAt(first, now);
+    }
+  }
+
+  private static void awaitSecondManagerAt(Swarmd first, String address) {
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(
+        first.docker("node", "inspect", "m2", "--format", "{{.ManagerStatus.Addr}} {{.ManagerStatus.Reachability}}").text())
+        .contains(address + ":2377 reachable"));
+  }
+
   /** A worker listens on no port, so it starts without an address. */
   private void aWorkerMovesToo(Swarmd manager) {
     Machine machine = lan.machine("w1");
