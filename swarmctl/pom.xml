@@ -49,6 +49,12 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
     </dependency>
+    <!-- Last on the class path, so that other commands do not open its jars. -->
+    <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>web</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
       <artifactId>identity</artifactId>
@@ -89,6 +95,23 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The words that a cluster report may contain: see TextFilter. -->
+      <resource>
+        <directory>../docs</directory>
+        <targetPath>io/swarmd/swarmctl/report</targetPath>
+        <includes>
+          <include>operate/status.md</include>
+          <include>operate/troubleshooting.md</include>
+          <include>reference/labels.md</include>
+          <include>reference/messages.md</include>
+          <include>reference/swarmd.md</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -47,15 +47,24 @@ public final class CallingUser {
 
   /** Names the user in each call of a channel, in place of any other. The supplier runs on the calling thread. */
   public static ClientInterceptor sending(Supplier<User> user) {
+    return replacing(() -> Optional.of(user.get()));
+  }
+
+  /** Removes the user from each call of a client's channel, whose connection says who calls. */
+  public static ClientInterceptor sendingNone() {
+    return replacing(Optional::empty);
+  }
+
+  private static ClientInterceptor replacing(Supplier<Optional<User>> user) {
     return new ClientInterceptor() {
       @Override
       public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        User calling = user.get();
+        Optional<User> calling = user.get();
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
           @Override
           public void start(Listener<A> listener, Metadata headers) {
             headers.discardAll(HEADER);
-            headers.put(HEADER, calling);
+            calling.ifPresent(named -> headers.put(HEADER, named));
             super.start(listener, headers);
           }
         };

@@ -31,6 +31,7 @@ import io.swarmd.swarmctl.provision.NodeReboot;
 import io.swarmd.swarmctl.provision.ProvisionCommands;
 import io.swarmd.swarmctl.reach.PortForward;
 import io.swarmd.swarmctl.registry.RegistryCommands;
+import io.swarmd.swarmctl.report.ReportCommand;
 import io.swarmd.swarmctl.route.RouteCommands;
 import io.swarmd.swarmctl.service.ServiceCommands;
 import io.swarmd.swarmctl.stack.StackCommands;
@@ -39,6 +40,7 @@ import io.swarmd.swarmctl.task.TaskCommands;
 import io.swarmd.swarmctl.volume.VolumeCommands;
 import io.swarmd.swarmctl.watch.EventsCommand;
 import io.swarmd.swarmctl.watch.WatchCommand;
+import io.swarmd.swarmctl.web.WebCommand;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -121,10 +123,10 @@ public final class SwarmctlMain {
         Section.of("Resources", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
         Section.of("Swarm management", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
-            ClusterCommands.group(ProvisionCommands::clusterCreate, ClusterUpgrade::command),
+            ClusterCommands.group(ProvisionCommands::clusterCreate, ClusterUpgrade::command, ReportCommand::command),
             NodeCommands.group(ProvisionCommands::nodeAdd, NodeReboot::command),
             StatusCommand.command(), HealthCommand.command(),
-            EventsCommand.command(), WatchCommand.command(), WebhookCommands.group()),
+            EventsCommand.command(), WatchCommand.command(), WebCommand.command(), WebhookCommands.group()),
         Section.of("Extensions", ExtensionCommands.group(), DependencyCommands.resources()),
         Section.of("Client", LoginCommands.login(), LoginCommands.logout(), CompletionCommands.group(),
             Help.command(whole), VERSION)),

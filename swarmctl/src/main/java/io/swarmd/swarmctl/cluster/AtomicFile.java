@@ -20,7 +20,7 @@ import java.util.Set;
  * Writes a new file that only its owner can read. It appears only when it is complete: it is written under another name and then
  * renamed.
  */
-final class AtomicFile implements AutoCloseable {
+public final class AtomicFile implements AutoCloseable {
 
   private final Path target;
   private final Path unfinished;
@@ -40,7 +40,7 @@ final class AtomicFile implements AutoCloseable {
    *
    * @throws IOException when the file exists or its directory is not writable
    */
-  static AtomicFile create(Path target) throws IOException {
+  public static AtomicFile create(Path target) throws IOException {
     if (Files.exists(target)) {
       throw new FileAlreadyExistsException(target.toString());
     }
@@ -59,7 +59,7 @@ final class AtomicFile implements AutoCloseable {
   }
 
   /** Explains in a few words why a file cannot be used. */
-  static String reason(IOException failure) {
+  public static String reason(IOException failure) {
     return switch (failure) {
       case FileAlreadyExistsException exists -> "it already exists: choose another name, or remove it";
       case NoSuchFileException missing -> "no such file or directory";
@@ -67,7 +67,7 @@ final class AtomicFile implements AutoCloseable {
     };
   }
 
-  void write(byte[] part) throws IOException {
+  public void write(byte[] part) throws IOException {
     digest.update(part);
     bytes += part.length;
     ByteBuffer left = ByteBuffer.wrap(part);
@@ -84,7 +84,7 @@ final class AtomicFile implements AutoCloseable {
   }
 
   /** Flushes the file to disk and renames it. */
-  void keep() throws IOException {
+  public void keep() throws IOException {
     channel.force(true);
     channel.close();
     Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);

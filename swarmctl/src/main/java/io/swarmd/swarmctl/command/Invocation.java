@@ -101,6 +101,11 @@ public final class Invocation {
     return socket;
   }
 
+  /** For code that creates its own clients. */
+  public Channel channel() {
+    return connect();
+  }
+
   private Channel connect() {
     return ClientInterceptors.intercept(session.connect().apply(socket), prepared.stream().toList());
   }

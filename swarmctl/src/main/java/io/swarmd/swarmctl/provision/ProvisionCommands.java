@@ -63,7 +63,7 @@ public final class ProvisionCommands {
         List.of(AddressChoice.FLAG, DRY_RUN, managers, PACKAGE, YES), in -> new ProvisionCommands(in).add());
   }
 
-  private static List<SshTarget> targets(List<String> arguments) {
+  static List<SshTarget> targets(List<String> arguments) {
     List<SshTarget> targets = new ArrayList<>();
     for (String argument : arguments) {
       try {

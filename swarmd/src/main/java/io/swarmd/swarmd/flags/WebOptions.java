@@ -3,6 +3,7 @@ package io.swarmd.swarmd.flags;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.transport.HostAndPort;
+import io.swarmd.model.node.WebLogin;
 import io.swarmd.model.text.SavedText;
 import io.swarmd.web.WebPage;
 import io.swarmd.web.access.Access;
@@ -14,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,12 @@ public final class WebOptions {
 
   public boolean isEnabled() {
     return !listen.isEmpty();
+  }
+
+  /** Tells the managers how users log in, unless they have certificates. */
+  public Map<String, String> labels() {
+    return login ? WebLogin.PROVIDER.labels() : passwordFile != null ? WebLogin.PASSWORD.labels()
+        : isEnabled() && isLoopback(address()) ? WebLogin.LOCAL.labels() : Map.of();
   }
 
   /** @param tls the certificate flags */

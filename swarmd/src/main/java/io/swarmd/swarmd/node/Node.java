@@ -245,6 +245,8 @@ public final class Node implements AutoCloseable {
     features.useWatchdog(new ShellWatchdog(directory.path().resolve("worker").resolve("watchdog")));
     features.measureHost(directory.path());
     features.reportLabels(disk::labels);
+    Map<String, String> webLabels = options.web.labels();
+    features.reportLabels(() -> webLabels);
     features.reportLabels(() -> manager.condition().map(ManagerCondition::labels).orElse(Map.of()));
     TaskDatabase tasks = BufferedTaskDatabase.open(loop, directory.path(), wasMember, disk::hasRoom);
     try {

@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.eclipse.jetty.server.Handler;
 
-/** The HTTP server of the web UI. A manager runs it. */
+/** The HTTP server of the web UI. A manager runs it, or a client as a {@link ClientPage}. */
 public final class WebPage implements AutoCloseable {
 
   private static final Limits LIMITS = new Limits(400, Duration.ofMinutes(1), Duration.ofMinutes(2));
@@ -94,7 +94,7 @@ public final class WebPage implements AutoCloseable {
     Managers own = new Managers(() -> manager.get().orElseThrow(
         () -> new Failure(503, "this node is not a manager: open the web UI on a manager")));
     Managers managers = own.forUsers();
-    WebStreams streams = new WebStreams(own);
+    WebStreams streams = new WebStreams(own, settings.access);
     LiveSwarm swarm = new LiveSwarm(own, JsonNodeFactory.instance.objectNode().put("host", settings.host)
         .put("changes", settings.changes).put("login", settings.access instanceof Access.Login).toString(), linger);
     Routes routes = new Routes();

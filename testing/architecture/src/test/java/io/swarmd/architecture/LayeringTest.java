@@ -96,6 +96,12 @@ class LayeringTest {
               Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd", "store", "identity"))))
           .because("they reach the cluster by a channel, as any client does");
 
+  @ArchTest static final ArchRule swarmctlUsesTheWebUiForOneCommand =
+      noClasses().that().resideInAPackage("io.swarmd.swarmctl..").and().resideOutsideOfPackage("io.swarmd.swarmctl.web")
+          .should().dependOnClassesThat()
+          .resideInAnyPackage("io.swarmd.web..", "io.swarmd.dockerapi..", "org.eclipse.jetty..", "com.fasterxml..")
+          .because("loading them would slow down other commands");
+
   @ArchTest static final ArchRule agentAndSwarmctlNeverSeeTheStore =
       noClasses().that().resideInAnyPackage("io.swarmd.agent..", "io.swarmd.swarmctl..")
           .should().dependOnClassesThat().resideInAPackage("io.swarmd.store..");

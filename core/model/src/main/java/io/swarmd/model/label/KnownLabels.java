@@ -31,6 +31,7 @@ import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.node.WebLogin;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.ranking.NodeRanking;
@@ -241,6 +242,7 @@ public final class KnownLabels {
       reported(NodeDevices.FILES, "its device files"),
       reported(NodeDevices.CDI, "its CDI devices"),
       reported(DockerSocketMount.LABEL, "the socket that tasks get in place of Docker's"),
+      reported(WebLogin.LABEL, "`LOCAL`, `PASSWORD` or `PROVIDER`: how users enter its web UI"),
       reported(RouteProxy.HAPROXY_LABEL, "`true` if HAProxy is installed"),
       reported(HaproxyInstallation.VERSION_LABEL, "its HAProxy version"),
       reported(HaproxyInstallation.DISTRIBUTION_LABEL, "its Linux distribution, such as `debian 12`"),

@@ -214,6 +214,12 @@ public final class VisibleFields {
     return message.getFullName().substring(message.getFile().getPackage().length() + 1);
   }
 
+  /** Tests for the fields in a list whose lines each name a message, and then its fields. */
+  public static Predicate<FieldDescriptor> listed(String list) {
+    Map<String, Set<String>> fields = parse(list);
+    return field -> contains(fields, field);
+  }
+
   private static boolean contains(Map<String, Set<String>> list, FieldDescriptor field) {
     return list.getOrDefault(name(field.getContainingType()), Set.of()).contains(field.getName());
   }

@@ -23,7 +23,9 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.PolicyRisks;
 import io.swarmd.model.access.PolicyRules;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.node.WebLogin;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.store.Index;
 import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -97,6 +99,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   private static List<String> warnings(Policy policy, StoreView view) {
     List<String> warnings = new ArrayList<>(PolicyRisks.of(policy));
     StoppedBackups.warnings(policy, view).forEach(warnings::add);
+    WebLogin.warnings(policy.message(), view.find(Index.NODE_BY_ROLE, Index.MANAGERS)).forEach(warnings::add);
     StoredObjects objects = new StoredObjects(view);
     List<String> broken = view.all(Table.SERVICE).stream().map(Service::getSpec)
         .flatMap(spec -> policy.ownerOf(spec.getAnnotations()).flatMap(team -> MemberRules.rejection(policy, team, spec, objects))

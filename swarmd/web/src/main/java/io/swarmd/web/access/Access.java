@@ -9,6 +9,9 @@ public sealed interface Access {
   /** Everybody on this machine, and everybody who connects through it, for example with an SSH tunnel. */
   record ThisMachine() implements Access {}
 
+  /** The one browser of a client, which serves the page itself. Managers authenticate its channel, also under a policy. */
+  record Client(OneTimeLink link) implements Access {}
+
   /** Everybody who knows the password. */
   record Login(String password) implements Access {}
 

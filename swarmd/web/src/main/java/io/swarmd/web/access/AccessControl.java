@@ -56,7 +56,9 @@ public final class AccessControl {
     if (access instanceof Access.Login(String password)) {
       new LoginRoute(password, isSecure, sessions).routes(routes);
     }
-    if (!(access instanceof Access.Certificate)) {
+    if (access instanceof Access.Client(OneTimeLink link)) {
+      routes.post(OneTimeLink.PATH, link::redeem);
+    } else if (!(access instanceof Access.Certificate)) {
       new ProviderLogin(own, streams, isSecure, sessions).routes(routes);
     }
     // The browser's EventSource hides why a stream was rejected, so the page queries this route.
@@ -122,6 +124,9 @@ public final class AccessControl {
     }
 
     private Optional<Rejection> rejection(Request request) {
+      if (access instanceof Access.Client) {
+        return checkOrigin(request).or(() -> withoutPolicy(request));
+      }
       Optional<Policy> policy;
       try {
         policy = streams.policy();
@@ -142,6 +147,7 @@ public final class AccessControl {
     private void logChange(Optional<Policy> policy) {
       if (!hadPolicy.getAndSet(policy.isPresent()) && policy.isPresent()) {
         log.info("the cluster has an access policy: {}", switch (access) {
+          case Access.Client _ -> "the web page shows what the policy gives to this client";
           case Access.Certificate _ -> "the web page shows each user what the policy gives to their certificate";
           case Access.Provider _ -> "users of the web page log in at its provider";
           case Access.Login _ -> "the password no longer opens the web page, users log in at the policy's provider";
@@ -154,7 +160,7 @@ public final class AccessControl {
       if (CrossOriginGuard.isCrossOrigin(request.getHeaders())) {
         return Rejection.forbidden("cross-site requests are not allowed");
       }
-      return access instanceof Access.ThisMachine && !hasLocalHostName(request)
+      return (access instanceof Access.ThisMachine || access instanceof Access.Client) && !hasLocalHostName(request)
           ? Rejection.forbidden("this page is local only: open it as localhost") : Optional.empty();
     }
 
@@ -168,6 +174,9 @@ public final class AccessControl {
       RequestUser.set(request, namedUser(request));
       return switch (access) {
         case Access.Certificate _, Access.ThisMachine _ -> Optional.empty();
+        case Access.Client(OneTimeLink link) ->
+            OneTimeLink.PATH.equals(Request.getPathInContext(request)) || link.admits(cookies(request), key(request))
+                ? Optional.empty() : Rejection.forbidden("open the link that swarmctl web prints; each link works once");
         case Access.Provider _ -> Rejection.forbidden("this page is for the users of an access policy, and the swarm has none");
         case Access.Login _ -> LoginRoute.PATH.equals(Request.getPathInContext(request)) || isLoggedIn(request)
             ? Optional.empty() : Optional.of(new Rejection(401, "log in first", false));
@@ -198,15 +207,14 @@ public final class AccessControl {
         }
       } else if (!policy.message().hasOidc()) {
         return Rejection.forbidden("the swarm has an access policy, so this page must know its users: "
-            + "give the policy a login provider (oidc), or serve the page with client certificates");
+            + "run swarmctl web, give the policy a login provider (oidc), or serve the page with client certificates");
       } else if (LoginRoute.PATH.equals(path)) {
         return Optional.of(new Rejection(403, "the swarm has an access policy, so password login is disabled", true));
       } else if (ProviderLogin.PATHS.contains(path)) {
         return Optional.empty();
       } else {
         UserSessions users = streams.sessions();
-        String cookies = String.join("; ", request.getHeaders().getValuesList(HttpHeader.COOKIE));
-        Optional<User> known = users.user(users.ticket(Optional.of(cookies), key(request)), policy, Instant.now());
+        Optional<User> known = users.user(users.ticket(cookies(request), key(request)), policy, Instant.now());
         if (known.isEmpty()) {
           return Optional.of(new Rejection(401, "log in first", true));
         }
@@ -228,6 +236,10 @@ public final class AccessControl {
         }
       }
       return user.build();
+    }
+
+    private static Optional<String> cookies(Request request) {
+      return Optional.of(String.join("; ", request.getHeaders().getValuesList(HttpHeader.COOKIE)));
     }
 
     /** A key needs no decoding, so a malformed query cannot fail here. */

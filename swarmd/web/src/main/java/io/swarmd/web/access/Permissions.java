@@ -75,6 +75,9 @@ public record Permissions(Access access, boolean changes, boolean manage, WebStr
    * @param detail must hold no secret
    */
   public void audit(Call call, String kind, Annotations object, String detail) {
+    if (access instanceof Access.Client) {
+      return; // Managers audit its calls as those of any other command.
+    }
     try {
       AuditReportsGrpc.newBlockingStub(own.channel().get()).withDeadlineAfter(AUDIT_TIMEOUT)
           .reportEvent(AuditReporter.shortened(AuditEvent.newBuilder().setAction(AuditEvent.Action.MANAGE)

@@ -43,6 +43,8 @@ public final class WebStreams implements AutoCloseable {
   private record PolicySnapshot(long version, Optional<Policy> policy) {}
 
   private final Managers managers;
+  /** Of a page that a client serves. It may neither read the policy nor write the audit log, so managers do both. */
+  private final Optional<ChannelUser> client;
   private final UserSessions sessions = new UserSessions(ticket -> end(stream -> stream.ticket.equals(ticket)));
   private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
   private volatile Optional<Policy> last = Optional.empty();
@@ -53,8 +55,9 @@ public final class WebStreams implements AutoCloseable {
   private AuditReporter audit = AuditReporter.NONE;
 
   /** @param managers clients whose calls carry no user */
-  public WebStreams(Managers managers) {
+  public WebStreams(Managers managers, Access access) {
     this.managers = managers;
+    this.client = access instanceof Access.Client ? Optional.of(new ChannelUser(managers)) : Optional.empty();
   }
 
   UserSessions sessions() {
@@ -99,7 +102,7 @@ public final class WebStreams implements AutoCloseable {
   synchronized AuditReporter audit() {
     try {
       Channel channel = managers.channel().get();
-      if (!audited.equals(Optional.of(channel))) {
+      if (client.isEmpty() && !audited.equals(Optional.of(channel))) {
         audited = Optional.of(channel);
         audit = AuditReporter.to(channel);
       }
@@ -111,7 +114,8 @@ public final class WebStreams implements AutoCloseable {
 
   /** Returns the caller of the request that this thread serves. */
   public WebCaller current() {
-    return admitted().orElseThrow(() -> new Failure(503, "the access policy has just changed: try again"));
+    return client.map(ChannelUser::current).or(this::admitted)
+        .orElseThrow(() -> new Failure(503, "the access policy has just changed: try again"));
   }
 
   /** Empty if the policy has changed since the filter admitted the request, and would now reject it. */
@@ -144,7 +148,7 @@ public final class WebStreams implements AutoCloseable {
 
   private synchronized void add(OpenStream stream) {
     streams.add(stream);
-    if (watching.isEmpty()) {
+    if (watching.isEmpty() && client.isEmpty()) {
       watching = Optional.of(Context.ROOT.withCancellation());
       Thread.ofVirtual().name("web-policy").start(watching.get().wrap(this::keepWatching));
     }

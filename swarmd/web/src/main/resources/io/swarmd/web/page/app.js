@@ -9,7 +9,7 @@ import {dropUnusedResources} from './data/resource.js';
 import {fact, isLoaded} from './data/state.js';
 import {render} from './lib/lit-html.js';
 import {logsPage, timelinePage} from './pages/history.js';
-import {finishLogin, loginScreen} from './pages/login.js';
+import {LINK, finishLogin, loginScreen} from './pages/login.js';
 import {networksPage} from './pages/networks.js';
 import {nodePage, nodesPage} from './pages/nodes.js';
 import {overviewPage} from './pages/overview.js';
@@ -89,7 +89,7 @@ function onShortcut(event) {
 }
 
 onRedraw(draw);
-addEventListener('hashchange', onNavigation);
+addEventListener('hashchange', () => location.hash.startsWith(LINK) ? location.reload() : onNavigation());
 addEventListener('keydown', onShortcut);
 document.addEventListener('visibilitychange', poll);
 onNavigation();

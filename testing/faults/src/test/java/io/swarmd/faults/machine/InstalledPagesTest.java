@@ -159,6 +159,8 @@ class InstalledPagesTest {
   void webUi() {
     ManualPage page = new ManualPage("docs/operate/web.md");
     String status = "curl -s -o /dev/null -w '%{http_code}' ";
+    onLaptop("DOCKER_HOST=ssh://root@manager1 setsid -f timeout 120 " + page.block("swarmctl web").strip() + " > link 2>&1");
+    awaitOutput(LAPTOP, "cat ~me/link; curl -s $(grep ^http ~me/link)", "<title>swarmd</title>");
     restartWith(page.block("existing flags"));
     onLaptop(page.block("ssh -L").strip().replace("MANAGER", "-fN root@manager1 > /dev/null 2>&1"));
     assertThat(onLaptop(status + "localhost:8080/api/routes")).isEqualTo("200");

@@ -31,7 +31,7 @@ export function withParams(path, params) {
   return query.size ? `${path}${path.includes('?') ? '&' : '?'}${query}` : path;
 }
 
-/** The key of a login at the provider. The cookie alone is no session, as other ports of this host get it too. */
+/** The key of a login at the provider, or by a link. The cookie alone is no session, as other ports of this host get it too. */
 function storedKey() {
   try {
     return localStorage.getItem('key');

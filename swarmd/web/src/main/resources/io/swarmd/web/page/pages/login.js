@@ -9,6 +9,7 @@ import {button, emptyNote, notice} from '../parts/basics.js';
 
 /** The provider sends the browser back here. */
 const redirect = location.origin + location.pathname;
+export const LINK = '#link=';
 let loginError = '';
 
 /** @param {() => Promise<unknown>} step */
@@ -20,8 +21,13 @@ async function tryLogin(step) {
   redraw();
 }
 
-/** Passes on what the provider has sent the browser back with, and returns to the page that was open before. */
+/** Passes on the secret of a link from swarmctl web, or what the provider has sent the browser back with. */
 export async function finishLogin() {
+  if (location.hash.startsWith(LINK)) {
+    const secret = location.hash.slice(LINK.length);
+    history.replaceState(null, '', redirect);
+    await tryLogin(async () => localStorage.setItem('key', (await request('login/link', {secret})).key));
+  }
   const answer = new URLSearchParams(location.search);
   if (answer.has('state')) {
     history.replaceState(null, '', redirect + (sessionStorage.getItem('page') ?? ''));
@@ -55,7 +61,7 @@ function loginForm() {
 
 function waitingText() {
   if (connection.state === 'refused') {
-    return `Access denied: ${connection.why}.`;
+    return `Access denied: ${loginError || connection.why}.`;
   }
   const trouble = connection.state === 'lost' ? connection.why : fact('link').trouble;
   return trouble ? `Cannot load the swarm: ${trouble}. Retrying…` : 'Loading…';
