@@ -94,7 +94,7 @@ final class EvacuationLoop extends Reconciler<String> {
       enqueueAt(node.getId(), end);
       return node;
     }
-    if (NodeFitness.down(node) || (!handsOver(node, view, now) && isDone(node, view, now))) {
+    if (NodeFitness.down(node) || (!handsOver(node, view, now) && isComplete(node, view, now))) {
       return stored.getCause() == Cause.DRAIN ? Evacuations.end(node) : Evacuations.enter(node, Evacuation.Phase.DONE, now);
     }
     if (!now.isBefore(since.plus(WireTime.duration(stored.getTimeout())))) {
@@ -107,8 +107,8 @@ final class EvacuationLoop extends Reconciler<String> {
     return node;
   }
 
-  private boolean isDone(Node node, StoreView view, Instant now) {
-    return new RemainingWork(node, images.onlyOn(node.getId(), view), view, now).isDone();
+  private boolean isComplete(Node node, StoreView view, Instant now) {
+    return new RemainingWork(node, images.onlyOn(node.getId(), view), view, now).isComplete();
   }
 
   /** Tries once, as a leader also hands over when it stops. Returns whether that is in progress. */

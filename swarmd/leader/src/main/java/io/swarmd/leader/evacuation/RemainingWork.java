@@ -54,7 +54,7 @@ final class RemainingWork {
     }
   }
 
-  boolean isDone() {
+  boolean isComplete() {
     return waits.isEmpty();
   }
 
@@ -68,7 +68,7 @@ final class RemainingWork {
     if (stored.isEmpty() && !NodeFitness.drained(node)) {
       return EvacuationProgress.State.NONE;
     }
-    if (isDone() && !Evacuations.isMoving(node)) {
+    if (isComplete() && !Evacuations.isMoving(node)) {
       return EvacuationProgress.State.DONE;
     }
     boolean isLate = stored.filter(evacuation -> evacuation.getPhase() == Evacuation.Phase.TIMED_OUT).isPresent();
