@@ -12,6 +12,7 @@ import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.agent.output.CapturedLogs;
 import io.swarmd.agent.output.OutputCapture;
 import io.swarmd.agent.system.KernelLog;
+import io.swarmd.agent.system.ProcessExits;
 import io.swarmd.agent.usage.ProcessMeters;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortConfig;
@@ -378,9 +379,7 @@ final class ProcessController implements TaskController {
     void until(CompletableFuture<Void> ended) {
       try {
         end.awaitStart();
-        while (!ended.isDone() && !end.isFinished()) {
-          poll();
-        }
+        awaitExit(ended);
         if (!ended.isDone()) {
           ProcessStopper.waitUntil(() -> directory.exitCode().isPresent(), ProcessStopper.RECORD_TIMEOUT);
           output.take(true);
@@ -388,6 +387,22 @@ final class ProcessController implements TaskController {
         }
       } catch (IOException | InterruptedException | RuntimeException failure) {
         ended.completeExceptionally(failure);
+      }
+    }
+
+    /** The check reads several files, so it is skipped while the kernel knows that the process runs. */
+    private void awaitExit(CompletableFuture<Void> ended) throws InterruptedException {
+      CompletableFuture<Void> exit = directory.process().flatMap(process -> ProcessExits.watch(process.pid()))
+          .orElseGet(() -> CompletableFuture.completedFuture(null));
+      try {
+        // The first check follows the watch, in case the pid belongs to another process by now.
+        boolean isFinished = end.isFinished();
+        while (!ended.isDone() && !isFinished) {
+          poll();
+          isFinished = (exit.isDone() || supervisor.filter(shell -> !shell.isAlive()).isPresent()) && end.isFinished();
+        }
+      } finally {
+        exit.cancel(false);
       }
     }
 

@@ -41,8 +41,10 @@ public final class EventLog implements AutoCloseable {
   /** Limit of kept events; a listener that falls further behind misses some. */
   private static final int MAX = 1024;
   private static final long AGAIN_MILLIS = 1000;
-  /** How often the manager is asked who the leader is. */
+  /** How often the manager is asked who the leader is, while somebody listens or after a node has changed. */
   private static final long POLL_MILLIS = 2000;
+  private static final int QUICK_POLLS = 5;
+  private static final long IDLE_POLL_MILLIS = 30_000;
   private static final long PATIENCE_MILLIS = 5000;
   private static final int ALL = WatchActionKind.WATCH_ACTION_CREATE_VALUE | WatchActionKind.WATCH_ACTION_UPDATE_VALUE
       | WatchActionKind.WATCH_ACTION_REMOVE_VALUE;
@@ -60,6 +62,8 @@ public final class EventLog implements AutoCloseable {
   private boolean following;
   private long tries;
   private int catchingUp;
+  private int listeners;
+  private int quickPolls;
 
   private EventLog(Managers managers, long patienceMillis) {
     this.managers = managers;
@@ -84,10 +88,19 @@ public final class EventLog implements AutoCloseable {
       while (!watching.isCancelled()) {
         add(changes.poll(ClusterEvent.nanos(Instant.now())));
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        awaitReasonToPoll();
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private synchronized void awaitReasonToPoll() throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(IDLE_POLL_MILLIS);
+    while (listeners == 0 && quickPolls == 0 && !watching.isCancelled() && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+    }
+    quickPolls = Math.max(0, quickPolls - 1);
   }
 
   private void watch() {
@@ -153,6 +166,9 @@ public final class EventLog implements AutoCloseable {
   }
 
   private synchronized void add(WatchMessage message) {
+    if (!following || message.getEventsList().stream().anyMatch(event -> event.getObject().hasNode())) {
+      quickPolls = QUICK_POLLS;
+    }
     following = true;
     long now = ClusterEvent.nanos(Instant.now());
     if (message.hasVersion()) {
@@ -182,7 +198,14 @@ public final class EventLog implements AutoCloseable {
    */
   synchronized Part from(long number, long timeoutMillis) throws InterruptedException {
     if (number >= next() && timeoutMillis > 0) {
-      wait(timeoutMillis);
+      if (listeners++ == 0) {
+        notifyAll();
+      }
+      try {
+        wait(timeoutMillis);
+      } finally {
+        listeners--;
+      }
     }
     return new Part(events.stream().skip(Math.max(0, number - dropped)).toList(), next());
   }
@@ -190,6 +213,9 @@ public final class EventLog implements AutoCloseable {
   @Override
   public void close() {
     watching.cancel(null);
+    synchronized (this) {
+      notifyAll();
+    }
   }
 
   /**
