@@ -3,6 +3,7 @@ package io.swarmd.bench.compare;
 import io.swarmd.bench.cluster.Commands;
 import io.swarmd.bench.cluster.EngineMachine;
 import io.swarmd.bench.cluster.Polling;
+import io.swarmd.model.route.RouteProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class ContainerSwarm implements Measured {
 
   private final EngineMachine manager;
   private final EngineMachine worker;
+  private final boolean hasSwarmd;
   private final AtomicInteger started = new AtomicInteger();
   private final AtomicInteger created = new AtomicInteger();
   private final AtomicInteger destroyed = new AtomicInteger();
@@ -29,6 +31,7 @@ final class ContainerSwarm implements Measured {
   private ContainerSwarm(Path root, Optional<Path> checkout) {
     this.manager = new EngineMachine(root, checkout);
     this.worker = new EngineMachine(root, checkout);
+    this.hasSwarmd = checkout.isPresent();
   }
 
   /** @param checkout whose {@code swarmd} manages the swarm; if empty, the Engines do */
@@ -88,14 +91,42 @@ final class ContainerSwarm implements Measured {
    * @param constraint where its tasks may run
    */
   double create(String service, String constraint) {
+    return create(service, constraint, IMAGE);
+  }
+
+  private double create(String service, String constraint, String image) {
     return untilStarted(1, "service", "create", "--detach", "--name", service, "--network=net", "--endpoint-mode=dnsrr",
-        "--constraint", constraint, "--no-resolve-image", "--stop-signal=KILL", "--update-parallelism=0",
-        IMAGE, "/busybox", "sleep", "1000000");
+        "--constraint", constraint, "--no-resolve-image", "--stop-signal=KILL", "--update-parallelism=0", image,
+        "/busybox", "sleep", "1000000");
   }
 
   /** Seconds until a service of one container has this many. */
   double scaleUp(String service, int replicas) {
     return untilStarted(replicas - 1, "service", "scale", "--detach", service + "=" + replicas);
+  }
+
+  /** Like {@link #scaleUp}, with a tag that names another image on each machine. The service is removed afterwards. */
+  double scaleUpAfterImports(int replicas) {
+    int others = created.get() - destroyed.get();
+    String image = "imported:" + created.get();
+    for (EngineMachine machine : List.of(worker, manager)) {
+      machine.engine("import", Path.of(System.getProperty("java.io.tmpdir"), "sleeper.tar.files").toString(), image);
+    }
+    create("imported", "node.role==manager", image);
+    manager.swarm("service", "update", "--detach", "--no-resolve-image", "--constraint-rm=node.role==manager", "imported");
+    double seconds = scaleUp("imported", replicas);
+    remove("imported", others);
+    return seconds;
+  }
+
+  /** Each publishes a port, and the first has a route. Docker gets host ports, which need no IPVS. */
+  void createWebServers(int count) {
+    for (int number = 0; number < count; number++) {
+      untilStarted(1, "service", "create", "--detach", "--name=web" + number, "--network=net", "--no-resolve-image",
+          "--endpoint-mode=" + (hasSwarmd ? "vip" : "dnsrr"), "--stop-signal=KILL",
+          "--publish=target=80,published=" + (8080 + number) + ",mode=" + (hasSwarmd ? "ingress" : "host"),
+          number == 0 ? "--label=swarmd.route=web.test:80 plain" : "--label=web", IMAGE, "/busybox", "httpd", "-f");
+    }
   }
 
   /** Seconds until all containers of a service are replaced. */
@@ -137,6 +168,10 @@ final class ContainerSwarm implements Measured {
     return (System.nanoTime() - start) / 1e9;
   }
 
+  long managerPid() {
+    return manager.nodePid();
+  }
+
   long workerPid() {
     return worker.nodePid();
   }
@@ -151,8 +186,13 @@ final class ContainerSwarm implements Measured {
     try (manager; worker) {
       // A container that ends with its machine leaves its control groups behind.
       if (created.get() > destroyed.get()) {
-        seconds(destroyed, created.get(), ("service rm " + manager.swarm("service", "ls", "--quiet")).split("\\s+"));
+        seconds(destroyed, created.get(), ("service rm " + ownServices()).split("\\s+"));
       }
     }
+  }
+
+  /** The proxy's service is removed with the last route. */
+  private String ownServices() {
+    return manager.swarm("service", "ls", "--format={{.Name}}").replace(RouteProxy.NAME, "");
   }
 }

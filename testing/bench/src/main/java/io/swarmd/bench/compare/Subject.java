@@ -22,6 +22,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
 
   static final List<Subject> ALL = List.of(
       new Subject(EnumSet.range(Row.FIRST_SERVICE, Row.MEMORY_BESIDE_ENGINE), Containers::measure),
+      new Subject(EnumSet.range(Row.IDLE_MANAGER_CPU, Row.GROW_WITH_COPY), IdleCosts::ofSmallSwarm),
       new Subject(EnumSet.range(Row.DEPLOY_UNCHANGED, Row.DEPLOY_MEMORY), DeployedStack::measure),
       new Subject(EnumSet.of(Row.DEPLOY_REMOTE_10), trial -> DeployedStack.measureRemote(trial, Row.DEPLOY_REMOTE_10, 10)),
       new Subject(EnumSet.of(Row.DEPLOY_REMOTE_100), trial -> DeployedStack.measureRemote(trial, Row.DEPLOY_REMOTE_100, 100)),
@@ -30,6 +31,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
       new Subject(EnumSet.of(Row.CALLERS_16, Row.CALLERS_64), Calls::manyCallers),
       new Subject(EnumSet.of(Row.TASKS_1000_COLD), Tasks::newManager),
       new Subject(EnumSet.of(Row.TASKS_1000_WARM, Row.TASKS_10000, Row.UPDATE), Tasks::warmManager),
+      new Subject(EnumSet.of(Row.CRASH_LOOP), IdleCosts::ofCrashLoop),
       new Subject(EnumSet.of(Row.JOIN_COLD, Row.JOIN_100, Row.JOIN_1000), Nodes::join),
       new Subject(EnumSet.of(Row.FAILOVER), Nodes::loseLeader),
       new Subject(EnumSet.of(Row.START), Programs::start),

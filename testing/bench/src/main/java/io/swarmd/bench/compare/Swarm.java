@@ -124,6 +124,18 @@ final class Swarm implements Measured {
     return measurementsOf(bench -> Scaling.run(bench, name(), replicas, 0)).stream().map(Swarm::seconds).toList();
   }
 
+  /** Creates a service, and waits until its tasks run. */
+  void keepRunning(int replicas) {
+    fleet.resetCounts();
+    String id = cluster.createService(specs.of(name(), replicas));
+    Polling.until(replicas + " tasks RUNNING", POLL_INTERVAL, Duration.ofMinutes(10),
+        () -> fleet.runningReported() >= replicas && cluster.running(id) >= replicas);
+  }
+
+  void startCrashLoop() {
+    cluster.createService(Services.crashing(name()));
+  }
+
   /** Seconds for a rolling update of all tasks of a service. */
   double update(int replicas, int parallelism) {
     return seconds(measurementsOf(bench -> Scaling.run(bench, name(), replicas, parallelism)).get(1));

@@ -9,6 +9,7 @@ enum Unit {
   PER_SECOND(0, "/s"),
   SECONDS(2, " s"),
   MIB(0, " MiB"),
+  RATIO(2, " x"),
   TIMES(0, "");
 
   private final int decimals;
@@ -38,7 +39,7 @@ enum Unit {
     return switch (this) {
       case PER_SECOND -> OptionalDouble.of(value / baseline);
       case SECONDS -> OptionalDouble.of(baseline / value);
-      case MIB, TIMES -> OptionalDouble.empty();
+      case MIB, RATIO, TIMES -> OptionalDouble.empty();
     };
   }
 }

@@ -23,6 +23,7 @@ import io.swarmd.api.WeightedPeer;
 import io.swarmd.api.v1.ReportUsageRequest;
 import io.swarmd.api.v1.ReportUsageResponse;
 import io.swarmd.api.v1.UsageReportsGrpc;
+import io.swarmd.bench.cluster.Services;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.CallAnswer;
 import io.swarmd.identity.transport.NodeChannels;
@@ -266,7 +267,9 @@ final class HollowWorker implements AutoCloseable {
         waiting.remove(task.getId());
         return;
       }
-      TaskState answer = answer(task.getDesiredState());
+      boolean crashes =
+          task.getDesiredState() == TaskState.RUNNING && task.getServiceAnnotations().containsLabels(Services.CRASHES);
+      TaskState answer = crashes ? TaskState.FAILED : answer(task.getDesiredState());
       TaskState before = reached.get(task.getId());
       if (before == null || before.getNumber() < answer.getNumber()) {
         reached.put(task.getId(), answer);
