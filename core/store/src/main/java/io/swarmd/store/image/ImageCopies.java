@@ -2,7 +2,6 @@ package io.swarmd.store.image;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
-import io.swarmd.faults.history.Copy;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;

@@ -14,7 +14,6 @@ import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.orchestrator.TestObjects;
-import io.swarmd.orchestrator.rebalance.Rebalancer.MoveStep;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
