@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -26,6 +28,9 @@ import java.util.function.Predicate;
  * so no call is ever repeated. Thread-safe.
  */
 final class ManagerChoice {
+
+  /** systemd accepts connections for a swarmd that hangs. This leaves time to answer the prompts of ssh. */
+  private static final long ANSWER_TIMEOUT_SECONDS = 60;
 
   /** Prepares a new connection for calls. */
   interface Handshake<T> {
@@ -99,6 +104,13 @@ final class ManagerChoice {
 
   private <T> T attempt(ApiEndpoint endpoint, Handshake<T> handshake) throws IOException {
     Connection connection = endpoint.open();
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    if (endpoints.size() > 1) {
+      var _ = answered.orTimeout(ANSWER_TIMEOUT_SECONDS, TimeUnit.SECONDS).exceptionally(_ -> {
+        connection.close();
+        return null;
+      });
+    }
     try {
       if (context.isPresent() && !isIn(context.get().swarm(), endpoint, connection)) {
         throw Status.UNAVAILABLE.withDescription(endpoint.host().describe()
@@ -107,10 +119,13 @@ final class ManagerChoice {
       return handshake.over(endpoint, connection);
     } catch (IOException broken) {
       connection.close();
-      throw endpoint.explain(broken);
+      throw answered.isDone() ? new IOException(endpoint.host().describe() + " does not answer", broken)
+          : endpoint.explain(broken);
     } catch (StatusRuntimeException rejected) {
       connection.close();
       throw rejected;
+    } finally {
+      answered.complete(null);
     }
   }
 

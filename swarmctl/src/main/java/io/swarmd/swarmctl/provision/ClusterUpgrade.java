@@ -133,7 +133,7 @@ public final class ClusterUpgrade {
     maintenance.shell(node).copy(file);
     maintenance.shell(node).call("update_lists");
     maintenance.avoid(node);
-    RunningServices before = maintenance.services();
+    Map<String, Long> before = maintenance.services();
     maintenance.requireQuorumWithout(node);
     maintenance.report(node, "installing " + file.version());
     maintenance.shell(node).call("install_packages");

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What inspect.sh has found on a machine. Pure. */
 record MachineFacts(SshTarget target, Replies found, Optional<Membership> membership) {
@@ -98,6 +99,12 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
   /** Whether a recent {@code node reboot} has rebooted it, and did not finish. */
   boolean wasRebooted() {
     return found.has("rebooted-from") && !found.text("rebooted-from").equals(boot());
+  }
+
+  /** The task counts that {@code node reboot} noted. */
+  Map<String, Long> servicesBeforeReboot() {
+    return found.all("rebooted-from").stream().skip(1).filter(line -> line.matches("\\d{1,18} .+")).map(line -> line.split(" ", 2))
+        .collect(Collectors.toMap(words -> words[1], words -> Long.valueOf(words[0]), Math::max));
   }
 
   /** As in {@code docker info}, or "unknown" without an answer; empty if the service does not run. */

@@ -1,9 +1,7 @@
 package io.swarmd.swarmctl.provision;
 
-import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
-import io.swarmd.api.TaskState;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.time.Durations;
@@ -87,6 +85,7 @@ final class Maintenance implements AutoCloseable {
       known.address(node.getId()).map(DockerHost::sshTarget).ifPresent(target -> {
         targets.add(target);
         if (isRebooting.test(node)) {
+          machines.report(target, "may still be rebooting");
           awaitMachine(target, _ -> Optional.empty());
         }
       });
@@ -181,11 +180,12 @@ final class Maintenance implements AutoCloseable {
     });
   }
 
-  RunningServices services() {
-    return ask(() -> RunningServices.read(in));
+  /** What has to run again after a restart. */
+  Map<String, Long> services() {
+    return ask(() -> RunningServices.read(in)).complete();
   }
 
-  void awaitServices(Node node, RunningServices before) {
+  void awaitServices(Node node, Map<String, Long> before) {
     Set<String> reported = new HashSet<>();
     await(POLL_INTERVAL, () -> {
       List<String> worse = RunningServices.read(in).worseThan(before);
@@ -193,15 +193,6 @@ final class Maintenance implements AutoCloseable {
       return worse.isEmpty() ? Optional.empty()
           : Optional.of("tasks of " + String.join(", ", worse) + " do not run again: see 'swarmctl status'");
     });
-  }
-
-  /** For a node that an interrupted command has restarted, when nobody knows what ran before. */
-  void awaitStartingTasks(Node node) {
-    await(POLL_INTERVAL, () -> in.listTasks(
-        ListTasksRequest.Filters.newBuilder().addNodeIds(node.getId()).addDesiredStates(TaskState.RUNNING)).stream()
-        .filter(task -> task.getStatus().getStateValue() >= TaskState.ASSIGNED_VALUE
-            && task.getStatus().getStateValue() < TaskState.RUNNING_VALUE)
-        .findFirst().map(_ -> "its tasks do not start: see 'swarmctl node ps " + NodeName.of(node) + "'"));
   }
 
   /** Only for calls that change nothing. */

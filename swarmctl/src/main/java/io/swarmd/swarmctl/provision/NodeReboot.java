@@ -16,6 +16,7 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.node.NodeEvacuation;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -62,11 +63,7 @@ public final class NodeReboot {
     if (!maintenance.isApproved(List.of(), "This reboots one machine at a time.")) {
       return;
     }
-    maintenance.oneAtATime(done, node -> {
-      activate(node, _ -> true);
-      maintenance.awaitStartingTasks(node);
-      maintenance.report(node, "ready");
-    });
+    maintenance.oneAtATime(done, node -> activate(node, _ -> true, maintenance.facts(node).servicesBeforeReboot()));
     maintenance.oneAtATime(begun, this::reboot);
     maintenance.oneAtATime(rest, this::reboot);
     nodes.forEach(node -> maintenance.shell(node).call("finish_reboot"));
@@ -94,9 +91,10 @@ public final class NodeReboot {
   private void reboot(Node node) {
     MachineFacts machine = maintenance.facts(node);
     maintenance.avoid(node);
-    RunningServices before = maintenance.services();
+    Map<String, Long> before = maintenance.services();
     evacuate(node);
-    maintenance.shell(node).call("note_reboot", machine.boot());
+    maintenance.shell(node).call("note_reboot", Stream.concat(Stream.of(machine.boot()),
+        before.entrySet().stream().map(service -> service.getValue() + " " + service.getKey())).toList());
     maintenance.report(node, "rebooting");
     requestReboot(node).ifPresent(refusal -> {
       evacuation(node).end();
@@ -105,9 +103,7 @@ public final class NodeReboot {
     maintenance.awaitMachine(machine.target(),
         now -> now.boot().equals(machine.boot()) ? Optional.of("the machine has not shut down") : Optional.empty());
     Timestamp started = node.getDescription().getStartedAt();
-    activate(node, description -> !description.hasStartedAt() || !description.getStartedAt().equals(started));
-    maintenance.awaitServices(node, before);
-    maintenance.report(node, "ready");
+    activate(node, description -> !description.hasStartedAt() || !description.getStartedAt().equals(started), before);
   }
 
   private void evacuate(Node node) {
@@ -136,9 +132,11 @@ public final class NodeReboot {
     }
   }
 
-  private void activate(Node node, Predicate<NodeDescription> isCurrent) {
+  private void activate(Node node, Predicate<NodeDescription> isCurrent, Map<String, Long> servicesBefore) {
     maintenance.report(node, "waiting for the node");
     maintenance.awaitReady(node, isCurrent);
     evacuation(node).end();
+    maintenance.awaitServices(node, servicesBefore);
+    maintenance.report(node, "ready");
   }
 }

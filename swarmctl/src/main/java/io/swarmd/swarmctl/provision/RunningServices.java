@@ -36,12 +36,17 @@ record RunningServices(Map<String, Count> byName) {
     return byName.keySet().stream().filter(name -> byName.get(name).running < byName.get(name).desired).toList();
   }
 
-  /** A global service desires no task on a node that is away, so it is compared with its earlier count. */
-  List<String> worseThan(RunningServices before) {
-    return byName.keySet().stream().filter(before.byName::containsKey).filter(name -> {
-      Count old = before.byName.get(name);
+  /** The task count of each service that lacks none. */
+  Map<String, Long> complete() {
+    return byName.entrySet().stream().filter(service -> service.getValue().running >= service.getValue().desired)
+        .collect(Collectors.toMap(Map.Entry::getKey, service -> service.getValue().desired));
+  }
+
+  /** A global service desires no task on a node that is away, so only its earlier count tells. */
+  List<String> worseThan(Map<String, Long> before) {
+    return byName.keySet().stream().filter(name -> {
       Count now = byName.get(name);
-      return old.running >= old.desired && now.running < (now.isGlobal ? old.desired : Math.min(old.desired, now.desired));
+      return now.running < before.getOrDefault(name, 0L) && (now.isGlobal || now.running < now.desired);
     }).toList();
   }
 }

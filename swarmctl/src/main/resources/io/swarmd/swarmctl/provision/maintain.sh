@@ -6,15 +6,16 @@ rebooted=/etc/swarmd/unfinished-reboot
 this_boot() { echo "$(cat /proc/sys/kernel/random/boot_id) $(cut -d' ' -f22 /proc/1/stat)"; }
 
 inspect_boot() {
+  local line
   reply boot "$(this_boot)"
   # After an hour, a command is no repetition: there may be a new reason to reboot.
-  [ -z "$(find $rebooted -mmin -60 2> /dev/null)" ] || reply rebooted-from "$(cat $rebooted)"
+  [ -z "$(find $rebooted -mmin -60 2> /dev/null)" ] || while read -r line; do reply rebooted-from "$line"; done < $rebooted
 }
 
-# note_reboot BOOT
+# note_reboot BOOT "TASKS SERVICE"...: a repeated command waits for the same services.
 note_reboot() {
   mkdir -p "${rebooted%/*}"
-  echo "$1" > $rebooted
+  printf '%s\n' "$@" > $rebooted
 }
 
 # Replies with a refusal, as the client cannot tell a failure from the connection's end.

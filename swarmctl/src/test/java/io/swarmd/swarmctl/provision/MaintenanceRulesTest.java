@@ -77,7 +77,7 @@ class MaintenanceRulesTest {
         "scaled", new Count(3, 3, false), "global", new Count(3, 3, true)));
     RunningServices now = new RunningServices(Map.of("lost", new Count(1, 2, false), "broken", new Count(0, 2, false),
         "scaled", new Count(1, 1, false), "global", new Count(2, 2, true), "new", new Count(0, 1, false)));
-    assertThat(now.worseThan(before)).containsExactlyInAnyOrder("lost", "global");
+    assertThat(now.worseThan(before.complete())).containsExactlyInAnyOrder("lost", "global");
   }
 
   @Test
