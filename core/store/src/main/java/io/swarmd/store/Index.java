@@ -26,7 +26,7 @@ import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.rollout.ServingVersion;
 import io.swarmd.model.route.Route;
-import io.swarmd.model.route.TraefikLabels;
+import io.swarmd.model.route.TraefikUse;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.startorder.StartOrder;
@@ -100,7 +100,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** Services with routes, also those in Traefik's labels. Others have no key. */
   public static final Index<Service> SERVICE_BY_ROUTE = new Index<>(Table.SERVICE, "route",
       s -> ServingVersion.specs(s).stream()
-          .anyMatch(spec -> spec.getAnnotations().containsLabels(Route.LABEL) || TraefikLabels.arePresent(spec))
+          .anyMatch(spec -> spec.getAnnotations().containsLabels(Route.LABEL) || TraefikUse.hasLabels(spec))
           ? List.of(ROUTED) : List.of());
 
   /** By the names of the volumes that it has labels for backups on. */

@@ -29,7 +29,7 @@ import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.route.TraefikLabels;
+import io.swarmd.model.route.TraefikUse;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
@@ -177,7 +177,7 @@ record StackWriter(Invocation in, StackSpecs wanted, StoredStack stored, WriteOr
   /** Some advice depends on later services: on whether a helper program runs, or on a route's middleware or last owner. */
   private boolean isAdvisedLast(ServiceSpec spec) {
     return ExecJob.isEnabled(spec) || Schedule.usesHelperLabels(spec.getAnnotations()) || Scaling.isSet(spec.getAnnotations())
-        || TraefikLabels.arePresent(spec) || order.takers().contains(spec.getAnnotations().getName());
+        || TraefikUse.hasLabels(spec) || order.takers().contains(spec.getAnnotations().getName());
   }
 
   private Service create(ServiceSpec spec) {

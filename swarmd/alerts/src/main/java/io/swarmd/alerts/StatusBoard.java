@@ -2,13 +2,13 @@ package io.swarmd.alerts;
 
 import io.swarmd.api.v1.LossForecast;
 import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.controlapi.status.StatusList;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.leader.StatusSource;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.status.StatusClock;
-import io.swarmd.model.status.StatusList;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;

@@ -4,13 +4,13 @@ import io.swarmd.api.Service;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.api.v1.RouteStatus;
+import io.swarmd.controlapi.status.StatusList;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
-import io.swarmd.model.status.StatusList;
 import io.swarmd.model.status.StatusRules;
 
 /** Summarizes the checks of a route as its status. Pure. */

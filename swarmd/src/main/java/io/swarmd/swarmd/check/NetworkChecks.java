@@ -2,9 +2,9 @@ package io.swarmd.swarmd.check;
 
 import io.swarmd.api.Network;
 import io.swarmd.api.v1.NetworkFault;
+import io.swarmd.controlapi.status.NetworkStatuses;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.MachineRoutes;
-import io.swarmd.model.status.NetworkStatuses;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.network.DataPathPin;
 import io.swarmd.network.NodeNetworks;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
+import io.swarmd.controlapi.status.ManagerStatuses;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
@@ -15,7 +16,6 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.ManagerCondition;
-import io.swarmd.model.status.ManagerStatuses;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.raftstore.consistency.SupersededException;
 import io.swarmd.raftstore.sealing.KeyRing;

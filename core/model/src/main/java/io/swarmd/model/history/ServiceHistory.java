@@ -36,10 +36,10 @@ public final class ServiceHistory {
       InternalResources.extension("swarmd.service-history", "Former versions of services, kept by managers");
 
   /** How many former versions are kept at most. */
-  static final int MAX_VERSIONS = 10;
+  public static final int MAX_VERSIONS = 10;
 
   /** How many bytes all former versions of a service may have. */
-  static final int MAX_BYTES = 64 << 10;
+  public static final int MAX_BYTES = 64 << 10;
 
   private ServiceHistory() {}
 

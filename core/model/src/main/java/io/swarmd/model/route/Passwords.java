@@ -62,7 +62,7 @@ public record Passwords(List<String> logins, List<String> hashedUsers, List<Stri
   }
 
   /** Whether the line has a name, and a hash that proxies can verify. */
-  static boolean isHashed(String line) {
+  public static boolean isHashed(String line) {
     return line.indexOf(':') > 0 && HASH.matcher(password(line)).matches();
   }
 

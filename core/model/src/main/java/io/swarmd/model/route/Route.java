@@ -185,7 +185,7 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     require(!HostNames.isWildcard(redirect) && (!redirect.equals(host) || plain), "redirect= needs one other host name");
   }
 
-  static void require(boolean condition, String message) {
+  public static void require(boolean condition, String message) {
     if (!condition) {
       throw new IllegalArgumentException(message);
     }

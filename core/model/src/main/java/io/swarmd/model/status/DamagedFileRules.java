@@ -13,12 +13,12 @@ public final class DamagedFileRules {
 
   private DamagedFileRules() {}
 
-  static Optional<ObjectStatus> of(Node node) {
+  public static Optional<ObjectStatus> of(Node node) {
     return Optional.ofNullable(node.getDescription().getEngine().getLabelsMap().get(LABEL)).map(files -> {
       String text = "has replaced damaged files: " + files;
       ObjectStatus.Builder status = StateName.DAMAGED.with(ObjectStatus.Level.WARNING, text)
           .setNextStep(NextStep.DELETE_DAMAGED_FILES.text(NodeName.of(node)));
-      return NodeStatuses.withAlert(node, status, text);
+      return NodeAlerts.withAlert(node, status, text);
     });
   }
 }

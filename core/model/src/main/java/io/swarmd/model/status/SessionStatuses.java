@@ -25,7 +25,7 @@ public final class SessionStatuses {
   public static ObjectStatus ofClones(Node node, Collection<String> clones) {
     String at = String.join(", ", clones);
     String text = "runs at " + node.getStatus().getAddr() + ", and a clone at " + at + " is rejected";
-    return NodeStatuses.withOwnAlert(node, StateName.CLONED.with(Level.WARNING, "it " + text)
+    return NodeAlerts.withOwnAlert(node, StateName.CLONED.with(Level.WARNING, "it " + text)
         .setNextStep(NextStep.STOP_CLONE.text(at)), "clone", text);
   }
 
@@ -57,6 +57,6 @@ public final class SessionStatuses {
         .with(Level.WARNING, "its clock is " + amount + (offset.isNegative() ? " behind " : " ahead of ") + reference)
         .setNextStep(NextStep.SYNCHRONIZE_CLOCKS.text());
     // Each new text is a new alert, so it leaves out the offset, which drifts.
-    return NodeStatuses.withOwnAlert(node, status, "clock", "has a clock that is " + (offset.isNegative() ? "behind" : "ahead"));
+    return NodeAlerts.withOwnAlert(node, status, "clock", "has a clock that is " + (offset.isNegative() ? "behind" : "ahead"));
   }
 }

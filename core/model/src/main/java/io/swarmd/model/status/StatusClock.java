@@ -13,16 +13,16 @@ public final class StatusClock {
     this.now = now;
   }
 
-  Instant now() {
+  public Instant now() {
     return now;
   }
 
-  boolean hasReached(Instant deadline) {
+  public boolean hasReached(Instant deadline) {
     expireAt(deadline);
     return !deadline.isAfter(now);
   }
 
-  void expireAt(Instant deadline) {
+  public void expireAt(Instant deadline) {
     if (deadline.isAfter(now) && nextDeadline.map(deadline::isBefore).orElse(true)) {
       nextDeadline = Optional.of(deadline);
     }

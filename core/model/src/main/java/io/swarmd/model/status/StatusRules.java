@@ -27,7 +27,7 @@ public final class StatusRules {
   public static final List<String> KINDS = List.of(ProblemRules.QUORUM, NODE, ProblemRules.MANAGERS, PathProblems.KIND,
       NETWORK, RECORD, SERVICE, ROUTE, VOLUME, BACKUP, DEPLOY, ProblemRules.UPGRADE, STACK);
 
-  static final Comparator<ObjectStatus> WORST_FIRST = Comparator.comparingInt(ObjectStatus::getLevelValue).reversed()
+  public static final Comparator<ObjectStatus> WORST_FIRST = Comparator.comparingInt(ObjectStatus::getLevelValue).reversed()
       .thenComparingInt(status -> KINDS.indexOf(status.getKind())).thenComparing(ObjectStatus::getName)
       .thenComparing(ObjectStatus::getId);
 

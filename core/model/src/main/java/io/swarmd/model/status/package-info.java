@@ -1,2 +1,2 @@
-/** The rules for the status of each object (docs/operate/status.md). */
+/** The states and next steps of statuses, and the rules that nodes and the dispatcher need (docs/operate/status.md). */
 package io.swarmd.model.status;

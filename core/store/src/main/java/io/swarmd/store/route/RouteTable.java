@@ -15,8 +15,7 @@ import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
-import io.swarmd.model.route.TraefikLabels;
-import io.swarmd.model.route.TraefikMiddlewares;
+import io.swarmd.model.route.TraefikUse;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
@@ -24,6 +23,8 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredObjects;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.traefik.TraefikLabels;
+import io.swarmd.store.traefik.TraefikMiddlewares;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -87,7 +88,7 @@ public final class RouteTable {
     if (settings.getTraefikLabels()) {
       TraefikMiddlewares middlewares = middlewares(services, view);
       services.stream().filter(service -> !labels(service).containsLabels(Route.LABEL))
-          .filter(service -> TraefikLabels.arePresent(service.getSpec()))
+          .filter(service -> TraefikUse.hasLabels(service.getSpec()))
           .forEach(service -> addTraefikRoutes(service, middlewares));
     }
     if (purpose == Purpose.SERVE) {

@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,8 @@ import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.Completion;
 import io.swarmd.model.restart.RestartHistory;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,11 @@
-package io.swarmd.model.route;
+package io.swarmd.store.traefik;
 
-import static io.swarmd.model.route.TraefikSettings.unsupported;
+import static io.swarmd.store.traefik.TraefikSettings.unsupported;
 
 import io.swarmd.api.Service;
-import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.route.TraefikRule.Match;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.store.traefik.TraefikRule.Match;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,6 @@ public final class TraefikLabels {
 
   static final String ENABLE = "enable";
 
-  private static final String PREFIX = "traefik.";
   private static final String ACCESS_LOGS = "observability.accesslogs";
   private static final List<String> FOR_HTTP = List.of("web", "http");
   private static final List<String> FOR_HTTPS = List.of("websecure", "web-secure", "websecured", "web-secured", "https");
@@ -46,15 +45,6 @@ public final class TraefikLabels {
     this.service = service;
     this.middlewares = middlewares;
     this.labels = TraefikSettings.of(service.getSpec().getAnnotations().getLabelsMap());
-  }
-
-  /** Whether the service or its containers have a label for Traefik. */
-  public static boolean arePresent(ServiceSpec spec) {
-    return arePresent(spec.getAnnotations().getLabelsMap()) || arePresent(spec.getTask().getContainer().getLabelsMap());
-  }
-
-  private static boolean arePresent(Map<String, String> labels) {
-    return !labels.isEmpty() && labels.keySet().stream().anyMatch(name -> name.startsWith(PREFIX));
   }
 
   /** @throws IllegalArgumentException with the reason why no router is served, and the fix */

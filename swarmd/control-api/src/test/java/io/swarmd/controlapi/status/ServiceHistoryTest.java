@@ -1,4 +1,4 @@
-package io.swarmd.model.history;
+package io.swarmd.controlapi.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,9 +15,8 @@ import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.Version;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ServiceVersion;
+import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.record.UnreadableRecordException;
-import io.swarmd.model.status.NodeFacts;
-import io.swarmd.model.status.ServiceStatuses;
 import io.swarmd.model.status.StatusClock;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;

@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

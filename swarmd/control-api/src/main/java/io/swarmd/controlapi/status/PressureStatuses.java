@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.NodeCondition;
@@ -8,6 +8,9 @@ import io.swarmd.api.v1.ServiceUsage;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NodeConditions;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.NodeAlerts;
+import io.swarmd.model.status.StateName;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -28,7 +31,7 @@ record PressureStatuses(Node node, Function<String, Optional<String>> services) 
   private Optional<ObjectStatus> failingStarts() {
     return NodeConditions.find(node, NodeCondition.Code.STARTS_FAILING)
         .map(found -> "cannot start containers: " + found.getError())
-        .map(text -> NodeStatuses.withOwnAlert(node, StateName.STARTS_FAILING.with(Level.WARNING, text)
+        .map(text -> NodeAlerts.withOwnAlert(node, StateName.STARTS_FAILING.with(Level.WARNING, text)
             .setNextStep(NextStep.CHECK_ENGINE.text(NodeName.of(node))), "starts", text));
   }
 
@@ -38,7 +41,7 @@ record PressureStatuses(Node node, Function<String, Optional<String>> services) 
       String text = ranOut ? "ran out of memory" : "is low on memory";
       String next = NodeConditions.culprit(condition).map(ServiceUsage::getServiceId).flatMap(services)
           .map(NextStep.LIMIT_MEMORY::text).orElseGet(() -> NextStep.FREE_MEMORY.text(NodeName.of(node)));
-      return NodeStatuses.withOwnAlert(node, (ranOut ? StateName.OUT_OF_MEMORY : StateName.LOW_MEMORY)
+      return NodeAlerts.withOwnAlert(node, (ranOut ? StateName.OUT_OF_MEMORY : StateName.LOW_MEMORY)
           .with(Level.WARNING, text + consumers(condition)).setNextStep(next), "memory", text + culprit(condition));
     });
   }
@@ -62,7 +65,7 @@ record PressureStatuses(Node node, Function<String, Optional<String>> services) 
     String next = found.getConsumersList().stream().filter(NodeConditions::isMostlyLogs).map(ServiceUsage::getServiceId)
         .findFirst().flatMap(services).map(NextStep.ROTATE_LOG::text)
         .orElseGet(() -> NextStep.FREE_DISK_SPACE.text(NodeName.of(node)));
-    return NodeStatuses.withAlert(node, state.with(Level.WARNING, text + consumers(found)).setNextStep(next),
+    return NodeAlerts.withAlert(node, state.with(Level.WARNING, text + consumers(found)).setNextStep(next),
         alertPrefix + text + culprit(found));
   }
 

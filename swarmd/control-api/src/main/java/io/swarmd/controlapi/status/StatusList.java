@@ -1,7 +1,10 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusRules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,10 +1,11 @@
-package io.swarmd.model.route;
+package io.swarmd.store.traefik;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Service;
+import io.swarmd.model.route.Route;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,9 @@
-package io.swarmd.model.route;
+package io.swarmd.store.traefik;
 
-import static io.swarmd.model.route.TraefikSettings.unsupported;
+import static io.swarmd.store.traefik.TraefikSettings.unsupported;
 
+import io.swarmd.model.route.HostNames;
+import io.swarmd.model.route.Route;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -1,4 +1,4 @@
-package io.swarmd.model.route;
+package io.swarmd.store.traefik;
 
 import io.swarmd.model.text.VisibleText;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -9,6 +9,8 @@ import io.swarmd.model.history.LastGoodVersion;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.StateName;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateOutcome;
 import java.time.Duration;

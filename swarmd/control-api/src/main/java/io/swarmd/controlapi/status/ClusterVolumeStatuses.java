@@ -1,10 +1,13 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.volume.ShownVolume;
 import java.util.function.UnaryOperator;
 

@@ -1,5 +1,6 @@
-package io.swarmd.model.route;
+package io.swarmd.store.traefik;
 
+import io.swarmd.model.route.Header;
 import java.util.Map;
 import java.util.TreeMap;
 

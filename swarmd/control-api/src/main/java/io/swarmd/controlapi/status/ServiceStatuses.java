@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import com.google.protobuf.Timestamp;
 import io.swarmd.api.Annotations;
@@ -17,6 +17,10 @@ import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusClock;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateOutcome;

@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
@@ -9,6 +9,10 @@ import io.swarmd.model.network.MachineRoutes;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.NodeAlerts;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusRules;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +44,7 @@ public final class NetworkStatuses {
     String text = faults.stream().map(NetworkFault::getText).collect(Collectors.joining("; "));
     ObjectStatus.Builder status = StateName.NETWORK_PROBLEM.with(ObjectStatus.Level.WARNING, text)
         .setNextStep(ProblemRules.line(faults.getFirst().getNextStep()));
-    return NodeStatuses.withOwnAlert(node, status, "network-" + faults.getFirst().getCodeValue(),
+    return NodeAlerts.withOwnAlert(node, status, "network-" + faults.getFirst().getCodeValue(),
         "has a network problem: " + text);
   }
 

@@ -1,7 +1,8 @@
-package io.swarmd.model.route;
+package io.swarmd.store.traefik;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.text.VisibleText;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
@@ -9,6 +9,8 @@ import io.swarmd.model.node.ManagerCondition;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.StateName;
 import java.util.List;
 import java.util.Optional;
 

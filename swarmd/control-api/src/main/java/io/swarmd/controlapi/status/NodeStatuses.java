@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
@@ -8,6 +8,12 @@ import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.status.DamagedFileRules;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.NodeAlerts;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusClock;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.Locale;
@@ -38,7 +44,7 @@ public final class NodeStatuses {
     }
     Optional<ObjectStatus> problem = new PressureStatuses(node, services).status().or(() -> DamagedFileRules.of(node))
         .or(() -> evacuated(node));
-    return problem.orElseGet(() -> named(node, switch (node.getSpec().getAvailability()) {
+    return problem.orElseGet(() -> NodeAlerts.named(node, switch (node.getSpec().getAvailability()) {
       case DRAIN -> StateName.DRAINED.with(Level.IDLE, "accepts no tasks");
       case PAUSE -> StateName.PAUSED.with(Level.IDLE, "accepts no new tasks");
       case ACTIVE, UNRECOGNIZED -> StateName.READY.with(Level.OK, "");
@@ -50,7 +56,7 @@ public final class NodeStatuses {
     String reason = Stream.concat(Evacuations.describe(node).map("it "::concat).stream(),
         Stream.of("its tasks are moving to other nodes").filter(_ -> Evacuations.isMoving(node)))
         .collect(Collectors.joining("; "));
-    return reason.isEmpty() ? Optional.empty() : Optional.of(named(node, state.with(Level.PROGRESS, reason)).build());
+    return reason.isEmpty() ? Optional.empty() : Optional.of(NodeAlerts.named(node, state.with(Level.PROGRESS, reason)).build());
   }
 
   private static ObjectStatus down(Node node) {
@@ -63,33 +69,20 @@ public final class NodeStatuses {
     if (node.getStatus().hasDownSince()) {
       status.setSince(node.getStatus().getDownSince());
     }
-    return withAlert(node, status, "is down" + failure.map(text -> ": " + text).orElse(""));
+    return NodeAlerts.withAlert(node, status, "is down" + failure.map(text -> ": " + text).orElse(""));
   }
 
   private static ObjectStatus disconnected(Node node, StatusClock clock) {
     ObjectStatus.Builder status = StateName.DISCONNECTED.with(Level.UNKNOWN, "it has not connected to the leader yet")
         .setSince(node.getMeta().getUpdatedAt());
     if (!clock.hasReached(WireTime.instant(status.getSince()).plus(GRACE_PERIOD))) {
-      return named(node, status).build();
+      return NodeAlerts.named(node, status).build();
     }
-    return withAlert(node, status.setLevel(Level.WARNING).setNextStep(checkMachine(node)),
+    return NodeAlerts.withAlert(node, status.setLevel(Level.WARNING).setNextStep(checkMachine(node)),
         "is " + node.getStatus().getState().name().toLowerCase(Locale.ROOT));
   }
 
   private static String checkMachine(Node node) {
     return NextStep.CHECK_MACHINE.text(NodeName.of(node));
-  }
-
-  /** The alert has an ID of its own, so that it does not replace the node's other alerts. */
-  static ObjectStatus withOwnAlert(Node node, ObjectStatus.Builder status, String topic, String text) {
-    return status.addAlerts(StatusRules.alert(named(node, status), text).setId(topic + " " + node.getId())).build();
-  }
-
-  static ObjectStatus withAlert(Node node, ObjectStatus.Builder status, String text) {
-    return status.addAlerts(StatusRules.alert(named(node, status), text).setGrave(status.getLevel() == Level.CRITICAL)).build();
-  }
-
-  private static ObjectStatus.Builder named(Node node, ObjectStatus.Builder status) {
-    return status.setKind(StatusRules.NODE).setId(node.getId()).setName(NodeName.of(node));
   }
 }

@@ -1,4 +1,4 @@
-package io.swarmd.model.status;
+package io.swarmd.controlapi.status;
 
 import io.swarmd.api.HealthConfig;
 import io.swarmd.api.RestartPolicy;
@@ -13,6 +13,10 @@ import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusClock;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;

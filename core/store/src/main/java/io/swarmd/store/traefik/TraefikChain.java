@@ -1,7 +1,11 @@
-package io.swarmd.model.route;
+package io.swarmd.store.traefik;
 
-import static io.swarmd.model.route.TraefikSettings.unsupported;
+import static io.swarmd.store.traefik.TraefikSettings.unsupported;
 
+import io.swarmd.model.route.Header;
+import io.swarmd.model.route.Passwords;
+import io.swarmd.model.route.Route;
+import io.swarmd.model.route.RouteOptions;
 import io.swarmd.model.text.VisibleText;
 import java.util.Collections;
 import java.util.List;

@@ -1,0 +1,2 @@
+/** Translates Traefik's labels into routes. Pure. */
+package io.swarmd.store.traefik;
