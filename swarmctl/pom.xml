@@ -49,7 +49,7 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
     </dependency>
-    <!-- Last on the class path, so that other commands do not open its jars. -->
+    <!-- Only for "swarmctl web": other commands load none of its classes. -->
     <dependency>
       <groupId>io.swarmd</groupId>
       <artifactId>web</artifactId>
