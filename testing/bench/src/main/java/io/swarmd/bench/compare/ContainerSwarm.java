@@ -3,6 +3,7 @@ package io.swarmd.bench.compare;
 import io.swarmd.bench.cluster.Commands;
 import io.swarmd.bench.cluster.EngineMachine;
 import io.swarmd.bench.cluster.Polling;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,7 +126,7 @@ final class ContainerSwarm implements Measured {
       untilStarted(1, "service", "create", "--detach", "--name=web" + number, "--network=net", "--no-resolve-image",
           "--endpoint-mode=" + (hasSwarmd ? "vip" : "dnsrr"), "--stop-signal=KILL",
           "--publish=target=80,published=" + (8080 + number) + ",mode=" + (hasSwarmd ? "ingress" : "host"),
-          number == 0 ? "--label=swarmd.route=web.test:80 plain" : "--label=web", IMAGE, "/busybox", "httpd", "-f");
+          number == 0 ? "--label=" + Route.LABEL + "=web.test:80 plain" : "--label=web", IMAGE, "/busybox", "httpd", "-f");
     }
   }
 
