@@ -80,16 +80,16 @@ final class TextFilter {
     String text = VisibleFields.withoutOutput(whole);
     List<MatchResult> words = QUOTE_OR_WORD.matcher(text).results().toList();
     StringBuilder result = new StringBuilder();
-    int end = 0;
+    int copied = 0;
     for (int at = 0; at < words.size(); at++) {
       String word = words.get(at).group();
       boolean isValue = values.contains(word) || (at > 0 && values.contains(words.get(at - 1).group() + " " + word))
           || (at + 1 < words.size() && values.contains(word + " " + words.get(at + 1).group()));
       boolean stays = isName(word) || (!isValue && (VOCABULARY.contains(lower(word)) || HARMLESS.matcher(word).matches()));
-      result.append(text, end, words.get(at).start()).append(stays ? word : placeholder(word));
-      end = words.get(at).end();
+      result.append(text, copied, words.get(at).start()).append(stays ? word : placeholder(word));
+      copied = words.get(at).end();
     }
-    return result.append(text, end, text.length()).toString();
+    return result.append(text, copied, text.length()).toString();
   }
 
   private boolean isName(String word) {
