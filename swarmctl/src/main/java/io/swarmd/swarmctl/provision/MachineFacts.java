@@ -103,7 +103,8 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
 
   /** The task counts that {@code node reboot} noted. */
   Map<String, Long> servicesBeforeReboot() {
-    return found.all("rebooted-from").stream().skip(1).filter(line -> line.matches("\\d{1,18} .+")).map(line -> line.split(" ", 2))
+    return found.all("rebooted-from").stream().skip(1).filter(line -> line.matches("\\d{1,18} .+"))
+        .map(line -> line.split(" ", 2))
         .collect(Collectors.toMap(words -> words[1], words -> Long.valueOf(words[0]), Math::max));
   }
 
