@@ -33,11 +33,14 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drains, reboots and spreading, for a stack without health checks whose web server needs 30 s to listen. */
@@ -251,6 +254,37 @@ class EvacuationsTest {
     reboot("w1");
 
     assertThat(shop.outcome().getState()).isEqualTo(StackRevision.State.SUCCEEDED);
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("evacuation.seeds", 3));
+  }
+
+  /** One node always stays active, so that every task has a place to go. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void overlappingOperationsCostNoRequest(long seed) {
+    Random random = new Random(seed);
+    deployOn("w1", shop.spec("web", 1, Program.GOOD));
+    for (int step = 0; step < 25; step++) {
+      String id = List.of("manager-2", "manager-3", "w1").get(random.nextInt(3));
+      switch (random.nextInt(10)) {
+        case 0, 1, 2 -> swarm.setAvailability(id, Availability.DRAIN);
+        case 3, 4 -> swarm.setAvailability(id, Availability.ACTIVE);
+        case 5 -> call(AsyncService::startEvacuation, "w1");
+        case 6 -> call(AsyncService::endEvacuation, "w1");
+        case 7 -> swarm.cluster.group().elect(random.nextInt(3));
+        case 8 -> swarm.update("shop_web", spec -> spec.getReplicatedBuilder().setReplicas(1 + random.nextInt(4)));
+        default -> shop.submit(shop.request(shop.spec("web", 2 + step, Program.GOOD)));
+      }
+      shop.advance(2 + random.nextInt(5));
+    }
+
+    assertThat(shop.outcome().getState()).isEqualTo(StackRevision.State.SUCCEEDED);
+    shop.advance(130);
+    swarm.converge();
+    assertThat(shop.outages).isEmpty();
+    assertThat(swarm.view().all(Table.NODE)).noneMatch(node -> node.getStatus().hasEvacuation());
   }
 
   private void reboot(String id) {
