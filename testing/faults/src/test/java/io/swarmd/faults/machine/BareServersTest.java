@@ -116,6 +116,8 @@ class BareServersTest {
   @Test
   @Order(4)
   void theShopAnswersOverHttps() {
+    // The machines share two cores with other tests, so heartbeats may be late.
+    type("docker swarm update --dispatcher-heartbeat 20s");
     Laptop.prepareShop("198.51.100.2", "198.51.100.3", "198.51.100.4");
     assertThat(type(PAGE.block("curl"))).contains("\"version\":\"1\"");
     assertThat(type("docker network inspect -f '{{.IPAM.Config}}' $(docker network ls -qf name=shop)")).contains("10.1.0.0/24");

@@ -43,9 +43,7 @@ final class Laptop {
         curl -sSf -d '{"host": "shop.example.com", "addresses": ["%s"]}' m8:8055/add-a
         curl -sSf --cacert /srv/pebble.crt -o /srv/root.crt https://198.51.100.9:15000/roots/0
         """.formatted(String.join("\", \"", addresses)));
-    // The machines share two cores with other tests, so heartbeats may be late.
     type("""
-        docker swarm update --dispatcher-heartbeat 20s
         swarmctl cluster update default --acme-url https://198.51.100.9:14000/dir --acme-ca /srv/pebble.crt
         shop/images/make build /srv/shop-root.tar
         """);
