@@ -33,8 +33,9 @@ final class StartOrderRules {
     for (Change<?> change : committed.changes()) {
       if (change instanceof Change.Updated<?> updated && updated.object() instanceof Service service
           && ((Service) updated.old()).getWaitsForOthers() && !service.getWaitsForOthers()
-          // A rollback never waits, even if it restores an equal spec.
+          // A rollback never waits, even if it restores an equal spec. A job shows it only by its version.
           && !UpdateOutcome.of(service).isRollback()
+          && ((Service) updated.old()).getSpecVersion().equals(service.getSpecVersion())
           && ((Service) updated.old()).getSpec().equals(service.getSpec()) && !waiting.getOrDefault(service.getId(), true)) {
         violations.add("service " + service.getSpec().getAnnotations().getName() + " starts although it "
             + Readiness.missing(service, committed.after()).orElse("never waited"));
