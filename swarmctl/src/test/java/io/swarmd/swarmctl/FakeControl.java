@@ -61,17 +61,22 @@ import io.swarmd.api.UpdateVolumeRequest;
 import io.swarmd.api.UpdateVolumeResponse;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.AdviseOnServiceResponse;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** A fake Control service with objects from the test. It records requests for changes. */
 final class FakeControl extends FakeDependencies {
 
   final List<Node> nodes = new CopyOnWriteArrayList<>();
+  /** Each precedes one update of a node, which then conflicts. */
+  final Deque<UnaryOperator<Node>> concurrentNodeWrites = new ArrayDeque<>();
   final List<Service> services = new CopyOnWriteArrayList<>();
   final List<Task> tasks = new CopyOnWriteArrayList<>();
   final List<Network> networks = new CopyOnWriteArrayList<>();
@@ -114,6 +119,11 @@ final class FakeControl extends FakeDependencies {
 
   @Override
   public void updateNode(UpdateNodeRequest request, StreamObserver<UpdateNodeResponse> observer) {
+    if (!concurrentNodeWrites.isEmpty()) {
+      nodes.replaceAll(concurrentNodeWrites.remove());
+      observer.onError(Status.UNKNOWN.withDescription("update out of sequence").asRuntimeException());
+      return;
+    }
     change(observer, request, UpdateNodeResponse.getDefaultInstance());
   }
 

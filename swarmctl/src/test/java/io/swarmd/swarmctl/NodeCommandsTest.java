@@ -53,6 +53,16 @@ class NodeCommandsTest {
   }
 
   @Test
+  void onlyAnotherChangeOfTheSpecIsAConflict() {
+    line.control.concurrentNodeWrites.add(node -> node.toBuilder().setVXLANUDPPort(1).build());
+    assertThat(updated("--availability=pause").getAvailability()).isEqualTo(Availability.PAUSE);
+
+    line.control.concurrentNodeWrites.add(node -> node.toBuilder().clearSpec().build());
+    line.fails("update out of sequence: somebody changed it at the same time; inspect it again, then repeat your change",
+        "node", "drain", "a");
+  }
+
+  @Test
   void otherSettingsStay() {
     assertThat(updated("--availability=pause").getAnnotations().getLabelsMap()).hasSize(2);
     assertThat(updated("--label", "new=1").getAnnotations().getLabelsMap()).containsOnlyKeys("new");

@@ -18,7 +18,6 @@ import io.swarmd.api.RemoveNodeRequest;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateNodeResponse;
 import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.model.container.NodeDevices;
@@ -220,8 +219,7 @@ public final class NodeCommands {
       }
       boolean drains = wanted.getAvailability() == Availability.DRAIN && !NodeFitness.drained(node);
       List<String> planned = drains ? NodeDrain.plan(in, node, false).getWarningsList() : List.of();
-      UpdateNodeResponse response = in.control().updateNode(UpdateNodeRequest.newBuilder()
-          .setNodeId(node.getId()).setNodeVersion(node.getMeta().getVersion()).setSpec(wanted).build());
+      UpdateNodeResponse response = NodeSpecs.write(in, node, wanted);
       return Stream.concat(response.getWarningsList().stream(), planned.stream()).distinct().toList();
     }
 

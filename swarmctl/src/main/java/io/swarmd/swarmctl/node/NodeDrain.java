@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.Evacuation;
 import io.swarmd.api.v1.PlanAvailabilityRequest;
@@ -15,6 +14,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Objects;
@@ -67,7 +67,9 @@ final class NodeDrain {
     }
     slots.forEach(Runnable::run);
     if (!detaches && (isInteractive || in.on(WAIT.name()))) {
-      drained.forEach(this::await);
+      try (InterruptNotice _ = new InterruptNotice(in, "The drain continues. 'swarmctl node activate' cancels it.")) {
+        drained.forEach(this::await);
+      }
     }
   }
 
@@ -82,10 +84,10 @@ final class NodeDrain {
     Runnable sticky = DrainedSlots.of(in, node.getId());
     if (!NodeFitness.drained(node)) {
       own.omit(review(node));
-      Node current = Objects.node(in.control(), node.getId());
-      in.control().updateNode(UpdateNodeRequest.newBuilder().setNodeId(node.getId())
-          .setNodeVersion(current.getMeta().getVersion())
-          .setSpec(current.getSpec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN)).build());
+      NodeSpecs.write(in, node, node.getSpec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build());
+      if (isInteractive) {
+        in.out().println(VisibleText.message("Draining " + NodeName.of(node) + "."));
+      }
     }
     volumes.add(own);
     slots.add(sticky);

@@ -32,9 +32,16 @@ final class TextFilter {
   private static final Pattern PORT_OR_SLOT = Pattern.compile("]?[:.]\\d{1,5}$");
   private static final Pattern LOG_LINE =
       Pattern.compile("(time=\"[-\\d:.TZ]+\" level=[a-z]+ )msg=\"(.*?)\"(?: error=\"(.*)\")?( module=\\w+)");
-  private static final Set<String> VOCABULARY =
-      Stream.of("reference/messages", "reference/labels", "reference/swarmd", "operate/status", "operate/troubleshooting")
-          .flatMap(page -> words(read(page)).stream()).map(TextFilter::lower).collect(Collectors.toUnmodifiableSet());
+  /** What {@code swarmd check} prints, and these pages lack. */
+  private static final String CHECK_WORDS = """
+      advertises bridges chrony clocks ct depend dnat docker-bridges faster firewall-cmd firewalld forwarded found gib iifname
+      incoming inspected link must nftables package persistent provided put reboot releases responses routing saddr scheme
+      set-ntp sport ss sudo suggest swarmd-gw synchronized systemd-timesyncd timedatectl upgrading
+      """;
+  private static final Set<String> VOCABULARY = Stream.concat(Stream.of(CHECK_WORDS),
+          Stream.of("reference/messages", "reference/labels", "reference/swarmd", "operate/status", "operate/troubleshooting")
+              .map(TextFilter::read))
+      .flatMap(text -> words(text).stream()).map(TextFilter::lower).collect(Collectors.toUnmodifiableSet());
 
   private final Set<String> names = new HashSet<>();
   /** Values of one word, and each two adjacent words of longer ones. */

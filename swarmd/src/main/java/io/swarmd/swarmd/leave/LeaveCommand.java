@@ -102,8 +102,7 @@ public final class LeaveCommand {
     if (terminal.isPresent() && !yes && plan.getWarningsCount() > 0) {
       String answer = String.valueOf(terminal.get().readLine("Leave anyway? [y/N] ")).strip();
       if (!answer.equalsIgnoreCase("y") && !answer.equalsIgnoreCase("yes")) {
-        throw new IdentityException("this node stays in the swarm; to move its volumes first, run "
-            + "'swarmctl node drain NODE --move-data' on a manager");
+        throw new IdentityException("this node stays in the swarm; 'swarmctl node drain NODE' says how to move its data");
       }
     }
   }

@@ -8,7 +8,9 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a drain or a removal of a node means for its local volumes (docs/reference/orchestration/data-safety.md). Pure. */
@@ -39,9 +41,11 @@ public final class DrainPlan {
     }
     List<String> blocking = blocking().toList();
     if (!moveData && !blocking.isEmpty()) {
-      boolean hasDirectory = pinned.stream().anyMatch(one -> one.getUsersCount() > 0 && VolumeNames.isDirectory(one.getName()));
-      plan.setRefusal(nodeName + " has " + String.join(", ", blocking) + ". Add --move-data to copy the volumes to another node."
-          + (hasDirectory ? " Copy directories yourself, and run \"swarmctl volume home STACK:PATH NODE\"." : "")
+      Set<Boolean> directories =
+          blockingVolumes().map(volume -> VolumeNames.isDirectory(volume.getName())).collect(Collectors.toSet());
+      plan.setRefusal(nodeName + " has " + String.join(", ", blocking) + "."
+          + (directories.contains(false) ? " Add --move-data to copy the volumes to another node." : "")
+          + (directories.contains(true) ? " Copy directories yourself, and run \"swarmctl volume home STACK:PATH NODE\"." : "")
           + " To let the tasks wait for this one, run \"swarmctl node update --availability drain " + nodeName + "\"");
     }
     return plan.build();
@@ -49,8 +53,14 @@ public final class DrainPlan {
 
   /** For setting the availability alone, which destroys nothing. */
   public List<String> drainWarnings() {
-    return Stream.concat(leftBehind(), blocking().map(volume -> nodeName + " has " + volume + ": its tasks wait until the node "
-        + "is active, or \"swarmctl node drain " + nodeName + " --move-data\" moves the data")).toList();
+    return Stream.concat(leftBehind(), blockingVolumes().map(volume -> nodeName + " has " + withUsers(volume)
+        + ": its tasks wait until the node is active, or " + howToMove(volume))).toList();
+  }
+
+  private String howToMove(LocalVolume volume) {
+    return VolumeNames.isDirectory(volume.getName())
+        ? "you copy it and run \"swarmctl volume home " + volume.getName() + " NODE\""
+        : "\"swarmctl node drain " + nodeName + " --move-data\" moves the data";
   }
 
   public List<String> removalWarnings() {
@@ -61,8 +71,11 @@ public final class DrainPlan {
 
   /** Describes the volumes whose tasks would have to wait. Sticky slots wait or move as their label says. */
   public Stream<String> blocking() {
-    return pinned.stream().filter(volume -> hasUser(volume, Sticky.OFF) && !hasUser(volume, Sticky.MOVE))
-        .map(DrainPlan::withUsers);
+    return blockingVolumes().map(DrainPlan::withUsers);
+  }
+
+  private Stream<LocalVolume> blockingVolumes() {
+    return pinned.stream().filter(volume -> hasUser(volume, Sticky.OFF) && !hasUser(volume, Sticky.MOVE));
   }
 
   private boolean hasUser(LocalVolume volume, Sticky mode) {

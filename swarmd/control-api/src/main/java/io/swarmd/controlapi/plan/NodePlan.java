@@ -192,7 +192,7 @@ public final class NodePlan {
       if (sole.copy() != SoleImages.Copy.IMPOSSIBLE) {
         plan.addChanges("Makes sure that another node has " + image + ".");
       } else if (cause != Cause.REBOOT) {
-        plan.addWarnings("Only " + name + " has " + image + ", and no other node can take a copy.");
+        plan.addWarnings("No other active node has " + image + ", or can take a copy.");
       }
     }
   }

@@ -12,6 +12,7 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,12 @@ public record NodeFacts(Map<String, String> names, Set<String> down, Set<String>
 
   boolean isUp(String id) {
     return names.containsKey(id) && !down.contains(id);
+  }
+
+  /** The first node that is up, if none is active. */
+  Optional<String> firstIfAllAreInactive() {
+    return inactive.stream().filter(this::isUp).min(Comparator.comparing(this::name))
+        .filter(_ -> names.keySet().stream().filter(this::isUp).allMatch(inactive::contains));
   }
 
   /** One of these nodes that the task waits for or names in its unmet constraints. */

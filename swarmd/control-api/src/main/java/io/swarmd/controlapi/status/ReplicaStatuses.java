@@ -130,7 +130,7 @@ record ReplicaStatuses(ServiceSpec service, NodeFacts nodes, StatusClock clock) 
     if (full.isPresent()) {
       return causedBy(full.get(), NextStep.FREE_DISK_SPACE, status);
     }
-    if (reason.isWaiting() && !VolumeChecks.blocks(task)
+    if (reason.isWaiting() && !VolumeChecks.blocks(task) && nodes.blocking(nodes.inactive(), task, reason).isEmpty()
         && !clock.hasReached(TaskTime.made(task).plus(START_GRACE_PERIOD))) {
       return status.setLevel(Level.PROGRESS);
     }
@@ -146,12 +146,20 @@ record ReplicaStatuses(ServiceSpec service, NodeFacts nodes, StatusClock clock) 
     return status.setCause(StatusRules.causedByError(cause + dataNode)).setNextStep(placementAdvice(replica, reason));
   }
 
+  /** The drained or paused node for whose lack the replica is pending. */
+  Optional<String> nodeToActivate(Replica replica) {
+    Task task = replica.current();
+    TaskReason reason = TaskReason.of(task);
+    Optional<String> withData = replica.nodeWithData(service).filter(nodes::isUp);
+    return withData.isPresent() ? withData.filter(nodes.inactive()::contains)
+        : nodes.blocking(nodes.inactive(), task, reason).filter(_ -> reason.isWaiting()).or(nodes::firstIfAllAreInactive);
+  }
+
   /** It never leads away from the replica's data. */
   private String placementAdvice(Replica replica, TaskReason reason) {
     Task task = replica.current();
     Optional<String> withData = replica.nodeWithData(service).filter(nodes::isUp);
-    Optional<String> inactive = withData.isPresent() ? withData.filter(nodes.inactive()::contains)
-        : nodes.blocking(nodes.inactive(), task, reason).filter(_ -> reason.isWaiting());
+    Optional<String> inactive = nodeToActivate(replica);
     if (inactive.isPresent()) {
       return NextStep.ACTIVATE_NODE.text(nodes.name(inactive.get()));
     }

@@ -112,11 +112,17 @@ public final class ServiceStatuses {
       return status.setLevel(Level.IDLE).clearCause().clearAction().build();
     }
     boolean lostNode = status.getCause().startsWith(StatusRules.NODE);
-    if (!lostNode) {
+    if (!lostNode && !lacksActiveNode(status)) {
       adviseRollback(status);
     }
     // While other tasks run, the node's alert says it all.
     return (lostNode && StateName.DEGRADED.isStateOf(status) ? status : withAlert(status)).build();
+  }
+
+  private boolean lacksActiveNode(ObjectStatus.Builder status) {
+    ReplicaStatuses rules = new ReplicaStatuses(service.getSpec(), input.nodes(), clock);
+    return StateName.PENDING.isStateOf(status) && replicas.stream()
+        .anyMatch(replica -> TaskStates.unassigned(replica.current()) && rules.nodeToActivate(replica).isPresent());
   }
 
   private void adviseRollback(ObjectStatus.Builder status) {

@@ -156,7 +156,7 @@ final class RemainingWork {
     if (sole.copy() != SoleImages.Copy.IMPOSSIBLE) {
       waits.add("image " + sole.image() + " needs a copy on another node");
     } else if (NodeFitness.drained(node) || Evacuations.of(node).filter(it -> it.getCause() == Cause.REBOOT).isEmpty()) {
-      warnings.add("only " + NodeName.of(node) + " has image " + sole.image());
+      warnings.add("no other active node has image " + sole.image());
     }
   }
 }

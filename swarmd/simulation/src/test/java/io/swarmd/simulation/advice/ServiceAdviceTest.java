@@ -90,6 +90,18 @@ class ServiceAdviceTest extends AdvisedSwarm {
   }
 
   @Test
+  void allNodesAreDrainedAfterAnUpdate() {
+    create("web", "");
+    update("web", "--image registry.example/app:2");
+    cluster.workers().forEach(worker -> swarmctl("node update --availability drain " + worker.nodeId()));
+    advance(10);
+
+    assertThat(status("db").getNextStep()).isEqualTo(NextStep.ACTIVATE_NODE.text("w1"));
+    follow(NextStep.ACTIVATE_NODE, "manager-1");
+    follow(NextStep.ACTIVATE_NODE, "w1");
+  }
+
+  @Test
   void nodeWithDataIsDrained() {
     createQueue();
     // As "docker node update" does; swarmctl would refuse.
