@@ -7,10 +7,12 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.Volume;
 import io.swarmd.api.v1.MovedTask;
 import io.swarmd.api.v1.PreviewDrainResponse;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.loss.AtMostOne;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.NodeLoss;
@@ -64,7 +66,8 @@ public final class DrainPreview {
       }
     }
     if (!replaced.isEmpty()) {
-      decide(with(view, Stream.concat(Stream.of(drained(node.get())), replaced.values().stream())), replaced.values(), preview);
+      Stream<Message> afterDrain = Stream.concat(Stream.of(drained(node.get())), detached(node.get(), view));
+      decide(with(view, Stream.concat(afterDrain, replaced.values().stream())), replaced.values(), preview);
     }
     return preview.build();
   }
@@ -131,9 +134,16 @@ public final class DrainPreview {
   /** The task that will replace this one: with the same networks and ports, and without a node. */
   private static Task waiting(Task task) {
     Task.Builder waiting = task.toBuilder().clearNodeId().clearCopyFromNodeId().clearCopyMounts()
-        .clearAssignedGenericResources();
+        .clearAssignedGenericResources().clearVolumes();
     waiting.getStatusBuilder().setState(TaskState.PENDING).clearErr();
     return waiting.build();
+  }
+
+  /** The cluster volumes once the node has released them. One that is down cannot. */
+  private static Stream<Volume> detached(Node node, StoreView view) {
+    return view.all(Table.VOLUME).stream().filter(_ -> !NodeFitness.down(node)).map(volume -> volume.toBuilder()
+        .clearPublishStatus().addAllPublishStatus(
+            volume.getPublishStatusList().stream().filter(status -> !status.getNodeId().equals(node.getId())).toList()).build());
   }
 
   private static Node drained(Node node) {

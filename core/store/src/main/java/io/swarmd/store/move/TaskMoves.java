@@ -72,6 +72,7 @@ public final class TaskMoves {
 
   public static boolean hasData(Task task, StoreView view) {
     return Sticky.isOn(view.get(Table.SERVICE, task.getServiceId())) || !Homes.of(task, view).isEmpty()
+        || task.getVolumesCount() > 0
         || VolumeWriter.of(task).stream().anyMatch(writer -> VolumeNames.holdsData(writer.mount(), writer.spec()));
   }
 

@@ -53,7 +53,7 @@ final class EvacuationLoop extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.NODE).lookingUp(Table.TASK, Table.SERVICE, Table.RESOURCE, Table.EXTENSION);
+    return Interest.in(Table.NODE).lookingUp(Table.TASK, Table.SERVICE, Table.RESOURCE, Table.EXTENSION, Table.VOLUME);
   }
 
   @Override

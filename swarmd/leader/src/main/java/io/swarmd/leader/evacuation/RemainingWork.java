@@ -79,7 +79,9 @@ final class RemainingWork {
     Optional<Task> blocked = tasks.stream().filter(TaskStates::wanted).flatMap(task -> replacement(task).stream())
         .filter(next -> TaskStates.wanted(next) && TaskMoves.isBlocked(next, view, now)).findFirst();
     for (Task task : tasks) {
-      if (!TaskStates.onAgent(task) || NodeFitness.down(node)) {
+      if (TaskStates.terminal(task) && isDetaching(task)) {
+        waits.add(NodePlan.nameOf(task) + " is releasing its cluster volumes");
+      } else if (!TaskStates.onAgent(task) || NodeFitness.down(node)) {
         replacement(task).ifPresent(this::addReplacement);
       } else if (TaskMoves.isMovable(task, node, view)) {
         addMovable(task, blocked);
@@ -87,6 +89,12 @@ final class RemainingWork {
         waits.add(NodePlan.nameOf(task) + " is stopping");
       }
     }
+  }
+
+  private boolean isDetaching(Task ended) {
+    return NodeFitness.drained(node) && !NodeFitness.down(node) && ended.getVolumesList().stream()
+        .flatMap(attachment -> view.get(Table.VOLUME, attachment.getId()).stream())
+        .flatMap(volume -> volume.getPublishStatusList().stream()).anyMatch(status -> status.getNodeId().equals(node.getId()));
   }
 
   private boolean isAboutToStop(Task task) {
