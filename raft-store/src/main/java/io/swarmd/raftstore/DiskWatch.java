@@ -24,6 +24,7 @@ final class DiskWatch {
   private CompletableFuture<Void> probe = CompletableFuture.completedFuture(null);
   private long lastApplied;
   private int ticks;
+  private boolean idle;
   private volatile boolean hangs;
 
   DiskWatch(Path directory, Function<Path, CompletableFuture<Void>> prober) {
@@ -43,8 +44,10 @@ final class DiskWatch {
     }, Thread.ofPlatform().daemon().name("disk-probe")::start);
   }
 
-  void tick(long applied, long logged) {
-    ticks++;
+  /** @param elapsed ticks since the last call; more than one only while this {@link #isIdle} */
+  void tick(int elapsed, long applied, long logged) {
+    ticks += elapsed;
+    idle = probe.isDone() && applied == lastApplied && applied >= logged;
     if (!probe.isDone()) {
       if (ticks == MAX_PROBE_TICKS) {
         hangs = true;
@@ -61,6 +64,11 @@ final class DiskWatch {
       ticks = 0;
       probe = prober.apply(directory);
     }
+  }
+
+  /** Whether the last call found nothing written, and nothing waiting. */
+  boolean isIdle() {
+    return idle;
   }
 
   /** Any thread may call. */
