@@ -69,7 +69,7 @@ public final class ImageReplication extends Reconciler<String> {
   private static final CallPolicy TRANSFER = CallPolicy.withTimeout(Duration.ofHours(1));
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(30));
   /** After an election all nodes change within seconds. */
-  private static final Duration NODE_DEBOUNCE = Duration.ofMillis(500);
+  private static final Duration DEBOUNCE = Duration.ofMillis(500);
 
   private final ImageCalls calls;
   private final TransferPermits permits;
@@ -86,6 +86,7 @@ public final class ImageReplication extends Reconciler<String> {
   private final class Image {
     private final String reference;
     private final Map<String, NeededImage> needs = new TreeMap<>();
+    private final Set<String> builtFor = new HashSet<>();
     private final Map<String, ImageDescription> holders = new TreeMap<>();
     private final Set<String> queried = new HashSet<>();
     /** Queried without a response. */
@@ -104,7 +105,7 @@ public final class ImageReplication extends Reconciler<String> {
     }
 
     boolean isBuilt() {
-      return needs.values().stream().anyMatch(NeededImage::isBuilt);
+      return !builtFor.isEmpty();
     }
 
     boolean isInRegistry() {
@@ -229,26 +230,40 @@ public final class ImageReplication extends Reconciler<String> {
         enqueue(image.reference);
       });
       case Node _ -> nodeChanged(id, after.get(Table.NODE, id).filter(ImageCopies::servesImages), now);
-      case Service _ -> setNeeds(id, after.get(Table.SERVICE, id).stream().flatMap(service ->
+      case Service _ -> setNeeds(id, now, after.get(Table.SERVICE, id).stream().flatMap(service ->
           Stream.of(NeededImage.of(service.getPreviousSpec(), false), NeededImage.of(service.getSpec(), true))));
-      case Secret _ -> setNeeds(id, UnreadableRecordException
+      case Secret _ -> setNeeds(id, now, UnreadableRecordException
           .skipping(() -> InternalSecrets.read(after.get(Table.SECRET, id), RevisionContent.getDefaultInstance())).stream()
           .flatMap(content -> content.getServicesList().stream()).map(service -> NeededImage.of(service.getSpec(), false)));
       default -> images.keySet().forEach(this::enqueue);
     }
   }
 
-  private void setNeeds(String owner, Stream<Optional<NeededImage>> needs) {
+  private void setNeeds(String owner, Instant now, Stream<Optional<NeededImage>> needs) {
     for (String reference : Objects.requireNonNullElse(referencesByOwner.remove(owner), Set.<String>of())) {
-      images.get(reference).needs.remove(owner);
-      enqueue(reference);
+      Image image = images.get(reference);
+      image.needs.remove(owner);
+      image.builtFor.remove(owner);
+      needsChanged(image, now);
     }
     needs.flatMap(Optional::stream).forEach(need -> {
       Image image = images.computeIfAbsent(need.reference(), Image::new);
       image.needs.put(owner, need);
       referencesByOwner.computeIfAbsent(owner, _ -> new HashSet<>()).add(image.reference);
-      enqueue(image.reference);
+      if (need.isBuilt()) {
+        image.builtFor.add(owner);
+      }
+      needsChanged(image, now);
     });
+  }
+
+  /** A placement reads all services of its image, so it is not repeated for each one of a burst. */
+  private void needsChanged(Image image, Instant now) {
+    if (image.needs.size() > 1) {
+      enqueueAt(image.reference, now.plus(DEBOUNCE));
+    } else {
+      enqueue(image.reference);
+    }
   }
 
   private void nodeChanged(String id, Optional<Node> node, Instant now) {
@@ -270,7 +285,7 @@ public final class ImageReplication extends Reconciler<String> {
       }
       if (wasHolder || image.transferNodes.contains(id) || (!image.isSafe() && !nodes.isEmpty())) {
         image.retryAt = now;
-        enqueueAt(image.reference, now.plus(NODE_DEBOUNCE));
+        enqueueAt(image.reference, now.plus(DEBOUNCE));
         publish(image, image.holders.isEmpty() ? Copy.UNKNOWN : Copy.PENDING);
       }
     }
