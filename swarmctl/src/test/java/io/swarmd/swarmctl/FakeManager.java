@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl;
 
+import io.grpc.BindableService;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.authorization.Authorization;
 import io.swarmd.identity.certificate.CertificateAuthority;
@@ -10,6 +11,8 @@ import io.swarmd.identity.transport.ControlSocket;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A control socket with fake services, for commands that run in a process of their own. */
 final class FakeManager implements AutoCloseable {
@@ -18,10 +21,14 @@ final class FakeManager implements AutoCloseable {
   private final ControlSocket socket;
 
   FakeManager(Path path) {
+    this(path, _ -> List.of());
+  }
+
+  FakeManager(Path path, Function<FakeControl, List<BindableService>> others) {
     NodeIdentity manager = new NodeIdentity(NodeCredentials.issue(CertificateAuthority.create(Instant.now()),
         new NodeSubject("m1", Role.MANAGER, "cluster"), CertificateAuthority.DEFAULT_EXPIRY, Instant.now()));
     socket = ControlSocket.open(path, manager, Authorization.controlSocket(() -> manager.current().asLocalCaller()),
-        List.of(control));
+        Stream.concat(Stream.of(control), others.apply(control).stream()).toList());
   }
 
   @Override

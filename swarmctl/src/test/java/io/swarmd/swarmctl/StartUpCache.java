@@ -31,6 +31,7 @@ import io.swarmd.testtools.program.BuiltProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +60,7 @@ class StartUpCache {
     assumeTrue(built != null, "the package step of the build makes the start-up cache");
     Path jar = Path.of(built);
     Path socket = directory.resolve("m.sock");
-    try (FakeManager manager = new FakeManager(socket); FakeGateway gateway = new FakeGateway(directory)) {
+    try (FakeManager manager = new FakeManager(socket, FakeDeploys::services); FakeGateway gateway = new FakeGateway(directory)) {
       fill(manager.control);
       // The first request to a manager may be so slow that the program would take it for one that requires TLS.
       ControlGrpc.newBlockingStub(SocketConnection.connect(socket.toString())).listNodes(ListNodesRequest.getDefaultInstance());
@@ -67,6 +68,8 @@ class StartUpCache {
       List<String> lines = Stream.concat(local, FakeGateway.LINES.stream()).toList();
       int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor();
       assertThat(code).as("see rehearsal.log in target/start").isZero();
+      assertThat(jar.resolveSibling("start/rehearsal.log")).as("deploys train all of their steps").content()
+          .containsSubsequence("Creating service shop_app", "converged", "shop_app is up to date", "converged");
       if (System.getProperty("program.java") != null) { // only packaging needs the list, for the client archive
         manager.control.services.removeIf(service -> !service.getId().equals("s")); // created ones share an id
         assertThat(PROGRAM.startListingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor()).isZero();
@@ -84,12 +87,13 @@ class StartUpCache {
             command: sleep 1
             environment: {A: "${A:-1}"}
             ports: ["8080:80"]
+            x-route: "shop.test:80 plain"
             volumes: ["data:/data"]
             healthcheck: {test: "true", interval: 1s}
             deploy: {replicas: 1, update_config: {monitor: 1ms}}
         volumes: {data: {}}
         """);
-    return Stream.of("", " --timeout 2s").map(flags -> "stack deploy -c " + file + " shop" + flags);
+    return Collections.nCopies(2, "stack deploy --timeout 20s -c " + file + " shop").stream();
   }
 
   /** Sets all fields that real nodes have: classes that are not used here would be loaded from the jars at each start. */

@@ -504,8 +504,11 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
 
   /** A program in the network of its node opens its ports itself. Ports in host mode only reserve them, and do no harm. */
   private List<Port> ports() {
-    boolean onHost = service.networking().networkMode().filter("host"::equals).isPresent();
-    return service.networking().ports().stream().filter(port -> !onHost || port.mode().equals("host")).toList();
+    return service.networking().ports().stream().filter(this::isPublished).toList();
+  }
+
+  private boolean isPublished(Port port) {
+    return service.networking().networkMode().filter("host"::equals).isEmpty() || port.mode().equals("host");
   }
 
   private EndpointSpec endpoint() {
@@ -513,8 +516,11 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     service.deploy().endpointMode().ifPresent(word ->
         endpoint.setMode(EndpointSpec.ResolutionMode.valueOf(word.toUpperCase(Locale.ROOT))));
     List<PortConfig> ports = new ArrayList<>();
-    for (Port port : ports()) {
-      int at = service.networking().ports().indexOf(port);
+    for (int at = 0; at < service.networking().ports().size(); at++) {
+      Port port = service.networking().ports().get(at);
+      if (!isPublished(port)) {
+        continue;
+      }
       if (port.published().orElse("").contains("-")) {
         reject("publishes one port on a range, which does not work on a cluster: specify a single port", "ports",
             Integer.toString(at));

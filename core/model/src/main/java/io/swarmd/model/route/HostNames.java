@@ -11,6 +11,7 @@ public final class HostNames {
 
   private static final String WILDCARD = "*.";
   private static final int MAX_LENGTH = 253;
+  private static final int ASCII_LIMIT = 128;
   private static final Pattern PART = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
   private HostNames() {}
@@ -38,6 +39,10 @@ public final class HostNames {
 
   /** Java follows the older IDNA standard, which maps these letters differently from browsers. */
   private static String ascii(String name) {
+    if (name.chars().allMatch(character -> character < ASCII_LIMIT)) {
+      // Saves each deploy from loading the Unicode tables.
+      return name.toLowerCase(Locale.ROOT);
+    }
     if (name.matches("(?s).*[\u00df\u03c2\u200c\u200d].*")) {
       throw new IllegalArgumentException("write '" + VisibleText.value(name) + "' in its ASCII form, which begins with xn--");
     }
