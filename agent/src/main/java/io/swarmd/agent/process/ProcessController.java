@@ -408,10 +408,12 @@ final class ProcessController implements TaskController {
 
     private void poll() throws InterruptedException {
       output.take(false);
+      // All tasks poll at the same moments, so that the processor wakes once for them.
+      long millis = POLL_MILLIS - Math.floorMod(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), POLL_MILLIS);
       if (supervisor.isPresent() && supervisor.get().isAlive()) {
-        supervisor.get().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        supervisor.get().waitFor(millis, TimeUnit.MILLISECONDS);
       } else {
-        Thread.sleep(POLL_MILLIS);
+        Thread.sleep(millis);
       }
     }
 

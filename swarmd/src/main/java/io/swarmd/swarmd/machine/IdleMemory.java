@@ -27,8 +27,8 @@ public final class IdleMemory {
   private static final Duration MAX_IDLE_CPU_TIME = INTERVAL.dividedBy(20);
   private static final long MIN_GROWTH_BYTES = 8L << 20;
 
-  /** For a minute after a burst, threads end and the compilers free memory. */
-  private static final int RELEASES = 4;
+  /** For a minute after a burst, threads end and the compilers free memory. The first and the last interval release it. */
+  private static final int SETTLING_INTERVALS = 4;
 
   /** A full collection pauses the process for a millisecond or two for each MiB that is in use. */
   private static final long MAX_COLLECTED_BYTES = 128L << 20;
@@ -42,7 +42,7 @@ public final class IdleMemory {
 
   /** The usage after the last release. */
   private Usage settled;
-  private int releases;
+  private int idleIntervals;
 
   IdleMemory(Usage first) {
     last = first;
@@ -67,6 +67,8 @@ public final class IdleMemory {
       }
       if (action != Action.NONE) {
         StartUpMemory.release();
+        // On a slow machine, this work would otherwise count as the next burst.
+        last = measure();
       }
     } catch (IOException | RuntimeException unable) {
       log.debug("cannot release idle memory", unable);
@@ -94,19 +96,22 @@ public final class IdleMemory {
     boolean isIdle = now.cpuTime().minus(last.cpuTime()).compareTo(MAX_IDLE_CPU_TIME) <= 0;
     last = now;
     if (!isIdle) {
-      releases = 0;
+      idleIntervals = 0;
       return Action.NONE;
     }
-    if (releases == RELEASES) {
-      releases = 0;
+    if (idleIntervals == SETTLING_INTERVALS) {
+      idleIntervals = 0;
       settled = now;
     }
-    if (releases == 0 && now.privateBytes() < settled.privateBytes() + MIN_GROWTH_BYTES) {
+    if (idleIntervals == 0 && now.privateBytes() < settled.privateBytes() + MIN_GROWTH_BYTES) {
       return Action.NONE;
     }
-    releases++;
+    idleIntervals++;
+    if (idleIntervals > 1) {
+      return idleIntervals == SETTLING_INTERVALS ? Action.RELEASE : Action.NONE;
+    }
     boolean shrinks = now.heapBytes() >= settled.heapBytes() + MIN_GROWTH_BYTES && now.usedHeapBytes() <= MAX_COLLECTED_BYTES;
-    return releases == 1 && shrinks ? Action.COLLECT_AND_RELEASE : Action.RELEASE;
+    return shrinks ? Action.COLLECT_AND_RELEASE : Action.RELEASE;
   }
 
   static Usage measure() throws IOException {

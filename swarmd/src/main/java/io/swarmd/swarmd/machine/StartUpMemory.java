@@ -21,12 +21,12 @@ public final class StartUpMemory {
   private static final Logger log = LoggerFactory.getLogger(StartUpMemory.class);
   private static final Path MAPPINGS = Path.of("/proc/self/smaps");
   /** Java continues to optimize the code of the start, and the C library keeps the memory that this takes. */
-  private static final int[] DELAY_SECONDS = {2, 4, 8, 16, 32, 64};
+  private static final int[] DELAY_SECONDS = {2, 4};
   private static final long DONTNEED = 4;
 
   private StartUpMemory() {}
 
-  /** Does so on its own thread, shortly after the start has ended, and again in the following minute. */
+  /** Does so on its own thread, shortly after the start has ended. {@link IdleMemory} does it later. */
   public static void releaseAfter(CompletableFuture<?> start) {
     for (int seconds : DELAY_SECONDS) {
       start.thenRunAsync(StartUpMemory::release, CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS));

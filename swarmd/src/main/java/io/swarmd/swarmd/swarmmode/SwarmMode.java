@@ -114,6 +114,11 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   }
 
   @Override
+  public boolean isWorker() {
+    return state instanceof Running running && !running.node().isManager() && running.node().ownManager().isEmpty();
+  }
+
+  @Override
   public boolean isManagerStarting() {
     return state.isManagerStarting();
   }

@@ -22,11 +22,12 @@ class IdleMemoryTest {
   }
 
   @Test
-  void releasesForAMinuteAfterEachBurst() {
+  void releasesAfterEachBurstAndAMinuteLater() {
     for (int burst = 0; burst < 2; burst++) {
       assertThat(interval(3000, 300, 90)).isEqualTo(Action.NONE);
       assertThat(interval(50, 300, 90)).isEqualTo(Action.COLLECT_AND_RELEASE);
-      assertThat(List.of(interval(150, 220, 60), interval(50, 210, 60), interval(50, 210, 60))).containsOnly(Action.RELEASE);
+      assertThat(List.of(interval(150, 220, 60), interval(50, 210, 60), interval(50, 210, 60)))
+          .containsExactly(Action.NONE, Action.NONE, Action.RELEASE);
       assertThat(interval(50, 210, 50)).isEqualTo(Action.NONE);
       assertThat(interval(50, 215, 50)).isEqualTo(Action.NONE);
     }

@@ -53,7 +53,7 @@ public final class KnownPolicy implements AutoCloseable {
     this.node = node;
     this.managers = ManagerGate.managers(node);
     this.marker = new PolicyMarker(stateDirectory);
-    this.last = marker.exists() ? Optional.of(UNREADABLE) : Optional.empty();
+    this.last = byMarker();
   }
 
   public static KnownPolicy start(NodeLife node, Path stateDirectory) {
@@ -93,7 +93,7 @@ public final class KnownPolicy implements AutoCloseable {
     try {
       return fetch();
     } catch (Failure | StatusRuntimeException unanswered) {
-      return last.or(() -> Optional.of(UNREADABLE).filter(unread -> marker.exists()));
+      return last.or(this::byMarker);
     }
   }
 
@@ -107,20 +107,28 @@ public final class KnownPolicy implements AutoCloseable {
 
   private void keepWatching() {
     while (!watching.isCancelled()) {
-      try (Context.CancellableContext attempt = watching.withCancellation()) {
-        attempt.run(this::watch);
-      } catch (Failure noManager) {
-        withoutManager();
-      } catch (StatusRuntimeException broken) {
-        log.debug("the access policy is not watched: {}", broken.getStatus());
+      if (node.isWorker()) {
+        setIfChanged(byMarker());
+      } else {
+        watchUntilError();
       }
-      following = false;
       try {
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       } catch (InterruptedException interrupted) {
         return;
       }
     }
+  }
+
+  private void watchUntilError() {
+    try (Context.CancellableContext attempt = watching.withCancellation()) {
+      attempt.run(this::watch);
+    } catch (Failure noManager) {
+      withoutManager();
+    } catch (StatusRuntimeException broken) {
+      log.debug("the access policy is not watched: {}", broken.getStatus());
+    }
+    following = false;
   }
 
   private void watch() {
@@ -154,8 +162,16 @@ public final class KnownPolicy implements AutoCloseable {
   /** A worker never reads the policy, and what it read as a manager goes out of date. Leaving the swarm deletes the marker. */
   private void withoutManager() {
     NodeLife.Standing standing = node.standing();
-    Optional<Policy> known = !marker.exists() && (!standing.isManager() || standing.state() == NodeLife.State.INACTIVE)
-        ? Optional.empty() : standing.isManager() ? last : Optional.of(UNREADABLE);
+    if (!standing.isManager() || standing.state() == NodeLife.State.INACTIVE) {
+      setIfChanged(byMarker());
+    }
+  }
+
+  private Optional<Policy> byMarker() {
+    return marker.exists() ? Optional.of(UNREADABLE) : Optional.empty();
+  }
+
+  private void setIfChanged(Optional<Policy> known) {
     if (!known.equals(last)) {
       last = known;
       onChange.run();

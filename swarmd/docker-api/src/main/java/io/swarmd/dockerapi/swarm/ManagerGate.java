@@ -12,6 +12,9 @@ public final class ManagerGate {
   /** Returns clients for this node's manager, looked up on each call. */
   public static Managers managers(NodeLife node) {
     return new Managers(() -> {
+      if (node.isWorker()) {
+        throw SwarmRefusal.IS_WORKER.failure();
+      }
       NodeLife.Standing standing = node.standing();
       NodeGate.require(standing, NodeStateRules::checkManagerCommand);
       return standing.managers().orElseThrow();

@@ -44,6 +44,11 @@ public final class NodeGate implements NodeLife {
   }
 
   @Override
+  public boolean isWorker() {
+    return node.isWorker();
+  }
+
+  @Override
   public boolean isManagerStarting() {
     return node.isManagerStarting();
   }

@@ -73,6 +73,11 @@ public interface NodeLife {
 
   Standing standing();
 
+  /** True only for a running worker. Cheaper than {@link #standing}, for those that ask each second. */
+  default boolean isWorker() {
+    return false;
+  }
+
   /** Whether this is a manager that was just started or promoted, and cannot serve calls yet. */
   default boolean isManagerStarting() {
     return false;
