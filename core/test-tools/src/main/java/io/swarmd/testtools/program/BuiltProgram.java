@@ -32,6 +32,7 @@ public record BuiltProgram(Path root, String name, String options) {
    */
   private static final List<String> EARLY_THRESHOLDS = List.of("-XX:Tier4InvocationThreshold=5000",
       "-XX:Tier4MinInvocationThreshold=600", "-XX:Tier4CompileThreshold=15000", "-XX:Tier4BackEdgeThreshold=40000",
+      "-XX:Tier0InvokeNotifyFreqLog=7", "-XX:Tier0BackedgeNotifyFreqLog=10",
       "-XX:Tier2InvokeNotifyFreqLog=7", "-XX:Tier2BackedgeNotifyFreqLog=11");
 
   /** A program of this version. */
