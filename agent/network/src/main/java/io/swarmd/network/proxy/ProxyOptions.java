@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The entries of HAProxy's map {@code options}. Free text is encoded, so it is never command syntax. Pure. */
@@ -51,6 +52,8 @@ final class ProxyOptions {
             options.put(backend + "." + option, value);
           }
         });
+    // Lets requests skip the rules of all options. It is never omitted, so that it replaces what an earlier route has left.
+    options.put(backend + ".simple", options.keySet().equals(Set.of(backend + ".name")) ? ON : "off");
     return options;
   }
 

@@ -5,6 +5,12 @@ local VERIFY_TIMEOUT_SECONDS = 10
 local SAFE_METHODS = {GET = true, HEAD = true, OPTIONS = true}
 local failures = Map.new(FAILURES, Map._str)
 
+-- HAProxy 2.6 fills these with objects for all 2,000 backends, which each garbage collection would visit.
+core.register_init(function()
+  core.proxies, core.backends = nil, nil
+  collectgarbage()
+end)
+
 -- Read by BackendStats. Each thread has its own keys, so no update is lost.
 local function count(txn, server)
   if txn:get_var("txn.connected") then
@@ -18,7 +24,7 @@ local function log(txn, status)
   txn:set_loglevel(core.debug)
   core.log(core.err, ("peer=%s route=%s task=%s status=%d end=SH bytes=0 ms=-1 method=%s client=%s url=%s"):format(
     txn.sf:src(), txn:get_var("txn.route"), txn.f:srv_name():match("[^_]*"), status, txn.sf:capture_req_method(),
-    txn:get_var("txn.client"), txn:get_var("txn.url")))
+    txn:get_var("txn.client"), (txn:get_var("txn.url"):gsub("[^!-~]", "?"))))
 end
 
 -- The task may just have closed an idle connection. The second attempt comes on a new connection or with the same URL.
@@ -47,11 +53,26 @@ end
 -- If a task closes its connection without a response, HAProxy closes the client's too, or sends REFUSED_STREAM. Clients take both
 -- for "not processed" and repeat the request. No setting changes that, and only a filter still runs at that point.
 local Unanswered = {id = "unanswered", flags = filter.FLT_CFG_FL_HTX}
-Unanswered.__index = Unanswered
+local WAITING = {__index = Unanswered}
+
+-- The filters of requests without a response. A request calls `new` and converters in the same coroutine, which is the key.
+local waiting = setmetatable({}, {__mode = "v"})
 
 function Unanswered.new()
-  return setmetatable({}, Unanswered)
+  local self = setmetatable({}, WAITING)
+  waiting[coroutine.running()] = self
+  return self
 end
+
+-- Saves the call of end_analyze, for which HAProxy would create about 20 objects. For a converter it creates none.
+core.register_converters("detach_filter", function(value)
+  local request = coroutine.running()
+  if waiting[request] then
+    setmetatable(waiting[request], nil)
+    waiting[request] = nil
+  end
+  return value
+end)
 
 function Unanswered:end_analyze(txn, channel)
   local server = not txn:get_var("txn.responded") and txn.f:srv_name()
@@ -91,7 +112,7 @@ core.register_action("request_headers", {"http-req"}, function(txn)
 end)
 
 core.register_action("response_headers", {"http-res"}, function(txn)
-  set_headers(txn, "res.headers", txn.http.res_del_header, txn.http.res_add_header)
+  set_headers(txn, "txn.response_headers", txn.http.res_del_header, txn.http.res_add_header)
 end)
 
 -- Asks PasswordVerifier. Other requests continue meanwhile.

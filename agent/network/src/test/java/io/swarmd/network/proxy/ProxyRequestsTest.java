@@ -256,6 +256,38 @@ class ProxyRequestsTest {
   }
 
   @Test
+  void routeWithoutOptionsCanBeLocked() throws IOException {
+    proxy.serve(route("open.test"));
+    assertThat(proxy.get("https://open.test")).endsWith("=200");
+    assertThat(proxy.get("http://open.test")).endsWith("=308");
+
+    proxy.serve(route("open.test").addLogins("00"));
+    assertThat(proxy.get("https://open.test")).endsWith("=401");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a.test,443,false", "a.test,443,true", "a.test:8443,8443,false"})
+  void forwardedHeadersDoNotDependOnOptions(String host, int port, boolean hsts) throws IOException {
+    proxy.serve(route("a.test").setHsts(hsts));
+
+    assertThat(proxy.get("https://a.test/headers", "-H", "Host: " + host, "-H", "X-Forwarded-Port: 1", "-H", "X_Real_IP: ::2")
+        .lines().filter(line -> line.startsWith("> x"))).containsExactlyInAnyOrder("> x-forwarded-for: 127.0.0.1",
+            "> x-forwarded-proto: https", "> x-forwarded-host: " + host, "> x-forwarded-port: " + port, "> x-real-ip: 127.0.0.1");
+  }
+
+  /** HAProxy writes the first line, and proxy.lua the second. */
+  @Test
+  void loggedUrlIsPrintable() throws IOException {
+    proxy.serve(route("*.odd.test"));
+    Path header = Files.writeString(directory.resolve("header"), "Host: aéb.odd.test");
+    for (String path : List.of("/error", "/close")) {
+      proxy.outcome(RunningProxy.HTTPS, "--http1.1", "a.odd.test", path, List.of("-d", "a", "-H", "@" + header));
+    }
+    await().untilAsserted(() -> assertThat(logOf("*.odd.test")).map(line -> line.substring(line.indexOf("url=")))
+        .containsExactlyInAnyOrder("url=a??b.odd.test/error", "url=a??b.odd.test/close"));
+  }
+
+  @Test
   void healthPathHidesNoPathOfARoute() throws IOException {
     proxy.serve(DoorConfig.newBuilder().setHealthPath("/up"), route("a.test"));
 
