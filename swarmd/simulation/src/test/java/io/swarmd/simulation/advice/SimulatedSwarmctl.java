@@ -32,7 +32,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs {@code swarmctl} on the calling thread. Simulated time passes while it waits. */
+/**
+ * Runs {@code swarmctl} on the calling thread. Simulated time passes while it waits. A deploy reads from several threads at once,
+ * so they take turns with the simulation.
+ */
 public record SimulatedSwarmctl(SimulatedEnvironment environment, List<BindableService> services, User user)
     implements ServerInterceptor {
   private static final Duration TICK = Duration.ofMillis(50);
@@ -54,7 +57,7 @@ public record SimulatedSwarmctl(SimulatedEnvironment environment, List<BindableS
       ByteArrayOutputStream written = new ByteArrayOutputStream();
       PrintStream both = new PrintStream(written, true, StandardCharsets.UTF_8);
       int code = SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, _ -> null, _ -> channel,
-          environment::now, environment::monotonicNanos, environment::runFor)).run(line);
+          environment::now, environment::monotonicNanos, this::advance)).run(line);
       String output = written.toString(StandardCharsets.UTF_8);
       assertThat(code).as("%s: %s", List.of(line), output).isEqualTo(expectedCode);
       return output;
@@ -63,6 +66,12 @@ public record SimulatedSwarmctl(SimulatedEnvironment environment, List<BindableS
     } finally {
       channel.shutdownNow();
       server.shutdownNow();
+    }
+  }
+
+  private void advance(Duration duration) {
+    synchronized (environment) {
+      environment.runFor(duration);
     }
   }
 
@@ -81,11 +90,13 @@ public record SimulatedSwarmctl(SimulatedEnvironment environment, List<BindableS
     return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onHalfClose() {
-        super.onHalfClose();
-        Instant deadline = environment.now().plus(TIMEOUT);
-        while (!closed.get()) {
-          assertThat(environment.now()).as(call.getMethodDescriptor().getFullMethodName()).isBefore(deadline);
-          environment.runFor(TICK);
+        synchronized (environment) {
+          super.onHalfClose();
+          Instant deadline = environment.now().plus(TIMEOUT);
+          while (!closed.get()) {
+            assertThat(environment.now()).as(call.getMethodDescriptor().getFullMethodName()).isBefore(deadline);
+            advance(TICK);
+          }
         }
       }
     };
