@@ -8,6 +8,7 @@ import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.testtools.engine.Machine;
+import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,9 @@ class FailuresTest {
   private List<Task> startLineService(int replicas, String... flags) {
     List<String> line = new ArrayList<>(List.of("service", "create", "--detach", "--name", "talk", "--hostname",
         "{{.Task.Slot}}", "--replicas", Integer.toString(replicas), "--publish", LineClient.PORT + ":80"));
+    // Without a health check, a new task refuses connections until it listens, also one that replaces a lost task.
+    line.addAll(List.of("--health-cmd", "bash -c ': <> /dev/tcp/127.0.0.1/80'", "--health-interval", "1s",
+        "--health-start-period", "2m"));
     line.addAll(List.of(flags));
     line.addAll(List.of("host", "/usr/bin/python3", "-c", LineClient.SERVER));
     node(1).docker(line.toArray(String[]::new)).orFail();
@@ -67,8 +71,12 @@ class FailuresTest {
   }
 
   private boolean responds(Swarmd entry) {
+    return call(entry).succeeded();
+  }
+
+  private Output call(Swarmd entry) {
     return machines.client().run("bash", "-c", "exec 3<> /dev/tcp/" + machines.ipv4(entry.machine()) + "/" + LineClient.PORT
-        + " && echo who >&3 && read -t 10 name <&3").succeeded();
+        + " && echo who >&3 && read -t 10 name <&3");
   }
 
   private static void awaitMore(LineClient talk, String host) {
@@ -144,12 +152,15 @@ class FailuresTest {
 
     Path alerts = receiveAlerts();
     MachineSwarm.cutPower(node(3));
-    awaitDown(node(3));
-    for (int call = 0; call < 30; call++) {
-      assertThat(responds(node(1))).isTrue();
+    try {
+      awaitDown(node(3));
+      for (int call = 0; call < 30; call++) {
+        call(node(1)).orFail();
+      }
+      await("the alert").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(alerts).content().contains("Problem: node m3"));
+    } finally {
+      machines.restorePower(node(3));
     }
-    await("the alert").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(alerts).content().contains("Problem: node m3"));
-    machines.restorePower(node(3));
     machines.awaitReady();
   }
 
