@@ -99,7 +99,7 @@ public final class ChangeRecorder implements Subscription.Watcher {
         && environment.monotonicNanos() - firstChangeNanos.orElseThrow() < REPLAY_TIME.toNanos();
     for (StoredEvent event : ChangeEvents.of(change, transaction, user, noted.orElseGet(environment::now))) {
       if (transaction.version() > ledFromVersion) {
-        journal.add(event);
+        journal.add(event, loop);
       } else if (!isTimeUnknown) {
         hold(new Held(event, WireTime.instant(change.table().meta(change.object()).getUpdatedAt())));
       }

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 
 /** Writes events to the segments of their category. Used on one loop. */
@@ -32,6 +33,7 @@ public final class EventJournal {
   /** More events of one type and object in an hour are repeats, unless a user caused them. */
   private static final int MAX_PER_HOUR = 20;
   private static final int MAX_UNWRITTEN = 1000;
+  private static final int MAX_BATCH = 64;
 
   /** An older event may be missing because it has expired. Written again, it would displace a recent hour. */
   private static final Duration MAX_REPLAY_AGE = Duration.ofDays(1);
@@ -48,12 +50,19 @@ public final class EventJournal {
   }
 
   public void add(StoredEvent event) {
+    add(event, Runnable::run);
+  }
+
+  /** Events that are added before {@code writer} gets to this one share its write. */
+  void add(StoredEvent event, Executor writer) {
     Category category = categorize(event.getEvent());
     Deque<StoredEvent> queue = unwritten.computeIfAbsent(category, _ -> new ArrayDeque<>());
     if (queue.size() < MAX_UNWRITTEN) {
       queue.add(event);
     }
     if (queue.size() == 1) {
+      writer.execute(() -> write(category, queue));
+    } else if (queue.size() == MAX_BATCH) {
       write(category, queue);
     }
   }
@@ -65,10 +74,13 @@ public final class EventJournal {
   private void write(Category category, Deque<StoredEvent> queue) {
     while (!queue.isEmpty()) {
       Segment segment = segments.writable(category, WireTime.instant(queue.getFirst().getEvent().getAt()));
-      if (!segments.append(segment, EventRecord.encode(queue.getFirst()))) {
+      List<byte[]> batch = queue.stream().limit(MAX_BATCH)
+          .takeWhile(event -> Segment.hourOf(WireTime.instant(event.getEvent().getAt())) == segment.hour())
+          .map(EventRecord::encode).toList();
+      if (!segments.append(segment, batch)) {
         return;
       }
-      queue.removeFirst();
+      batch.forEach(_ -> queue.removeFirst());
     }
   }
 

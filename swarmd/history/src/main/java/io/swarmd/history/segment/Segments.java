@@ -1,6 +1,7 @@
 package io.swarmd.history.segment;
 
 import io.swarmd.loop.Environment;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -52,7 +53,14 @@ public final class Segments implements AutoCloseable {
 
   /** Returns whether the record was written. */
   public synchronized boolean append(Segment segment, byte[] record) {
-    return extend(segment, size(segment), Frames.encode(record));
+    return append(segment, List.of(record));
+  }
+
+  /** Returns whether all records were written. */
+  public synchronized boolean append(Segment segment, List<byte[]> records) {
+    ByteArrayOutputStream frames = new ByteArrayOutputStream();
+    records.forEach(record -> frames.writeBytes(Frames.encode(record)));
+    return extend(segment, size(segment), frames.toByteArray());
   }
 
   /** Returns false if the data could not be written. Ignores data for another offset than the segment's end. */

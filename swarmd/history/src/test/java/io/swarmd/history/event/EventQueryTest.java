@@ -66,6 +66,20 @@ class EventQueryTest {
   }
 
   @Test
+  void aBurstBeyondTheQueueLimitIsWrittenWholeAndByHour() {
+    List<Runnable> writes = new ArrayList<>();
+    for (int second = 0; second < 4000; second++) {
+      StoredEvent.Builder event = WEB.event(EventType.DEPLOY, Level.PROGRESS, "updated").setKey(second);
+      event.getEventBuilder().setUser("root").setAt(WireTime.timestamp(START.plusSeconds(second)));
+      journal.add(event.build(), writes::add);
+    }
+    writes.forEach(Runnable::run);
+
+    assertThat(segments.between(START, START)).flatMap(segments::records).hasSize(3600);
+    assertThat(segments.between(START.plusSeconds(3600), Instant.MAX)).flatMap(segments::records).hasSize(400);
+  }
+
+  @Test
   void teamsSeeTheirOwnAndViewersNoDetails() {
     add(0, WEB.event(EventType.DEPLOY, Level.PROGRESS, "updated").setDetail(": env KEY"));
     add(1, EventSubject.volume("shop_data").event(EventType.BACKUP, Level.OK, "saved"));
