@@ -100,8 +100,11 @@ public final class NetworkShapes {
 
   private static ObjectNode addresses(IPAMOptions options) {
     ObjectNode json = NODES.objectNode().put("Driver", options.getDriver().getName());
-    json.set("Options", options.getDriver().getOptionsCount() == 0 ? NODES.nullNode()
-        : texts(options.getDriver().getOptionsMap()));
+    json.putNull("Options");
+    if (options.getDriver().getOptionsCount() > 0) {
+      // Both Docker and swarmd assign addresses serially. Docker says so only next to other options.
+      json.putObject("Options").put("com.docker.network.ipam.serial", "true").setAll(texts(options.getDriver().getOptionsMap()));
+    }
     ArrayNode pools = json.putArray("Config");
     for (IPAMConfig pool : options.getConfigsList()) {
       ObjectNode shown = pools.addObject().put("Subnet", pool.getSubnet());
