@@ -32,6 +32,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeSpec;
+import io.swarmd.api.RemoveConfigRequest;
 import io.swarmd.api.RemoveNodeRequest;
 import io.swarmd.api.RemoveSecretRequest;
 import io.swarmd.api.RemoveServiceRequest;
@@ -568,6 +569,11 @@ class TeamCallsTest {
     assertThatThrownBy(() -> as("alice").call(stub -> stub.createConfig(config.apply("shop_c"))))
         .hasMessageContaining("team shop may not have more than 1").hasMessageContaining("quota.store");
     as("bob").call(stub -> stub.createConfig(config.apply("pay_a")));
+    String first = as("alice").call(stub -> stub.listConfigs(ListConfigsRequest.newBuilder()
+        .setFilters(ListConfigsRequest.Filters.newBuilder().addNames("shop_a")).build())).getConfigs(0).getId();
+    as("alice").call(stub -> stub.removeConfig(RemoveConfigRequest.newBuilder().setConfigId(first).build()));
+    as("alice").call(stub -> stub.createConfig(config.apply("shop_c")));
+    assertRejected("quota.store", () -> as("alice").call(stub -> stub.createConfig(config.apply("shop_d"))));
 
     IntFunction<CreateNetworkRequest> network = number -> CreateNetworkRequest.newBuilder().setSpec(NetworkSpec.newBuilder()
         .setAnnotations(Annotations.newBuilder().setName("shop_" + number))

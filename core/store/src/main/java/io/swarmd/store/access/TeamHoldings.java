@@ -3,12 +3,8 @@ package io.swarmd.store.access;
 import com.google.protobuf.Message;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Cluster;
-import io.swarmd.api.Config;
 import io.swarmd.api.IPAMConfig;
 import io.swarmd.api.Network;
-import io.swarmd.api.Secret;
-import io.swarmd.api.Service;
-import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.address.Subnet;
@@ -19,13 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Limits a team's use of manager memory and of the address pool (docs/reference/teams/quotas.md, 7.4). Pure. */
+/** Limits a team's use of manager memory and of the address pool (docs/reference/teams/quotas.md, 7.4). */
 public final class TeamHoldings {
 
   private static final long DEFAULT_BYTES = 64L << 20;
   private static final long DEFAULT_ADDRESSES = 1 << 18;
-  /** Even a small object costs memory in indexes. */
-  private static final int MIN_OBJECT_BYTES = 1024;
   private static final int DEFAULT_PREFIX = 24;
   private static final String DEFAULT_POOL = "10.0.0.0/8";
 
@@ -37,7 +31,8 @@ public final class TeamHoldings {
    * @param old an empty object if it is new
    * @param view the whole store before the write
    */
-  public static Optional<String> rejection(Policy policy, Team team, Message old, Message object, StoreView view) {
+  public static Optional<String> rejection(Policy policy, Team team, Message old, Message object, StoreView view,
+      TeamBytes sizes) {
     String start = "team " + team.getName() + " may not have more than ";
     if (object instanceof Network network && !((Network) old).hasSpec()) {
       Cluster cluster = view.all(Table.CLUSTER).stream().findFirst().orElse(Cluster.getDefaultInstance());
@@ -48,17 +43,12 @@ public final class TeamHoldings {
           + "networks, and would have " + (held + addresses(network, cluster))
           + ": remove a network, choose a smaller subnet, or have quota.addresses raised");
     }
-    long more = bytes(object) - bytes(old);
+    long more = TeamBytes.of(object) - TeamBytes.of(old);
     if (more <= 0) {
       return Optional.empty();
     }
     long limit = team.getQuota().getStoreBytes() > 0 ? team.getQuota().getStoreBytes() : DEFAULT_BYTES;
-    long held = Stream.of(
-            view.all(Table.SERVICE).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
-            view.all(Table.CONFIG).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
-            view.all(Table.SECRET).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())),
-            view.all(Table.VOLUME).stream().filter(each -> owns(policy, team, each.getSpec().getAnnotations())))
-        .flatMap(objects -> objects).mapToLong(TeamHoldings::bytes).sum();
+    long held = sizes.heldBy(team, policy, view);
     return held + more <= limit ? Optional.empty() : Optional.of(start + Amounts.bytes(limit)
         + " of services, configs and secrets, and would have " + Amounts.bytes(held + more)
         + ": remove some, or have quota.store raised");
@@ -66,17 +56,6 @@ public final class TeamHoldings {
 
   private static boolean owns(Policy policy, Team team, Annotations object) {
     return policy.ownerOf(object).filter(owner -> owner.getName().equals(team.getName())).isPresent();
-  }
-
-  private static long bytes(Message object) {
-    int size = switch (object) {
-      case Service service -> service.getSpec().getSerializedSize();
-      case Config config -> config.getSpec().getSerializedSize();
-      case Secret secret -> secret.getSpec().getSerializedSize();
-      case Volume volume -> volume.getSpec().getSerializedSize();
-      default -> 0;
-    };
-    return size == 0 ? 0 : Math.max(size, MIN_OBJECT_BYTES);
   }
 
   /** A small pool must suffice for the other teams, too. */

@@ -17,6 +17,7 @@ import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.TeamBytes;
 import io.swarmd.store.group.ManagerGroup;
 import java.time.Duration;
 import java.util.Optional;
@@ -49,6 +50,8 @@ public final class Calls {
   private final LeaderAbsence absence;
   private final Waiting waiting;
   private final StoredPolicy policy = new StoredPolicy();
+  /** Used on the store's loop. */
+  private final TeamBytes sizes = new TeamBytes();
 
   public Calls(Environment environment, Store store, ManagerGroup managers, Executor workers) {
     this.store = store;
@@ -167,12 +170,17 @@ public final class Calls {
 
   /** The rights are those of the head, so a change of the policy counts for the very next write. */
   private <R> Function<Transaction, R> checked(Function<Transaction, R> closure, Optional<User> user) {
-    return user.isEmpty() ? closure : head -> runAs(user, policy.rightsOf(user, head), head, closure);
+    return user.isEmpty() ? closure : head -> runAs(user, policy.rightsOf(user, head), head, closure, sizes);
   }
 
   /** Runs the closure so that it sees and writes only what the user may. */
   public static <R> R runAs(Optional<User> user, Rights rights, Transaction head, Function<Transaction, R> closure) {
-    return rights.admin() ? closure.apply(head) : CheckedTransaction.run(closure, head, user.orElseThrow(), rights);
+    return runAs(user, rights, head, closure, new TeamBytes());
+  }
+
+  private static <R> R runAs(Optional<User> user, Rights rights, Transaction head, Function<Transaction, R> closure,
+      TeamBytes sizes) {
+    return rights.admin() ? closure.apply(head) : CheckedTransaction.run(closure, head, user.orElseThrow(), rights, sizes);
   }
 
   private <R> CompletableFuture<R> written(Function<Transaction, R> closure) {

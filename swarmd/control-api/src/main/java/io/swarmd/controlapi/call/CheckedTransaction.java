@@ -31,6 +31,7 @@ import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredObjects;
+import io.swarmd.store.access.TeamBytes;
 import io.swarmd.store.access.TeamHoldings;
 import io.swarmd.store.access.VisibleObjects;
 import java.util.ArrayList;
@@ -56,19 +57,21 @@ final class CheckedTransaction implements Transaction {
   private final User user;
   private final Rights rights;
   private final VisibleObjects visible;
+  private final TeamBytes sizes;
   /** Ids of services. A history may be written only together with its service. */
   private final Set<String> writtenServices = new HashSet<>();
   private final Set<String> writtenHistories = new HashSet<>();
 
-  private CheckedTransaction(Transaction head, User user, Rights rights) {
+  private CheckedTransaction(Transaction head, User user, Rights rights, TeamBytes sizes) {
     this.head = head;
     this.user = user;
     this.rights = rights;
+    this.sizes = sizes;
     this.visible = new VisibleObjects(head, rights);
   }
 
-  static <R> R run(Function<Transaction, R> closure, Transaction head, User user, Rights rights) {
-    CheckedTransaction checked = new CheckedTransaction(head, user, rights);
+  static <R> R run(Function<Transaction, R> closure, Transaction head, User user, Rights rights, TeamBytes sizes) {
+    CheckedTransaction checked = new CheckedTransaction(head, user, rights, sizes);
     R result = closure.apply(checked);
     if (!checked.writtenServices.containsAll(checked.writtenHistories)) {
       throw Refusal.denied(user, "change the history of a service");
@@ -190,7 +193,7 @@ final class CheckedTransaction implements Transaction {
 
   private void checkFields(Team team, Message old, Message object) {
     Message spec = (Message) object.getField(object.getDescriptorForType().findFieldByName("spec"));
-    rejectionReason(team, spec).or(() -> TeamHoldings.rejection(rights.policy().orElseThrow(), team, old, object, head))
+    rejectionReason(team, spec).or(() -> TeamHoldings.rejection(rights.policy().orElseThrow(), team, old, object, head, sizes))
         .ifPresent(why -> {
       throw Refusal.of(Status.PERMISSION_DENIED, why);
     });

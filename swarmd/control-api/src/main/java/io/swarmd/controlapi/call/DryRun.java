@@ -6,6 +6,7 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.access.TeamBytes;
 import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.state.StateTransaction;
 import io.swarmd.store.state.StoreState;
@@ -48,7 +49,7 @@ public final class DryRun {
   /** Throws what the real call would; the copy then stays as it was. */
   public <R> R write(Function<Transaction, R> closure) {
     StateTransaction tx = new StateTransaction(state, environment.now());
-    R response = rights.admin() ? closure.apply(tx) : CheckedTransaction.run(closure, tx, user, rights);
+    R response = rights.admin() ? closure.apply(tx) : CheckedTransaction.run(closure, tx, user, rights, new TeamBytes());
     state = tx.result();
     return response;
   }
