@@ -108,7 +108,7 @@ public final class SwarmHistory implements SegmentSource, AutoCloseable {
       var _ = sources.usage().apply(ListUsageRequest.getDefaultInstance()).thenAccept(measured ->
           loop.execute(() -> currentMinute = usage.add(measured, manager.store().view(), manager.environment().now())));
     }
-    outages.check();
+    outages.checkPeriodically();
   }
 
   private void copy() {

@@ -25,6 +25,9 @@ public final class OutageRecorder {
 
   /** Longer than an election. */
   private static final Duration LEADERLESS_DELAY = Duration.ofSeconds(10);
+  /** Periodic checks take at most a twentieth of the time. */
+  private static final int MIN_PERIOD_FACTOR = 20;
+  private static final Duration MAX_PERIOD = Duration.ofSeconds(90);
 
   private final Environment environment;
   private final EventLoop loop;
@@ -39,6 +42,7 @@ public final class OutageRecorder {
   private Optional<StatusEvents> problems = Optional.empty();
   private Optional<Long> recordedLeaderlessSince = Optional.empty();
   private boolean scheduled;
+  private long nextPeriodicNanos;
 
   public OutageRecorder(ManagerContext manager, String nodeId, EventLoop loop, StatusSource statuses, EventJournal journal,
       SegmentCopier copier) {
@@ -50,6 +54,7 @@ public final class OutageRecorder {
     this.statuses = statuses;
     this.journal = journal;
     this.copier = copier;
+    this.nextPeriodicNanos = environment.monotonicNanos();
   }
 
   public void start() {
@@ -81,7 +86,16 @@ public final class OutageRecorder {
     }
   }
 
-  public void check() {
+  /** A service that changes is evaluated with all its tasks, which takes seconds if it has a million. */
+  public void checkPeriodically() {
+    long start = environment.monotonicNanos();
+    if (start - nextPeriodicNanos >= 0) {
+      check();
+      nextPeriodicNanos = start + Math.min(MIN_PERIOD_FACTOR * (environment.monotonicNanos() - start), MAX_PERIOD.toNanos());
+    }
+  }
+
+  private void check() {
     checkLeader();
     Instant now = environment.now();
     problems.ifPresent(known -> known.update(statuses.current(), store.view(), now).forEach(event -> add(event, now)));
