@@ -24,7 +24,6 @@ final class DiskWatch {
   private CompletableFuture<Void> probe = CompletableFuture.completedFuture(null);
   private long lastApplied;
   private int ticks;
-  private boolean idle;
   private volatile boolean hangs;
 
   DiskWatch(Path directory, Function<Path, CompletableFuture<Void>> prober) {
@@ -44,10 +43,8 @@ final class DiskWatch {
     }, Thread.ofPlatform().daemon().name("disk-probe")::start);
   }
 
-  /** @param elapsed ticks since the last call; more than one only while this {@link #isIdle} */
-  void tick(int elapsed, long applied, long logged) {
-    ticks += elapsed;
-    idle = probe.isDone() && applied == lastApplied && applied >= logged;
+  void tick(long applied, long logged) {
+    ticks++;
     if (!probe.isDone()) {
       if (ticks == MAX_PROBE_TICKS) {
         hangs = true;
@@ -64,11 +61,6 @@ final class DiskWatch {
       ticks = 0;
       probe = prober.apply(directory);
     }
-  }
-
-  /** Whether the last call found nothing written, and nothing waiting. */
-  boolean isIdle() {
-    return idle;
   }
 
   /** Any thread may call. */

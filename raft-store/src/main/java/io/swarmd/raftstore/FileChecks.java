@@ -57,24 +57,15 @@ final class FileChecks {
    * A leader whose disk hangs could not even record a handover, so it stops sending. For a follower, or a leader that the others
    * cannot replace, that would only turn slow writes into failed ones.
    */
-  void tick(int elapsed) {
+  void tick() {
     running.get().filter(now -> now.info().isAlive()).ifPresent(now -> {
-      disk.tick(elapsed, keeper.applied().index(), now.lastLoggedIndex());
+      disk.tick(keeper.applied().index(), now.lastLoggedIndex());
       suspended = disk.hangs() && (suspended || (now.info().isLeader() && members() > 2));
       now.outgoing().suspend(suspended);
-      ticks += elapsed;
-      if (ticks >= TICKS_PER_FILE_CHECK) {
-        ticks = 0;
+      if (++ticks % TICKS_PER_FILE_CHECK == 0) {
         checkFilesExist();
       }
     });
-  }
-
-  /** The only manager needs few checks while no entry waits for its disk. */
-  int ticksUntilDue() {
-    boolean leadsAlone = running.get().filter(now -> now.info().isAlive() && now.info().isLeaderReady()).isPresent()
-        && members() == 1;
-    return leadsAlone && disk.isIdle() ? DiskWatch.TICKS_UNTIL_PROBE : 1;
   }
 
   /** Writes to open files succeed after these are deleted, so nothing else would notice before the next election. */

@@ -112,16 +112,12 @@ public final class RaftLog implements AutoCloseable {
     return self.get();
   }
 
-  /** Ratis does not report when a follower lost its leader, so this polls. The only manager has none to lose. */
+  /** Ratis does not report when a follower lost its leader, so this polls. */
   private void lookEveryTick(EventLoop watch) {
-    int ticks = replicated.files().ticksUntilDue();
-    watch.schedule(RaftSettings.TICK.multipliedBy(ticks), () -> {
-      try {
-        replicated.files().tick(ticks);
-        look();
-      } finally {
-        lookEveryTick(watch);
-      }
+    watch.schedule(RaftSettings.TICK, () -> {
+      lookEveryTick(watch);
+      replicated.files().tick();
+      look();
     });
   }
 
@@ -209,8 +205,6 @@ public final class RaftLog implements AutoCloseable {
     private volatile List<RaftPeer> committed = List.of();
     /** The members last reported to listeners; {@link #members} may already return newer ones. Used on the watch loop. */
     private List<RaftPeer> announced = List.of();
-    /** Ratis replaces it with each change. Null during a change. */
-    private RaftConfiguration settledConfiguration;
     private volatile Optional<RaftPeerId> leader = Optional.empty();
     private volatile Optional<Long> leaderlessSince;
     private volatile Optional<Long> ledBeforeUntil = Optional.empty();
@@ -256,13 +250,9 @@ public final class RaftLog implements AutoCloseable {
         return;
       }
       RaftConfiguration configuration = running.division().getRaftConf();
-      if (configuration == settledConfiguration) {
-        return;
-      }
       List<RaftPeer> peers = List.copyOf(configuration.getAllPeers());
       boolean settled = configuration.getPreviousPeers().isEmpty()
           && configuration.getLogEntryIndex() <= running.division().getRaftLog().getLastCommittedIndex();
-      settledConfiguration = settled ? configuration : null;
       if (!settled && !committed.isEmpty() || sameMembers(peers, committed)) {
         return;
       }
@@ -272,7 +262,7 @@ public final class RaftLog implements AutoCloseable {
     }
 
     private static boolean sameMembers(List<RaftPeer> left, List<RaftPeer> right) {
-      return left == right || addresses(left).equals(addresses(right));
+      return addresses(left).equals(addresses(right));
     }
 
     private static Map<RaftPeerId, String> addresses(List<RaftPeer> peers) {

@@ -15,41 +15,27 @@ class DiskWatchTest {
 
   @Test
   void theDiskHangsUntilTheProbeReturns() {
-    IntStream.range(1, LIMIT).forEach(_ -> watch.tick(1, 0, 1));
+    IntStream.range(1, LIMIT).forEach(_ -> watch.tick(0, 1));
     assertThat(watch.hangs()).isFalse();
-    watch.tick(1, 0, 1);
+    watch.tick(0, 1);
     assertThat(watch.hangs()).isTrue();
 
     probe.complete(null);
-    watch.tick(1, 0, 1);
+    watch.tick(0, 1);
     assertThat(watch.hangs()).isFalse();
   }
 
   @Test
   void entriesThatWaitForAQuorumAreNotBlamedOnTheDisk() {
     probe.complete(null);
-    IntStream.range(0, 2 * LIMIT).forEach(_ -> watch.tick(1, 0, 1));
+    IntStream.range(0, 2 * LIMIT).forEach(_ -> watch.tick(0, 1));
     assertThat(watch.hangs()).isFalse();
   }
 
   @Test
   void anIdleOrAdvancingLogIsNotProbed() {
-    IntStream.range(0, 2 * LIMIT).forEach(_ -> watch.tick(1, 0, 0));
-    IntStream.range(0, 2 * LIMIT).forEach(index -> watch.tick(1, index, index + 1));
+    IntStream.range(0, 2 * LIMIT).forEach(_ -> watch.tick(0, 0));
+    IntStream.range(0, 2 * LIMIT).forEach(index -> watch.tick(index, index + 1));
     assertThat(watch.hangs()).isFalse();
-  }
-
-  @Test
-  void skippedTicksOfAnIdleLogDoNotDelayDetection() {
-    watch.tick(1, 0, 0);
-    assertThat(watch.isIdle()).isTrue();
-
-    watch.tick(DiskWatch.TICKS_UNTIL_PROBE, 0, 1);
-    for (int tick = DiskWatch.TICKS_UNTIL_PROBE; tick < LIMIT; tick++) {
-      assertThat(watch.isIdle()).isFalse();
-      watch.tick(1, 0, 1);
-    }
-
-    assertThat(watch.hangs()).isTrue();
   }
 }
