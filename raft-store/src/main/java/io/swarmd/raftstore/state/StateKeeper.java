@@ -4,6 +4,7 @@ import io.swarmd.raftstore.sealing.Sealer;
 import io.swarmd.store.Change;
 import io.swarmd.store.ReplicatedLog.Stored;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -303,7 +304,10 @@ public final class StateKeeper implements AutoCloseable {
   private void flushIfDue() throws IOException {
     if (nanosUntilFlush() <= 0) {
       flushAt = OptionalLong.empty();
-      database.flush();
+      // The only manager must outlive the deletion of its files: its memory is then the last copy.
+      if (Files.exists(directory)) {
+        database.flush();
+      }
     }
   }
 

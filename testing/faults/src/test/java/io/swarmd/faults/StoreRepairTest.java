@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -155,7 +156,9 @@ class StoreRepairTest {
     Files.move(victim.stateDirectory().resolve("raft"), victim.stateDirectory().resolve("gone"));
 
     assertThat(awaitStatus(victim, victim.name(), state).getReason()).contains("it was deleted");
-    assertThat(configs(victim)).containsExactly("kept");
+    // Longer than the delay after which the state is flushed.
+    Awaitility.await().during(Duration.ofSeconds(10)).atMost(Duration.ofSeconds(40))
+        .untilAsserted(() -> assertThat(configs(victim)).containsExactly("kept"));
   }
 
   @Test
