@@ -48,7 +48,7 @@ final class FileChecks {
         LogEntries.verify(current, keeper.applied().index());
       } catch (IOException damaged) {
         // The only manager rebuilds its log from its state.
-        damagedWhileRunning(damaged, members() != 2);
+        reportDeletionOr(() -> damagedWhileRunning(damaged, members() != 2));
       }
     }, Thread::startVirtualThread);
   }
@@ -63,15 +63,16 @@ final class FileChecks {
       suspended = disk.hangs() && (suspended || (now.info().isLeader() && members() > 2));
       now.outgoing().suspend(suspended);
       if (++ticks % TICKS_PER_FILE_CHECK == 0) {
-        checkFilesExist();
+        // Writes to open files succeed after these are deleted, so nothing else would notice before the next election.
+        reportDeletionOr(() -> {});
       }
     });
   }
 
-  /** Writes to open files succeed after these are deleted, so nothing else would notice before the next election. */
-  private void checkFilesExist() {
-    Stream.of(directory.memberFile(), current).filter(Files::notExists).findFirst()
-        .ifPresent(file -> damagedWhileRunning(new DamagedState(file, "it was deleted"), members() > 2));
+  /** If the files were deleted, that is the cause of any other failure, and it decides whether this manager stops. */
+  void reportDeletionOr(Runnable otherwise) {
+    Stream.of(directory.memberFile(), current).filter(_ -> running.get().isPresent()).filter(Files::notExists).findFirst()
+        .ifPresentOrElse(file -> damagedWhileRunning(new DamagedState(file, "it was deleted"), members() > 2), otherwise);
   }
 
   /** A manager that could not be repaired keeps running: its memory may hold the only copy, or the quorum needs it. */

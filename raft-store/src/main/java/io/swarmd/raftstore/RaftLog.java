@@ -94,7 +94,7 @@ public final class RaftLog implements AutoCloseable {
     Snapshots snapshots = new Snapshots(RaftNode.snapshotDirectory(directory.root(), settings.clusterId()));
     StateKeeper keeper = new StateKeeper(directory.state(), sealer, snapshots,
         new StateKeeper.SnapshotRule(settings.snapshotBytes(), settings.snapshotInterval()),
-        failure -> self.get().replicated.failed(failure));
+        failure -> self.get().replicated.stateFailed(failure));
     EventLoop watch = environment.newLoop("raft-watch");
     RaftNode node = new RaftNode(settings, directory, channels, sealer, keeper, snapshots,
         () -> watch.execute(() -> self.get().look()));

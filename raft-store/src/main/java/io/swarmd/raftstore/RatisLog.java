@@ -65,6 +65,11 @@ final class RatisLog implements ReplicatedLog {
     });
   }
 
+  /** The applied state can no longer be written. */
+  void stateFailed(Throwable cause) {
+    files().reportDeletionOr(() -> failed(cause));
+  }
+
   FileChecks files() {
     return node.files();
   }

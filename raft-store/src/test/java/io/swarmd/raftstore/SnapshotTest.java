@@ -138,6 +138,22 @@ class SnapshotTest {
     }
   }
 
+  @Test
+  void theOnlyManagerOutlivesASnapshotIntoItsDeletedDirectory() throws Exception {
+    try (TestCluster cluster = snapshotting().start(1)) {
+      TestNode node = cluster.leader();
+      cluster.put("a", "small");
+      Files.move(node.directory, root.resolve("gone"));
+
+      cluster.put("b", "x".repeat(3_000));
+
+      await().during(Duration.ofSeconds(3)).atMost(WAIT_TIMEOUT).untilAsserted(() -> {
+        assertThat(node.store.failure).isNull();
+        assertThat(node.raft.unrepairedDamage()).get().asString().contains("it was deleted");
+      });
+    }
+  }
+
   /** Leaders before 0.6 send their files unchecked. */
   @Test
   void aSnapshotThatArrivesDamagedIsRejectedAndSentAgain() throws Exception {

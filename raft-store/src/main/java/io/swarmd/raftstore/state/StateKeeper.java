@@ -4,7 +4,6 @@ import io.swarmd.raftstore.sealing.Sealer;
 import io.swarmd.store.Change;
 import io.swarmd.store.ReplicatedLog.Stored;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -304,10 +303,7 @@ public final class StateKeeper implements AutoCloseable {
   private void flushIfDue() throws IOException {
     if (nanosUntilFlush() <= 0) {
       flushAt = OptionalLong.empty();
-      // The only manager must outlive the deletion of its files: its memory is then the last copy.
-      if (Files.exists(directory)) {
-        database.flush();
-      }
+      database.flush();
     }
   }
 
