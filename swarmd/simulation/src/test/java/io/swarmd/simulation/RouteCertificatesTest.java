@@ -207,6 +207,23 @@ class RouteCertificatesTest extends RoutedCluster {
   }
 
   @Test
+  void repeatedRetriesDoNotAbandonTheOrderOfASlowCa() {
+    cluster.acme().passChallenges(false, false);
+    deploy();
+    advance(Duration.ofMinutes(3));
+    int failedOrders = cluster.acme().orders().size();
+    cluster.acme().passChallenges(true, true);
+    cluster.acme().setLatency(Duration.ofMillis(2500));
+
+    for (int second = 0; second < 30; second++) {
+      retry();
+    }
+
+    assertThat(cluster.acme().orders()).hasSize(failedOrders + 1);
+    assertThat(status().getIssuer()).endsWith("letsencrypt.org");
+  }
+
+  @Test
   void manualRetryTriesBothChallengesAndKeepsTheSchedule() {
     put(ProxySecrets.SETTINGS, DoorSettings.newBuilder().setAcmeDnsHook("https://hook.test").build());
     cluster.acme().passChallenges(false, false);

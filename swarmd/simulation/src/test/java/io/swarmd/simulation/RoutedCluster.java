@@ -166,7 +166,12 @@ class RoutedCluster {
   }
 
   void retry() {
-    put(ProxySecrets.idOf(HOST), OrderRules.retried(stored(), environment.now()));
+    HostCertificate next = OrderRules.retried(stored(), environment.now());
+    if (next.equals(stored())) {
+      advance(Duration.ofSeconds(1));
+    } else {
+      put(ProxySecrets.idOf(HOST), next);
+    }
   }
 
   ReceivedNetworks proxyNode() {

@@ -186,7 +186,9 @@ public final class OrderRules {
     }
     boolean waitsForRecord = !stored.getOrderUrl().isEmpty()
         && WireTime.instant(stored.getNextTry()).equals(WireTime.instant(stored.getOrderedAt()).plus(DNS_DELAY));
-    if (waitsForRecord || (!stored.hasNextTry() && stored.getError().isEmpty())) {
+    // A write would discard the result of the call in flight, and with it an order whose DNS record nobody removes.
+    boolean isInProgress = stored.hasNextTry() && !isWaiting(stored, now);
+    if (waitsForRecord || isInProgress || (!stored.hasNextTry() && stored.getError().isEmpty())) {
       return stored;
     }
     HostCertificate.Builder next = stored.toBuilder().setNextTry(WireTime.timestamp(now));

@@ -23,7 +23,6 @@ public final class SimulatedAcme implements HostAuthorities {
 
   private static final Duration LIFETIME = Duration.ofDays(45);
   private static final Duration LOCAL_LIFETIME = Duration.ofDays(90);
-  private static final Duration LATENCY = Duration.ofMillis(300);
 
   private final Environment environment;
   private final Map<String, Probe> names = new HashMap<>();
@@ -33,6 +32,7 @@ public final class SimulatedAcme implements HostAuthorities {
   private final Map<String, Instant> earlyWindows = new HashMap<>();
   private Optional<EventLoop> loop = Optional.empty();
   private Optional<Failure> failure = Optional.empty();
+  private Duration latency = Duration.ofMillis(300);
   private boolean passesHttp = true;
   private boolean passesDns = true;
 
@@ -43,6 +43,10 @@ public final class SimulatedAcme implements HostAuthorities {
   /** Sets the reachability of a host name. By default it leads to a proxy. */
   public void setReach(String host, Reachability reach, String... failingAddresses) {
     names.put(host, new Probe(reach, List.of(failingAddresses)));
+  }
+
+  public void setLatency(Duration ofEachCall) {
+    latency = ofEachCall;
   }
 
   /** Sets which challenges the CA can validate. */
@@ -130,7 +134,7 @@ public final class SimulatedAcme implements HostAuthorities {
   private <T> CompletableFuture<T> delayed(Supplier<T> response) {
     CompletableFuture<T> result = new CompletableFuture<>();
     loop = loop.or(() -> Optional.of(environment.newLoop("acme")));
-    loop.orElseThrow().schedule(LATENCY,
+    loop.orElseThrow().schedule(latency,
         () -> failure.ifPresentOrElse(result::completeExceptionally, () -> result.complete(response.get())));
     return result;
   }
