@@ -25,9 +25,6 @@ public final class OutageRecorder {
 
   /** Longer than an election. */
   private static final Duration LEADERLESS_DELAY = Duration.ofSeconds(10);
-  /** Periodic checks take at most a twentieth of the time. */
-  private static final int MIN_PERIOD_FACTOR = 20;
-  private static final Duration MAX_PERIOD = Duration.ofSeconds(90);
 
   private final Environment environment;
   private final EventLoop loop;
@@ -37,12 +34,12 @@ public final class OutageRecorder {
   private final EventJournal journal;
   private final SegmentCopier copier;
   private final String nodeId;
+  private final Throttle periodic;
 
   /** Present while this manager leads. */
   private Optional<StatusEvents> problems = Optional.empty();
   private Optional<Long> recordedLeaderlessSince = Optional.empty();
   private boolean scheduled;
-  private long nextPeriodicNanos;
 
   public OutageRecorder(ManagerContext manager, String nodeId, EventLoop loop, StatusSource statuses, EventJournal journal,
       SegmentCopier copier) {
@@ -54,7 +51,7 @@ public final class OutageRecorder {
     this.statuses = statuses;
     this.journal = journal;
     this.copier = copier;
-    this.nextPeriodicNanos = environment.monotonicNanos();
+    this.periodic = new Throttle(environment::monotonicNanos);
   }
 
   public void start() {
@@ -88,11 +85,7 @@ public final class OutageRecorder {
 
   /** A service that changes is evaluated with all its tasks, which takes seconds if it has a million. */
   public void checkPeriodically() {
-    long start = environment.monotonicNanos();
-    if (start - nextPeriodicNanos >= 0) {
-      check();
-      nextPeriodicNanos = start + Math.min(MIN_PERIOD_FACTOR * (environment.monotonicNanos() - start), MAX_PERIOD.toNanos());
-    }
+    periodic.runOrSkip(this::check);
   }
 
   private void check() {
