@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The size of each team's stored objects. It visits only what has changed since the last query. Not thread-safe. */
+/**
+ * The size of each team's stored objects. The first query after a garbage collection visits all objects, and the others only what
+ * has changed. Not thread-safe.
+ */
 public final class TeamBytes {
 
   private static final List<Table<?>> TABLES = List.of(Table.SERVICE, Table.CONFIG, Table.SECRET, Table.VOLUME);

@@ -174,11 +174,7 @@ public final class Calls {
   }
 
   /** Runs the closure so that it sees and writes only what the user may. */
-  public static <R> R runAs(Optional<User> user, Rights rights, Transaction head, Function<Transaction, R> closure) {
-    return runAs(user, rights, head, closure, new TeamBytes());
-  }
-
-  private static <R> R runAs(Optional<User> user, Rights rights, Transaction head, Function<Transaction, R> closure,
+  public static <R> R runAs(Optional<User> user, Rights rights, Transaction head, Function<Transaction, R> closure,
       TeamBytes sizes) {
     return rights.admin() ? closure.apply(head) : CheckedTransaction.run(closure, head, user.orElseThrow(), rights, sizes);
   }

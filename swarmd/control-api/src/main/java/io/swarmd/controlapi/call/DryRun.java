@@ -10,6 +10,7 @@ import io.swarmd.store.access.TeamBytes;
 import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.state.StateTransaction;
 import io.swarmd.store.state.StoreState;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Runs writes of a user as {@link Calls} does, but on a copy of the state that is never committed. For one thread. */
@@ -18,6 +19,7 @@ public final class DryRun {
   private final Environment environment;
   private final User user;
   private final Rights rights;
+  private final TeamBytes sizes = new TeamBytes();
   private StoreState state;
 
   /** @param snapshot the store's own view, not what a caller sees of it */
@@ -49,7 +51,7 @@ public final class DryRun {
   /** Throws what the real call would; the copy then stays as it was. */
   public <R> R write(Function<Transaction, R> closure) {
     StateTransaction tx = new StateTransaction(state, environment.now());
-    R response = rights.admin() ? closure.apply(tx) : CheckedTransaction.run(closure, tx, user, rights, new TeamBytes());
+    R response = Calls.runAs(Optional.of(user), rights, tx, closure, sizes);
     state = tx.result();
     return response;
   }

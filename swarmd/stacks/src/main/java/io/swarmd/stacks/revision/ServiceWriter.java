@@ -24,6 +24,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.TeamBytes;
 import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.route.RouteHandover;
@@ -63,6 +64,7 @@ public final class ServiceWriter {
   private final StackView stack;
   private final Optional<User> user;
   private final Rights rights;
+  private final TeamBytes sizes = new TeamBytes();
 
   public ServiceWriter(Environment environment, Transaction head, String stack, RevisionContent author) {
     this.environment = environment;
@@ -132,10 +134,10 @@ public final class ServiceWriter {
   public void remove(Service service) {
     RouteHandover.release(head, service, ServiceSpec.getDefaultInstance(), environment.now());
     Calls.runAs(user, rights, head,
-        new Services().remove(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build()));
+        new Services().remove(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build()), sizes);
   }
 
   private <R> R run(Function<StoreView, CompletableFuture<Function<Transaction, R>>> rule) {
-    return Calls.runAs(user, rights, head, rule.apply(VisibleObjects.of(head, rights)).join());
+    return Calls.runAs(user, rights, head, rule.apply(VisibleObjects.of(head, rights)).join(), sizes);
   }
 }
