@@ -59,9 +59,6 @@ class FailuresTest {
   private List<Task> startLineService(int replicas, String... flags) {
     List<String> line = new ArrayList<>(List.of("service", "create", "--detach", "--name", "talk", "--hostname",
         "{{.Task.Slot}}", "--replicas", Integer.toString(replicas), "--publish", LineClient.PORT + ":80"));
-    // Without a health check, a new task refuses connections until it listens, also one that replaces a lost task.
-    line.addAll(List.of("--health-cmd", "bash -c ': <> /dev/tcp/127.0.0.1/80'", "--health-interval", "1s",
-        "--health-start-period", "2m"));
     line.addAll(List.of(flags));
     line.addAll(List.of("host", "/usr/bin/python3", "-c", LineClient.SERVER));
     node(1).docker(line.toArray(String[]::new)).orFail();
@@ -134,7 +131,9 @@ class FailuresTest {
   @Test
   @Tag("data-plane-14")
   void deadMachineLosesOnlyItsConnectionsAndIsAvoided() throws IOException {
-    startLineService(2, "--constraint", "node.hostname==m3");
+    // Without a health check, the replacement of a lost task refuses connections until it listens.
+    startLineService(2, "--constraint", "node.hostname==m3", "--health-cmd", "bash -c ': <> /dev/tcp/127.0.0.1/80'",
+        "--health-interval", "1s", "--health-start-period", "2m");
     try (LineClient talk = new LineClient(machines.client(), machines.directory(), List.of(address(1), address(2)))) {
       awaitMore(talk, address(1));
       awaitMore(talk, address(2));
