@@ -142,6 +142,7 @@ class ProviderNetworkTest {
     engine.start();
     await().atMost(Swarm.PATIENCE).untilAsserted(() ->
         assertThat(faults()).noneMatch(fault -> fault.getCode() == NetworkFault.Code.ENGINE_RULES_MISSING));
+    await("the caller's task is replaced too").atMost(Swarm.PATIENCE).until(() -> engine.container("worker").isPresent());
     assertPortsAnswer();
   }
 
