@@ -40,7 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(1800)
 class VolumeBackupsSoakTest {
 
-  private static final Duration LONG = Duration.ofMinutes(6);
+  /** A backup fails after three attempts, and a full SeaweedFS takes up to 150 s to reject each. */
+  private static final Duration LONG = Duration.ofMinutes(9);
   private static final String BIN = "/usr/lib/postgresql/15/bin";
   /** The tasks use this machine's PostgreSQL. File owners are set only for a new database, so a restore must preserve them. */
   private static final String FILE = """
