@@ -20,8 +20,9 @@ final class AuthorityFailure extends IdentityException {
     return new AuthorityFailure(switch (status.getCode()) {
       case UNAVAILABLE -> ConnectionFailure.reason(ConnectionFailure.named("the manager at " + address, status));
       case DEADLINE_EXCEEDED -> "the manager at " + address + " did not answer in time";
-      case UNIMPLEMENTED, UNKNOWN, INTERNAL ->
-          "the server at " + address + " is not a manager of a swarm: " + ConnectionFailure.reason(status);
+      case UNIMPLEMENTED -> "the server at " + address + " is not a manager of a swarm: " + ConnectionFailure.reason(status);
+      // Other servers cause these codes, but so does a manager without a leader.
+      case UNKNOWN, INTERNAL -> "the request to " + address + " failed: " + ConnectionFailure.reason(status);
       default -> Optional.ofNullable(status.getDescription()).orElse(status.getCode() + " from " + address);
     }, status);
   }
