@@ -8,6 +8,7 @@ import io.swarmd.dockerapi.swarm.NodeLife.State;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,10 +64,29 @@ class DockerLostManagerTest {
     isAManagerWithoutALeader();
   }
 
+  private String enableAutolock() {
+    return left.output("swarm", "update", "--autolock=true").lines().map(String::strip)
+        .filter(line -> line.startsWith("SWMKEY-1-")).findFirst().orElseThrow();
+  }
+
+  @Test
+  void unlockWaitsForASlowElectionButSucceedsWithoutOne() throws IOException {
+    String key = enableAutolock();
+    loseTheOther();
+    left.stop();
+    left.start();
+    await().atMost(WAIT_TIMEOUT).until(left::state, State.LOCKED::equals);
+    long start = System.nanoTime();
+
+    left.dockerWithInput(key, "swarm", "unlock").orFail();
+
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(15));
+    assertThat(left.state()).isEqualTo(State.PENDING);
+  }
+
   @Test
   void lockedManagerForcesNewClusterAfterUnlock() throws IOException {
-    String key = left.output("swarm", "update", "--autolock=true").lines().map(String::strip)
-        .filter(line -> line.startsWith("SWMKEY-1-")).findFirst().orElseThrow();
+    String key = enableAutolock();
     loseTheOther();
     assertThat(left.docker("swarm", "init", "--force-new-cluster", "--advertise-addr", left.address(), "--listen-addr",
         left.address()).errorMessage()).contains("Please use \"docker swarm unlock\" to unlock it.");

@@ -7,6 +7,7 @@ import io.swarmd.identity.file.StoredNode;
 import io.swarmd.swarmd.flags.KnownAddress;
 import io.swarmd.swarmd.flags.ListenAddress;
 import io.swarmd.swarmd.node.Node;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,8 @@ sealed interface LocalNodeState {
   record Running(Node node, List<String> flags, CompletableFuture<Void> terminated) implements LocalNodeState {
 
     private static final int POLL_MILLIS = 50;
+    /** Long enough for the first election on a busy machine. */
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(15);
 
     @Override
     public Standing standing(String address) {
@@ -91,9 +94,10 @@ sealed interface LocalNodeState {
       return this;
     }
 
-    /** As {@link #awaitReady}, but does not wait for a leader when too few managers run: the others may be locked, too. */
+    /** As {@link #awaitReady}, but stops waiting for a leader after a timeout: the other managers may be locked, too. */
     Running awaitReadyOrLeaderless() {
-      await(() -> isReady() || !node.hasManagerContact());
+      long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
+      await(() -> isReady() || (!node.hasManagerContact() && System.nanoTime() - deadline >= 0));
       return this;
     }
 
