@@ -16,7 +16,8 @@ import java.util.Optional;
 public final class LogTail {
 
   private static final int MAX_LINES = 15;
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  /** Well above the manager's own limit for a search, so that its result also arrives on a busy machine. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private LogTail() {}
 
