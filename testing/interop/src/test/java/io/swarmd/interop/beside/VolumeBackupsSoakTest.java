@@ -40,8 +40,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(1800)
 class VolumeBackupsSoakTest {
 
+  private static final Duration LONG = Duration.ofMinutes(6);
   /** A backup fails after three attempts, and a full SeaweedFS takes up to 150 s to reject each. */
-  private static final Duration LONG = Duration.ofMinutes(9);
+  private static final Duration FULL_TARGET_TIMEOUT = Duration.ofMinutes(9);
   private static final String BIN = "/usr/lib/postgresql/15/bin";
   /** The tasks use this machine's PostgreSQL. File owners are set only for a new database, so a restore must preserve them. */
   private static final String FILE = """
@@ -362,7 +363,8 @@ class VolumeBackupsSoakTest {
 
     in("shop_db", "head -c 60M /dev/urandom > /data/noise").orFail();
     client("fallocate -l $(($(df -B1 --output=avail s3 | tail -1) - 15000000)) s3/filler").orFail();
-    assertThat(report(swarmctl("volume", "backup", "shop_db").text())).contains("the backup failed: target offsite");
+    Output backup = swarmctl(machines.running(), FULL_TARGET_TIMEOUT, "volume", "backup", "shop_db");
+    assertThat(report(backup.text())).contains("the backup failed: target offsite");
     awaitRowsAbove(0);
     weed.stop();
     client("rm s3/filler").orFail();
@@ -533,8 +535,12 @@ class VolumeBackupsSoakTest {
   }
 
   private static Output swarmctl(Swarmd manager, String... words) {
+    return swarmctl(manager, LONG, words);
+  }
+
+  private static Output swarmctl(Swarmd manager, Duration timeout, String... words) {
     return Output.of(manager.machine().command(Stream.concat(Stream.of(Checkout.file("bin/swarmctl").toString(), "--socket",
-        manager.socket().toString()), Stream.of(words)).toList()), new byte[0], LONG);
+        manager.socket().toString()), Stream.of(words)).toList()), new byte[0], timeout);
   }
 
   private Swarmd nodeOf(String service) {
