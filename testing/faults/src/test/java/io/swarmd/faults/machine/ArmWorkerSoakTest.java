@@ -86,7 +86,11 @@ class ArmWorkerSoakTest {
         tar -C /usr/bin -c busybox | docker import - localhost/busybox
         SWARMD_JAVA_OPTS=-XX:TieredStopAtLevel=1 setsid -f swarmd --join-addr %s:2377 --join-token %s > /root/log 2>&1
         """.formatted(MANAGER.address(), MANAGER.run("swarmctl cluster join-token -q worker")));
-    ARM.run("timeout 800 sh -c 'until grep -q \"node is ready\" /root/log; do sleep 5; done' || { cat /root/log; false; }");
+    ARM.run("""
+        timeout 800 sh -c 'until grep -qE "node is ready|^Error: " /root/log; do sleep 5; done' || true
+        cat /root/log
+        grep -q "node is ready" /root/log
+        """);
   }
 
   /** As {@code bin/package --jdk}, without building the jars again. */
