@@ -21,6 +21,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.label.LabelChanges;
 import io.swarmd.swarmctl.lookup.Objects;
@@ -213,13 +214,13 @@ final class ClusterUpdate {
       Deadline deadline = in.deadline(TIMEOUT.name());
       String lastLine = "";
       while (true) {
-        Cluster cluster = in.control().getCluster(
-            GetClusterRequest.newBuilder().setClusterId(clusterId).build()).getCluster();
+        Cluster cluster = LeaderChange.retry(in, () -> in.control().getCluster(
+            GetClusterRequest.newBuilder().setClusterId(clusterId).build())).getCluster();
         if (!cluster.getRootCa().hasRootRotation()) {
           printProgress(in, "root CA: " + RootRotationStatus.digest(cluster.getRootCa().getCaCert()));
           return;
         }
-        RootRotationStatus status = RootRotationStatus.of(in, cluster);
+        RootRotationStatus status = LeaderChange.retry(in, () -> RootRotationStatus.of(in, cluster));
         if (lastLine.isEmpty()) {
           printProgress(in, "desired root digest: " + status.targetDigest());
         }

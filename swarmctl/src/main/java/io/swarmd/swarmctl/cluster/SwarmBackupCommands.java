@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.cluster;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.BackupKeys;
 import io.swarmd.api.v1.BackupPlace;
@@ -18,6 +17,7 @@ import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Lookup;
@@ -25,7 +25,6 @@ import io.swarmd.swarmctl.service.LeaderRelease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** The commands for automatic swarm backups (docs/operate/recovery.md). */
 final class SwarmBackupCommands {
@@ -33,7 +32,6 @@ final class SwarmBackupCommands {
   private static final Flag NOW = Flag.toggle("--now",
       "first create a backup on every manager and in every target, and wait for it");
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-  private static final Set<Status.Code> WITHOUT_LEADER = Set.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
   private static final int MAX_POLLS_WITHOUT_LEADER = 20;
 
   private record Row(BackupPlace place, KeptBackup backup) {}
@@ -91,7 +89,7 @@ final class SwarmBackupCommands {
       try {
         state = state(in);
       } catch (StatusRuntimeException failed) {
-        if (!WITHOUT_LEADER.contains(failed.getStatus().getCode()) || ++failures > MAX_POLLS_WITHOUT_LEADER) {
+        if (!LeaderChange.mayHaveCaused(failed) || ++failures > MAX_POLLS_WITHOUT_LEADER) {
           throw failed;
         }
       }

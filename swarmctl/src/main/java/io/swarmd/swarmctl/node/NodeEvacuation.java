@@ -1,7 +1,5 @@
 package io.swarmd.swarmctl.node;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.Evacuation;
@@ -12,6 +10,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LeaderChange;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -20,8 +19,6 @@ import java.util.Set;
 public final class NodeEvacuation {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-  /** The leader changes during an evacuation. */
-  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
 
   private final Invocation in;
   private final String name;
@@ -70,17 +67,7 @@ public final class NodeEvacuation {
   }
 
   private EvacuationProgress poll() {
-    long start = in.nanos();
-    while (true) {
-      try {
-        return in.evacuations().getEvacuation(request);
-      } catch (StatusRuntimeException failed) {
-        if (failed.getStatus().getCode() != Status.Code.UNAVAILABLE || in.nanos() - start > LEADER_TIMEOUT.toNanos()) {
-          throw failed;
-        }
-        in.sleep(POLL_INTERVAL);
-      }
-    }
+    return LeaderChange.retry(in, () -> in.evacuations().getEvacuation(request));
   }
 
   /** Lets the node take tasks again, unless it is drained or paused. */

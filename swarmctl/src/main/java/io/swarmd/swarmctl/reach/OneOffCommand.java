@@ -24,6 +24,7 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.service.LeaderRelease;
@@ -118,7 +119,7 @@ public final class OneOffCommand {
         progress = in.nanos();
       } catch (StatusRuntimeException refused) {
         // The leader changes, or this manager does not have the task yet. A node starts a task once at most.
-        boolean isTransient = refused.getStatus().getCode() == Status.Code.UNAVAILABLE
+        boolean isTransient = LeaderChange.mayHaveCaused(refused)
             || (refused.getStatus().getCode() == Status.Code.NOT_FOUND && !task.getId().isEmpty());
         if (!isTransient || in.nanos() - progress > OneOff.CONNECT_TIMEOUT.toNanos()) {
           throw refused;

@@ -11,6 +11,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LeaderChange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -57,9 +58,10 @@ public final class DrainedSlots {
     if (lastPrinted.isEmpty()) {
       return;
     }
-    while (poll() && !in.on(DETACH.name())) {
+    GetNodeRequest request = GetNodeRequest.newBuilder().setNodeId(nodeId).build();
+    while (LeaderChange.retry(in, this::poll) && !in.on(DETACH.name())) {
       in.sleep(POLL_INTERVAL);
-      if (!NodeFitness.drained(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(nodeId).build()).getNode())) {
+      if (!NodeFitness.drained(LeaderChange.retry(in, () -> in.control().getNode(request)).getNode())) {
         throw new CommandException("the node is no longer drained");
       }
     }

@@ -18,6 +18,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.command.UsageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,10 +120,12 @@ public final class DrainedVolumes {
   }
 
   private void awaitMoves() {
+    GetNodeRequest request = GetNodeRequest.newBuilder().setNodeId(node.getId()).build();
     for (int stuck = 0; !lastPrinted.isEmpty();) {
       in.sleep(POLL_INTERVAL);
       List<LocalVolume> left = new ArrayList<>();
-      LocalVolumes.stored(in).stream().filter(volume -> lastPrinted.containsKey(volume.getName())).forEach(volume -> {
+      List<LocalVolume> stored = LeaderChange.retry(in, () -> LocalVolumes.stored(in));
+      stored.stream().filter(volume -> lastPrinted.containsKey(volume.getName())).forEach(volume -> {
         if (!volume.getNodeId().equals(node.getId())) {
           report(volume.getName(), volume.getNodeId().isEmpty() ? "was forgotten" : "is on " + volume.getNodeName() + " now");
           return;
@@ -135,7 +138,7 @@ public final class DrainedVolumes {
       if (left.isEmpty()) {
         return;
       }
-      if (!NodeFitness.drained(in.control().getNode(GetNodeRequest.newBuilder().setNodeId(node.getId()).build()).getNode())) {
+      if (!NodeFitness.drained(LeaderChange.retry(in, () -> in.control().getNode(request)).getNode())) {
         throw new CommandException("the node is no longer drained");
       }
       stuck = left.stream().anyMatch(LocalVolume::getMoving) ? 0 : stuck + 1;
