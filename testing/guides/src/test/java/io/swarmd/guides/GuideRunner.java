@@ -101,6 +101,9 @@ final class GuideRunner {
     for (Step step : page.steps()) {
       List<String> printed = runOrExplain(step);
       if (!OutputComparison.alike(step.shown(), printed)) {
+        if (differences.isEmpty()) {
+          System.out.println(page.name() + " differs for the first time:\n" + clusterState());
+        }
         differences.add(page.name() + ":" + (step.from() + 1) + ": " + step.command() + "\n  shown:\n"
             + String.join("\n", step.shown()) + "\n  printed:\n" + String.join("\n", printed));
       }
@@ -129,13 +132,17 @@ final class GuideRunner {
     try {
       return run(step);
     } catch (IllegalStateException endless) {
-      StringBuilder state = new StringBuilder(machines.run("m1",
-          "timeout 20 swarmctl task ls --format wide; timeout 20 swarmctl node ls"));
-      for (String name : Stream.concat(GuideMachines.MANAGERS.stream(), GuideMachines.WORKERS.stream()).toList()) {
-        state.append("\n").append(name).append(":\n").append(machines.run(name, "tail -n 15 /{run,var/log}/swarmd.log"));
-      }
-      throw new IllegalStateException(endless.getMessage() + "\n" + state, endless);
+      throw new IllegalStateException(endless.getMessage() + "\n" + clusterState(), endless);
     }
+  }
+
+  private String clusterState() throws IOException {
+    StringBuilder state = new StringBuilder(machines.run("m1",
+        "timeout 20 swarmctl task ls --format wide; timeout 20 swarmctl node ls"));
+    for (String name : Stream.concat(GuideMachines.MANAGERS.stream(), GuideMachines.WORKERS.stream()).toList()) {
+      state.append("\n").append(name).append(":\n").append(machines.run(name, "tail -n 15 /{run,var/log}/swarmd.log"));
+    }
+    return state.toString();
   }
 
   private List<String> run(Step step) throws IOException {
