@@ -59,9 +59,9 @@ final class Connection {
     return nodeId.equals(caller);
   }
 
-  /** Joins the call of the node. Returns false if the connection has ended. */
+  /** Joins the call of the node. Returns false if the connection has ended or is already joined. */
   synchronized boolean join(End<ToTask> side) {
-    if (closed) {
+    if (closed || node.isPresent()) {
       return false;
     }
     node = Optional.of(side);

@@ -135,16 +135,16 @@ final class ConnectionRequester {
     ConnectionRequest.Builder request = ConnectionRequest.newBuilder().setConnectionId(id).setTaskId(taskId).setShare(share);
     group.members().stream().filter(member -> member.raftId() == group.ownRaftId()).findFirst()
         .ifPresent((Member own) -> request.setManagerId(own.nodeId()).setManagerAddress(own.address()));
-    leader.apply(AskForConnectionRequest.newBuilder().setNodeId(nodeId).setRequest(request).build())
-        .whenComplete((_, failure) -> {
-          if (failure == null) {
-            connections.expect(id);
-          } else {
-            Status status = Status.fromThrowable(failure);
-            connections.end(id, status.getCode() == Status.Code.UNIMPLEMENTED
-                ? Status.FAILED_PRECONDITION.withDescription(EARLIER_RELEASE) : status);
-          }
-        });
+    AskForConnectionRequest ask = AskForConnectionRequest.newBuilder().setNodeId(nodeId).setRequest(request).build();
+    leader.apply(ask).whenComplete((_, failure) -> {
+      if (failure == null) {
+        connections.expect(id, () -> leader.apply(ask));
+      } else {
+        Status status = Status.fromThrowable(failure);
+        connections.end(id, status.getCode() == Status.Code.UNIMPLEMENTED
+            ? Status.FAILED_PRECONDITION.withDescription(EARLIER_RELEASE) : status);
+      }
+    });
   }
 
   /** Checks whether a task's node can open connections (docs/reference/dispatch/connections.md, 12.2). */

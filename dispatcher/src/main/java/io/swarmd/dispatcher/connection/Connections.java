@@ -7,6 +7,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.access.Share;
 import io.swarmd.model.id.ObjectId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ final class Connections {
   /** The share of calls to nodes. They have their own limit, so that they and the users cannot crowd each other out. */
   static final String NODE_CALLS = "calls to nodes";
 
+  private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(2);
   private static final Status TOO_MANY_CALLS =
       Status.RESOURCE_EXHAUSTED.withDescription("too many calls to nodes are open on this manager, try again later");
   private static final Status TOO_MANY =
@@ -83,9 +85,25 @@ final class Connections {
     remove(id).ifPresent(connection -> connection.end(why));
   }
 
-  /** Starts the timeout for the node, which has now been notified. */
-  void expect(String id) {
-    loop.schedule(limits.opening(), () -> find(id).filter(Connection::isWaiting).ifPresent(late -> end(id, NOT_OPENED)));
+  /**
+   * Starts the timeout for the node, which has now been notified.
+   *
+   * @param notify notifies it again: a request is lost if the node replaces its session, as it does for each new description
+   */
+  void expect(String id, Runnable notify) {
+    loop.schedule(limits.opening(), () -> ifWaiting(id, () -> end(id, NOT_OPENED)));
+    repeatWhileWaiting(id, notify);
+  }
+
+  private void repeatWhileWaiting(String id, Runnable notify) {
+    loop.schedule(REQUEST_INTERVAL, () -> ifWaiting(id, () -> {
+      notify.run();
+      repeatWhileWaiting(id, notify);
+    }));
+  }
+
+  private void ifWaiting(String id, Runnable action) {
+    find(id).filter(Connection::isWaiting).ifPresent(_ -> action.run());
   }
 
   private void endIfIdle(String id) {

@@ -208,6 +208,34 @@ class TaskConnectionsServiceTest {
   }
 
   @Test
+  void repeatsRequestThatWasSentToReplacedSession() {
+    listen("n1");
+    User user = new User().connect();
+    Answers<ConnectionRequest> requests = listen("n1");
+    environment.runFor(Duration.ofSeconds(2));
+    assertThat(requests.messages).hasSize(1);
+
+    openFromNode("n1", requests.messages.getFirst().getConnectionId(), new Answers<>()).onNext(output("answer"));
+    environment.runFor(LIMITS.opening());
+    assertThat(user.answers.messages).containsExactly(output("answer"));
+    assertThat(requests.messages).hasSize(1);
+  }
+
+  @Test
+  void nodeThatConnectsTwiceRunsTheCommandOnce() {
+    Answers<ConnectionRequest> requests = listen("n1");
+    User user = new User().connect();
+    String id = requests.messages.getFirst().getConnectionId();
+    StreamObserver<FromTask> first = openFromNode("n1", id, new Answers<>());
+    Answers<ToTask> second = new Answers<>();
+    openFromNode("n1", id, second).onCompleted();
+    assertThat(second.messages).isEmpty();
+
+    first.onNext(output("answer"));
+    assertThat(user.answers.messages).containsExactly(output("answer"));
+  }
+
+  @Test
   void nodeWithoutSessionTimesOut() {
     User user = new User().connect();
     environment.runFor(LIMITS.connecting());
