@@ -5,7 +5,9 @@ import io.swarmd.network.kernel.NetworkNamespace.Claim;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Claims a name in a network namespace by binding an abstract Unix socket. The kernel gives the name to one process only, and
@@ -14,6 +16,8 @@ import java.util.Optional;
 final class NamespaceClaim {
 
   private static final int AF_UNIX = 1;
+  private static final int MAX_ATTEMPTS = 100;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private NamespaceClaim() {}
 
@@ -21,7 +25,7 @@ final class NamespaceClaim {
   static Optional<Claim> claim(String name) {
     String action = "claim the name " + name;
     int socket = Errno.check(SystemCalls.rawSocket(AF_UNIX, 0), action);
-    int result = SystemCalls.bind(socket, address(name));
+    int result = bind(socket, address(name));
     if (result == 0) {
       return Optional.of(new ReferenceCount(name, () -> SystemCalls.close(socket))::close);
     }
@@ -30,6 +34,16 @@ final class NamespaceClaim {
       throw Errno.exception(action, -result, "");
     }
     return Optional.empty();
+  }
+
+  /** A child process that is starting has a copy of every socket until it executes its program, which delays a release. */
+  private static int bind(int socket, byte[] address) {
+    int result = SystemCalls.bind(socket, address);
+    for (int attempt = 1; result == -Errno.EADDRINUSE && attempt < MAX_ATTEMPTS; attempt++) {
+      LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      result = SystemCalls.bind(socket, address);
+    }
+    return result;
   }
 
   private static byte[] address(String name) {

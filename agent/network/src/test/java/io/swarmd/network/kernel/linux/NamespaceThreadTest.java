@@ -12,6 +12,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -77,6 +80,22 @@ class NamespaceThreadTest {
       here.claim("other").orElseThrow().close();
       held.close();
       here.claim("part").orElseThrow().close();
+    }
+  }
+
+  @Test
+  void releasedClaimIsAvailableWhileChildProcessesStart() throws Exception {
+    try (NetworkNamespace here = namespaces.create("here"); ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      Future<Void> starts = thread.submit(() -> {
+        for (int i = 0; i < 100; i++) {
+          new ProcessBuilder("true").start().waitFor();
+        }
+        return null;
+      });
+      while (!starts.isDone()) {
+        assertThat(here.claim("part")).hasValueSatisfying(NetworkNamespace.Claim::close);
+      }
+      starts.get();
     }
   }
 
