@@ -73,4 +73,13 @@ class NetworkAttachmentsTest {
     assertThat(failure(attach()).getDescription()).isEqualTo("this node has no session with a manager, try again");
     assertThat(dispatcher.attached).isEmpty();
   }
+
+  @Test
+  void requestMayBeRetriedIfItsSessionEnds() {
+    dispatcher.attachMood = Mood.HANGS;
+    CompletableFuture<String> answer = attach();
+    dispatcher.breakSession();
+    environment.runDue();
+    assertThat(failure(answer).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+  }
 }

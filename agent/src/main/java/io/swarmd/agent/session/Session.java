@@ -193,7 +193,15 @@ final class Session {
   /** Makes another call over this connection. A failure does not end the session; the end of the session fails the call. */
   <A> void call(BiConsumer<DispatcherClient, StreamObserver<A>> method, CompletableFuture<A> answer) {
     method.accept(client, new AnswerObserver<>(loop, answer::complete,
-        status -> answer.completeExceptionally(status.asRuntimeException())));
+        status -> answer.completeExceptionally(callFailure(status).asRuntimeException())));
+  }
+
+  /** The end of the session cancels its calls, but callers may retry them in the next one. */
+  private Status callFailure(Status status) {
+    if (ended && status.getCode() == Status.Code.CANCELLED) {
+      return Status.UNAVAILABLE.withDescription("this node's session with a manager has ended, try again");
+    }
+    return status;
   }
 
   private Timer failAfter(Duration limit, String text) {

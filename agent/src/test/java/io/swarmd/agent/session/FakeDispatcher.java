@@ -160,6 +160,7 @@ public final class FakeDispatcher implements DispatcherConnections {
   private final class Client implements DispatcherClient {
 
     private final Executor callbacks;
+    private final List<StreamObserver<?>> unanswered = new ArrayList<>();
 
     Client(Executor callbacks) {
       this.callbacks = callbacks;
@@ -229,6 +230,9 @@ public final class FakeDispatcher implements DispatcherConnections {
     @Override
     public Call attachNetwork(AttachNetworkRequest request, StreamObserver<AttachNetworkResponse> to) {
       attached.add(request);
+      if (attachMood == Mood.HANGS) {
+        unanswered.add(to);
+      }
       return answer(attachMood, AttachNetworkResponse.newBuilder().setAttachmentId("attachment-1").build(), to);
     }
 
@@ -271,6 +275,7 @@ public final class FakeDispatcher implements DispatcherConnections {
     @Override
     public void close(boolean succeeded) {
       closed.add(succeeded);
+      unanswered.forEach(call -> callbacks.execute(() -> call.onError(Status.CANCELLED.asRuntimeException())));
     }
   }
 }

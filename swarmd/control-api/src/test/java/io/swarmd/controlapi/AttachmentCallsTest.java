@@ -27,6 +27,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.store.Table;
 import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.simulated.StoreFixture;
@@ -112,6 +113,23 @@ class AttachmentCallsTest {
       assertThat(refused.getStatus().getCode()).isEqualTo(code);
       assertThat(refused.getStatus().getDescription()).isEqualTo(text);
     });
+  }
+
+  @Test
+  void retryOfSwarmdGetsTheSameAttachment() {
+    Node.Builder node = Node.newBuilder().setId("w3");
+    node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker");
+    store.commit(node.build());
+    callerId = "w3";
+    String first = attach("n1", "10.0.0.7");
+    assertThat(attach("n1", "10.0.0.7")).isEqualTo(first);
+    assertThat(attach("n1", "10.0.0.8")).isNotEqualTo(first);
+  }
+
+  @Test
+  void eachRequestOfDockerEngineGetsNewAttachment() {
+    String first = attach("n1");
+    assertThat(attach("n1")).isNotEqualTo(first);
   }
 
   @Test

@@ -41,7 +41,8 @@ public record NetworkAdmission(Agent agent, String nodeId) {
    */
   public Optional<String> admit(String network) {
     return unlessUnknown(network, () -> {
-      String id = attachWithRetry(network, "", List.of(), List.of());
+      // The managers recognize a retry by the alias.
+      String id = attachWithRetry(network, "", List.of(randomName()), List.of());
       try {
         return awaitPrepared(network, id);
       } finally {
@@ -60,7 +61,7 @@ public record NetworkAdmission(Agent agent, String nodeId) {
    * @throws Failure when a container is not allowed there, or none can be created
    */
   public boolean enter(String network, List<String> names, List<String> addresses, ObjectNode request) {
-    String container = "%012x".formatted(ThreadLocalRandom.current().nextLong(1L << CONTAINER_BITS));
+    String container = randomName();
     String hostname = request.path("Hostname").asText();
     List<String> all = Stream.concat(names.stream(), Stream.of(hostname)).filter(name -> !name.isEmpty()).distinct().toList();
     return unlessUnknown(network, () -> {
@@ -72,6 +73,10 @@ public record NetworkAdmission(Agent agent, String nodeId) {
       request.withObject("/Labels").put(PreparedAttachment.LABEL, container);
       return id;
     }).isPresent();
+  }
+
+  private static String randomName() {
+    return "%012x".formatted(ThreadLocalRandom.current().nextLong(1L << CONTAINER_BITS));
   }
 
   private static Optional<String> unlessUnknown(String network, Supplier<String> work) {

@@ -8,6 +8,7 @@ import io.swarmd.api.DetachNetworkResponse;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.NetworkAttachmentSpec;
+import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
@@ -17,7 +18,9 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
@@ -50,12 +53,27 @@ public final class NetworkAttachments {
       if (!network.getSpec().getAttachable()) {
         throw Refusal.of(Status.PERMISSION_DENIED, "network " + target + " not manually attachable");
       }
-      if (tx.get(Table.NODE, nodeId).isEmpty()) {
-        throw Refusal.notFound("node", nodeId);
+      Node node = tx.get(Table.NODE, nodeId).orElseThrow(() -> Refusal.notFound("node", nodeId));
+      Task wanted = task(taskId, nodeId, network.getId(), request);
+      Optional<Task> earlier = earlierAttempt(tx, node, wanted.getSpec());
+      if (earlier.isEmpty()) {
+        tx.create(Table.TASK, wanted);
       }
-      tx.create(Table.TASK, task(taskId, nodeId, network.getId(), request));
-      return AttachNetworkResponse.newBuilder().setAttachmentId(taskId).build();
+      return AttachNetworkResponse.newBuilder().setAttachmentId(earlier.orElse(wanted).getId()).build();
     };
+  }
+
+  /**
+   * swarmd retries a request whose response was lost, and makes each request unique by a container id or an alias. A Docker
+   * Engine sends the same request for each start of a container, and waits for a new task.
+   */
+  private static Optional<Task> earlierAttempt(StoreView view, Node node, TaskSpec spec) {
+    boolean anonymous = spec.getAttachment().getContainerId().isEmpty() && spec.getNetworks(0).getAliasesCount() == 0;
+    if (anonymous || NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE) {
+      return Optional.empty();
+    }
+    return view.find(Index.TASK_BY_NODE, node.getId()).stream()
+        .filter(task -> task.getSpec().equals(spec) && task.getStatus().getStateValue() <= TaskState.RUNNING_VALUE).findFirst();
   }
 
   /** @param nodeId the caller, who can detach only its own attachments */
