@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.cluster;
 
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.BackupKeys;
 import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.BackupTarget;
@@ -32,7 +31,6 @@ final class SwarmBackupCommands {
   private static final Flag NOW = Flag.toggle("--now",
       "first create a backup on every manager and in every target, and wait for it");
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-  private static final int MAX_POLLS_WITHOUT_LEADER = 20;
 
   private record Row(BackupPlace place, KeptBackup backup) {}
 
@@ -83,16 +81,9 @@ final class SwarmBackupCommands {
     SwarmBackupState state = LeaderRelease.call(in, Need.SWARM_BACKUPS,
         () -> in.swarmBackups().requestSwarmBackup(RequestSwarmBackupRequest.getDefaultInstance()));
     long wanted = state.getRequests();
-    int failures = 0;
     while (state.getPlacesCount() == 0 || state.getPlacesList().stream().anyMatch(place -> place.getRequests() < wanted)) {
       in.sleep(POLL_INTERVAL);
-      try {
-        state = state(in);
-      } catch (StatusRuntimeException failed) {
-        if (!LeaderChange.mayHaveCaused(failed) || ++failures > MAX_POLLS_WITHOUT_LEADER) {
-          throw failed;
-        }
-      }
+      state = LeaderChange.retry(in, () -> state(in));
     }
     return state;
   }

@@ -19,12 +19,12 @@ public final class LeaderChange {
     return code == Status.Code.UNAVAILABLE || code == Status.Code.UNKNOWN;
   }
 
-  /** Only for calls that change nothing. Throws the last failure after the timeout. */
-  public static <T> T retry(Invocation in, Supplier<T> read) {
+  /** Only for idempotent calls. Throws the last failure after the timeout. */
+  public static <T> T retry(Invocation in, Supplier<T> call) {
     long start = in.nanos();
     while (true) {
       try {
-        return read.get();
+        return call.get();
       } catch (StatusRuntimeException failure) {
         if (!mayHaveCaused(failure) || in.nanos() - start > TIMEOUT.toNanos()) {
           throw failure;

@@ -32,7 +32,7 @@ public final class NodeEvacuation {
 
   /** Like all calls here, this fails with UNIMPLEMENTED if the leader runs a release before 0.6. */
   public ChangePlan plan() {
-    return in.evacuations().planEvacuation(request);
+    return LeaderChange.retry(in, () -> in.evacuations().planEvacuation(request));
   }
 
   public static void print(Invocation in, ChangePlan plan) {
@@ -43,7 +43,8 @@ public final class NodeEvacuation {
 
   /** May be repeated. */
   public void start(Duration timeout) {
-    in.evacuations().startEvacuation(request.toBuilder().setTimeout(WireTime.span(timeout)).build());
+    EvacuationRequest timed = request.toBuilder().setTimeout(WireTime.span(timeout)).build();
+    LeaderChange.retry(in, () -> in.evacuations().startEvacuation(timed));
   }
 
   /** Returns when the node can be stopped. Fails if the evacuation times out or is cancelled. */
@@ -72,6 +73,6 @@ public final class NodeEvacuation {
 
   /** Lets the node take tasks again, unless it is drained or paused. */
   public void end() {
-    in.evacuations().endEvacuation(request);
+    LeaderChange.retry(in, () -> in.evacuations().endEvacuation(request));
   }
 }

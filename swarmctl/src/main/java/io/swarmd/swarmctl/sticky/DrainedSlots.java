@@ -1,9 +1,7 @@
 package io.swarmd.swarmctl.sticky;
 
-import io.swarmd.api.GetNodeRequest;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Service;
-import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.sticky.ShownHome;
 import io.swarmd.model.sticky.ShownHome.Use;
 import io.swarmd.model.sticky.Sticky;
@@ -12,6 +10,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.LeaderChange;
+import io.swarmd.swarmctl.volume.DrainedVolumes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -58,12 +57,9 @@ public final class DrainedSlots {
     if (lastPrinted.isEmpty()) {
       return;
     }
-    GetNodeRequest request = GetNodeRequest.newBuilder().setNodeId(nodeId).build();
-    while (LeaderChange.retry(in, this::poll) && !in.on(DETACH.name())) {
+    while (poll() && !in.on(DETACH.name())) {
       in.sleep(POLL_INTERVAL);
-      if (!NodeFitness.drained(LeaderChange.retry(in, () -> in.control().getNode(request)).getNode())) {
-        throw new CommandException("the node is no longer drained");
-      }
+      DrainedVolumes.requireDrained(in, nodeId);
     }
     if (!left.isEmpty() && !in.on(DETACH.name())) {
       throw new CommandException("the node is drained, but still has the data of " + String.join(", ", left)
@@ -75,8 +71,8 @@ public final class DrainedSlots {
   private boolean poll() {
     left.clear();
     boolean underWay = false;
-    for (Service service : services()) {
-      for (ShownHome shown : homes(service)) {
+    for (Service service : LeaderChange.retry(in, this::services)) {
+      for (ShownHome shown : LeaderChange.retry(in, () -> homes(service))) {
         String name = StickySlots.name(service, shown);
         if (lastPrinted.containsKey(name)) {
           underWay |= poll(name, shown, Sticky.of(service.getSpec()));

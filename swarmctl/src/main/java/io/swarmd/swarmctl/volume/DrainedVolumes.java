@@ -120,7 +120,6 @@ public final class DrainedVolumes {
   }
 
   private void awaitMoves() {
-    GetNodeRequest request = GetNodeRequest.newBuilder().setNodeId(node.getId()).build();
     for (int stuck = 0; !lastPrinted.isEmpty();) {
       in.sleep(POLL_INTERVAL);
       List<LocalVolume> left = new ArrayList<>();
@@ -138,15 +137,21 @@ public final class DrainedVolumes {
       if (left.isEmpty()) {
         return;
       }
-      if (!NodeFitness.drained(LeaderChange.retry(in, () -> in.control().getNode(request)).getNode())) {
-        throw new CommandException("the node is no longer drained");
-      }
+      requireDrained(in, node.getId());
       stuck = left.stream().anyMatch(LocalVolume::getMoving) ? 0 : stuck + 1;
       if (stuck >= POLLS_UNTIL_STUCK) {
         throw new CommandException("the node is drained, but still has " + left.stream().map(volume ->
             VolumeNames.describe(volume.getName()) + " (" + volume.getState() + ")").collect(Collectors.joining(", "))
             + ": keep it running so that the data can be moved later");
       }
+    }
+  }
+
+  /** Fails if the node was activated or paused while a command waits for its data to move. */
+  public static void requireDrained(Invocation in, String nodeId) {
+    GetNodeRequest request = GetNodeRequest.newBuilder().setNodeId(nodeId).build();
+    if (!NodeFitness.drained(LeaderChange.retry(in, () -> in.control().getNode(request)).getNode())) {
+      throw new CommandException("the node is no longer drained");
     }
   }
 
