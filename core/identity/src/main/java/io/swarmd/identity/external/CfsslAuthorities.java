@@ -11,7 +11,7 @@ import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.model.external.AuthorityUrl;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.SocketException;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -156,38 +156,18 @@ public final class CfsslAuthorities implements ExternalAuthorities, AutoCloseabl
   /** Checks whether a server and this node trust each other, without sending a request. */
   private record Handshake(AuthorityUrl url, SSLContext tls, Duration secondThoughts) {
 
-    private static final int TRIES = 5;
-
     static SSLParameters parameters() {
       SSLParameters parameters = new SSLParameters();
       parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
       return parameters;
     }
 
-    /**
-     * A server that does not trust this node reports that and closes the connection, maybe before this node has finished sending.
-     * Then this node only sees a broken connection, and another try may reveal the reason.
-     *
-     * @throws IOException with the reason when they do not trust each other
-     */
+    /** @throws IOException with the reason when they do not trust each other */
     void run() throws IOException {
-      for (int left = TRIES; left > 0; left--) {
-        try (SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket(url.host(), url.port())) {
-          try {
-            run(socket);
-            return;
-          } catch (IOException failure) {
-            if (left == 1 || !isBrokenLine(failure)) {
-              throw failure;
-            }
-          }
-        }
+      try (Socket plain = new HandshakeSocket(url.host(), url.port());
+          SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket(plain, url.host(), url.port(), true)) {
+        run(socket);
       }
-    }
-
-    /** Whether the other end closed the connection while this one was still sending. */
-    private static boolean isBrokenLine(Throwable failure) {
-      return failure != null && (failure instanceof SocketException || isBrokenLine(failure.getCause()));
     }
 
     private void run(SSLSocket socket) throws IOException {

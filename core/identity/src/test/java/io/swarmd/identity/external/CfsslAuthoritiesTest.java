@@ -1,11 +1,9 @@
 package io.swarmd.identity.external;
 
 import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
-import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.hamcrest.Matchers.is;
 
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
@@ -27,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,7 +196,8 @@ class CfsslAuthoritiesTest {
   }
 
   /** A rotation to this server would never end. */
-  @Test
+  /** Repeated, because the server may close the connection before or after the client's last write. */
+  @RepeatedTest(10)
   void aServerThatDoesNotBelieveThisManagerIsNotReached() {
     server.serve(List.of(CertificateAuthority.create(Instant.now()).roots()));
     try (CfsslAuthorities patient = new CfsslAuthorities(self, WAIT_TIMEOUT, WAIT_TIMEOUT)) {
@@ -210,21 +209,13 @@ class CfsslAuthoritiesTest {
   }
 
   @Test
-  void aServerThatHangsUpInTheMiddleIsCalledAgain() throws IOException, InterruptedException {
-    AtomicInteger calls = new AtomicInteger();
-    try (ServerSocket rude = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      Thread.ofVirtual().start(() -> {
-        try {
-          for (;; calls.incrementAndGet()) {
-            hangUp(rude.accept());
-          }
-        } catch (IOException closed) {
-          // The test is over.
-        }
-      });
+  void aServerThatResetsTheConnectionIsNotReached() throws IOException {
+    try (ServerSocket rude = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        CfsslAuthorities patient = new CfsslAuthorities(self, WAIT_TIMEOUT, WAIT_TIMEOUT)) {
       String url = "https://localhost:" + rude.getLocalPort() + "/sign";
-      assertThat(reason(authorities.reach(List.of(url), root.roots()))).hasMessageStartingWith(url + ": ");
-      await().untilAtomic(calls, is(5));
+      CompletableFuture<Void> reached = patient.reach(List.of(url), root.roots());
+      hangUp(rude.accept());
+      assertThat(reason(reached)).hasMessage(url + ": Connection reset");
     }
   }
 
