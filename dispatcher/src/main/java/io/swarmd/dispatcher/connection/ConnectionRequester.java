@@ -138,7 +138,10 @@ final class ConnectionRequester {
     AskForConnectionRequest ask = AskForConnectionRequest.newBuilder().setNodeId(nodeId).setRequest(request).build();
     leader.apply(ask).whenComplete((_, failure) -> {
       if (failure == null) {
-        connections.expect(id, () -> leader.apply(ask));
+        connections.expect(id, () -> {
+          // A failure is ignored, because an earlier request may have arrived.
+          var _ = leader.apply(ask);
+        });
       } else {
         Status status = Status.fromThrowable(failure);
         connections.end(id, status.getCode() == Status.Code.UNIMPLEMENTED
