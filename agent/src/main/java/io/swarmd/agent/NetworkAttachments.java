@@ -1,5 +1,6 @@
 package io.swarmd.agent;
 
+import io.grpc.Status;
 import io.swarmd.agent.network.Attachments;
 import io.swarmd.agent.session.SessionLoop;
 import io.swarmd.api.AttachNetworkRequest;
@@ -8,7 +9,9 @@ import io.swarmd.api.DetachNetworkRequest;
 import io.swarmd.api.DetachNetworkResponse;
 import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.loop.EventLoop;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,6 +19,10 @@ import java.util.concurrent.CompletableFuture;
  * request does not end the session.
  */
 public final class NetworkAttachments implements Attachments {
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final Set<Status.Code> PERMANENT_FAILURES =
+      Set.of(Status.Code.NOT_FOUND, Status.Code.PERMISSION_DENIED, Status.Code.INVALID_ARGUMENT);
 
   private final EventLoop loop;
   private final SessionLoop session;
@@ -47,5 +54,14 @@ public final class NetworkAttachments implements Attachments {
     return CompletableFuture.supplyAsync(() -> session.<DetachNetworkResponse>call(
             (managers, answer) -> managers.detachNetwork(request, answer)), loop)
         .thenCompose(asked -> asked).thenAccept(done -> {});
+  }
+
+  @Override
+  public void detachInBackground(String attachmentId) {
+    detach(attachmentId).whenComplete((_, failure) -> {
+      if (failure != null && !PERMANENT_FAILURES.contains(Status.fromThrowable(failure).getCode())) {
+        loop.schedule(RETRY_DELAY, () -> detachInBackground(attachmentId));
+      }
+    });
   }
 }

@@ -9,6 +9,7 @@ import io.swarmd.agent.session.FakeDispatcher.Mood;
 import io.swarmd.agent.worker.ScriptedExecutor;
 import io.swarmd.api.AttachNetworkRequest;
 import io.swarmd.loop.SimulatedEnvironment;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,5 +82,27 @@ class NetworkAttachmentsTest {
     dispatcher.breakSession();
     environment.runDue();
     assertThat(failure(answer).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+  }
+
+  @Test
+  void backgroundDetachWaitsForTheNextSession() {
+    dispatcher.sessionMood = Mood.FAILS;
+    dispatcher.breakSession();
+    agent.attachments().detachInBackground("attachment-1");
+    environment.runFor(Duration.ofSeconds(5));
+    assertThat(dispatcher.detached).isEmpty();
+
+    dispatcher.sessionMood = Mood.ANSWERS;
+    environment.runFor(Duration.ofMinutes(1));
+    assertThat(dispatcher.detached).containsExactly("attachment-1");
+  }
+
+  @Test
+  void backgroundDetachEndsIfTheAttachmentIsGone() {
+    dispatcher.attachMood = Mood.FAILS;
+    dispatcher.failure = Status.NOT_FOUND;
+    agent.attachments().detachInBackground("attachment-1");
+    environment.runFor(Duration.ofMinutes(1));
+    assertThat(dispatcher.detached).hasSize(1);
   }
 }

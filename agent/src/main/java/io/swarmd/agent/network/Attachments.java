@@ -17,4 +17,7 @@ public interface Attachments {
 
   /** Releases the address. */
   CompletableFuture<Void> detach(String attachmentId);
+
+  /** Like {@link #detach}, but retries while no manager is reachable. A forgotten address would block the network's removal. */
+  void detachInBackground(String attachmentId);
 }

@@ -46,7 +46,7 @@ public record NetworkAdmission(Agent agent, String nodeId) {
       try {
         return awaitPrepared(network, id);
       } finally {
-        agent.attachments().detach(id);
+        agent.attachments().detachInBackground(id);
       }
     });
   }

@@ -51,4 +51,9 @@ final class OneNodesManagers implements Attachments {
     }
     return CompletableFuture.completedFuture(null);
   }
+
+  @Override
+  public void detachInBackground(String attachmentId) {
+    var _ = detach(attachmentId);
+  }
 }

@@ -62,7 +62,7 @@ final class ManualContainers {
         AddressRequests.await(network, "its address from the managers", exhausted, () -> arrival);
       } catch (IllegalStateException late) {
         // Otherwise the request would stay with the managers, and compete with the next one for a fixed address.
-        var _ = managers.requireAttachments().detach(taskId);
+        managers.requireAttachments().detachInBackground(taskId);
         throw late;
       }
       return endpoints.create(endpointId, taskId, network.id());
