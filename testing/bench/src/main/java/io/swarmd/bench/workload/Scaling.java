@@ -19,7 +19,8 @@ public final class Scaling {
 
   private static final double NANOS_PER_SECOND = 1e9;
   private static final Duration LOOK = Duration.ofMillis(5);
-  private static final Duration LIMIT = Duration.ofSeconds(600);
+  /** Leaves time for a million tasks on a slow machine. */
+  private static final Duration LIMIT = Duration.ofMinutes(30);
 
   private final Bench bench;
   private final ClusterUnderTest cluster;
