@@ -195,8 +195,10 @@ class CfsslAuthoritiesTest {
         .hasMessageContaining("127.0.0.1");
   }
 
-  /** A rotation to this server would never end. */
-  /** Repeated, because the server may close the connection before or after the client's last write. */
+  /**
+   * A rotation to this server would never end. Repeated, because the server may close the connection before or after the client's
+   * last write.
+   */
   @RepeatedTest(10)
   void aServerThatDoesNotBelieveThisManagerIsNotReached() {
     server.serve(List.of(CertificateAuthority.create(Instant.now()).roots()));
