@@ -85,6 +85,15 @@ class NetworkAttachmentsTest {
   }
 
   @Test
+  void requestMayBeRetriedDuringAnElection() {
+    dispatcher.attachMood = Mood.FAILS;
+    dispatcher.failure = Status.UNKNOWN.withDescription("The swarm does not have a leader.");
+    Status failure = failure(attach());
+    assertThat(failure.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(failure.getDescription()).isEqualTo("The swarm does not have a leader.");
+  }
+
+  @Test
   void backgroundDetachWaitsForTheNextSession() {
     dispatcher.sessionMood = Mood.FAILS;
     dispatcher.breakSession();

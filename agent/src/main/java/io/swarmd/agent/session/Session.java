@@ -196,8 +196,14 @@ final class Session {
         status -> answer.completeExceptionally(callFailure(status).asRuntimeException())));
   }
 
-  /** The end of the session cancels its calls, but callers may retry them in the next one. */
+  /**
+   * Reports as UNAVAILABLE what callers may retry: the end of the session cancels its calls, and managers respond with UNKNOWN
+   * during an election.
+   */
   private Status callFailure(Status status) {
+    if (status.getCode() == Status.Code.UNKNOWN) {
+      return Status.UNAVAILABLE.withDescription(status.getDescription());
+    }
     if (ended && status.getCode() == Status.Code.CANCELLED) {
       return Status.UNAVAILABLE.withDescription("this node's session with a manager has ended, try again");
     }
