@@ -29,6 +29,11 @@ public interface StoreView {
   /** Objects whose id starts with this prefix. Visits matches only. */
   <T extends Message> Collection<T> byIdPrefix(Table<T> table, String prefix);
 
+  /** This view with the objects and fields that it hides from a caller. Error messages must not reveal those. */
+  default StoreView unfiltered() {
+    return this;
+  }
+
   /**
    * Reports at least the objects that were added, removed or changed between the two views, a changed one in both versions. Views
    * of one store skip the others without visiting them.

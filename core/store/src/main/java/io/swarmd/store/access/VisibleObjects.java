@@ -201,6 +201,11 @@ public final class VisibleObjects implements StoreView {
   }
 
   @Override
+  public StoreView unfiltered() {
+    return state.unfiltered();
+  }
+
+  @Override
   public long version() {
     return state.version();
   }

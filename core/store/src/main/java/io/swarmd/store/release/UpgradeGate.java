@@ -110,9 +110,11 @@ public final class UpgradeGate {
     return olderManagers(view, release).isEmpty();
   }
 
+  /** The same for all callers, although only admins see the record. */
   private static List<Node> olderManagers(StoreView view, Release needed) {
-    Release used = used(view).release();
-    return !used.isBefore(needed) ? List.of() : view.find(Index.NODE_BY_ROLE, Index.MANAGERS).stream()
+    StoreView all = view.unfiltered();
+    Release used = used(all).release();
+    return !used.isBefore(needed) ? List.of() : all.find(Index.NODE_BY_ROLE, Index.MANAGERS).stream()
         .filter(node -> needed.isUnknownTo(node.getDescription()) && !used.isUnknownTo(node.getDescription())).toList();
   }
 

@@ -17,11 +17,14 @@ import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.ScheduledRuns;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.Rights;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.release.NewField;
 import io.swarmd.model.release.Release;
 import io.swarmd.store.StoreException;
+import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.simulated.StoreFixture;
 import java.util.List;
 import java.util.Optional;
@@ -127,6 +130,17 @@ class UpgradeGateTest {
         "label swarmd.schedule of service nightly needs a newer swarmd on all managers: upgrade m2 (0.1), w2 (0.2) "
             + "first (if one no longer exists, remove it)");
     assertThat(store.view().all(Table.SERVICE)).isEmpty();
+  }
+
+  @Test
+  void rejectedManagerBlocksNoFeatureForCallersWhoCannotSeeTheRecord() {
+    store.commit(manager("m1", Release.CURRENT));
+    store.commit(service("swarmd.schedule"));
+    store.commit(manager("m2", Release.FIRST));
+    StoreView ofViewer = VisibleObjects.of(store.view(), new Rights(Optional.empty(), false, false, true, List.of()));
+
+    assertThat(ofViewer.get(Table.EXTENSION, UpgradeGate.RECORD)).isEmpty();
+    assertThat(UpgradeGate.isOpen(ofViewer, Release.THIRD)).isTrue();
   }
 
   @Test

@@ -104,7 +104,7 @@ public final class Calls {
 
   /** The transaction without the caller's limits, for rules that concern all teams. Their errors must not name what is hidden. */
   public static Transaction unfiltered(Transaction tx) {
-    return tx instanceof CheckedTransaction checked ? checked.head() : tx;
+    return tx instanceof CheckedTransaction checked ? checked.unfiltered() : tx;
   }
 
   private static <T> Function<StoreView, CompletableFuture<T>> immediate(Function<StoreView, T> rule) {

@@ -79,7 +79,8 @@ final class CheckedTransaction implements Transaction {
     return result;
   }
 
-  Transaction head() {
+  @Override
+  public Transaction unfiltered() {
     return head;
   }
 
