@@ -2,6 +2,7 @@ package io.swarmd.embed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,15 +30,20 @@ class FiguresTest {
     return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
+  /** Unlike {@link Thread#activeCount}, this includes the platform threads that virtual threads have started. */
+  private static int threadCount() {
+    return ManagementFactory.getThreadMXBean().getThreadCount();
+  }
+
   @Test
   void measuresStartupTimeAndFootprint() {
     timed("the first swarm").close();
     timed("the second swarm").close();
     long before = heapBytes();
-    int threads = Thread.activeCount();
+    int threads = threadCount();
     List<Swarm> swarms = Stream.generate(() -> Swarm.builder().workers(1).start()).limit(SWARMS).toList();
     System.out.println(SWARMS + " swarms take " + (heapBytes() - before) / 1024 + " KiB of heap and "
-        + (Thread.activeCount() - threads) + " threads");
+        + (threadCount() - threads) + " threads");
     swarms.forEach(Swarm::close);
   }
 }
