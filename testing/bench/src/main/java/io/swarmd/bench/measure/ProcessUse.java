@@ -73,7 +73,7 @@ public record ProcessUse(double cpuSeconds, long residentKib, long peakKib) {
     return ticks / TICKS_PER_SECOND;
   }
 
-  /** The CPU seconds that all processes have used since the machine started, without idle and I/O wait time. */
+  /** The CPU seconds used or stolen since the machine started, without idle and I/O wait time. */
   public static double machineCpuSeconds() {
     try {
       return machineCpuSeconds(Files.readAllLines(Path.of("/proc/stat")).getFirst());
@@ -82,11 +82,11 @@ public record ProcessUse(double cpuSeconds, long residentKib, long peakKib) {
     }
   }
 
-  /** Fields: user, nice, system, idle, iowait, irq, softirq. The rest belongs to other virtual machines. */
+  /** Fields: user, nice, system, idle, iowait, irq, softirq, steal. Other virtual machines distort a result like any program. */
   static double machineCpuSeconds(String line) {
     String[] fields = line.strip().split(" +");
     double busy = 0;
-    for (int place : new int[] {1, 2, 3, 6, 7}) {
+    for (int place : new int[] {1, 2, 3, 6, 7, 8}) {
       busy += Double.parseDouble(fields[place]);
     }
     return busy / TICKS_PER_SECOND;

@@ -23,7 +23,12 @@ class ProcessUseTest {
 
   @Test
   void theMachineLeavesOutIdleAndWaiting() {
-    assertThat(ProcessUse.machineCpuSeconds("cpu  100 200 300 99999 88888 400 500 7777 0 0")).isEqualTo(15);
+    assertThat(ProcessUse.machineCpuSeconds("cpu  100 200 300 99999 88888 400 500 0 0 0")).isEqualTo(15);
+  }
+
+  @Test
+  void stealTimeCountsAsBusy() {
+    assertThat(ProcessUse.machineCpuSeconds("cpu  100 0 0 99999 0 0 0 700 0 0")).isEqualTo(8);
   }
 
   @Test
