@@ -77,6 +77,10 @@ final class Members {
     if (urgent) {
       published.markUrgent();
     }
+    // Clients already see the task running, and in Docker its own node would list and use it by now.
+    if (before.filter(AttachedTask::serving).isEmpty()) {
+      now.filter(AttachedTask::serving).ifPresent(task -> topics.pendingChanges().urgentFor(task.nodeId()));
+    }
   }
 
   private void countServing(AttachedTask task, int more) {

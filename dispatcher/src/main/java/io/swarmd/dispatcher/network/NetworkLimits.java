@@ -6,8 +6,8 @@ import java.time.Duration;
 /**
  * Limits for network updates.
  *
- * @param pace limits the message rate to one node; urgent changes, after which nodes would send packets to tasks that have ended,
- *     do not wait
+ * @param pace limits the message rate to one node; urgent changes, such as the end of a task that it sends packets to, do not
+ *     wait
  * @param messageBytes larger updates are split into messages of about this size
  */
 public record NetworkLimits(PaceLimits pace, int messageBytes) {

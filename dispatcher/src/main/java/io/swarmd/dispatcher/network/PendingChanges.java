@@ -12,7 +12,8 @@ final class PendingChanges {
 
   /** The changed topics, and whether the change is urgent. */
   private final Map<Topic, Boolean> changed = new LinkedHashMap<>();
-  private final Set<String> topicsChanged = new LinkedHashSet<>();
+  /** The nodes with a change of their own, and whether it is urgent. */
+  private final Map<String, Boolean> nodes = new LinkedHashMap<>();
 
   /** @param urgent whether other nodes may still send packets to a task that has ended, or know no task of a service */
   void changed(Topic topic, boolean urgent) {
@@ -21,7 +22,12 @@ final class PendingChanges {
 
   /** Records that the node needs other topics than before. */
   void topicsChanged(String nodeId) {
-    topicsChanged.add(nodeId);
+    nodes.putIfAbsent(nodeId, false);
+  }
+
+  /** Records that the changes are urgent for this node, whatever they are for the others. */
+  void urgentFor(String nodeId) {
+    nodes.put(nodeId, true);
   }
 
   /** Notifies the streams that have something to send, and returns them. */
@@ -31,12 +37,12 @@ final class PendingChanges {
       stream.markBehind(urgent);
       concerned.add(stream);
     }));
-    topicsChanged.forEach(nodeId -> streamOf.apply(nodeId).ifPresent(stream -> {
-      stream.markBehind(false);
+    nodes.forEach((nodeId, urgent) -> streamOf.apply(nodeId).ifPresent(stream -> {
+      stream.markBehind(urgent);
       concerned.add(stream);
     }));
     changed.clear();
-    topicsChanged.clear();
+    nodes.clear();
     return concerned;
   }
 }

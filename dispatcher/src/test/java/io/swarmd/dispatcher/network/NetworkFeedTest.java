@@ -95,6 +95,22 @@ class NetworkFeedTest {
   }
 
   @Test
+  void sendsAStartedTaskImmediatelyOnlyToItsOwnNode() {
+    RecordingOutlet<NetworksMessage> own = quiet("a");
+    RecordingOutlet<NetworksMessage> other = quiet("b");
+    store.commit(in("a2", "a", TaskState.ASSIGNED));
+    own.take();
+    other.take();
+
+    store.commit(in("a2", "a", TaskState.RUNNING));
+    assertThat(traffic(changes(own.take()))).containsExactly("a2 serves");
+    assertThat(other.take()).isEmpty();
+    environment.runFor(Duration.ofMillis(100));
+    assertThat(traffic(changes(other.take()))).containsExactly("a2 serves");
+    assertThat(own.take()).isEmpty();
+  }
+
+  @Test
   void sendsWithdrawalsImmediately() {
     RecordingOutlet<NetworksMessage> outlet = quiet("a");
     store.commit(in("b2", "b", TaskState.RUNNING));
