@@ -85,7 +85,7 @@ final class NetworkReconciler {
   private ClusterNetworks incomplete = ClusterNetworks.NOTHING;
   /** As the managers sent it. */
   private ClusterNetworks received = ClusterNetworks.NOTHING;
-  private ClusterNetworks state = ClusterNetworks.NOTHING;
+  private volatile ClusterNetworks state = ClusterNetworks.NOTHING;
   /** The nodes that each published port avoids. */
   private Map<PortKey, Set<String>> avoidedShares = Map.of();
 
@@ -179,6 +179,11 @@ final class NetworkReconciler {
       // At once, because tasks start next.
       write();
     });
+  }
+
+  /** Includes changes that are not written yet. Thread-safe. */
+  ClusterNetworks state() {
+    return state;
   }
 
   /** Passes the state to a proxy, now and after each change. */

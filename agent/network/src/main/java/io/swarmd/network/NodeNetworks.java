@@ -267,6 +267,11 @@ public final class NodeNetworks implements TaskNetworks {
     });
   }
 
+  /** Returns the managers' last state without waiting for the kernel. Local tasks that are down do not serve in it. */
+  public ClusterNetworks state() {
+    return reconciler.state();
+  }
+
   /** Calls the listener on the network loop with the current state and after each change. The result unsubscribes. */
   public Runnable subscribe(Consumer<ClusterNetworks> proxy) {
     loop.execute(() -> reconciler.addProxy(proxy));

@@ -28,6 +28,7 @@ import io.swarmd.network.kernel.Neighbour;
 import io.swarmd.network.kernel.Vxlan;
 import io.swarmd.network.mesh.Mesh;
 import io.swarmd.network.overlay.Underlay;
+import io.swarmd.network.state.ClusterNetworks;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +102,16 @@ class NodeNetworksTest {
         .anySatisfy(text -> assertThat(text).contains("eth0", "10.0.7.5"))
         .anySatisfy(text -> assertThat(text).contains("eth1", "10.0.8.5"));
     assertThat(networks.open(task(5, Cluster.network(7), Cluster.network(8)))).isSameAs(network);
+  }
+
+  @Test
+  void reportsAnUpdateBeforeItIsWritten() {
+    CompletableFuture<ClusterNetworks> reported = new CompletableFuture<>();
+    networks.update(cluster().task(7, "web", "nodeid123", 5, true).message());
+    // The first call of a listener follows the update on the loop, ahead of the timer that writes it.
+    networks.subscribe(_ -> reported.complete(networks.state()));
+
+    assertThat(reported.join().members("net7").endpoints()).containsOnlyKeys("task5");
   }
 
   @Test

@@ -45,7 +45,6 @@ public final class Networks {
   private final KnownManagers managers;
   private final Optional<NodeIdentity> identity;
   private volatile Optional<NodeNetworks> managed = Optional.empty();
-  private volatile ClusterNetworks state = ClusterNetworks.NOTHING;
   private volatile Runnable changed = () -> { };
 
   /** @param identity for sending images directly to other nodes; without one they go through managers */
@@ -80,7 +79,6 @@ public final class Networks {
               tunnelSettings(nodeId)));
       begun.allowSenders(path.allowed());
       begun.onDescriptionChange(() -> changed.run());
-      begun.subscribe(latest -> state = latest);
       identity.ifPresent(begun::enableDirectImages);
       managed = Optional.of(begun);
       return begun;
@@ -112,7 +110,7 @@ public final class Networks {
 
   /** Returns the members of a network, as the managers last sent them. */
   public OverlayMembers members(String networkId) {
-    ClusterNetworks known = state;
+    ClusterNetworks known = managed.map(NodeNetworks::state).orElse(ClusterNetworks.NOTHING);
     NetworkMembers members = known.members(networkId);
     return new OverlayMembers(known.nodes(), members.endpoints(), members.services(),
         members.network().map(network -> network.getNetwork().getDriverState().getOptionsMap()).orElse(Map.of()));
