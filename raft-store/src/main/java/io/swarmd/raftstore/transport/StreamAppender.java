@@ -47,6 +47,8 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
   private volatile EntryStreams streams;
   /** The latest term in which the follower refused. */
   private volatile long followerTerm;
+  /** The follower's commit index when it last refused entries. It has synced its log at least so far. */
+  private volatile long commitAtRefusal = RaftLog.INVALID_LOG_INDEX;
   private int failures;
   private int readFailures;
   private int disagreements;
@@ -257,7 +259,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
       sent.ifPresent(request -> getFollower().updateLastRespondedAppendEntriesSendTime(request.at()));
       outgoing.stillLeading().onResponse(this);
     }
-    conclude(reply);
+    conclude(reply, matchIndex(sent, reply));
     getLeaderState().onAppendEntriesReply(this, reply);
     wakeUp.signal();
   }
@@ -265,6 +267,7 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
   /** The follower's log does not match, so everything in flight is void. Late replies to it find no request. */
   private void resetProgress(Window.Sent request, AppendEntriesReplyProto reply) {
     window.clear();
+    commitAtRefusal = reply.getFollowerCommit();
     getFollower().setNextIndex(getNextIndexForInconsistency(request.firstIndex(), reply.getNextIndex()));
     disagreements++;
     if (disagreements > 2) {
@@ -272,14 +275,14 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
     }
   }
 
-  private void conclude(AppendEntriesReplyProto reply) {
+  private void conclude(AppendEntriesReplyProto reply, long matchIndex) {
     switch (reply.getResult()) {
       case SUCCESS -> {
         disagreements = 0;
         getFollower().getErrorState().updateErrorCount(false);
         getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
-        if (getFollower().updateMatchIndex(matchIndex(reply))) {
-          getFollower().updateNextIndex(matchIndex(reply) + 1);
+        if (getFollower().updateMatchIndex(matchIndex)) {
+          getFollower().updateNextIndex(matchIndex + 1);
           getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
       }
@@ -288,8 +291,16 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
     }
   }
 
-  private static long matchIndex(AppendEntriesReplyProto reply) {
-    return reply.getIsHearbeat() ? RaftLog.INVALID_LOG_INDEX : reply.getMatchIndex();
+  /**
+   * How far a successful reply proves the follower's log to be equal and synced. A follower refuses entries that it has
+   * committed, so after a lost reply it never acknowledges them, and Ratis would neither add it nor transfer leadership to it
+   * until the next write. A heartbeat proves that the logs are equal, and the refusal that they are synced.
+   */
+  private long matchIndex(Optional<Window.Sent> request, AppendEntriesReplyProto reply) {
+    if (!reply.getIsHearbeat()) {
+      return reply.getMatchIndex();
+    }
+    return Math.min(commitAtRefusal, request.map(Window.Sent::previousIndex).orElse(RaftLog.INVALID_LOG_INDEX));
   }
 
   @Override
@@ -350,8 +361,8 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
     /** The most bytes of entries in flight to one follower; one more batch may exceed it. */
     static final long MAX_BYTES = 8L << 20;
 
-    /** A request in flight; the first index is {@link RaftLog#INVALID_LOG_INDEX} for a heartbeat. */
-    record Sent(long firstIndex, int bytes, Timestamp at) {
+    /** A request in flight. An index that it lacks, such as the first of a heartbeat, is {@link RaftLog#INVALID_LOG_INDEX}. */
+    record Sent(long previousIndex, long firstIndex, int bytes, Timestamp at) {
       boolean heartbeat() {
         return firstIndex == RaftLog.INVALID_LOG_INDEX;
       }
@@ -363,7 +374,8 @@ final class StreamAppender extends LogAppenderBase implements EntryStreams.Liste
 
     void sent(AppendEntriesRequestProto request) {
       boolean heartbeat = request.getEntriesCount() == 0;
-      Sent sent = new Sent(heartbeat ? RaftLog.INVALID_LOG_INDEX : request.getEntries(0).getIndex(),
+      long previousIndex = request.hasPreviousLog() ? request.getPreviousLog().getIndex() : RaftLog.INVALID_LOG_INDEX;
+      Sent sent = new Sent(previousIndex, heartbeat ? RaftLog.INVALID_LOG_INDEX : request.getEntries(0).getIndex(),
           heartbeat ? 0 : request.getSerializedSize(), Timestamp.currentTime());
       (heartbeat ? heartbeats : batches).put(request.getServerRequest().getCallId(), sent);
       bytes += sent.bytes();
