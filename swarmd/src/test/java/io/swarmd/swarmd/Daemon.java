@@ -84,6 +84,10 @@ final class Daemon implements AutoCloseable {
     return ControlGrpc.newBlockingStub(channel).withInterceptors(new CallDeadline(CALL_SECONDS));
   }
 
+  boolean hasExited() {
+    return process != null && !process.isAlive();
+  }
+
   /** Ends it like kill -9 or a power failure; {@link #awaitEnd} waits for its end. */
   void kill() {
     process.destroyForcibly();

@@ -14,6 +14,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.TerminalFailureException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +47,7 @@ class StartUpCache {
       founder.start(flags -> PROGRAM.startTrainingRun(jar, Main.class.getName(), flags), "--executor", "docker",
           "--engine-addr", engine.address(), "--listen-engine-api", "unix://" + docker.path());
       assertThat(docker.initSwarm(founder.address())).contains("200 OK");
-      await().atMost(PATIENCE).until(() -> managers(founder) == 1);
+      awaitWhileRunning(founder).until(() -> managers(founder) == 1);
       JoinTokens tokens = founder.control().listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0)
           .getRootCa().getJoinTokens();
       for (int number = 1; number <= WORKERS; number++) {
@@ -57,8 +61,7 @@ class StartUpCache {
       work.tasks(times(1000));
       work.tasks(times(1000));
       joining.start("--join-addr", founder.address(), "--join-token", tokens.getManager());
-      await().atMost(PATIENCE)
-          .untilAsserted(() -> assertThat(managers(founder)).as(Files.readString(base.resolve("m2.log"))).isEqualTo(2));
+      awaitSecondManager(founder, joining);
       work.services(times(500), 16);
       elect(founder, joining);
       assertThat(founder.end()).as("see rehearsal.log in target/start").isZero();
@@ -71,12 +74,24 @@ class StartUpCache {
   }
 
   /** Without the other manager there is no majority; once it is back, the two hold an election. */
-  private static void elect(Daemon founder, Daemon other) throws IOException, InterruptedException {
+  private void elect(Daemon founder, Daemon other) throws IOException, InterruptedException {
     other.kill();
     other.awaitEnd();
-    await().atMost(PATIENCE).until(() -> managers(founder) == 0);
+    awaitWhileRunning(founder).until(() -> managers(founder) == 0);
     other.start();
-    await().atMost(PATIENCE).until(() -> managers(founder) == 2);
+    awaitSecondManager(founder, other);
+  }
+
+  private void awaitSecondManager(Daemon founder, Daemon second) throws IOException {
+    try {
+      awaitWhileRunning(founder, second).until(() -> managers(founder) == 2);
+    } catch (ConditionTimeoutException | TerminalFailureException failure) {
+      throw new AssertionError(Files.readString(base.resolve(second.name() + ".log")), failure);
+    }
+  }
+
+  private static ConditionFactory awaitWhileRunning(Daemon... daemons) {
+    return await().atMost(PATIENCE).failFast("a manager has exited", () -> Stream.of(daemons).anyMatch(Daemon::hasExited));
   }
 
   /** The number of managers according to the leader; 0 without a leader. */
