@@ -67,3 +67,4 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/test.log
+            **/target/daemon-logs

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,6 +22,7 @@ public final class Swarmd implements AutoCloseable {
   public static final int PORT = 4242;
   /** Flags that are needed only for the first start, each with a value. */
   private static final List<String> ENTERING = List.of("--join-addr", "--join-token", "--take-over");
+  private static final Path SAVED_LOGS = Path.of("target/daemon-logs");
 
   private final Machine machine;
   private final String address;
@@ -165,5 +167,19 @@ public final class Swarmd implements AutoCloseable {
   public void close() {
     channel.shutdownNow();
     daemon.kill();
+    saveLog();
+  }
+
+  /** Tests delete the node's directory, and a failure often has its cause only in this log. */
+  private void saveLog() {
+    if (!Files.exists(log())) {
+      return;
+    }
+    try {
+      Path saved = Files.createDirectories(SAVED_LOGS.resolve(directory.getParent().getFileName()));
+      Files.copy(log(), saved.resolve(directory.getFileName() + ".log"), StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 }

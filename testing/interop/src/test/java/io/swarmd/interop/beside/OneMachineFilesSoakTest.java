@@ -100,7 +100,9 @@ class OneMachineFilesSoakTest {
 
   @AfterEach
   void stop() throws IOException {
-    machines.close();
+    if (machines != null) {
+      machines.close();
+    }
   }
 
   @Test
