@@ -65,6 +65,9 @@ public final class Swarmd implements AutoCloseable {
 
   private void launch(List<String> prefix) {
     List<String> command = new ArrayList<>(prefix);
+    // With autogroup scheduling, Linux divides CPU time among sessions, and each container's shim has its own. In the test's
+    // session, all nodes together would get one share, and lose their leader when many containers start.
+    command.add("setsid");
     command.addAll(program.command());
     command.addAll(List.of("--state-dir", state().toString(), "--listen-control-api", socket().toString(),
         "--listen-remote-api", address()));
