@@ -7,6 +7,7 @@ import io.swarmd.faults.history.Answer;
 import io.swarmd.faults.history.Copy;
 import io.swarmd.faults.history.History;
 import io.swarmd.faults.history.ObjectKind;
+import io.swarmd.faults.history.ObjectState;
 import io.swarmd.faults.history.Operation;
 import io.swarmd.faults.history.Request;
 import io.swarmd.faults.history.Selection;
@@ -107,16 +108,30 @@ public final class Workload implements AutoCloseable {
 
   /**
    * The history so far, with the managers' copies. The clients must be paused. Managers still write by themselves, so the
-   * copies are taken again until they are equal. If they stay different, the checker reports that.
+   * copies are taken again until they are equal and no watcher is ahead of them. If that never happens, the checker reports it.
    */
   public History history() {
+    AtomicReference<History> history = new AtomicReference<>();
+    Polling.within(CATCHING_UP, () -> {
+      history.set(collectHistory());
+      return !isWatcherAhead(history.get());
+    });
+    return history.get();
+  }
+
+  private static boolean isWatcherAhead(History history) {
+    long copied = history.copies().stream().mapToLong(Copy::version).min().orElse(0);
+    return history.watchings().stream().anyMatch(watching -> watching.reached() > copied);
+  }
+
+  private History collectHistory() {
     AtomicReference<List<Copy>> copies = new AtomicReference<>(List.of());
     Polling.within(CATCHING_UP, () -> areEqual() && take(copies)
         && copies.get().stream().map(Copy::mark).distinct().count() == 1);
     if (copies.get().size() < managers.size()) {
       Polling.until("an answer of every manager about its copy", () -> take(copies));
     }
-    awaitWatchers();
+    awaitWatchers(copies.get());
     return new History(List.copyOf(operations),
         watchers.stream().flatMap(watcher -> watcher.watchings().stream()).toList(), copies.get());
   }
@@ -136,10 +151,12 @@ public final class Workload implements AutoCloseable {
   }
 
   /** If some do not catch up, the checker reports that. */
-  private void awaitWatchers() {
-    long furthest = operations.stream().filter(operation -> operation.request().changesSomething())
+  private void awaitWatchers(List<Copy> copies) {
+    long acknowledged = operations.stream().filter(operation -> operation.request().changesSomething())
         .map(Operation::answer).filter(Answer.Shown.class::isInstance).map(Answer.Shown.class::cast)
         .mapToLong(shown -> shown.object().version()).max().orElse(0);
+    long copied = copies.stream().flatMap(copy -> copy.objects().stream()).mapToLong(ObjectState::version).max().orElse(0);
+    long furthest = Math.max(acknowledged, copied);
     Polling.within(CATCHING_UP, () -> {
       long reached = watchers.stream().mapToLong(Watcher::reached).max().orElse(0);
       return reached >= furthest && watchers.stream().allMatch(watcher -> watcher.reached() == reached);
