@@ -61,12 +61,17 @@ final class ImageNodes implements ClusterImages, AutoCloseable {
   /** Adds a node that continues with the tasks of a database. */
   DockerNode add(String name, Engine engine, Path files, MemoryTaskDatabase database) {
     DockerExecutor executor = DockerExecutor.open(
-        engine.address(), name + ProcessHandle.current().pid(), Optional.empty(), Optional.empty(), Optional.of(files));
+        engine.address(), nodeId(name), Optional.empty(), Optional.empty(), Optional.of(files));
     executor.setImages(this);
     executors.put(name, executor);
     DockerNode node = new DockerNode(executor, database);
     nodes.put(name, node);
     return node;
+  }
+
+  /** An executor only gets the events of containers whose task has this node id. */
+  static String nodeId(String name) {
+    return name + ProcessHandle.current().pid();
   }
 
   byte[] query(String node, ImageCall call) {

@@ -139,7 +139,7 @@ class ImagesBetweenEnginesTest {
     Task.Builder task = TestTasks.task("image" + ++tasks, container -> container.setImage(image)
         .setStopGracePeriod(com.google.protobuf.Duration.getDefaultInstance()));
     nodes.images.put(task.getId(), image);
-    nodes.nodes.get(node).assign(task);
+    nodes.nodes.get(node).assign(task.setNodeId(ImageNodes.nodeId(node)));
     return task;
   }
 
@@ -333,7 +333,7 @@ class ImagesBetweenEnginesTest {
     EngineImage.importInto(ENGINES.get("a"));
     Task.Builder task = TestTasks.task("image" + ++tasks, container -> container.setImage(EngineImage.NAME));
     task.getServiceAnnotationsBuilder().putLabels("swarmd.registry-only", "true");
-    nodes.nodes.get("b").assign(task);
+    nodes.nodes.get("b").assign(task.setNodeId(ImageNodes.nodeId("b")));
     assertThat(nodes.nodes.get("b").await(task, TaskState.REJECTED).getErr()).startsWith("No such image: " + EngineImage.NAME);
     assertThat(nodes.asked).isEmpty();
   }

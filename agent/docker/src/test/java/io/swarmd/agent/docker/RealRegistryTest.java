@@ -164,7 +164,7 @@ class RealRegistryTest {
   private Task.Builder run(String image, String login) {
     Task.Builder task = TestTasks.task("pull" + ++tasks,
         container -> container.setImage(image).addCommand("date").getPullOptionsBuilder().setRegistryAuth(login));
-    node.assign(task);
+    node.assign(task.setNodeId(ImageNodes.nodeId("node")));
     return task;
   }
 
