@@ -3,10 +3,14 @@ package io.swarmd.network;
 import io.swarmd.agent.network.ProcessNetwork;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.state.ClusterNetworks;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +38,13 @@ record OpenTask(Task task, NetworkNamespace namespace, OutsideLink outside, Opti
   private Stream<NetworkEndpoint> endpoints(ClusterNetworks state) {
     return task.getNetworksList().stream()
         .map(attachment -> state.members(attachment.getNetwork().getId()).endpoints().get(task.getId())).filter(Objects::nonNull);
+  }
+
+  /** Returns its addresses in its networks and on its outside link. */
+  Set<IpAddress> addresses() {
+    Stream<IpAddress> inNetworks = task.getNetworksList().stream().flatMap(attachment -> attachment.getAddressesList().stream())
+        .flatMap(address -> Subnet.parseAddress(address).stream());
+    return Stream.concat(inNetworks, outside.addresses().stream()).collect(Collectors.toSet());
   }
 
   /** Returns whether the managers have sent the members of all its networks. */

@@ -13,6 +13,7 @@ import io.swarmd.network.state.ClusterNetworks;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * Tasks that are about to be stopped. Managers announce to all nodes that a task takes no new connections before they tell its
- * own node to stop it. So once this node has the announcement, the other nodes need only a moment more. The task also waits for
- * requests in flight (docs/reference/routes.md, 3). Not thread-safe: runs on one loop.
+ * own node to stop it. So once this node has the announcement, most others need only a moment more. The task also waits for
+ * slower nodes and for requests in flight (docs/reference/routes.md, 3). Not thread-safe: runs on one loop.
  */
 final class Withdrawals {
 
@@ -32,6 +33,11 @@ final class Withdrawals {
   static final Duration PROPAGATION_DELAY = Duration.ofMillis(500);
   /** The limit when no manager announces anything, for example when the node itself is stopped. */
   static final Duration MAX_WAIT = Duration.ofSeconds(3);
+
+  /** With {@link #PROPAGATION_DELAY}, this makes the 2 s that Docker waits for every task. */
+  private static final Duration QUIET_PERIOD = Duration.ofMillis(1500);
+  /** Clients that have cached the task's own address never stop connecting. */
+  private static final Duration MAX_PROPAGATION_DELAY = Duration.ofSeconds(8);
 
   private static final Duration DRAIN_POLL = Duration.ofMillis(100);
   private static final Duration REQUEST_POLL = Duration.ofMillis(20);
@@ -94,12 +100,33 @@ final class Withdrawals {
         return task;
       }
       if (hasAlternative(task.task())) {
-        loop.schedule(PROPAGATION_DELAY, () -> drain(task, graceDeadline(task)));
+        long deadline = deadlineIn(MAX_PROPAGATION_DELAY);
+        loop.schedule(PROPAGATION_DELAY, () -> awaitSlowNodes(task, Set.of(), deadline));
       } else {
         loop.execute(() -> finishRequests(task, deadlineIn(PROPAGATION_DELAY)));
       }
       return new Leaving(task.task(), task.done(), true);
     });
+  }
+
+  /** A busy node can take seconds to write its rules. It sends no confirmation, but its new connections stop arriving. */
+  private void awaitSlowNodes(Leaving task, Set<Integer> knownConnections, long deadline) {
+    OpenTask open = task.task();
+    Set<Integer> connections = new HashSet<>();
+    if (!task.done().isDone() && isBefore(deadline) && canOtherNodesSwitch(open)) {
+      BestEffort.of("list the connections of task " + open.task().getId(),
+          () -> connections.addAll(open.namespace().inboundConnections(open.addresses())));
+    }
+    if (knownConnections.containsAll(connections)) {
+      drain(task, graceDeadline(task));
+    } else {
+      loop.schedule(QUIET_PERIOD, () -> awaitSlowNodes(task, connections, deadline));
+    }
+  }
+
+  /** Without a replacement, waiting would only extend the outage. The clients of a proxy choose its node themselves. */
+  private boolean canOtherNodesSwitch(OpenTask open) {
+    return state.nodes().size() > 1 && !RouteProxy.is(open.task()) && hasReplacement(open);
   }
 
   /** Whether new connections are better off once all nodes avoid the task: another task takes them, or a proxy holds them. */

@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.ClientConnection;
 import io.swarmd.network.kernel.FakeKernel;
 import io.swarmd.network.kernel.FakeNamespace;
 import io.swarmd.network.state.ClusterNetworks;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WithdrawalsTest {
 
@@ -32,14 +36,21 @@ class WithdrawalsTest {
 
   private OpenTask task() {
     Task.Builder task = Task.newBuilder().setId("task5").setServiceId("web");
-    task.addNetworksBuilder().setNetwork(Cluster.network(7));
+    task.addNetworksBuilder().setNetwork(Cluster.network(7)).addAllAddresses(Cluster.addresses(7, 5));
     task.getEndpointBuilder().addPortsBuilder().setPublishedPort(8080).setTargetPort(80);
-    return new OpenTask(task.build(), namespace, new OutsideLink("", List.of()), Optional.empty());
+    return new OpenTask(task.build(), namespace, new OutsideLink("", List.of(ip("172.18.0.5"))), Optional.empty());
+  }
+
+  private static IpAddress ip(String text) {
+    return IpAddress.parse(text).orElseThrow();
   }
 
   private void assertWaitsHalfASecond(ClusterNetworks state) {
-    CompletableFuture<Void> withdrawn = withdraw(state);
-    environment.runFor(Duration.ofMillis(490));
+    assertCompletesAfter(Duration.ofMillis(500), withdraw(state));
+  }
+
+  private void assertCompletesAfter(Duration time, CompletableFuture<Void> withdrawn) {
+    environment.runFor(time.minusMillis(10));
     assertThat(withdrawn).isNotDone();
     environment.runFor(Duration.ofMillis(20));
     assertThat(withdrawn).isDone();
@@ -84,8 +95,46 @@ class WithdrawalsTest {
     assertWaitsHalfASecond(cluster.share(8080, "other").state());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"10.0.7.5", "fd00:7::5", "172.18.0.5"})
+  void taskWithRecentClientsWaitsTwoSeconds(String ownAddress) {
+    namespace.setInboundConnections(Map.of(1, ip(ownAddress)));
+    assertCompletesAfter(Duration.ofSeconds(2), withdraw(cluster.task(7, "web", "other", 6, true).state()));
+  }
+
+  private void connectOnceASecond(int times) {
+    for (int id = 0; id < times; id++) {
+      namespace.setInboundConnections(Map.of(id, ip("10.0.7.5")));
+      environment.runFor(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void waitsWhileSlowNodeSendsNewConnections() {
+    CompletableFuture<Void> withdrawn = withdraw(cluster.task(7, "web", "other", 6, true).state());
+    connectOnceASecond(4);
+    assertCompletesAfter(Duration.ofSeconds(1), withdrawn);
+  }
+
+  @Test
+  void clientsThatKeepConnectingDelayStopByEightSeconds() {
+    CompletableFuture<Void> withdrawn = withdraw(cluster.task(7, "web", "other", 6, true).state());
+    connectOnceASecond(7);
+    assertThat(withdrawn).isNotDone();
+    connectOnceASecond(2);
+    assertThat(withdrawn).isDone();
+  }
+
+  @Test
+  void singleNodeDoesNotWaitForOthers() {
+    connectOnceASecond(1);
+    assertWaitsHalfASecond(new Cluster().node("here", "192.0.2.1", true).with(Cluster.network(7))
+        .task(7, "web", "here", 5, false).task(7, "web", "here", 6, true).state());
+  }
+
   @Test
   void waitsForProxyThatHoldsRequests() {
+    connectOnceASecond(1);
     NetworksMessage.Builder proxy = NetworksMessage.newBuilder();
     proxy.addChangesBuilder().getEndpointBuilder().setTaskId("proxy").setNetworkId("net7").setNodeId("other").setDoor(true)
         .addAllAddresses(Cluster.addresses(7, 20));

@@ -141,6 +141,12 @@ public interface NetworkNamespace extends AutoCloseable {
   Set<IpAddress> trackedDestinations();
 
   /**
+   * Returns the ids of tracked connections and UDP flows to these addresses from others. The kernel tracks a connection for up to
+   * two minutes after it is closed.
+   */
+  Set<Integer> inboundConnections(Set<IpAddress> own);
+
+  /**
    * Resets UDP flows that were translated to any of these addresses. A steady stream of datagrams would otherwise go there
    * forever.
    */

@@ -30,6 +30,7 @@ public final class FakeNamespace implements NetworkNamespace {
 
   private Path path;
   private volatile boolean activeClients;
+  private volatile Map<Integer, IpAddress> inbound = Map.of();
   private volatile List<ClientConnection> clients = List.of();
   private final Predicate<FakeNamespace> endsWhenClosed;
   private final Map<String, FakeLink> links = new HashMap<>();
@@ -262,6 +263,18 @@ public final class FakeNamespace implements NetworkNamespace {
   @Override
   public Set<IpAddress> trackedDestinations() {
     return Set.of();
+  }
+
+  @Override
+  public Set<Integer> inboundConnections(Set<IpAddress> own) {
+    Map<Integer, IpAddress> found = new HashMap<>(inbound);
+    found.values().retainAll(own);
+    return found.keySet();
+  }
+
+  /** @param destinations by connection id */
+  public void setInboundConnections(Map<Integer, IpAddress> destinations) {
+    inbound = destinations;
   }
 
   @Override

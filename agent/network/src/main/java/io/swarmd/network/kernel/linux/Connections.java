@@ -19,6 +19,7 @@ final class Connections {
   static final int TCP = 6;
   static final int UDP = 17;
   private static final int SCTP = 132;
+  private static final Set<Integer> TRANSPORTS = Set.of(TCP, UDP, SCTP);
 
   private static final int GET = 0x101;
   private static final int DELETE = 0x102;
@@ -68,6 +69,22 @@ final class Connections {
       });
     }
     return found;
+  }
+
+  /** Returns the ids of the connections to these addresses from others. Pings do not count. */
+  static Set<Integer> inbound(NetlinkSocket socket, Set<IpAddress> own) {
+    Set<Integer> ids = new HashSet<>();
+    for (int family : own.stream().map(Family::of).distinct().toList()) {
+      each(socket, family, (destination, connection) -> {
+        Attributes original = connection.nested(CTA_TUPLE_ORIG);
+        IpAddress client = original.nested(CTA_TUPLE_IP).address(source(family)).orElseThrow();
+        int protocol = original.nested(CTA_TUPLE_PROTO).integer(CTA_PROTO_NUM);
+        if (own.contains(destination) && !own.contains(client) && TRANSPORTS.contains(protocol)) {
+          ids.add(connection.integer(CTA_ID));
+        }
+      });
+    }
+    return ids;
   }
 
   /** Returns the established TCP connections of some clients. */

@@ -292,6 +292,11 @@ final class LinuxNamespace implements NetworkNamespace {
     return netfilter(Connections::trackedDestinations);
   }
 
+  @Override
+  public Set<Integer> inboundConnections(Set<IpAddress> own) {
+    return netfilter(tracking -> Connections.inbound(tracking, own));
+  }
+
   private <T> T netfilter(Function<NetlinkSocket, T> work) {
     return use(() -> work.apply(netfilter()));
   }

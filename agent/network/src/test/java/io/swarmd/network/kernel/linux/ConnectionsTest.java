@@ -103,6 +103,35 @@ class ConnectionsTest {
     });
   }
 
+  @ParameterizedTest
+  @CsvSource({"ip, 24, 10.0.1.1, 10.0.1.2, 10.0.1.9", "ip6, 64, fd00:1::1, fd00:1::2, fd00:1::9"})
+  void inboundConnectionsIncludeClosedOnesButNotLocalOnes(
+      String family, int prefixLength, String source, String address, String service) throws IOException {
+    Set<IpAddress> own = Set.of(ip(address));
+    try (NetworkNamespace client = place("client", prefixLength, source);
+        NetworkNamespace server = place("server", prefixLength, address);
+        ServerSocketChannel listening = server.listen(new InetSocketAddress(address, PORT))) {
+      // As in a task, the rule of a virtual IP enables connection tracking.
+      sendOn(server, family, service, source);
+      connectAndClose(server, address, listening);
+      assertThat(server.inboundConnections(own)).isEmpty();
+
+      connectAndClose(client, source, listening);
+      Set<Integer> first = server.inboundConnections(own);
+      assertThat(first).hasSize(1);
+
+      connectAndClose(client, source, listening);
+      assertThat(server.inboundConnections(own)).hasSize(2).containsAll(first);
+    }
+  }
+
+  private static void connectAndClose(NetworkNamespace from, String source, ServerSocketChannel listening) throws IOException {
+    try (SocketChannel stream = from.stream(new InetSocketAddress(source, 0))) {
+      stream.connect(listening.getLocalAddress());
+      listening.accept().close();
+    }
+  }
+
   @Test
   void onlyAcceptedConnectionsWithRecentDataAreActiveClients() throws IOException {
     Duration recently = Duration.ofMillis(300);
