@@ -28,7 +28,21 @@ public final class LogTail {
     request.getOptionsBuilder().setTail(-MAX_LINES - 1);
     request.getPastBuilder().addServiceNames(service).getSearchBuilder().setTaskId(taskId).setLimit(MAX_LINES);
     List<String> lines = new ArrayList<>();
-    LineFeed feed = LineFeed.open(in.logs().withDeadlineAfter(TIMEOUT), request.build());
+    Status end = read(in, request.build(), taskId, lines);
+    // A node that reconnects ends its streams, which the manager reports as UNKNOWN. A new subscription waits for the node.
+    if (lines.isEmpty() && end.getCode() == Status.Code.UNKNOWN) {
+      end = read(in, request.build(), taskId, lines);
+    }
+    if (lines.isEmpty()) {
+      return end.isOk() ? List.of() : List.of("Its log is unavailable: " + FailureReason.of(end));
+    }
+    lines.addFirst("Last log lines of " + service + ":");
+    return lines;
+  }
+
+  /** Adds the task's lines to the list, and returns the final status of the stream. */
+  private static Status read(Invocation in, SubscribeLogsRequest request, String taskId, List<String> lines) {
+    LineFeed feed = LineFeed.open(in.logs().withDeadlineAfter(TIMEOUT), request);
     Optional<Status> end = Optional.empty();
     try {
       while (end.isEmpty()) {
@@ -40,10 +54,6 @@ public final class LogTail {
     } catch (InterruptedException interrupted) {
       throw CommandException.interrupted();
     }
-    if (lines.isEmpty()) {
-      return end.get().isOk() ? List.of() : List.of("Its log is unavailable: " + FailureReason.of(end.get()));
-    }
-    lines.addFirst("Last log lines of " + service + ":");
-    return lines;
+    return end.get();
   }
 }
