@@ -5,6 +5,7 @@ import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.model.history.EventType;
+import io.swarmd.model.status.StateName;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.time.Instant;
@@ -47,8 +48,7 @@ final class StatusEvents {
         events.add(problem(status, view).setProblemSince(last == null ? now.getEpochSecond() : last.getProblemSince()));
         open.put(key, events.getLast().build());
       } else if (last != null && (status.getLevel() == Level.OK || status.getLevel() == Level.IDLE)) {
-        String text = status.getLevel() == Level.OK ? "recovered" : "is " + lowerCase(status.getState()) + "; problem ended";
-        events.add(resolved(open.remove(key), status.getLevel(), text, now));
+        events.add(resolved(open.remove(key), status.getLevel(), resolution(last, status), now));
       }
     }
     for (String key : vanished) {
@@ -59,6 +59,14 @@ final class StatusEvents {
       }
     }
     return events;
+  }
+
+  /** One restart may be the beginning of a crash loop, so it does not count as a recovery. */
+  private static String resolution(StoredEvent problem, ObjectStatus status) {
+    if (status.getLevel() != Level.OK) {
+      return "is " + lowerCase(status.getState()) + "; problem ended";
+    }
+    return problem.getState().equals(StateName.RESTARTING.toString()) ? "runs again" : "recovered";
   }
 
   /** A stack only repeats the problems of its services, and each manager records a lost quorum itself. */
