@@ -9,6 +9,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.history.segment.Fingerprint;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -38,19 +39,28 @@ final class ChangeEvents {
     Timestamp at = change instanceof Change.Deleted ? WireTime.timestamp(now)
         : change.table().meta(change.object()).getUpdatedAt();
     List<StoredEvent> events = new ArrayList<>();
-    for (StoredEvent.Builder event : describe(change, transaction.after(), !user.isEmpty())) {
-      event.getEventBuilder().setAt(at).setUser(user);
+    for (StoredEvent.Builder event : describe(change, transaction.after(), user)) {
+      event.getEventBuilder().setAt(at);
       events.add(event.setKey(Fingerprint.of(transaction.version(), change.id(), events.size())).build());
     }
     return events;
   }
 
-  private static List<StoredEvent.Builder> describe(Change<?> change, StoreView view, boolean byUser) {
+  /** Managers write all steps of a deploy with its author, including their own decisions. Those have no user. */
+  private static List<StoredEvent.Builder> describe(Change<?> change, StoreView view, String user) {
+    return switch (change) {
+      case Change.Updated<?>(var _, Service service, Service old) -> new ServiceEvents(old, service, user).updated(view);
+      case Change.Updated<?>(var _, Resource record, Resource old) when record.getKind().equals(StackRecord.KIND) ->
+          StackEvents.failures(old, record);
+      default -> describeOther(change, view, !user.isEmpty()).stream().map(event -> EventSubject.by(user, event)).toList();
+    };
+  }
+
+  private static List<StoredEvent.Builder> describeOther(Change<?> change, StoreView view, boolean byUser) {
     return switch (change) {
       case Change.Updated<?>(var _, Task task, Task old) when TaskEvents.hasEnded(old, task) ->
           List.of(TaskEvents.ended(task, view));
       case Change.Created<?>(var _, Service service) -> List.of(ServiceEvents.created(service.getSpec()));
-      case Change.Updated<?>(var _, Service service, Service old) -> new ServiceEvents(old, service).updated(view);
       case Change.Deleted<?>(var _, Service service) when !service.getPendingDelete() -> ServiceEvents.removed(service.getSpec());
       case Change.Updated<?>(var _, Node node, Node old) ->
           Stream.concat(NodeEvents.updated(old, node).stream(), ConditionEvents.updated(old, node, view)).toList();

@@ -46,6 +46,11 @@ record EventSubject(String kind, String name, String stack, String nodeId) {
         .setName(name).setStack(stack).setNodeId(nodeId).setText(line(text)));
   }
 
+  static StoredEvent.Builder by(String user, StoredEvent.Builder event) {
+    event.getEventBuilder().setUser(user);
+    return event;
+  }
+
   /** Continues a text with an error, if there is one. The output of commands is left out, as it may hold passwords. */
   static String because(String error) {
     String safe = CUT_EXEC_ERROR.matcher(VisibleFields.withoutOutput(error)).replaceFirst("cannot run its command");

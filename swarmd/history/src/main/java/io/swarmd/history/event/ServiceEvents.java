@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Describes deploys, their outcomes, and scaling. Pure. */
@@ -32,11 +33,13 @@ final class ServiceEvents {
 
   private final Service before;
   private final Service after;
+  private final String user;
   private final EventSubject subject;
 
-  ServiceEvents(Service before, Service after) {
+  ServiceEvents(Service before, Service after, String user) {
     this.before = before;
     this.after = after;
+    this.user = user;
     this.subject = EventSubject.service(after.getSpec().getAnnotations());
   }
 
@@ -53,9 +56,24 @@ final class ServiceEvents {
 
   List<StoredEvent.Builder> updated(StoreView view) {
     if (after.getPendingDelete()) {
-      return before.getPendingDelete() ? List.of() : removed(after.getSpec());
+      return before.getPendingDelete() ? List.of() : removed(after.getSpec()).stream().map(this::byUser).toList();
     }
-    return Stream.of(deploy(view).or(this::promotion), scaling(), outcome(), timeout()).flatMap(Optional::stream).toList();
+    UnaryOperator<StoredEvent.Builder> attribute = isAutomaticRollback() ? UnaryOperator.identity() : this::byUser;
+    return Stream.of(deploy(view).map(attribute).or(this::promotion), scaling().map(attribute), outcome(), timeout())
+        .flatMap(Optional::stream).toList();
+  }
+
+  private StoredEvent.Builder byUser(StoredEvent.Builder event) {
+    return EventSubject.by(user, event);
+  }
+
+  private boolean startsRollback() {
+    return after.getUpdateStatus().getState() == UpdateStatus.UpdateState.ROLLBACK_STARTED
+        && !after.getUpdateStatus().equals(before.getUpdateStatus());
+  }
+
+  private boolean isAutomaticRollback() {
+    return startsRollback() && UpdateReason.of(after.getUpdateStatus()).code() != ReasonCode.ROLLBACK_REQUESTED;
   }
 
   private Optional<StoredEvent.Builder> deploy(StoreView view) {
@@ -63,11 +81,9 @@ final class ServiceEvents {
       return Optional.empty();
     }
     List<SpecDifference> differences = differences(view);
-    if (after.getUpdateStatus().getState() == UpdateStatus.UpdateState.ROLLBACK_STARTED
-        && !after.getUpdateStatus().equals(before.getUpdateStatus())) {
-      boolean isManual = UpdateReason.of(after.getUpdateStatus()).code() == ReasonCode.ROLLBACK_REQUESTED;
-      return Optional.of(isManual ? describe(Level.PROGRESS, "rolled back", differences)
-          : describe(Level.WARNING, "rolled back after a failed update", differences));
+    if (startsRollback()) {
+      return Optional.of(isAutomaticRollback() ? describe(Level.WARNING, "rolled back after a failed update", differences)
+          : describe(Level.PROGRESS, "rolled back", differences));
     }
     if (!differences.isEmpty() || isStopped(before) != isStopped(after)) {
       return Optional.of(describe(Level.PROGRESS, verb(), differences));
@@ -141,8 +157,11 @@ final class ServiceEvents {
   }
 
   private Optional<StoredEvent.Builder> promotion() {
-    return awaitsPromotion(before) && !awaitsPromotion(after)
-        ? Optional.of(subject.event(EventType.DEPLOY, Level.PROGRESS, "promoted")) : Optional.empty();
+    if (!awaitsPromotion(before) || awaitsPromotion(after)) {
+      return Optional.empty();
+    }
+    StoredEvent.Builder promoted = subject.event(EventType.DEPLOY, Level.PROGRESS, "promoted");
+    return Optional.of(before.getRollout().getOfDeploy() ? promoted : byUser(promoted));
   }
 
   private static boolean awaitsPromotion(Service service) {

@@ -9,11 +9,17 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.CountChange;
+import io.swarmd.api.v1.StackHistory;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.reason.UpdateReason;
+import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
@@ -30,10 +36,63 @@ class ChangeEventsTest {
 
   private final StoreView view = StoreFixture.leading(new SimulatedEnvironment(1)).view();
 
-  private <T extends Message> List<String> texts(Table<T> table, T before, T after) {
+  private <T extends Message> List<StoredEvent> events(Table<T> table, T before, T after) {
     Change<T> change = new Change.Updated<>(table, after, before);
-    return ChangeEvents.of(change, new ChangeSet(1, List.of(change), view), "ann", Instant.EPOCH).stream()
-        .map(event -> event.getEvent().getText() + event.getDetail()).toList();
+    return ChangeEvents.of(change, new ChangeSet(1, List.of(change), view), "ann", Instant.EPOCH);
+  }
+
+  private <T extends Message> List<String> texts(Table<T> table, T before, T after) {
+    return events(table, before, after).stream().map(event -> event.getEvent().getText() + event.getDetail()).toList();
+  }
+
+  private <T extends Message> List<String> textsWithUsers(Table<T> table, T before, T after) {
+    return events(table, before, after).stream().map(StoredEvent::getEvent)
+        .map(event -> (event.getUser() + " " + event.getText()).strip()).toList();
+  }
+
+  private static Resource stack(StackRevision.State state) {
+    StackHistory.Builder history = StackHistory.newBuilder().setStack("shop");
+    history.addRevisionsBuilder().setNumber(2).setState(state).getFailureBuilder().setService("shop_web")
+        .setMessage("no such image");
+    return InternalResources.with(StackRecord.KIND, "id", "id", history.build(), Optional.empty());
+  }
+
+  @Test
+  void aFailedDeployHasOneEventWithoutAUser() {
+    Resource applying = stack(StackRevision.State.APPLYING);
+    Resource restoring = stack(StackRevision.State.RESTORING);
+
+    assertThat(texts(Table.RESOURCE, applying, restoring)).containsExactly("revision 2 failed: no such image");
+    assertThat(textsWithUsers(Table.RESOURCE, applying, restoring)).containsExactly("revision 2 failed");
+    assertThat(texts(Table.RESOURCE, restoring, stack(StackRevision.State.FAILED))).isEmpty();
+    assertThat(texts(Table.RESOURCE, applying, stack(StackRevision.State.SUPERSEDED))).isEmpty();
+  }
+
+  @Test
+  void onlyARequestedRollbackHasAUser() {
+    Service.Builder service = Service.newBuilder();
+    service.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("web:2");
+    Service before = service.build();
+    service.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("web:1");
+    UpdateStatus.Builder update = service.getUpdateStatusBuilder().setState(UpdateStatus.UpdateState.ROLLBACK_STARTED);
+
+    UpdateReason.failed("a failed deploy").writeTo(update, "update rolled back");
+    assertThat(textsWithUsers(Table.SERVICE, before, service.build()))
+        .containsExactly("rolled back after a failed update: image web:1");
+
+    UpdateReason.ROLLBACK_REQUESTED.writeTo(update, "manually requested rollback");
+    assertThat(textsWithUsers(Table.SERVICE, before, service.build())).containsExactly("ann rolled back: image web:1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, promoted", "false, ann promoted"})
+  void aPromotionByADeployHasNoUser(boolean ofDeploy, String expected) {
+    Service.Builder service = Service.newBuilder();
+    service.getRolloutBuilder().setOfDeploy(ofDeploy).getTrialBuilder();
+    Service before = service.build();
+    service.getRolloutBuilder().getTrialBuilder().setPromote(true);
+
+    assertThat(textsWithUsers(Table.SERVICE, before, service.build())).containsExactly(expected);
   }
 
   @ParameterizedTest
