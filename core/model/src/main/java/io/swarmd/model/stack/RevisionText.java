@@ -1,6 +1,7 @@
 package io.swarmd.model.stack;
 
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DiffStackResponse;
 import io.swarmd.api.v1.StackRevision;
@@ -29,10 +30,16 @@ public final class RevisionText {
   /** What it waits for, or why it ended as it did. */
   public static String detail(StackRevision revision) {
     if (revision.hasFailure()) {
-      return revision.getFailure().getMessage() + (revision.getRestored() ? "; restored revision " + revision.getBase() : "");
+      return revision.getFailure().getMessage() + (revision.getRestored() ? "; " + restoration(revision) : "");
     }
     return revision.getWaitMessage().isEmpty() && !revision.getWaitsFor().isEmpty() ? "waiting for " + revision.getWaitsFor()
         : revision.getWaitMessage();
+  }
+
+  /** Images are checked before any service is written. */
+  private static String restoration(StackRevision failed) {
+    boolean wroteNothing = failed.getFailure().getReason() == DeployFailure.Reason.IMAGE_MISSING;
+    return (wroteNothing ? "kept revision " : "restored revision ") + failed.getBase();
   }
 
   /** Empty unless a verified deploy cannot keep the old tasks of this service serving. */
