@@ -28,7 +28,7 @@ public final class FailureReason {
       return "the manager did not answer in time: it may be busy or without a leader, see 'health'";
     }
     if (code == Status.Code.UNAVAILABLE && startsWithAny(description, "io exception", "Network closed", "Channel shutdown")) {
-      return "the manager closed the connection: it may be stopping, see its log";
+      return "the manager closed the connection: it may be stopping, see its log; or this is not a control socket";
     }
     if (code == Status.Code.UNIMPLEMENTED && startsWithAny(description, "Method not found", "unknown service",
         "unknown method")) {
