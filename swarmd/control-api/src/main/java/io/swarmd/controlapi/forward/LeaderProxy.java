@@ -56,14 +56,20 @@ public final class LeaderProxy implements ServerInterceptor {
     if (!port.forwards(call.getMethodDescriptor().getServiceName())) {
       return next.startCall(call, headers);
     }
+    return start(call, headers, next, 0);
+  }
+
+  /** @param attempts how often this manager has tried the call itself */
+  private <Q, R> ServerCall.Listener<Q> start(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, int attempts) {
     Optional<Target> leader = search.now();
     if (leader.isPresent()) {
-      return proceed(leader.get(), call, headers, next);
+      return proceed(leader.get(), call, headers, next, attempts);
     }
     LateListener<Q> late = new LateListener<>();
     Context context = Context.current();
     search.find(searchFor(call, late::cancelled,
-        target -> context.run(() -> late.setDelegate(proceed(target, call, headers, next)))));
+        target -> context.run(() -> late.setDelegate(proceed(target, call, headers, next, attempts)))));
     return late;
   }
 
@@ -83,14 +89,22 @@ public final class LeaderProxy implements ServerInterceptor {
   }
 
   private <Q, R> ServerCall.Listener<Q> proceed(
-      Target target, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      Target target, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, int attempts) {
     return switch (target) {
+      case Target.Here _ when mayStartAgain(call, attempts) -> LocalAttempt.start(call, local -> next.startCall(local, headers),
+          () -> start(call, headers, next, attempts + 1), search);
       case Target.Here here -> next.startCall(call, headers);
       case Target.There there when asksForStatuses(call) && lacksStatuses(there.leader()) -> next.startCall(call, headers);
       case Target.There there -> OlderLeader.of(store, there.leader())
           .map(older -> older.guard(call, guarded -> forward(there.leader(), guarded, headers, next)))
           .orElseGet(() -> forward(there.leader(), call, headers, next));
     };
+  }
+
+  /** At the remote port, the callers are nodes, which retry by themselves. */
+  private boolean mayStartAgain(ServerCall<?, ?> call, int attempts) {
+    return port == Port.CONTROL_SOCKET && call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY
+        && attempts < UnaryRelay.MAX_REJECTIONS;
   }
 
   private <Q, R> ServerCall.Listener<Q> forward(

@@ -5,7 +5,7 @@ import io.swarmd.api.UpdateServiceRequest;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** When a forwarded call may be sent again (docs/reference/identity/certificates.md, 7.8). Pure. */
+/** When a call may be sent again (docs/reference/identity/certificates.md, 7.8). Pure. */
 enum Repeatability {
 
   /** A read, or a write whose repetition changes nothing. */
@@ -23,7 +23,7 @@ enum Repeatability {
   /** Audit events are among them, because a duplicate is better than a gap. */
   private static final Set<String> OTHER_IDEMPOTENT = Set.of("NodeCertificateStatus", "TestDeployment", "Heartbeat",
       "UpdateTaskStatus", "UpdateVolumeStatus", "Report", "ReportProxyChecks", "ReportEvent", "ReportOwnNodeDown",
-      "RemoveOwnNode", "Join", "Ask", "IssueUserCertificate", "StartEvacuation", "EndEvacuation");
+      "RemoveOwnNode", "Join", "Ask", "IssueUserCertificate", "StartEvacuation", "EndEvacuation", "MoveHomes");
 
   /** Networks can also be removed by name, which a later network may have. */
   private static final Pattern CONDITIONAL_WRITES = Pattern.compile("DetachNetwork"

@@ -39,7 +39,7 @@ final class UnaryRelay<Q, R> extends ServerCall.Listener<Q> {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
   /** A leader that hands over rejects writes until its successor is elected. It is asked once per tick. */
-  private static final int MAX_REJECTIONS = 50;
+  static final int MAX_REJECTIONS = 50;
 
   /** Not UNAVAILABLE, which invites clients to retry. */
   private static final Status OUTCOME_UNKNOWN = Status.UNKNOWN.withDescription(ReasonCode.OUTCOME_UNKNOWN
