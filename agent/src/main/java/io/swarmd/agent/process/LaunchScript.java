@@ -90,10 +90,13 @@ record LaunchScript(
 
   /**
    * Hides the shell's own message about a killed command from the task's output. After the command, the shell creates a file:
-   * without it, nobody could distinguish the death of the shell from a command that exited with 1.
+   * without it, nobody could distinguish the death of the shell from a command that exited with 1. A signal is lost if it arrives
+   * while the shell forks, so the child checks for a stop once it has its default handlers.
    */
   private List<String> runAndRecordEnd(TaskDirectory directory) {
-    return List.of("exec 9>&2 2>/dev/null", "running=1", words(command) + " 2>&9 9>&-", "code=$?",
+    String unlessStopped = "[ ! -e " + quoted(directory.stopping().toString()) + " ] || exit " + (SIGNALLED + stopSignal);
+    String child = "(" + unlessStopped + "; exec " + words(command) + " 2>&9 9>&-)";
+    return List.of("exec 9>&2 2>/dev/null", "running=1", child, "code=$?",
         "echo >" + quoted(directory.commandEnded().toString()), "exit $code");
   }
 

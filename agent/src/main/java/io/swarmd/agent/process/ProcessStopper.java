@@ -3,9 +3,12 @@ package io.swarmd.agent.process;
 import io.swarmd.agent.exec.Polling;
 import io.swarmd.agent.exec.TemporaryFailure;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Stops the process of a task or waits for its end. Methods block. */
 final class ProcessStopper {
@@ -13,6 +16,7 @@ final class ProcessStopper {
   /** How long a started process may take to record its pid, and its shell to record the exit code. */
   static final Duration RECORD_TIMEOUT = Duration.ofSeconds(3);
 
+  private static final Logger log = LoggerFactory.getLogger(ProcessStopper.class);
   private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 20;
   /** Short, because a process starts within some milliseconds and its task is reported only after that. */
@@ -76,6 +80,7 @@ final class ProcessStopper {
     if (!waitUntil(() -> task.process().isPresent() || isFinished(), RECORD_TIMEOUT)) {
       throw new TemporaryFailure("the process has started and has not recorded its pid yet");
     }
+    markStopping();
     Optional<ProcessTable.Identity> process = task.process().filter(ProcessTable.Identity::isAlive);
     if (process.isPresent() && !exitsAfter(process.get(), stopSignal, grace) && !kill(process.get())) {
       throw new TemporaryFailure("process " + process.get().pid() + " does not exit");
@@ -84,6 +89,15 @@ final class ProcessStopper {
     if (process.isPresent() && task.exitCode().isEmpty()) {
       // The shell that should have killed the rest of the group is gone as well.
       Signals.sendToGroup(process.get().pid(), Signals.KILL);
+    }
+  }
+
+  /** A full disk must not prevent the stop. */
+  private void markStopping() {
+    try {
+      Files.write(task.stopping(), new byte[0]);
+    } catch (IOException failure) {
+      log.debug("cannot create {}", task.stopping(), failure);
     }
   }
 

@@ -49,6 +49,11 @@ record TaskDirectory(Path path) {
     return path.resolve("outlived");
   }
 
+  /** Exists from just before the stop signal. */
+  Path stopping() {
+    return path.resolve("stopping");
+  }
+
   /** Exists once a one-off task has its mounts. */
   Path settled() {
     return path.resolve("settled");
@@ -127,7 +132,7 @@ record TaskDirectory(Path path) {
 
   /** Lets a task that has exited start again. Until the last two files are deleted, it still counts as exited. */
   void forgetRun() throws IOException {
-    for (Path file : List.of(commandEnded(), claim(), path.resolve("exit"), pid(), started())) {
+    for (Path file : List.of(stopping(), commandEnded(), claim(), path.resolve("exit"), pid(), started())) {
       Files.deleteIfExists(file);
     }
   }

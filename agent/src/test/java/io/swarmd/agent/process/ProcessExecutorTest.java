@@ -225,6 +225,31 @@ class ProcessExecutorTest {
     assertThat(output("a")).isEqualTo("up\nbye\n");
   }
 
+  /** A shell loses a signal that arrives while it forks, so here the task gets none. */
+  @Test
+  void aCommandDoesNotStartAfterItsStopSignal() throws IOException {
+    assumeThat(Namespaces.ofThisMachine().available()).as("namespaces for tasks").isTrue();
+    Task task = shellTask("a", "echo run");
+    executor.controller(task, NoDependencies.INSTANCE).prepare().join();
+    Files.createFile(records("a").stopping());
+    TaskController controller = start(task);
+    assertThatThrownBy(controller.awaitEnd()::join).hasRootCauseMessage("task: non-zero exit (143)");
+    assertThat(output("a")).isEmpty();
+
+    controller.restart().join();
+    controller.awaitEnd().join();
+    assertThat(output("a")).isEqualTo("run\n");
+  }
+
+  @Test
+  void aStopIsRecordedBeforeItsSignal() {
+    TaskController controller = start(shellTask("a",
+        "trap 'test -e " + records("a").stopping() + "; exit $?' TERM; echo up; while :; do sleep 0.05; done"));
+    await().until(() -> output("a").contains("up"));
+    controller.shutdown().join();
+    assertThat(records("a").exitCode()).hasValue(0);
+  }
+
   @Test
   void whoIgnoresTheSignalIsKilledWithHisWholeGroupAfterTheGracePeriod() {
     ContainerSpec spec = shell("trap '' TERM; sleep 61.25 & echo up; wait; wait")
