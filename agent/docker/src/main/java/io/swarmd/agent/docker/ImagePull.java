@@ -252,9 +252,7 @@ final class ImagePull {
     }
     ImageTransfer transfer = new ImageTransfer(images, taskId, shown(), source, progress);
     begin(transfer::cancel);
-    LocalImage named = arrived(images, transfer.run(), offered);
-    transfer.removeTemporaryName();
-    return named;
+    return transfer.run(id -> arrived(images, id, offered));
   }
 
   /** The name for messages, without a digest. */

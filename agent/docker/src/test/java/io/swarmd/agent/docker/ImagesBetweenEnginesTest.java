@@ -6,8 +6,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.image.ImageTransfer;
+import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageDescription;
@@ -32,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -224,6 +229,28 @@ class ImagesBetweenEnginesTest {
     nodes.answer = Optional.of(FindImageResponse.newBuilder().setSource(ImageSource.newBuilder().setImage(old)).build());
     assertThat(runAs("b", "shop:1", old)).isEqualTo("shop:" + ownTag);
     assertThat(List.of("a", "b")).allMatch(node -> nodes.describe(node, "shop:1", true).getId().equals(next.getId()));
+  }
+
+  /** A second copy may arrive just before a task needs it. */
+  @Test
+  void taskUsesTagOfImageThatIsArriving() throws IOException {
+    EngineImage.importInto(ENGINES.get("a"));
+    ImageDescription image = nodes.describe("a", build("a", EngineImage.NAME, "fresh:1", 10), false);
+    nodes.images.put("copy", "fresh:1");
+    ImageSource source = nodes.find(FindImageRequest.newBuilder().setTaskId("copy").build()).orElseThrow().getSource();
+    ImageReference wanted = ImageReference.parse("fresh:1@" + image.getDigest());
+    try (var client = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("b").address());
+        ImageExchange exchange = new ImageExchange(client, files("arriving"))) {
+      exchange.setCluster(nodes);
+      CompletableFuture<String> forTask = new CompletableFuture<>();
+      new ImageTransfer(exchange, "", "fresh:1", source, _ -> { }).run(id -> {
+        Thread task = Thread.startVirtualThread(() -> forTask.complete(exchange.name(id, wanted, Optional.empty())));
+        await().atMost(TIMEOUT).until(() -> forTask.isDone() || Arrays.toString(task.getStackTrace()).contains("CountDownLatch"));
+        return exchange.nameReceived(id, wanted, Optional.of(image));
+      });
+      assertThat(forTask).succeedsWithin(TIMEOUT).isEqualTo("fresh:1");
+    }
+    assertThat(ENGINES.get("b").docker("images", "--format", "{{.Repository}}:{{.Tag}}").orFail()).isEqualTo("fresh:1");
   }
 
   /** Concurrent requesters form a chain, and a node may learn its source before that source learns its own. */

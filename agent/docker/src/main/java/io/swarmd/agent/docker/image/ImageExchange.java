@@ -17,14 +17,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,8 +43,7 @@ public final class ImageExchange implements AutoCloseable {
   private final ReadPermits permits = new ReadPermits();
   private final ScheduledExecutorService sweeper =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("image-sweep").factory());
-  /** Keeps tasks that need the same image from getting it twice. */
-  private final Map<String, Lock> transfers = new ConcurrentHashMap<>();
+  private final RunningTransfers transfers = new RunningTransfers();
   private volatile ClusterImages cluster = ClusterImages.NONE;
   private Optional<LoopbackRegistry> registry = Optional.empty();
 
@@ -128,6 +123,8 @@ public final class ImageExchange implements AutoCloseable {
    * @param offered the source node's description; empty if the image was already local
    */
   public String name(String id, ImageReference wanted, Optional<ImageDescription> offered) {
+    // The Engine has an image before its transfer has named it, and only the transfer may move a tag to it.
+    transfers.awaitEnd(manifest -> images.idOf(manifest).filter(id::equals).isPresent());
     return names.assign(id, wanted, offered, false);
   }
 
@@ -156,8 +153,8 @@ public final class ImageExchange implements AutoCloseable {
     return received;
   }
 
-  Lock transferLock(String digest) {
-    return transfers.computeIfAbsent(digest, none -> new ReentrantLock());
+  RunningTransfers transfers() {
+    return transfers;
   }
 
   /** Opened lazily in the Engine's network namespace, which may differ from this process's. */

@@ -19,9 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Fetches one image from other nodes. The Engine pulls it from the loopback registry, which fetches the missing blobs. */
 public final class ImageTransfer implements BlobSources {
@@ -40,7 +39,6 @@ public final class ImageTransfer implements BlobSources {
   private Optional<IOException> end = Optional.empty();
   private volatile Download download = new Download();
   private volatile boolean cancelled;
-  private boolean pulled;
 
   /**
    * @param taskId empty for a second copy, which has only one source
@@ -58,33 +56,29 @@ public final class ImageTransfer implements BlobSources {
   }
 
   /**
-   * Pulls the image unless the Engine has it; blocks. Returns the image id.
+   * Pulls the image unless the Engine has it, and has it named; blocks.
    *
+   * @param naming gives a name to the image with this id
    * @throws IllegalStateException if the transfer fails
    * @throws CancellationException after {@link #cancel}
    */
-  public String run() {
+  public <T> T run(Function<String, T> naming) {
     if (!manifest.digest().equals(image.getDigest())) {
       throw new IllegalStateException(source.node.getNodeName() + " describes another image than " + image.getDigest());
     }
-    Lock lock = exchange.transferLock(image.getDigest());
-    lock(lock);
-    try {
-      Optional<String> here = exchange.images().idOf(manifest);
-      return here.isPresent() ? here.get() : pull();
-    } finally {
-      lock.unlock();
-    }
+    return exchange.transfers().run(manifest, this::checkNotCancelled,
+        () -> exchange.images().idOf(manifest).map(naming).orElseGet(() -> pullAndName(naming)));
   }
 
-  private void lock(Lock lock) {
-    try {
-      while (!lock.tryLock(1, TimeUnit.SECONDS)) {
-        checkNotCancelled();
-      }
-    } catch (InterruptedException interrupted) {
-      throw new IllegalStateException("interrupted", interrupted);
-    }
+  /**
+   * The temporary name is removed once the image has another one. Only the transfer that pulled it may do so: Podman finds the
+   * image by the digest also without that name, and would remove the image itself.
+   */
+  private <T> T pullAndName(Function<String, T> naming) {
+    EngineImages.TemporaryName temporary = new EngineImages.TemporaryName(exchange.registry().address(), manifest.digest());
+    T named = naming.apply(pull(temporary));
+    exchange.images().removeName(temporary.text());
+    return named;
   }
 
   private void checkNotCancelled() {
@@ -93,15 +87,13 @@ public final class ImageTransfer implements BlobSources {
     }
   }
 
-  private String pull() {
+  private String pull(EngineImages.TemporaryName temporary) {
     LoopbackRegistry registry = exchange.registry();
     ReceivedImage coming = exchange.received().receive(manifest, this, new EngineBlobs(exchange.images()));
-    EngineImages.TemporaryName temporary = new EngineImages.TemporaryName(registry.address(), manifest.digest());
     try (LoopbackRegistry.Login login = registry.admit(coming)) {
       AuthConfig own = new AuthConfig().withRegistryAddress(registry.address())
           .withUsername(login.user()).withPassword(login.password());
       pull(temporary, own);
-      pulled = true;
       String id = EngineImages.id(exchange.images().inspect(temporary.text())
           .orElseThrow(() -> new IllegalStateException("the Engine does not keep image " + name)));
       exchange.images().remember(id, manifest, image.getRegistryNamesList());
@@ -132,16 +124,6 @@ public final class ImageTransfer implements BlobSources {
 
   private synchronized Optional<IOException> terminalFailure() {
     return end;
-  }
-
-  /**
-   * Removes the name by which the Engine pulled the image. The image needs another one by then. Only the transfer that pulled it
-   * may do so: Podman finds the image by the digest also without that name, and would remove the image itself.
-   */
-  public void removeTemporaryName() {
-    if (pulled) {
-      exchange.images().removeName(new EngineImages.TemporaryName(exchange.registry().address(), manifest.digest()).text());
-    }
   }
 
   /** Cancels {@link #run}. In-flight blobs are kept for a while. */

@@ -68,9 +68,10 @@ final class RequestedPulls {
   private void copy(KeepImage request) {
     exchange.cluster().addSource(request.getSource());
     ImageTransfer transfer = new ImageTransfer(exchange, "", request.getName(), request.getSource(), _ -> { });
-    String id = transfer.run();
-    exchange.nameReceived(id, ImageReference.parse(request.getName()), Optional.of(request.getSource().getImage()));
-    transfer.removeTemporaryName();
+    String id = transfer.run(received -> {
+      exchange.nameReceived(received, ImageReference.parse(request.getName()), Optional.of(request.getSource().getImage()));
+      return received;
+    });
     // No container protects it from the Engine's own pruning.
     exchange.markUsed(id);
   }
