@@ -35,6 +35,7 @@ public record Release(int number) implements Comparable<Release> {
   public static final Release FOURTH = new Release(4);
   public static final Release FIFTH = new Release(5);
   public static final Release SIXTH = new Release(6);
+  public static final Release SEVENTH = new Release(7);
   /** This program. */
   public static final Release CURRENT = new Release(COMMITS.size() + 1);
 
