@@ -47,7 +47,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
@@ -60,7 +60,7 @@ jobs:
           export HOME=/root
           git config --global --add safe.directory "$PWD"
           .ci/run ${GROUP:+--all "$GROUP"}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: test-reports-${{ inputs.group || 'regular' }}

@@ -26,7 +26,7 @@ jobs:
           java-version: 25
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends libnftables1 maven rpm
       - run: bin/package
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.runner }}
           path: target/dist
@@ -40,7 +40,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           path: target/built
       - run: swarmd/packaging/collect "$GITHUB_REF_NAME" target/release target/built/*
