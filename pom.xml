@@ -88,16 +88,16 @@
     <jacoco.version>0.8.16</jacoco.version>
     <jmh.version>1.37</jmh.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.20</logback.version>
+    <logback.version>1.5.38</logback.version>
     <commons-codec.version>1.19.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <zstd-jni.version>1.5.7-9</zstd-jni.version>
+    <zstd-jni.version>1.5.7-28</zstd-jni.version>
     <lit-html.version>3.2.1</lit-html.version>
     <uplot.version>1.6.30</uplot.version>
     <jazzer.version>0.30.0</jazzer.version>
     <axe-core.version>4.10.1</axe-core.version>
     <jetty.version>12.1.15</jetty.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <prometheus.version>1.8.0</prometheus.version>
     <docker-java.version>3.6.0</docker-java.version>
     <dnsjava.version>3.7.1</dnsjava.version>

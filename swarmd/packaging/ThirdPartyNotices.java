@@ -41,7 +41,7 @@ final class ThirdPartyNotices {
       new License("MIT", "MIT( [Ll]icense)?|Bouncy Castle Licence", Optional.empty()),
       new License("BSD-2-Clause", "BSD[ -]2-Clause( License)?", Optional.empty()),
       new License("BSD-3-Clause", "BSD[ -]3-Clause( License)?", Optional.empty()),
-      new License("EPL-1.0", "Eclipse Public License - v 1\\.0", Optional.of("swarmd/packaging/licenses/EPL-1.0.txt")));
+      new License("EPL-2.0", "EPL-2\\.0", Optional.of("swarmd/packaging/licenses/EPL-2.0.txt")));
 
   /** A license that names its copyright holder has no shared text: each library must supply its own. */
   private record License(String id, String namePattern, Optional<String> sharedText) {}

@@ -28,7 +28,7 @@ class ThirdPartyNoticesTest {
     assertThat(Files.readString(directory.resolve("notices")))
         .containsPattern("Apache-2.0 +org.rocksdb:rocksdbjni:\\d")
         .containsPattern("MIT +org.slf4j:slf4j-nop:\\d")
-        .containsPattern("EPL-1.0 +ch.qos.logback:logback-core:\\d")
+        .containsPattern("EPL-2.0 +ch.qos.logback:logback-core:\\d")
         .contains("Apache Commons Compress\nCopyright", "The LevelDB Authors", "THE ACCOMPANYING PROGRAM IS PROVIDED")
         .doesNotContain("io.swarmd:", "junit-jupiter", "@JAVA_", "${");
   }
