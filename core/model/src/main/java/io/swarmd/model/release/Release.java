@@ -27,7 +27,8 @@ public record Release(int number) implements Comparable<Release> {
       "9dca11c",
       "f56c90f0",
       "bcf103ee",
-      "8ae498d2b");
+      "8ae498d2b",
+      "066152e05");
 
   public static final Release FIRST = new Release(1);
   public static final Release SECOND = new Release(2);

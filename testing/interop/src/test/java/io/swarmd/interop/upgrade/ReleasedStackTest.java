@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
+import io.swarmd.api.Annotations;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
@@ -15,6 +16,10 @@ import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HistoryScope;
 import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.RevisionContent;
+import io.swarmd.api.v1.RevisionService;
+import io.swarmd.api.v1.StackHistory;
+import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.UsageMinute;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
@@ -41,7 +46,9 @@ import io.swarmd.model.route.Header;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteOptions;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.sticky.HomeData;
+import io.swarmd.model.sticky.PlacementGroup;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
@@ -65,6 +72,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -74,7 +82,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Routes, volume homes, backups, history and the webhook of each release are still read. {@code bin/record-stack} created them
+ * Routes, homes, revisions, backups, history and the webhook of each release are still read. {@code bin/record-stack} created them
  * with the release's programs. Protobuf reads a renumbered field as its default, so the values are asserted.
  */
 @Timeout(600)
@@ -130,6 +138,9 @@ class ReleasedStackTest {
         if (!release.isBefore(Release.FIFTH)) {
           assertHistory(swarmctl);
         }
+        if (!release.isBefore(Release.SIXTH)) {
+          assertRollback(manager.swarm());
+        }
         assertThat(restore(swarmctl, "shop_rows")).endsWith("\none row");
         assertThat(restore(swarmctl, "shop_files")).contains("volume shop_files on m1 was restored from");
 
@@ -152,6 +163,48 @@ class ReleasedStackTest {
     List<String> recorded = text("events").replaceAll(" +", " ").lines().skip(2).toList();
     assertThat(recorded).extracting(event -> event.split(" ", 3)[1]).contains("deploy", "crash", "backup");
     assertThat(swarmctl.shows("events", "--since", "2026-01-01T00:00:00Z").replaceAll(" +", " ").lines()).containsAll(recorded);
+  }
+
+  /** The recorded rollback went from edition 3 to 2, so the next one goes further back. */
+  private static void assertRollback(Swarm swarm) {
+    swarm.swarmctl().shows("stack", "rollback", "wiki");
+    await("wiki has its first edition").atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(swarm.swarmctl().shows("service", "inspect", "wiki_index")).contains("EDITION=1"));
+  }
+
+  private void assertRevisions() throws IOException {
+    StackHistory history = resource(StackRecord.id("wiki")).flatMap(StackRecord::of).orElseThrow();
+    assertThat(history.getRevisionsList())
+        .allMatch(revision -> revision.getState() == StackRevision.State.SUCCEEDED && revision.getVerified() && revision.getKept())
+        .extracting(StackRevision::getNumber, StackRevision::getBase, StackRevision::getRollbackTo)
+        .containsExactly(tuple(1L, 0L, 0L), tuple(2L, 1L, 0L), tuple(3L, 2L, 0L), tuple(4L, 3L, 2L));
+    assertThat(history.getRevisions(0).getGood()).as("whether revision 1 is a rollback target").isTrue();
+
+    List<String> environments = new ArrayList<>();
+    for (StackRevision revision : history.getRevisionsList()) {
+      Secret content = secret(StackRecord.contentId("wiki", revision.getNumber())).orElseThrow();
+      for (RevisionService service : RevisionContent.parseFrom(content.getSpec().getData()).getServicesList()) {
+        environments.addAll(service.getSpec().getTask().getContainer().getEnvList());
+      }
+    }
+    assertThat(environments).containsExactly("EDITION=1", "EDITION=2", "EDITION=3", "EDITION=2");
+  }
+
+  private void assertPlacementGroup() {
+    assertThat(all(Service.class).map(service -> service.getSpec().getAnnotations())
+        .filter(service -> PlacementGroup.key(service).equals(Optional.of("wiki/core"))).map(Annotations::getName))
+        .containsExactlyInAnyOrder("wiki_store", "wiki_index");
+  }
+
+  /** No home is still to be created: a task has run on each, so a missing directory is lost data. */
+  private void assertHomes(Release release, Node node) {
+    List<String> names = new ArrayList<>(List.of("shop_files", "shop_rows"));
+    if (!release.isBefore(Release.SIXTH)) {
+      names.add("wiki:/var/backups/wiki");
+    }
+    assertThat(all(Resource.class).flatMap(stored -> VolumeHome.of(stored).stream()))
+        .extracting(VolumeHome::name, VolumeHome::nodeId, VolumeHome::nodeName, VolumeHome::toCreate)
+        .containsExactlyInAnyOrderElementsOf(names.stream().map(name -> tuple(name, node.getId(), "m1", false)).toList());
   }
 
   private void assertUsage() {
@@ -187,14 +240,16 @@ class ReleasedStackTest {
   private void assertContents(Release release) throws IOException, GeneralSecurityException {
     Node node = all(Node.class).findFirst().orElseThrow();
     assertThat(Release.versionOf(node.getDescription())).startsWith(release + ".2");
-    assertThat(all(Resource.class).flatMap(stored -> VolumeHome.of(stored).stream()))
-        .extracting(VolumeHome::name, VolumeHome::nodeId, VolumeHome::nodeName)
-        .containsExactlyInAnyOrder(tuple("shop_files", node.getId(), "m1"), tuple("shop_rows", node.getId(), "m1"));
+    assertHomes(release, node);
     assertThat(objects).noneMatch(InternalRecord::isUnreadable);
     assertRoutes(release);
     if (!release.isBefore(Release.FIFTH)) {
       assertRouteOptions();
       assertVolumeIdentity();
+    }
+    if (!release.isBefore(Release.SIXTH)) {
+      assertRevisions();
+      assertPlacementGroup();
     }
     assertWebhook();
     assertSwarmBackups(node);
