@@ -54,14 +54,16 @@ class HostDirectoriesTest {
 
   @BeforeEach
   void twoNodes() {
-    for (String name : List.of("a", "b")) {
-      Node.Builder node = Node.newBuilder().setId(name);
-      node.getDescriptionBuilder().setHostname(name).setCanManage(true).setRelease(Release.CURRENT.number()).getEngineBuilder()
-          .putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker").putLabels(Sticky.COPIES_LABEL, "true");
-      node.getStatusBuilder().setState(NodeStatus.State.READY);
-      control.store.commit(node.build());
-      control.paths.put(name, new HashMap<>());
-    }
+    List.of("a", "b").forEach(this::addNode);
+  }
+
+  private void addNode(String name) {
+    Node.Builder node = Node.newBuilder().setId(name);
+    node.getDescriptionBuilder().setHostname(name).setCanManage(true).setRelease(Release.CURRENT.number()).getEngineBuilder()
+        .putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker").putLabels(Sticky.COPIES_LABEL, "true");
+    node.getStatusBuilder().setState(NodeStatus.State.READY);
+    control.store.commit(node.build());
+    control.paths.put(name, new HashMap<>());
   }
 
   @AfterEach
@@ -90,8 +92,19 @@ class HostDirectoriesTest {
     control.paths.get(node).put(name, HostPath.newBuilder().setName(name).setState(state).build());
   }
 
-  private void hasOnNetwork(String node) {
-    control.paths.get(node).put(DB, HostPath.newBuilder().setName(DB).setState(CONTENT).setOnNetwork(true).build());
+  /** Without a source and samples, this is the report of a node of 0.6. */
+  private void mounts(String node, HostPath.State state, String source, String... samples) {
+    control.paths.get(node).put(DB, HostPath.newBuilder().setName(DB).setState(state).setOnNetwork(true).setSource(source)
+        .addAllContentSamples(List.of(samples)).build());
+  }
+
+  private void serves(String node, String source, String sample) {
+    control.paths.get(node)
+        .put(DB, HostPath.newBuilder().setName(DB).setState(CONTENT).addServedAs(source).addContentSamples(sample).build());
+  }
+
+  private void assertNeedsAChoice() {
+    assertThat(plan().getErrorsList()).singleElement().asString().contains("volume home " + DB, VolumeNames.UNPINNED);
   }
 
   private void changeNode(String id, Consumer<Node.Builder> change) {
@@ -213,11 +226,82 @@ class HostDirectoriesTest {
   void networkFileSystemIsExemptOnlyIfAllNodesHaveIt() {
     service("db", "/srv/db");
     has("a", DB, EMPTY);
-    hasOnNetwork("b");
+    mounts("b", CONTENT, "nas:/db", "directory", "old file");
     assertThat(onlyGroup().getNodeId()).isEqualTo("b");
 
-    hasOnNetwork("a");
+    mounts("a", CONTENT, "nas:/db", "changed directory", "old file");
     assertUnpinned("/srv/db: the nodes share its file system");
+
+    addNode("c");
+    control.paths.remove("c");
+    assertThat(plan().getWarningsList()).singleElement().asString().startsWith("c may have directory /srv/db");
+    assertThat(plan().getGroups(0).getNodeId()).isEqualTo("a");
+  }
+
+  @Test
+  void differentExportsAtOnePathAreNotShared() {
+    service("db", "/srv/db");
+    mounts("a", EMPTY, "nas:/a", "a");
+    mounts("b", CONTENT, "nas:/b", "b");
+    assertThat(onlyGroup().getNodeId()).isEqualTo("b");
+
+    mounts("a", CONTENT, "nas:/a", "b");
+    assertNeedsAChoice();
+    mounts("a", CONTENT, "nas:/b", "a");
+    assertNeedsAChoice();
+  }
+
+  @Test
+  void emptyMountsNeedTheSameProof() {
+    service("db", "/srv/db");
+    mounts("a", EMPTY, "nas:/db", "one");
+    mounts("b", EMPTY, "nas:/db", "other");
+    assertThat(onlyGroup().getNamesList()).containsExactly(DB);
+
+    mounts("b", EMPTY, "nas:/db", "one");
+    assertUnpinned("/srv/db: the nodes share its file system");
+  }
+
+  @Test
+  void oneNodeMayBeTheFileServer() {
+    service("db", "/srv/db");
+    mounts("a", CONTENT, "b:/srv/db", "rows");
+    serves("b", "b:/srv/db", "rows");
+    assertUnpinned("/srv/db: the nodes share its file system");
+
+    mounts("a", CONTENT, "nas:/db", "rows");
+    assertNeedsAChoice();
+    serves("a", "b:/srv/db", "rows");
+    assertNeedsAChoice();
+  }
+
+  @Test
+  void mountsWithoutASourceAreNotShared() {
+    ServiceSpec.Builder db = service("db", "/srv/db");
+    mounts("a", EMPTY, "");
+    mounts("b", CONTENT, "");
+    assertThat(onlyGroup().getNodeId()).isEqualTo("b");
+    mounts("a", CONTENT, "");
+    assertNeedsAChoice();
+
+    run(db, "b");
+    assertThat(plan().getErrorsList()).isEmpty();
+    assertThat(plan().getGroupsList()).as("it may be shared").isEmpty();
+    assertThat(plan().getWarnings(0)).contains("--keep-data");
+  }
+
+  @Test
+  void runningServiceThatOnlySeemedToShareIsPinnedWhereItRuns() {
+    run(service("db", "/srv/db"), "b");
+    mounts("a", EMPTY, "nas:/a", "a");
+    mounts("b", CONTENT, "nas:/b", "b");
+    assertThat(onlyGroup().getNodeId()).isEqualTo("b");
+    mounts("a", CONTENT, "nas:/a", "a");
+    assertThat(onlyGroup().getNodeId()).isEqualTo("b");
+
+    mounts("b", EMPTY, "nas:/b", "b");
+    assertThat(plan().getGroupsList()).as("a home would keep it away from its data").isEmpty();
+    assertThat(plan().getWarnings(0)).contains("has no home");
   }
 
   @ParameterizedTest

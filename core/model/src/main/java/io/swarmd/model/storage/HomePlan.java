@@ -254,10 +254,20 @@ public final class HomePlan {
     return old.size() < group.size() && old.stream().allMatch(directories::contains) && isOnOneNode(group);
   }
 
+  /** A warning is not enough for these: their user was told that any node would do. */
+  private boolean onlySeemShared(List<LocalVolume> old, List<LocalVolume> group) {
+    return countNodes(group) <= 1 && old.stream().allMatch(directories::contains)
+        && old.stream().anyMatch(directory -> directories.onlySeemsShared(directory, usedOn(directory)));
+  }
+
   private static boolean isOnOneNode(List<LocalVolume> group) {
+    return countNodes(group) == 1;
+  }
+
+  private static long countNodes(List<LocalVolume> group) {
     return group.stream()
         .flatMap(volume -> volume.getNodeId().isEmpty() ? usedOn(volume).stream() : Stream.of(volume.getNodeId()))
-        .distinct().count() == 1;
+        .distinct().count();
   }
 
   private void decide(List<LocalVolume> group) {
@@ -265,7 +275,8 @@ public final class HomePlan {
     List<ServiceSpec> users =
         PlacementGroup.withPeers(wanted.values(), spec -> !Collections.disjoint(VolumeNames.of(spec), names));
     List<LocalVolume> old = group.stream().filter(this::isUsedWithoutHome).toList();
-    if (!old.isEmpty() && !request.getKeepData() && !areSticky(old, group) && !followOtherData(old, group)) {
+    if (!old.isEmpty() && !request.getKeepData() && !areSticky(old, group) && !followOtherData(old, group)
+        && !onlySeemShared(old, group)) {
       leaveAlone(group, users);
       users.stream().filter(this::joinsGroup).findFirst().filter(_ -> nodes.size() > 1).ifPresent(spec -> errors.add(
           name(spec) + " joins a placement group, which could move tasks away from " + label(old.getFirst())

@@ -11,7 +11,7 @@ import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.HostPaths;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +99,7 @@ final class HostDirectories {
     if (paths.stream().anyMatch(path -> path.getState() == HostPath.State.SPECIAL)) {
       return Optional.of("it is a socket or device");
     }
-    if (isShared(paths.stream().filter(path -> path.getState() != HostPath.State.UNKNOWN).toList())) {
+    if (SharedPaths.isShared(paths)) {
       return Optional.of("the nodes share its file system");
     }
     if (paths.isEmpty() && users.stream().noneMatch(spec -> reachable(directory, List.of(spec)).isEmpty())) {
@@ -115,17 +115,18 @@ final class HostDirectories {
     return spec.getTask().getPlacement().getPreferencesCount() > 0 || VolumeWriter.hasOneTaskPerNode(spec);
   }
 
-  /** One node may be the file server of the others. */
-  private static boolean isShared(List<HostPath> paths) {
-    List<HostPath> local = paths.stream().filter(path -> !path.getOnNetwork()).toList();
-    if (local.size() < paths.size()) {
-      return local.isEmpty() || (local.size() == 1 && paths.stream().allMatch(HostDirectories::hasContent));
-    }
-    return paths.size() > 1 && paths.stream().map(HostDirectories::identity).distinct().count() == 1;
-  }
-
-  private static String identity(HostPath path) {
-    return path.getOnNetwork() ? "network" : path.getFileId().isEmpty() ? path.getNodeId() : path.getFileId();
+  /**
+   * Whether it involves a network mount, and a node that may get its tasks provably lacks its files. Release 0.6 left such a
+   * directory without a home.
+   *
+   * @param usedOn the nodes of its tasks
+   */
+  boolean onlySeemsShared(LocalVolume directory, List<String> usedOn) {
+    List<HostPath> paths = reachable(directory, users(directory));
+    return paths.stream().anyMatch(HostPath::getOnNetwork) && directory.getPathsList().stream()
+        .filter(path -> hasContent(path) && (usedOn.isEmpty() || usedOn.contains(path.getNodeId())))
+        .anyMatch(data -> paths.stream()
+            .anyMatch(other -> !other.getNodeId().equals(data.getNodeId()) && SharedPaths.lacksContentOf(data, other)));
   }
 
   private static boolean hasContent(HostPath path) {
@@ -136,10 +137,13 @@ final class HostDirectories {
   List<String> withContent(LocalVolume directory, List<ServiceSpec> users) {
     List<HostPath> allowed = reachable(directory, users);
     boolean mayBeThere = allowed.stream().anyMatch(path -> hasContent(path) || path.getState() == HostPath.State.UNKNOWN);
-    Map<String, String> copies = new LinkedHashMap<>();
-    (mayBeThere ? allowed : directory.getPathsList()).stream().filter(HostDirectories::hasContent)
-        .forEach(path -> copies.putIfAbsent(identity(path), path.getNodeId()));
-    return List.copyOf(copies.values());
+    List<HostPath> copies = new ArrayList<>();
+    for (HostPath path : mayBeThere ? allowed : directory.getPathsList()) {
+      if (hasContent(path) && copies.stream().noneMatch(copy -> SharedPaths.areSame(copy, path))) {
+        copies.add(path);
+      }
+    }
+    return copies.stream().map(HostPath::getNodeId).toList();
   }
 
   /** The nodes that may have the directory without having said so. If there is no choice of nodes, that does not matter. */

@@ -6,16 +6,23 @@ import io.swarmd.model.sticky.HostPaths;
 import io.swarmd.model.sticky.VolumeNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reports what this machine has at the sources of bind mounts. Changes nothing. */
@@ -23,20 +30,35 @@ final class HostPathProbe {
 
   /** A tree with more directories counts as content. */
   private static final int MAX_EMPTY_DIRECTORIES = 100;
+  private static final int MAX_SAMPLED_ENTRIES = 8;
+  private static final int SAMPLE_LENGTH = 16;
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
   private final List<String> mounts;
   private final String bootId;
+  private final Set<String> addresses;
 
   /** Takes the lines of {@code /proc/self/mounts}. */
-  HostPathProbe(List<String> mounts, String bootId) {
+  HostPathProbe(List<String> mounts, String bootId, Set<String> addresses) {
     this.mounts = mounts;
     this.bootId = bootId;
+    this.addresses = addresses;
   }
 
   static HostPathProbe ofThisMachine() throws IOException {
     String mounts = new String(Files.readAllBytes(Path.of("/proc/self/mounts")), StandardCharsets.UTF_8);
-    return new HostPathProbe(mounts.lines().toList(), Files.readString(Path.of("/proc/sys/kernel/random/boot_id")));
+    return new HostPathProbe(mounts.lines().toList(), Files.readString(Path.of("/proc/sys/kernel/random/boot_id")),
+        ownAddresses());
+  }
+
+  private static Set<String> ownAddresses() {
+    try {
+      return NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses)
+          .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress()).map(InetAddress::getHostAddress)
+          .collect(Collectors.toSet());
+    } catch (SocketException noInterfaces) {
+      return Set.of();
+    }
   }
 
   /** Follows links in the path, as an Engine does. */
@@ -49,7 +71,8 @@ final class HostPathProbe {
         existing = existing.getParent();
       }
       Path real = existing.toRealPath();
-      found.setOnNetwork(isOnNetwork(real));
+      found.setOnNetwork(isOnNetwork(real)).addAllContentSamples(samples(real));
+      addSource(found, real.resolve(existing.relativize(path)));
       if (!existing.equals(path)) {
         return found.setState(HostPath.State.MISSING).build();
       }
@@ -69,6 +92,47 @@ final class HostPathProbe {
       return first.size() == MAX_EMPTY_DIRECTORIES
           || !first.stream().allMatch(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS));
     }
+  }
+
+  private static List<String> samples(Path path) throws IOException {
+    List<String> samples = new ArrayList<>();
+    if (Files.isDirectory(path) && Files.isReadable(path)) {
+      // Opening the directory first makes an NFS client refresh its cached attributes.
+      try (Stream<Path> entries = Files.list(path)) {
+        entries.limit(MAX_SAMPLED_ENTRIES).flatMap(entry -> sample(entry, entry.getFileName().toString()).stream())
+            .forEach(samples::add);
+      }
+    }
+    sample(path, ".").ifPresent(samples::add);
+    return samples;
+  }
+
+  /** No copy preserves the change time. Empty if the file was just deleted. */
+  private static Optional<String> sample(Path file, String name) {
+    try {
+      Map<String, Object> status = Files.readAttributes(file, "unix:ino,ctime", LinkOption.NOFOLLOW_LINKS);
+      return Optional.of(Sha256.hex(name + "/" + status.get("ino") + "/" + status.get("ctime")).substring(0, SAMPLE_LENGTH));
+    } catch (IOException deleted) {
+      return Optional.empty();
+    }
+  }
+
+  private void addSource(HostPath.Builder found, Path path) {
+    Optional<MountSource> source = found.getOnNetwork() ? mountOf(path).flatMap(fields -> sourceOf(path, fields))
+        : Optional.of(new MountSource("localhost", path.toString()));
+    if (source.isEmpty()) {
+      return;
+    }
+    if (source.get().isOn(addresses)) {
+      addresses.forEach(address -> found.addServedAs(new MountSource(address, source.get().path()).digest()));
+    } else {
+      found.setSource(source.get().digest());
+    }
+  }
+
+  private static Optional<MountSource> sourceOf(Path path, String[] mount) {
+    return MountSource.of(mount[2], unescape(mount[0]), mount.length > 3 ? mount[3] : "")
+        .map(export -> export.resolve(Path.of(unescape(mount[1])).relativize(path).toString()));
   }
 
   private boolean isOnNetwork(Path real) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +16,8 @@ class MountedDisksTest {
   private Path directory;
 
   private void start(String... mounts) throws IOException {
-    new MountedDisks(directory.resolve("records")).check(directory.resolve("disk/db"), new HostPathProbe(List.of(mounts), ""));
+    new MountedDisks(directory.resolve("records"))
+        .check(directory.resolve("disk/db"), new HostPathProbe(List.of(mounts), "", Set.of()));
   }
 
   @Test
