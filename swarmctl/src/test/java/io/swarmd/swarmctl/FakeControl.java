@@ -91,6 +91,8 @@ final class FakeControl extends FakeDependencies {
   Optional<AdviseOnServiceResponse> advice = Optional.empty();
   /** Runs at each request for nodes. */
   Runnable onListNodes = () -> {};
+  /** How many tasks a global service should have. */
+  long globalTasks;
 
   private <T, R> void one(StreamObserver<R> observer, List<T> objects, Predicate<T> wanted, Function<T, R> response) {
     objects.stream().filter(wanted).findFirst().ifPresentOrElse(found -> answer(observer, response.apply(found)),
@@ -184,7 +186,8 @@ final class FakeControl extends FakeDependencies {
       Service service = services.stream().filter(s -> s.getId().equals(id)).findFirst().orElseThrow();
       ServiceSpec spec = service.getSpec();
       response.addStatusesBuilder().setServiceId(id).setDesiredTasks(spec.hasReplicatedJob()
-              ? spec.getReplicatedJob().getMaxConcurrent() : spec.getReplicated().getReplicas())
+              ? spec.getReplicatedJob().getMaxConcurrent()
+              : spec.hasGlobal() ? globalTasks : spec.getReplicated().getReplicas())
           .setRunningTasks(count(id, TaskState.RUNNING)).setCompletedTasks(count(id, TaskState.COMPLETE));
     }
     answer(observer, response.build());

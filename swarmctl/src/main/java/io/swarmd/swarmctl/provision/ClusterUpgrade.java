@@ -9,6 +9,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.text.Columns;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -35,10 +36,10 @@ public final class ClusterUpgrade {
 
   public static Command command() {
     return Command.of("upgrade", "Back up the swarm, and upgrade its nodes over ssh one at a time", "[node ID]...", _ -> { },
-        List.of(BACKUP, ProvisionCommands.DRY_RUN, ProvisionCommands.PACKAGE, ClusterBackup.KEY, Maintenance.TIMEOUT,
-            ProvisionCommands.YES), in -> {
+        List.of(BACKUP, ProvisionCommands.DRY_RUN, Maintenance.IGNORE_SERVICE, ProvisionCommands.PACKAGE, ClusterBackup.KEY,
+            Maintenance.TIMEOUT, ProvisionCommands.YES), in -> {
           List<ServerPackage> packages = ProvisionCommands.packages(in);
-          try (Maintenance maintenance = new Maintenance(in)) {
+          try (Maintenance maintenance = new Maintenance(in, RestartNote.Kind.UPGRADE)) {
             new ClusterUpgrade(in, maintenance).run(packages);
           }
         });
@@ -65,26 +66,83 @@ public final class ClusterUpgrade {
     List<Node> nodes = maintenance.nodes();
     maintenance.inspect(nodes, _ -> false);
     plan(nodes, packages);
-    Path backup = Path.of(in.given(BACKUP.name()) ? in.text(BACKUP.name())
-        : DateTimeFormatter.ofPattern("'swarm-'yyyyMMdd-HHmmss'.backup'").withZone(ZoneOffset.UTC).format(in.now()));
     print(nodes);
+    Optional<String> earlierBackup = earlierBackup(nodes);
+    earlierBackup.ifPresent(file -> in.out().println("Backup: none, as this continues an upgrade; keep " + file));
+    String backup = earlierBackup.orElseGet(this::newBackupFile);
     if (!packageByNode.isEmpty()) {
-      in.out().println("Backup: " + backup);
-      if (!maintenance.isApproved(warnings(nodes), "This restarts swarmd on one node at a time.")) {
+      if (earlierBackup.isEmpty()) {
+        requireUnused(backup);
+        in.out().println("Backup: " + backup);
+      }
+      if (!maintenance.isApproved(warnings(nodes, earlierBackup.isEmpty()), "This restarts swarmd on one node at a time.")) {
         return;
       }
-      ClusterBackup.write(in, backup);
+      if (earlierBackup.isEmpty()) {
+        ClusterBackup.write(in, Path.of(backup));
+        nodes.forEach(node -> note(node, backup, maintenance.notedServices(node)));
+      }
     } else if (in.on(ProvisionCommands.DRY_RUN.name())) {
       return;
     }
     in.out().flush();
-    // An interrupted command has not seen its last node work, or has left it half installed.
-    maintenance.oneAtATime(nodes.stream().filter(node -> !isPending(node)).toList(), this::awaitNewVersion);
-    Map<Boolean, List<Node>> byInterruption = nodes.stream().filter(this::isPending)
-        .collect(Collectors.partitioningBy(node -> maintenance.facts(node).version().isEmpty()));
-    maintenance.oneAtATime(byInterruption.get(true), this::upgrade);
-    maintenance.oneAtATime(byInterruption.get(false), this::upgrade);
+    upgradeAll(nodes, backup);
     in.out().println(in.arguments().isEmpty() ? "All nodes are up to date." : "The named nodes are up to date.");
+  }
+
+  /** An interrupted command has not seen its last node work, or has left it half installed. That node comes before the rest. */
+  private void upgradeAll(List<Node> nodes, String backup) {
+    List<Node> installed = nodes.stream().filter(node -> !isPending(node)).toList();
+    Map<Boolean, List<Node>> byInterruption = nodes.stream().filter(this::isPending)
+        .collect(Collectors.partitioningBy(node -> isHalfInstalled(node) || hasNotedServices(node)));
+    maintenance.oneAtATime(installed, this::awaitNewVersion);
+    maintenance.oneAtATime(byInterruption.get(true), node -> upgrade(node, backup));
+    maintenance.oneAtATime(installed.stream().filter(this::hasNotedServices).toList(),
+        node -> finish(node, backup, maintenance.notedServices(node)));
+    maintenance.oneAtATime(byInterruption.get(false), node -> upgrade(node, backup));
+    maintenance.removeNotes(nodes);
+  }
+
+  /** The backup of an unfinished upgrade to the same version. If that changed no node, it counts only while it is recent. */
+  private Optional<String> earlierBackup(List<Node> nodes) {
+    boolean hasChangedNode = nodes.stream().anyMatch(node -> !isPending(node) || isHalfInstalled(node));
+    for (Node node : nodes) {
+      MachineFacts machine = maintenance.facts(node);
+      String subject = machine.note(RestartNote.Kind.UPGRADE).map(RestartNote::subject).orElse("");
+      String prefix = targetVersion(node) + " ";
+      if (subject.startsWith(prefix) && (hasChangedNode || machine.hasRecentNote(RestartNote.Kind.UPGRADE))) {
+        return Optional.of(subject.substring(prefix.length()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private String newBackupFile() {
+    return in.given(BACKUP.name()) ? in.text(BACKUP.name())
+        : DateTimeFormatter.ofPattern("'swarm-'yyyyMMdd-HHmmss'.backup'").withZone(ZoneOffset.UTC).format(in.now());
+  }
+
+  private static void requireUnused(String backup) {
+    if (Files.exists(Path.of(backup))) {
+      throw new CommandException(BACKUP.name() + ": " + backup + " already exists, and a downgrade may need it: keep it, and "
+          + "choose another name\n" + Problems.UNCHANGED);
+    }
+  }
+
+  private void note(Node node, String backup, Map<String, Long> services) {
+    maintenance.note(node, new RestartNote(targetVersion(node) + " " + backup, services));
+  }
+
+  private String targetVersion(Node node) {
+    return isPending(node) ? packageByNode.get(node.getId()).version() : maintenance.facts(node).version();
+  }
+
+  private boolean hasNotedServices(Node node) {
+    return !maintenance.notedServices(node).isEmpty();
+  }
+
+  private boolean isHalfInstalled(Node node) {
+    return maintenance.facts(node).version().isEmpty();
   }
 
   private boolean isPending(Node node) {
@@ -110,7 +168,7 @@ public final class ClusterUpgrade {
     table.text(in.terminalWidth()).stream().flatMap(String::lines).forEach(in.out()::println);
   }
 
-  private List<String> warnings(List<Node> nodes) {
+  private List<String> warnings(List<Node> nodes, boolean writesBackup) {
     List<String> warnings = new ArrayList<>();
     maintenance.rules().pause(packageByNode.keySet()).ifPresent(warnings::add);
     for (Node node : nodes.stream().filter(this::isPending).toList()) {
@@ -122,23 +180,29 @@ public final class ClusterUpgrade {
         warnings.add("the tasks of " + name + " cannot resolve the names of services while it restarts");
       }
     }
-    if (!nodes.stream().allMatch(this::isPending)) {
+    if (writesBackup && !nodes.stream().allMatch(this::isPending)) {
       warnings.add("some nodes are upgraded already: for a downgrade, keep the backup from before the first");
     }
     return warnings;
   }
 
-  private void upgrade(Node node) {
+  private void upgrade(Node node, String backup) {
     ServerPackage file = packageByNode.get(node.getId());
     maintenance.shell(node).copy(file);
     maintenance.shell(node).call("update_lists");
     maintenance.avoid(node);
-    Map<String, Long> before = maintenance.services();
+    Map<String, Long> before = maintenance.services(maintenance.notedServices(node));
     maintenance.requireQuorumWithout(node);
+    note(node, backup, before);
     maintenance.report(node, "installing " + file.version());
     maintenance.shell(node).call("install_packages");
     awaitNewVersion(node);
-    maintenance.awaitServices(node, before);
+    finish(node, backup, before);
+  }
+
+  private void finish(Node node, String backup, Map<String, Long> servicesBefore) {
+    maintenance.awaitServices(node, servicesBefore);
+    note(node, backup, Map.of());
     maintenance.report(node, "ready");
   }
 

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** What inspect.sh has found on a machine. Pure. */
 record MachineFacts(SshTarget target, Replies found, Optional<Membership> membership) {
@@ -96,16 +95,25 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
     return found.text("boot");
   }
 
-  /** Whether a recent {@code node reboot} has rebooted it, and did not finish. */
+  /** Whether a recent {@code node reboot} has rebooted it, and did not finish. Later there may be a new reason. */
   boolean wasRebooted() {
-    return found.has("rebooted-from") && !found.text("rebooted-from").equals(boot());
+    return hasRecentNote(RestartNote.Kind.REBOOT)
+        && note(RestartNote.Kind.REBOOT).filter(note -> !note.subject().equals(boot())).isPresent();
   }
 
-  /** The task counts that {@code node reboot} noted. */
-  Map<String, Long> servicesBeforeReboot() {
-    return found.all("rebooted-from").stream().skip(1).filter(line -> line.matches("\\d{1,18} .+"))
-        .map(line -> line.split(" ", 2))
-        .collect(Collectors.toMap(words -> words[1], words -> Long.valueOf(words[0]), Math::max));
+  Optional<RestartNote> note(RestartNote.Kind kind) {
+    List<String> lines = found.all("unfinished-" + kind.word());
+    return lines.isEmpty() ? Optional.empty() : Optional.of(RestartNote.parse(lines));
+  }
+
+  /** Whether it was written within the last hour. */
+  boolean hasRecentNote(RestartNote.Kind kind) {
+    return found.all("recent-note").contains(kind.word());
+  }
+
+  /** The task counts that an unfinished command waited for. */
+  Map<String, Long> notedServices(RestartNote.Kind kind) {
+    return note(kind).map(RestartNote::services).orElse(Map.of());
   }
 
   /** As in {@code docker info}, or "unknown" without an answer; empty if the service does not run. */

@@ -27,11 +27,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What {@code cluster upgrade} and {@code node reboot} share: they restart one node at a time (docs/operate/maintenance.md). */
 final class Maintenance implements AutoCloseable {
 
   static final Flag TIMEOUT = Flag.span("--timeout", "10m", "how long to wait for each step of a node");
+  static final Flag IGNORE_SERVICE = Flag.list("--ignore-service", "continue even if this service does not run again");
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   /** "ufw limit" blocks a client at its sixth login in 30 s. */
   private static final Duration LOGIN_INTERVAL = Duration.ofSeconds(7);
@@ -42,9 +44,14 @@ final class Maintenance implements AutoCloseable {
   private final SwarmFacts swarm;
   private final String unlockKey;
   private final Map<String, MachineFacts> byNode = new HashMap<>();
+  private final RestartNote.Kind kind;
+  private final List<String> ignoredServices;
+  /** The task counts that earlier nodes waited for. A service that fails between two nodes must stop the command too. */
+  private final Map<String, Long> awaited = new HashMap<>();
 
-  Maintenance(Invocation in) {
+  Maintenance(Invocation in, RestartNote.Kind kind) {
     this.in = in;
+    this.kind = kind;
     machines = new Machines(in);
     timeout = in.given(TIMEOUT.name()) ? in.span(TIMEOUT.name()) : Durations.parse(TIMEOUT.shownDefault()).orElseThrow();
     if (!timeout.isPositive()) {
@@ -55,6 +62,12 @@ final class Maintenance implements AutoCloseable {
       throw new CommandException("only admins may upgrade or reboot nodes");
     }
     unlockKey = UnlockKey.key(in);
+    ignoredServices = in.list(IGNORE_SERVICE.name());
+    for (String name : ignoredServices) {
+      if (!RunningServices.read(in).byName().containsKey(name)) {
+        throw IGNORE_SERVICE.refusal(name, "is not the name of a replicated or global service");
+      }
+    }
   }
 
   Duration timeout() {
@@ -180,18 +193,41 @@ final class Maintenance implements AutoCloseable {
     });
   }
 
-  /** What has to run again after a restart. */
-  Map<String, Long> services() {
-    return ask(() -> RunningServices.read(in)).complete();
+  /** What has to run again after a restart, including what an unfinished command has noted. */
+  Map<String, Long> services(Map<String, Long> noted) {
+    Map<String, Long> services = new HashMap<>(awaited);
+    services.putAll(ask(() -> RunningServices.read(in)).complete());
+    services.putAll(noted);
+    return services;
+  }
+
+  /** Lets a repeated command wait for the same services. */
+  void note(Node node, RestartNote note) {
+    shell(node).call("write_note", Stream.concat(Stream.of(kind.word()), note.lines().stream()).toList());
+  }
+
+  /** As of the command's start. */
+  Map<String, Long> notedServices(Node node) {
+    return facts(node).notedServices(kind);
+  }
+
+  /** The last step of a command. */
+  void removeNotes(List<Node> nodes) {
+    nodes.forEach(node -> shell(node).call("remove_note", kind.word()));
   }
 
   void awaitServices(Node node, Map<String, Long> before) {
+    Map<String, Long> expected = new HashMap<>(before);
+    ignoredServices.forEach(expected::remove);
+    awaited.putAll(expected);
+    ServiceRecovery recovery = new ServiceRecovery(expected, in.nanos());
     Set<String> reported = new HashSet<>();
-    await(POLL_INTERVAL, () -> {
-      List<String> worse = RunningServices.read(in).worseThan(before);
-      worse.stream().filter(reported::add).forEach(name -> report(node, "waiting for service " + name));
-      return worse.isEmpty() ? Optional.empty()
-          : Optional.of("tasks of " + String.join(", ", worse) + " do not run again: see 'swarmctl status'");
+    await(timeout.plus(ServiceRecovery.STABLE_PERIOD), POLL_INTERVAL, () -> {
+      recovery.observe(RunningServices.read(in), in.nanos()).stream().filter(reported::add)
+          .forEach(name -> report(node, "waiting for service " + name));
+      String pending = String.join(",", recovery.pending(in.nanos()));
+      return pending.isEmpty() ? Optional.empty() : Optional.of("tasks of " + pending.replace(",", ", ")
+          + " do not run again: see 'swarmctl status'\nTo accept that, add " + IGNORE_SERVICE.name() + " " + pending);
     });
   }
 
@@ -206,7 +242,11 @@ final class Maintenance implements AutoCloseable {
   }
 
   private void await(Duration interval, Supplier<Optional<String>> obstacle) {
-    Polling.untilNone(in, timeout, interval, obstacle).ifPresent(last -> {
+    await(timeout, interval, obstacle);
+  }
+
+  private void await(Duration limit, Duration interval, Supplier<Optional<String>> obstacle) {
+    Polling.untilNone(in, limit, interval, obstacle).ifPresent(last -> {
       throw new CommandException("timed out: " + last);
     });
   }

@@ -36,9 +36,9 @@ public final class NodeReboot {
 
   public static Command command() {
     return Command.of("reboot", "Evacuate and reboot nodes over ssh, one at a time", "<node ID>...",
-        ArgumentRule.some("missing node ID"), List.of(ProvisionCommands.DRY_RUN, Maintenance.TIMEOUT, ProvisionCommands.YES),
-        in -> {
-          try (Maintenance maintenance = new Maintenance(in)) {
+        ArgumentRule.some("missing node ID"),
+        List.of(ProvisionCommands.DRY_RUN, Maintenance.IGNORE_SERVICE, Maintenance.TIMEOUT, ProvisionCommands.YES), in -> {
+          try (Maintenance maintenance = new Maintenance(in, RestartNote.Kind.REBOOT)) {
             new NodeReboot(in, maintenance).run();
           }
         });
@@ -63,10 +63,10 @@ public final class NodeReboot {
     if (!maintenance.isApproved(List.of(), "This reboots one machine at a time.")) {
       return;
     }
-    maintenance.oneAtATime(done, node -> activate(node, _ -> true, maintenance.facts(node).servicesBeforeReboot()));
+    maintenance.oneAtATime(done, node -> activate(node, _ -> true, maintenance.notedServices(node)));
     maintenance.oneAtATime(begun, this::reboot);
     maintenance.oneAtATime(rest, this::reboot);
-    nodes.forEach(node -> maintenance.shell(node).call("finish_reboot"));
+    maintenance.removeNotes(nodes);
     in.out().println(nodes.size() == 1 ? "The node was rebooted." : "The nodes were rebooted.");
   }
 
@@ -91,10 +91,9 @@ public final class NodeReboot {
   private void reboot(Node node) {
     MachineFacts machine = maintenance.facts(node);
     maintenance.avoid(node);
-    Map<String, Long> before = maintenance.services();
+    Map<String, Long> before = maintenance.services(Map.of());
     evacuate(node);
-    maintenance.shell(node).call("note_reboot", Stream.concat(Stream.of(machine.boot()),
-        before.entrySet().stream().map(service -> service.getValue() + " " + service.getKey())).toList());
+    maintenance.note(node, new RestartNote(machine.boot(), before));
     maintenance.report(node, "rebooting");
     requestReboot(node).ifPresent(refusal -> {
       evacuation(node).end();

@@ -1,22 +1,27 @@
 # shellcheck shell=bash
-# Restarts a node. This file has the boot that "node reboot" ended, until that command has finished with all machines:
-rebooted=/etc/swarmd/unfinished-reboot
+# Restarts a node. Until a command has finished with all machines, this prefix and its kind name the file with its RestartNote:
+notes=/etc/swarmd/unfinished
 
 # A system container shares the boot id of its host, but not the start time of process 1.
 this_boot() { echo "$(cat /proc/sys/kernel/random/boot_id) $(cut -d' ' -f22 /proc/1/stat)"; }
 
 inspect_boot() {
-  local line
+  local kind line
   reply boot "$(this_boot)"
-  # After an hour, a command is no repetition: there may be a new reason to reboot.
-  [ -z "$(find $rebooted -mmin -60 2> /dev/null)" ] || while read -r line; do reply rebooted-from "$line"; done < $rebooted
+  for kind in reboot upgrade; do
+    [ ! -e $notes-$kind ] || while read -r line; do reply unfinished-$kind "$line"; done < $notes-$kind
+    [ -z "$(find $notes-$kind -mmin -60 2> /dev/null)" ] || reply recent-note $kind
+  done
 }
 
-# note_reboot BOOT "TASKS SERVICE"...: a repeated command waits for the same services.
-note_reboot() {
-  mkdir -p "${rebooted%/*}"
-  printf '%s\n' "$@" > $rebooted
+# write_note KIND LINE...
+write_note() {
+  mkdir -p "${notes%/*}"
+  printf '%s\n' "${@:2}" > "$notes-$1.new"
+  mv "$notes-$1.new" "$notes-$1"
 }
+
+remove_note() { rm -f "$notes-$1"; }
 
 # Replies with a refusal, as the client cannot tell a failure from the connection's end.
 reboot_machine() {
@@ -24,8 +29,6 @@ reboot_machine() {
   output=$(systemctl --no-block reboot 2>&1) || [ "$(systemctl is-system-running)" = stopping ] ||
     reply refusal "${output//$'\n'/ }"
 }
-
-finish_reboot() { rm -f $rebooted; }
 
 program_version() { reply version "$(swarmd --version)"; }
 

@@ -13,6 +13,7 @@ import io.swarmd.swarmctl.provision.RunningServices.Count;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -71,12 +72,23 @@ class MaintenanceRulesTest {
     assertThatThrownBy(() -> packageFor(facts)).hasMessageContaining(expected);
   }
 
+  private static Count count(long running, long desired, boolean isGlobal) {
+    return new Count(running, desired, isGlobal, Set.of());
+  }
+
+  @Test
+  void aRebootNoteCountsForAnHourAfterTheBootThatItNames() {
+    String note = "unfinished-reboot=first;";
+    assertThat(Stream.of("recent-note=reboot;boot=second", "recent-note=reboot;boot=first", "boot=second"))
+        .map(facts -> PlannerTest.machine(1, note + facts).wasRebooted()).containsExactly(true, false, false);
+  }
+
   @Test
   void onlyLostTasksAreAwaited() {
-    RunningServices before = new RunningServices(Map.of("lost", new Count(2, 2, false), "broken", new Count(1, 2, false),
-        "scaled", new Count(3, 3, false), "global", new Count(3, 3, true)));
-    RunningServices now = new RunningServices(Map.of("lost", new Count(1, 2, false), "broken", new Count(0, 2, false),
-        "scaled", new Count(1, 1, false), "global", new Count(2, 2, true), "new", new Count(0, 1, false)));
+    RunningServices before = new RunningServices(Map.of("lost", count(2, 2, false), "broken", count(1, 2, false),
+        "scaled", count(3, 3, false), "global", count(3, 3, true)));
+    RunningServices now = new RunningServices(Map.of("lost", count(1, 2, false), "broken", count(0, 2, false),
+        "scaled", count(1, 1, false), "global", count(2, 2, true), "new", count(0, 1, false)));
     assertThat(now.worseThan(before.complete())).containsExactlyInAnyOrder("lost", "global");
   }
 

@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.TaskDrift;
+import io.swarmd.model.restart.FailureSeries;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import java.time.Instant;
@@ -18,7 +19,8 @@ public final class CrashLoops {
 
   /** Whether every replica with the service's current spec fails repeatedly. */
   public static boolean affectAllReplicas(Service service, Collection<Task> tasks, Instant now) {
-    if (Schedule.isJobOrScheduled(service.getSpec()) || tasks.stream().noneMatch(task -> Replica.hasFailed(task, false))) {
+    if (Schedule.isJobOrScheduled(service.getSpec())
+        || tasks.stream().noneMatch(task -> FailureSeries.hasFailed(task, false))) {
       return false;
     }
     TaskDrift drift = new TaskDrift(service, _ -> Optional.empty());

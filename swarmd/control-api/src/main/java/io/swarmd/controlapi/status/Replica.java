@@ -3,20 +3,16 @@ package io.swarmd.controlapi.status;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.defaults.SafeDefaults;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
-import io.swarmd.model.restart.Completion;
+import io.swarmd.model.restart.FailureSeries;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -33,10 +29,6 @@ import java.util.stream.Stream;
  */
 record Replica(Task current, List<Task> tasks, List<Task> failures) {
 
-  /** The failure of a task that lived longer starts a new series. */
-  private static final Duration LONG_LIFE = Duration.ofMinutes(5);
-  private static final Duration SHORT_LIFE = Duration.ofMinutes(1);
-  private static final Duration MIN_RECOVERY = Duration.ofSeconds(15);
   private static final Pattern EXIT = Pattern.compile("^" + ReasonCode.TASK_EXITED + "non-zero exit \\((-?\\d+)\\)");
 
   /** @param completes whether tasks are meant to exit */
@@ -47,30 +39,12 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   }
 
   private static Replica ofSlot(List<Task> tasks, boolean completes) {
-    Task current = tasks.stream().filter(Replica::isLive).findFirst().orElse(tasks.getFirst());
-    List<Task> failures = new ArrayList<>();
-    for (Task task : tasks.subList(tasks.indexOf(current) + (isLive(current) ? 1 : 0), tasks.size())) {
-      if (!hasFailed(task, completes) || !task.getSpec().equals(current.getSpec())) {
-        break;
-      }
-      failures.add(task);
-      if (SafeDefaults.lifetime(task).compareTo(LONG_LIFE) > 0) {
-        break;
-      }
-    }
-    return new Replica(current, tasks, failures);
+    FailureSeries series = FailureSeries.of(tasks, completes);
+    return new Replica(series.current(), tasks, series.failures());
   }
 
   static boolean isLive(Task task) {
-    return TaskStates.wanted(task) && !TaskStates.terminal(task);
-  }
-
-  static boolean hasFailed(Task task, boolean completes) {
-    return switch (task.getStatus().getState()) {
-      case FAILED, REJECTED -> true;
-      case COMPLETE -> !completes && !Completion.isFinal(task);
-      default -> false;
-    };
+    return FailureSeries.isLive(task);
   }
 
   static Instant time(Task task) {
@@ -88,15 +62,11 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   }
 
   boolean failsRepeatedly() {
-    return failures.size() > 2
-        || (failures.size() == 2 && SafeDefaults.lifetime(failures.getFirst()).compareTo(SHORT_LIFE) < 0);
+    return new FailureSeries(current, failures).isRepeated();
   }
 
-  /** When a running task has clearly outlived those that failed repeatedly. The first of them may have run for long. */
   Instant recoveredAt() {
-    Duration longest = failures.stream().limit(failures.size() - 1L).map(SafeDefaults::lifetime).max(Comparator.naturalOrder())
-        .orElseThrow();
-    return time(current).plus(MIN_RECOVERY).plus(longest.isNegative() ? Duration.ZERO : longest.multipliedBy(3).dividedBy(2));
+    return new FailureSeries(current, failures).recoveredAt();
   }
 
   /** The node of the last task that had one, if it is down. */

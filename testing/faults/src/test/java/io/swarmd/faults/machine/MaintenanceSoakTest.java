@@ -158,13 +158,16 @@ class MaintenanceSoakTest {
       // dpkg reports each change of status to this program, which is its child.
       ALL.forEach(name -> server(name).run(
           "echo 'status-logger=grep -q \"swarmd: unpacked\" && kill -KILL $PPID' > /etc/dpkg/dpkg.cfg.d/crash"));
-      assertThat(fails(confirmed("cluster upgrade"))).contains("dpkg", "repeat the command").containsOnlyOnce(": installing");
+      assertThat(fails(confirmed("cluster upgrade"))).contains("dpkg", "repeat the command", "continues an upgrade")
+          .containsOnlyOnce(": installing").doesNotContain("Restore key");
       ALL.forEach(name -> server(name).run("rm /etc/dpkg/dpkg.cfg.d/crash"));
       assertThat(typeUntil(confirmed("cluster upgrade"), "All nodes are up to date").lines())
           .filteredOn(line -> line.contains(": installing")).hasSize(2);
     });
     assertThat(type("swarmctl node ls --format {{.Version}}").lines()).allMatch(line -> line.startsWith(Release.CURRENT + "."));
     assertThat(type(TASKS)).isEqualTo(tasks);
+    assertThat(type("ls swarm-*.backup").lines()).hasSize(1);
+    ALL.forEach(name -> assertThat(server(name).run("ls /etc/swarmd")).doesNotContain("unfinished"));
     assertThat(type(PAGE.block("cluster upgrade"))).doesNotContain("installing", "Backup");
   }
 
