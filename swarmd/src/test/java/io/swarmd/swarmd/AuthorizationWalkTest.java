@@ -103,6 +103,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.Farewell", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.Evacuations", Access.WORKERS_TOO),
       Map.entry("swarmd.v1.Access", Access.MANAGERS),
+      Map.entry("swarmd.v1.PolicyEnforcement", Access.MANAGERS),
       Map.entry("swarmd.v1.Audit", Access.MANAGERS),
       Map.entry("swarmd.v1.AuditReports", Access.MANAGERS),
       Map.entry("swarmd.v1.Waiting", Access.MANAGERS),

@@ -77,7 +77,6 @@ class DockerWithPolicyTest {
             .addMembers("group:nogroup"))
         .addTeams(Team.newBuilder().setName("pay").addStacks("pay").addMembers("bob")).build();
     apply(node, policy);
-    await().until(() -> exchange("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
   }
 
   @AfterAll
@@ -272,8 +271,6 @@ class DockerWithPolicyTest {
       assertThat(new String(events.readAllBytes(), StandardCharsets.UTF_8)).as("the stream ends").doesNotContain("Actor");
     } finally {
       apply(node, policy);
-      // The socket of a team knows the policy by a watch, which may lag.
-      await().until(() -> exchange("shop.sock", "GET /services", "").startsWith("HTTP/1.1 200"));
     }
   }
 

@@ -124,7 +124,6 @@ class LoginTest {
     provider.user(ALICE, "shop-devs");
     provider.setDialect(Dialect.STANDARD);
     apply(policy);
-    await().ignoreExceptions().until(() -> anonymous("/_ping").status() == 200);
   }
 
   private static String file(String name) {
@@ -310,9 +309,18 @@ class LoginTest {
     assertThat(docker("swarm join-token manager").errorMessage()).contains("your login is no longer valid");
     assertThat(swarmctl("--context work node ls").errorMessage()).contains("your login is no longer valid");
     apply(policy);
-    // The Engine API learns of a first policy by its watch.
-    await().untilAsserted(() -> assertThat(docker("service ls").errorMessage())
-        .contains("from before its login provider changed"));
+    assertThat(docker("service ls").errorMessage()).contains("from before its login provider changed");
+  }
+
+  @Test
+  void anAdminWhoRemovesHerOwnRoleGetsTheResponse() throws Exception {
+    apply(policy.toBuilder().addAdmins(ALICE).build());
+    login().orFail();
+    AccessGrpc.AccessBlockingStub alice = AccessGrpc.newBlockingStub(connector().apply("docker-context:work"));
+    ApplyPolicyRequest request = ApplyPolicyRequest.newBuilder().setPolicy(policy).build();
+    alice.getRights(GetRightsRequest.getDefaultInstance());
+    assertThat(alice.applyPolicy(request).getUnconfirmedManagersList()).isEmpty();
+    assertThatThrownBy(() -> alice.applyPolicy(request)).hasMessageContaining("that is for admins");
   }
 
   private static WatchRequest watchOf(String kind) {

@@ -3,6 +3,7 @@ package io.swarmd.swarmctl.access;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.AccessToken;
 import io.swarmd.api.v1.ApplyPolicyRequest;
+import io.swarmd.api.v1.ApplyPolicyResponse;
 import io.swarmd.api.v1.GetPolicyRequest;
 import io.swarmd.api.v1.GetPolicyResponse;
 import io.swarmd.api.v1.GetRightsRequest;
@@ -58,9 +59,12 @@ public final class AccessCommands {
   private static void apply(Invocation in) {
     String file = in.argument().equals("-") ? "standard input" : in.argument();
     AccessPolicy policy = PolicyFile.read(content(in, file), file);
-    in.warn(in.access().applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build()).getWarningsList());
+    ApplyPolicyResponse response = in.access().applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build());
+    in.warn(response.getWarningsList());
     int teams = policy.getTeamsCount();
-    in.out().println("The policy is in force, with " + teams + (teams == 1 ? " team" : " teams"));
+    in.out().println("The policy is in force, with " + teams + (teams == 1 ? " team" : " teams")
+        + (response.getUnconfirmedManagersCount() == 0 ? ""
+            : "; not confirmed by " + String.join(", ", response.getUnconfirmedManagersList())));
   }
 
   private static byte[] content(Invocation in, String file) {
@@ -96,7 +100,7 @@ public final class AccessCommands {
     }
     in.confirm(FORCE, "This removes the policy: anyone who can reach a manager will have full access, including team members.",
         "the policy was not removed");
-    in.access().removePolicy(RemovePolicyRequest.getDefaultInstance());
+    in.warn(in.access().removePolicy(RemovePolicyRequest.getDefaultInstance()).getWarningsList());
     in.out().println("The policy was removed");
   }
 

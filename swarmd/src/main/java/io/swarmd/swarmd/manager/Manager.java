@@ -156,7 +156,7 @@ public final class Manager implements AutoCloseable {
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
           settings.self(), backups, volumeNodes, new NodeTaskProbes(connections.rpc, store::view), connections.lookup,
           ImageCalls.over(connections.rpc), Optional.of(backups.keeperIn(settings.directory().path())::keep),
-          SwarmHistory.Storage.of(new DiskFiles(ManagerData.in(settings.directory()).history()), links)));
+          SwarmHistory.Storage.of(new DiskFiles(ManagerData.in(settings.directory()).history()), links), links));
       auditServices = List.of(new AuditService(store, audit), new ReportService(loops, store));
       volumeServices = parts.volumeServices(volumeNodes);
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));

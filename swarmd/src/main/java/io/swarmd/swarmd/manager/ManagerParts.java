@@ -19,8 +19,11 @@ import io.swarmd.controlapi.FarewellService;
 import io.swarmd.controlapi.ResourceAllocatorService;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
+import io.swarmd.controlapi.access.EnforcementService;
+import io.swarmd.controlapi.access.PolicyConfirmations;
 import io.swarmd.controlapi.call.Author;
 import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
@@ -128,6 +131,8 @@ final class ManagerParts implements AutoCloseable {
   private final CfsslAuthorities externalCas;
   private final WatchService watches;
   private final AccessCheck access;
+  private final EnforcementService enforcement;
+  private final PolicyConfirmations confirmations;
   private final NetworkFeed networks;
   private final UsageTracker usage;
   /** For loops that one change wakes together: they share a thread while they have little to do. */
@@ -151,7 +156,7 @@ final class ManagerParts implements AutoCloseable {
   ManagerParts(Environment environment, Environment longLived, Metrics metrics, Store store, ManagerGroup group,
       Supplier<CompletableFuture<Void>> barrier, Self self, BackupsFeature backups, VolumeNodes volumeNodes,
       TaskProbes probes, ImageLookup images, ImageCalls imageCalls, Optional<BackupService.Keeper> keeper,
-      SwarmHistory.Storage historyStorage) {
+      SwarmHistory.Storage historyStorage, LeaderChannels otherManagers) {
     this.environment = environment;
     this.longLived = longLived;
     this.metrics = metrics;
@@ -164,6 +169,9 @@ final class ManagerParts implements AutoCloseable {
     this.watches = new WatchService(longLived, store);
     this.sharedThread = new SharedLoop(longLived, "loops");
     this.access = new AccessCheck(sharedThread, store);
+    this.enforcement = new EnforcementService(store, workers);
+    this.confirmations =
+        new PolicyConfirmations(new ManagerContext(sharedThread, store, group, workers), enforcement, otherManagers);
     this.dispatcher = new CurrentDispatcher(() -> store.leading().isPresent());
     store.onLeadership(sharedThread.newLoop("leadership-lost"), leading -> {
       if (leading.isEmpty()) {
@@ -211,7 +219,8 @@ final class ManagerParts implements AutoCloseable {
     ManagerContext context = new ManagerContext(longLived, store, group, workers);
     return Stream.concat(features.stream().flatMap(feature -> feature.services(context).stream()), Stream.of(
         new ControlService(longLived, store, group, workers, externalCas, waiting::adviseOn, self.secretDrivers()::has, images),
-        new AccessService(longLived, store, group, workers),
+        new AccessService(longLived, store, group, workers, confirmations::unconfirmed),
+        enforcement,
         watches,
         new StackMountsService(longLived, store, group, workers, images),
         new LoginService(longLived, store, group, workers),

@@ -86,7 +86,7 @@ public final class MemoryManager implements AutoCloseable {
           new ManagerParts.Self(identity, new HostAndPort("127.0.0.1", 0), AllocatorSettings.DEFAULTS,
               NodeCertificateService.LATE_RENEWAL, SecretProvider.NONE), BackupsFeature.withoutStorage(), VolumeNodes.NONE,
           TaskProbes.NONE, ImageLookup.NONE, ImageCalls.NONE, Optional.empty(),
-          SwarmHistory.Storage.of(new MemoryFiles(), connections.others())));
+          SwarmHistory.Storage.of(new MemoryFiles(), connections.others()), connections.others()));
       List<Leadership.Part> leading = new ArrayList<>(
           parts.leaderParts(DriverControllers.NONE, TaskCommands.NONE, ImagesOnNodes.NONE));
       leading.add(new Leadership.Part("news", term -> {

@@ -38,7 +38,9 @@ import io.swarmd.store.group.ManagerGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Checks, stores and shows the access policy (docs/reference/teams/policy.md, section 1). */
@@ -55,9 +57,22 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   private final Store store;
   private final ManagerGroup managers;
   private final StoredPolicy policies = new StoredPolicy();
+  private final Supplier<CompletableFuture<List<String>>> unconfirmed;
 
-  /** @param workers compute and send the responses */
+  /** Does not wait for managers to enforce a change. */
   public AccessService(Environment environment, Store store, ManagerGroup managers, Executor workers) {
+    this(environment, store, managers, workers, () -> CompletableFuture.completedFuture(List.of()));
+  }
+
+  /**
+   * Creates the service.
+   *
+   * @param workers compute and send the responses
+   * @param unconfirmed see {@link PolicyConfirmations#unconfirmed}
+   */
+  public AccessService(Environment environment, Store store, ManagerGroup managers, Executor workers,
+      Supplier<CompletableFuture<List<String>>> unconfirmed) {
+    this.unconfirmed = unconfirmed;
     this.calls = new Calls(environment, store, managers, workers);
     this.environment = environment;
     this.store = store;
@@ -66,7 +81,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void applyPolicy(ApplyPolicyRequest request, StreamObserver<ApplyPolicyResponse> observer) {
-    calls.writeWithSnapshot(observer, () -> {
+    calls.writeThen(observer, () -> {
       Policy policy = checked(request);
       return snapshot -> {
         List<String> older = OlderManagers.in(snapshot, managers);
@@ -74,12 +89,19 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
           throw Refusal.failedPrecondition(unenforced(older));
         }
         List<String> warnings = warnings(policy, snapshot);
-        return tx -> {
+        return CompletableFuture.completedFuture(tx -> {
           store(tx, policy);
           return ApplyPolicyResponse.newBuilder().addAllWarnings(warnings).build();
-        };
+        });
       };
-    });
+    }, response -> unconfirmed.get().thenApply(names -> response.toBuilder().addAllUnconfirmedManagers(names)
+        .addAllWarnings(unconfirmedWarning(names)).build()));
+  }
+
+  private static List<String> unconfirmedWarning(List<String> managers) {
+    return managers.isEmpty() ? List.of() : List.of("these managers have not confirmed the change, and may grant the earlier "
+        + "permissions until they receive it: " + String.join(", ", managers)
+        + "; they are unreachable, slow, or older than 0.7");
   }
 
   private static Policy checked(ApplyPolicyRequest request) {
@@ -181,10 +203,10 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void removePolicy(RemovePolicyRequest request, StreamObserver<RemovePolicyResponse> observer) {
-    calls.write(observer, () -> tx -> {
+    calls.writeThen(observer, () -> _ -> CompletableFuture.completedFuture(tx -> {
       Records.delete(tx, Table.RESOURCE, Policy.ID);
       Records.delete(tx, Table.EXTENSION, Policy.ID);
       return RemovePolicyResponse.getDefaultInstance();
-    });
+    }), response -> unconfirmed.get().thenApply(names -> response.toBuilder().addAllWarnings(unconfirmedWarning(names)).build()));
   }
 }

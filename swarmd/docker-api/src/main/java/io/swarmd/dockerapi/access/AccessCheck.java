@@ -8,6 +8,7 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.FrontHandler;
 import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Target;
+import io.swarmd.dockerapi.login.CallGateway;
 import io.swarmd.dockerapi.login.Logins;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
@@ -176,7 +177,10 @@ public final class AccessCheck extends Handler.Abstract {
 
   private void track(Caller caller, Request request, Response response) {
     EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
-    running.put(client, caller);
+    // An admin whose new policy takes away their own role must still get its response. Their next request is checked anew.
+    if (!caller.rights().admin() || !CallGateway.isCallWithoutStream(request)) {
+      running.put(client, caller);
+    }
     Optional<Scheduler.Task> expiry = caller.rights().policy().flatMap(_ -> closeAtExpiry(request, client));
     Request.addCompletionListener(request, failure -> {
       if (response.getStatus() != HttpStatus.SWITCHING_PROTOCOLS_101) {

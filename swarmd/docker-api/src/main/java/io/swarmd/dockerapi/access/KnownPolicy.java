@@ -9,6 +9,7 @@ import io.swarmd.api.WatchRequest;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.GetPolicyRequest;
 import io.swarmd.api.v1.GetPolicyResponse;
+import io.swarmd.api.v1.ReportEnforcementRequest;
 import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
@@ -182,6 +183,20 @@ public final class KnownPolicy implements AutoCloseable {
     last = policy;
     onChange.run();
     marker.set(policy.isPresent());
+    report(policy);
+  }
+
+  /** A change of the policy waits for this, so it comes after all effects. */
+  private void report(Optional<Policy> policy) {
+    ReportEnforcementRequest.Builder request = ReportEnforcementRequest.newBuilder();
+    policy.ifPresent(known -> request.setPolicy(known.message()));
+    try {
+      managers.enforcement().reportEnforcement(request.build());
+    } catch (StatusRuntimeException refused) {
+      if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw refused;
+      }
+    }
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.swarmd.api.v1.HistoryGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.PlansGrpc;
+import io.swarmd.api.v1.PolicyEnforcementGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
 import io.swarmd.api.v1.StacksGrpc;
 import io.swarmd.api.v1.StatusesGrpc;
@@ -57,6 +58,10 @@ public record Managers(Supplier<Channel> channel) {
   /** The access policy; only managers of swarmd have this service. */
   public AccessGrpc.AccessBlockingStub access() {
     return AccessGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
+  }
+
+  public PolicyEnforcementGrpc.PolicyEnforcementBlockingStub enforcement() {
+    return PolicyEnforcementGrpc.newBlockingStub(channel.get()).withDeadlineAfter(SECONDS, TimeUnit.SECONDS);
   }
 
   public ControlGrpc.ControlBlockingStub control() {

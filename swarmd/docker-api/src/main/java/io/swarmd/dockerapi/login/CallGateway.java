@@ -106,6 +106,12 @@ public final class CallGateway {
     return true;
   }
 
+  /** Whether the request is a unary call, or opens a connection for further requests. */
+  public static boolean isCallWithoutStream(Request request) {
+    return request.getMethod().equals("POST") && METHOD.matcher(Target.of(request).path()).matches()
+        && !request.getHeaders().contains(HttpHeader.UPGRADE, CallFrame.PROTOCOL);
+  }
+
   private static void upgrade(Request request, Response response, String protocol, UpgradedConnection connection) {
     response.setStatus(HttpStatus.SWITCHING_PROTOCOLS_101);
     response.getHeaders().put(HttpHeader.CONNECTION, "Upgrade").put(HttpHeader.UPGRADE, protocol);

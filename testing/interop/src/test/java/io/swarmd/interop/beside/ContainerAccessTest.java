@@ -210,12 +210,6 @@ class ContainerAccessTest {
     entry.docker("service", "create", "-d", "--name", "pay_web", "--replicas", "0", "--no-resolve-image", "pay:1").orFail();
     access("apply", policy.toString());
     try {
-      // A manager learns of a first policy by its watch, and then closes the requests that it admitted without one.
-      await("both managers have the policy").atMost(Swarm.PATIENCE).untilAsserted(() -> {
-        assertThat(member("swarm", "join-token", "worker").text()).contains("may not call");
-        assertThat(runner.machine().run("docker", "-H", "unix://" + teamSocket(runner.socket().getParent()), "service", "ls")
-            .exitCode()).isZero();
-      });
       member("service", "create", "-d", "--name", "shop_web", "--constraint", "node.hostname==" + runner.machine().name(),
           "--mount", "type=bind,src=" + mounted + ",dst=/team", "--no-resolve-image", "--workdir", "/tmp", PythonImage.NAME,
           "python3", "-u", "-m", "http.server", "8000", "--bind", "127.0.0.1").orFail();

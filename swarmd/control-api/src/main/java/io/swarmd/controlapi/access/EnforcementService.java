@@ -1,0 +1,75 @@
+package io.swarmd.controlapi.access;
+
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.v1.AwaitEnforcementRequest;
+import io.swarmd.api.v1.AwaitEnforcementResponse;
+import io.swarmd.api.v1.PolicyEnforcementGrpc;
+import io.swarmd.api.v1.ReportEnforcementRequest;
+import io.swarmd.api.v1.ReportEnforcementResponse;
+import io.swarmd.controlapi.call.Calls;
+import io.swarmd.store.Store;
+import io.swarmd.store.access.StoredPolicy;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Tells when this manager enforces the latest access policy (docs/reference/teams/policy.md, 1.8). Its gRPC services and web UI
+ * read the policy from its store, but its Docker API has a copy. Thread-safe.
+ */
+public final class EnforcementService extends PolicyEnforcementGrpc.PolicyEnforcementImplBase {
+
+  private final Store store;
+  private final Executor workers;
+  private final StoredPolicy policy = new StoredPolicy();
+  /** The calls that wait only for the Docker API. */
+  private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
+  /** Empty while no Docker API relies on a copy. */
+  private volatile Optional<ReportEnforcementRequest> reported = Optional.empty();
+
+  public EnforcementService(Store store, Executor workers) {
+    this.store = store;
+    this.workers = workers;
+  }
+
+  @Override
+  public void awaitEnforcement(AwaitEnforcementRequest request, StreamObserver<AwaitEnforcementResponse> observer) {
+    Calls.answer(observer, () -> enforced().thenApply(_ -> AwaitEnforcementResponse.getDefaultInstance()));
+  }
+
+  /** Is cancelled with the current gRPC context. */
+  CompletableFuture<Void> enforced() {
+    CompletableFuture<Void> enforced = new CompletableFuture<>();
+    Context.current().addListener(_ -> enforced.cancel(false), Runnable::run);
+    store.readBarrier().whenCompleteAsync((_, failure) -> {
+      if (failure != null) {
+        enforced.completeExceptionally(failure);
+        return;
+      }
+      waiting.add(enforced);
+      enforced.whenComplete((_, _) -> waiting.remove(enforced));
+      releaseIfCurrent();
+    }, workers);
+    return enforced;
+  }
+
+  @Override
+  public void reportEnforcement(ReportEnforcementRequest request, StreamObserver<ReportEnforcementResponse> observer) {
+    reported = Optional.of(request);
+    releaseIfCurrent();
+    Calls.answer(observer, () -> CompletableFuture.completedFuture(ReportEnforcementResponse.getDefaultInstance()));
+  }
+
+  private void releaseIfCurrent() {
+    // In this order: a call that is added later may need a newer state than the one that is read here.
+    Set<CompletableFuture<Void>> calls = Set.copyOf(waiting);
+    ReportEnforcementRequest.Builder stored = ReportEnforcementRequest.newBuilder();
+    policy.in(store.view()).ifPresent(current -> stored.setPolicy(current.message()));
+    if (reported.map(stored.build()::equals).orElse(true)) {
+      calls.forEach(call -> call.complete(null));
+    }
+  }
+}
