@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.swarmd</groupId>
   <artifactId>swarmd-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>swarmd</name>
   <description>A Java implementation of SwarmKit, the orchestrator of Docker's swarm mode.</description>
@@ -63,6 +63,8 @@
   </modules>
 
   <properties>
+    <!-- The Maven version, also in swarmd/bom. Other programs depend on this default; bin/release passes -Drevision=0.N.0. -->
+    <revision>0.1.0-SNAPSHOT</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
     <swarmd.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</swarmd.jvm.flags>
@@ -121,6 +123,7 @@
     <program>false</program>
     <program.start-up-cache>none</program.start-up-cache>
     <program.version-phase>none</program.version-phase>
+    <program.clean-phase>none</program.clean-phase>
     <!-- Without its start-up cache a program works, but starts slowly. -->
     <start-up-cache.skip>true</start-up-cache.skip>
   </properties>
@@ -466,7 +469,7 @@
           <version>3.6.4</version>
           <executions>
             <execution>
-              <!-- For ProgramVersion. The Maven version stays as it is, so that programs which depend on it keep building. -->
+              <!-- For ProgramVersion, which is independent of the Maven version. -->
               <id>version-of-the-program</id>
               <phase>${program.version-phase}</phase>
               <goals>
@@ -485,6 +488,30 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
+          <executions>
+            <execution>
+              <!-- Scripts find a program's jar by a pattern, so none may remain from a build with another revision. -->
+              <id>jars-of-other-versions</id>
+              <phase>${program.clean-phase}</phase>
+              <goals>
+                <goal>clean</goal>
+              </goals>
+              <configuration>
+                <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                <filesets>
+                  <fileset>
+                    <directory>${project.build.directory}</directory>
+                    <includes>
+                      <include>${project.artifactId}-*.jar</include>
+                    </includes>
+                    <excludes>
+                      <exclude>${project.build.finalName}*.jar</exclude>
+                    </excludes>
+                  </fileset>
+                </filesets>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -560,6 +587,26 @@
                 <test.log>${project.build.directory}/start-up-cache.log</test.log>
                 <program.jar>${project.build.directory}/${project.build.finalName}.jar</program.jar>
               </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Other projects cannot resolve ${revision}, so the installed poms have its value. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <!-- Later versions do not run on Maven 3.8. -->
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -8,6 +8,9 @@ updates:
       # One pull request, as each runs CI for an hour. Major versions get their own.
       libraries:
         update-types: [minor, patch]
+    ignore:
+      # Later versions do not run on Maven 3.8.
+      - dependency-name: org.codehaus.mojo:flatten-maven-plugin
   - package-ecosystem: github-actions
     directory: /
     schedule:

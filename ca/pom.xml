@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.swarmd</groupId>
     <artifactId>swarmd-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>ca</artifactId>
   <description>Who is in the cluster: certificates, managers that join and leave, roles.</description>

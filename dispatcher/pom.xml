@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.swarmd</groupId>
     <artifactId>swarmd-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>dispatcher</artifactId>
   <description>Holds sessions with nodes, hands them their tasks and takes their reports.</description>

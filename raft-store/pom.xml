@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.swarmd</groupId>
     <artifactId>swarmd-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>raft-store</artifactId>
   <description>The replicated log on Apache Ratis, sealed, with RocksDB state; what managers of Docker Engines keep on disk.</description>

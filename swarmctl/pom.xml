@@ -4,13 +4,14 @@
   <parent>
     <groupId>io.swarmd</groupId>
     <artifactId>swarmd-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>swarmctl</artifactId>
   <description>The command line.</description>
 
   <properties>
     <program>true</program>
+    <program.clean-phase>prepare-package</program.clean-phase>
     <program.version-phase>process-classes</program.version-phase>
     <program.start-up-cache>package</program.start-up-cache>
   </properties>

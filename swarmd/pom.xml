@@ -4,13 +4,14 @@
   <parent>
     <groupId>io.swarmd</groupId>
     <artifactId>swarmd-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>swarmd</artifactId>
   <description>The daemon.</description>
 
   <properties>
     <program>true</program>
+    <program.clean-phase>prepare-package</program.clean-phase>
     <program.version-phase>process-classes</program.version-phase>
     <!-- The quickstart says none: to make this cache takes longer than it saves in five starts. -->
     <swarmd.start-up-cache>package</swarmd.start-up-cache>

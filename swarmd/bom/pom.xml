@@ -4,7 +4,7 @@
   <!-- Without a parent, as whoever imports this would get all versions that one manages. -->
   <groupId>io.swarmd</groupId>
   <artifactId>swarmd-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>swarmd-bom</name>
   <description>The versions of what is made for other programs.</description>
@@ -13,6 +13,11 @@
       <name>Apache-2.0</name>
     </license>
   </licenses>
+
+  <properties>
+    <!-- As in the root pom. -->
+    <revision>0.1.0-SNAPSHOT</revision>
+  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -49,5 +54,27 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <!-- Other projects cannot resolve ${revision}, so the installed poms have its value. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <!-- Later versions do not run on Maven 3.8. -->
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

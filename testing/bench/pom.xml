@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.swarmd</groupId>
     <artifactId>swarmd-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>bench</artifactId>
@@ -101,6 +101,24 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The scripts put all of lib on the class path, so no library of another version may remain either. -->
+            <id>jars-of-other-versions</id>
+            <phase>prepare-package</phase>
+            <configuration>
+              <filesets combine.children="append">
+                <fileset>
+                  <directory>${project.build.directory}/lib</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

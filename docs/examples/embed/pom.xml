@@ -9,6 +9,8 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- What a plain "mvn install" of swarmd provides. A release is installed with -Drevision, such as 0.7.0. -->
+    <swarmd.version>0.1.0-SNAPSHOT</swarmd.version>
   </properties>
 
   <dependencyManagement>
@@ -16,7 +18,7 @@
       <dependency>
         <groupId>io.swarmd</groupId>
         <artifactId>swarmd-bom</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${swarmd.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.swarmd</groupId>
     <artifactId>swarmd-bom</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>takeover</artifactId>

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,9 +60,17 @@ class ReleasedNamesTest {
   }
 
   @Test
-  void theMavenVersionIsThatOfAllReleases() throws IOException {
-    assertThat(all("(?m)^  <version>(.*)</version>", Files.readString(ROOT.resolve("pom.xml"))))
-        .containsExactly("0.1.0-SNAPSHOT");
+  void aPlainBuildHasTheMavenVersionOfAllReleases() throws IOException {
+    assertThat(ROOT.resolve(".mvn/maven.config")).content().doesNotContain("revision");
+    for (String module : Stream.concat(Stream.of("."), Checkout.modules().stream()).toList()) {
+      String pom = Files.readString(ROOT.resolve(module).resolve("pom.xml"));
+      assertThat(all("(?m)^ {2,4}<version>(.*)</version>", pom)).as("the version of %s", module).containsExactly("${revision}");
+      // A module inherits the default, and the plugin without which other projects cannot use its installed pom.
+      boolean inherits = pom.contains("<parent>");
+      assertThat(all("<revision>(.*)</revision>", pom)).as("the default in %s", module)
+          .isEqualTo(inherits ? List.of() : List.of("0.1.0-SNAPSHOT"));
+      assertThat(inherits || pom.contains("<goal>flatten</goal>")).as("whether the pom of %s is flattened", module).isTrue();
+    }
   }
 
   @Test
