@@ -3,6 +3,16 @@ name: Release
 on:
   push:
     tags: ['v*']
+  # A trial: it builds and checks all files, and publishes nothing.
+  workflow_dispatch:
+    inputs:
+      tag:
+        description: The tag to try, such as v0.7. It need not exist.
+        required: true
+        type: string
+
+env:
+  TAG: ${{ inputs.tag || github.ref_name }}
 
 permissions:
   contents: read
@@ -25,7 +35,7 @@ jobs:
           distribution: temurin
           java-version: 25
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends libnftables1 maven rpm
-      - run: bin/package
+      - run: bin/release build "$TAG"
       - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.runner }}
@@ -43,7 +53,8 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           path: target/built
-      - run: swarmd/packaging/collect "$GITHUB_REF_NAME" target/release target/built/*
-      - env:
+      - run: bin/release collect "$TAG" target/built/*
+      - if: github.event_name == 'push'
+        env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'See CHANGELOG.md.' target/release/*
+        run: bin/release publish "$TAG"
