@@ -1,6 +1,6 @@
 package io.swarmd.swarmctl.provision;
 
-import io.swarmd.model.restart.FailureSeries;
+import io.swarmd.model.defaults.FailureSeries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
-package io.swarmd.model.restart;
+package io.swarmd.model.defaults;
 
 import io.swarmd.api.Task;
-import io.swarmd.model.defaults.SafeDefaults;
+import io.swarmd.model.restart.Completion;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import java.time.Duration;
