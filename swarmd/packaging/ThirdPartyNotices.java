@@ -32,6 +32,7 @@ import org.xml.sax.SAXException;
  */
 final class ThirdPartyNotices {
 
+  private static final String OWN_GROUP = "io.swarmd";
   /** Texts that jars lack. Each file applies to the jars whose names start with its base name and a hyphen. */
   private static final String SUPPLEMENTS = "swarmd/packaging/licenses/libraries";
   private static final Pattern LEGAL_FILE = Pattern.compile("(?i)(?!.*(\\.class|/)$).*(licen[cs]e|notice|copying).*");
@@ -75,7 +76,7 @@ final class ThirdPartyNotices {
 
   private void addLibrary(Path jar) throws IOException {
     Pom pom = readPom(jar.resolveSibling(baseName(jar) + ".pom"));
-    if (pom.group().equals("io.swarmd")) {
+    if (pom.group().equals(OWN_GROUP)) {
       return;
     }
     String coordinates = String.join(":", pom.group(), pom.artifact(), pom.version());
@@ -142,12 +143,13 @@ final class ThirdPartyNotices {
       throw new IOException("Licenses are missing:\n[ERROR] Cannot read " + file, failure);
     }
     List<String> licenses = values(project, "licenses/license/name");
-    if (licenses.isEmpty() && !values(project, "parent").isEmpty()) {
+    String group = first(project, "groupId", "parent/groupId");
+    // Our modules need no notice. Their parent's file cannot be found: its version is ${revision} until they are installed.
+    if (licenses.isEmpty() && !group.equals(OWN_GROUP) && !values(project, "parent").isEmpty()) {
       String parent = first(project, "parent/artifactId") + "-" + first(project, "parent/version");
       licenses = readPom(file.resolveSibling(parent + ".pom")).licenses();
     }
-    return new Pom(first(project, "groupId", "parent/groupId"), first(project, "artifactId"),
-        first(project, "version", "parent/version"), licenses);
+    return new Pom(group, first(project, "artifactId"), first(project, "version", "parent/version"), licenses);
   }
 
   private static String first(Node project, String... paths) {

@@ -49,6 +49,18 @@ class ThirdPartyNoticesTest {
     assertThat(directory.resolve("notices")).doesNotExist();
   }
 
+  /** {@code mvn package}, unlike {@code install}, copies our poms as they are in the sources. */
+  @Test
+  void skipsOurOwnModulesWithoutReadingTheirParent() throws IOException {
+    jar("model-1.jar", "");
+    Files.copy(Checkout.file("core/model/pom.xml"), directory.resolve("model-1.pom"));
+    jar("program.jar", "model-1.jar");
+
+    generate("\"$1/program.jar\"").orFail();
+
+    assertThat(directory.resolve("notices")).content().doesNotContain("io.swarmd:");
+  }
+
   private Output generate(String programs) {
     String script = "\"$0/bin/java\" -XX:TieredStopAtLevel=1 swarmd/packaging/ThirdPartyNotices.java . \"$1/notices\" ";
     return Output.of(new ProcessBuilder("sh", "-c", script + programs, System.getProperty("java.home"), directory.toString())

@@ -82,8 +82,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Routes, homes, revisions, backups, history and the webhook of each release are still read. {@code bin/record-stack} created them
- * with the release's programs. Protobuf reads a renumbered field as its default, so the values are asserted.
+ * Routes, homes, revisions, backups, history and the webhook of each release are still read. {@code bin/record-stack} created
+ * them with the release's programs. Protobuf reads a renumbered field as its default, so the values are asserted.
  */
 @Timeout(600)
 class ReleasedStackTest {
@@ -175,7 +175,8 @@ class ReleasedStackTest {
   private void assertRevisions() throws IOException {
     StackHistory history = resource(StackRecord.id("wiki")).flatMap(StackRecord::of).orElseThrow();
     assertThat(history.getRevisionsList())
-        .allMatch(revision -> revision.getState() == StackRevision.State.SUCCEEDED && revision.getVerified() && revision.getKept())
+        .allMatch(revision -> revision.getState() == StackRevision.State.SUCCEEDED)
+        .allMatch(revision -> revision.getVerified() && revision.getKept())
         .extracting(StackRevision::getNumber, StackRevision::getBase, StackRevision::getRollbackTo)
         .containsExactly(tuple(1L, 0L, 0L), tuple(2L, 1L, 0L), tuple(3L, 2L, 0L), tuple(4L, 3L, 2L));
     assertThat(history.getRevisions(0).getGood()).as("whether revision 1 is a rollback target").isTrue();
