@@ -1,6 +1,7 @@
 package io.swarmd.raftstore;
 
 import io.swarmd.raftstore.inspection.DurableMark;
+import io.swarmd.raftstore.recovery.GroupRecordGuard;
 import io.swarmd.raftstore.sealing.Sealer;
 import io.swarmd.raftstore.state.Position;
 import io.swarmd.raftstore.state.Snapshots;
@@ -46,26 +47,31 @@ final class LogStateMachine extends BaseStateMachine {
   private final Snapshots snapshots;
   private final LockedListener receiver;
   private final DurableMark mark;
+  private final RatisTermFile termFile;
   /** Called when role, leader or members may have changed. It runs inside Ratis' locks, so it only enqueues. */
   private final Runnable hint;
   private volatile RaftServer.Division division;
+  private volatile GroupRecordGuard members;
   /** Accessed only by the thread that applies entries. */
   private long reportedSnapshot = RaftLog.INVALID_LOG_INDEX;
 
   LogStateMachine(String clusterId, Sealer sealer, StateKeeper keeper, Snapshots snapshots, LockedListener receiver,
-      DurableMark mark, Runnable hint) {
+      DurableMark mark, RatisTermFile termFile, Runnable hint) {
     this.clusterId = clusterId;
     this.sealer = sealer;
     this.keeper = keeper;
     this.snapshots = snapshots;
     this.receiver = receiver;
     this.mark = mark;
+    this.termFile = termFile;
     this.hint = hint;
   }
 
   @Override
   public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
     super.initialize(server, groupId, storage);
+    termFile.installIn(storage);
+    members = new GroupRecordGuard(storage.getStorageDir().getCurrentDir().toPath());
     getLifeCycle().startAndTransition(() -> snapshots.init(storage), IOException.class);
   }
 
@@ -221,8 +227,15 @@ final class LogStateMachine extends BaseStateMachine {
     hint.run();
   }
 
+  /** Nothing later is applied if the members are not on disk, so that their entry stays in the log. */
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+    try {
+      members.confirm(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(configuration).build());
+    } catch (IOException refused) {
+      receiver.failed(refused);
+      throw new UncheckedIOException(refused);
+    }
     hint.run();
   }
 

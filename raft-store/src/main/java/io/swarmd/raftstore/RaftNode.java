@@ -68,6 +68,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   private LockedListener receiver;
   private boolean closed;
   private DurableMark mark;
+  private final RatisTermFile termFile;
   private volatile RunningNode running;
   private final EndWatch end = new EndWatch();
   private final FileChecks files;
@@ -82,6 +83,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
     this.snapshots = snapshots;
     this.hint = hint;
     this.files = new FileChecks(directory, currentDirectory(), keeper, this::running, cause -> receiver.failed(cause));
+    this.termFile = new RatisTermFile(currentDirectory(), cause -> files.reportDeletionOr(() -> receiver.failed(cause)));
   }
 
   static RaftGroupId groupId(String clusterId) {
@@ -140,7 +142,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
     RaftProperties properties = RatisSettings.of(settings, directory.log());
     Parameters parameters = TransportType.install(properties, outgoing);
     LogStateMachine machine =
-        new LogStateMachine(settings.clusterId(), sealer, keeper, snapshots, receiver, mark, hint);
+        new LogStateMachine(settings.clusterId(), sealer, keeper, snapshots, receiver, mark, termFile, hint);
     RaftServer server = null;
     try {
       server = RaftServer.newBuilder().setServerId(member.peer().toRatis()).setGroup(group(member, !used))
@@ -270,6 +272,9 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
     RunningNode now = running;
     if (files.isSuspended()) {
       throw Status.UNAVAILABLE.withDescription("this manager's disk does not complete writes").asException();
+    }
+    if (termFile.hasFailed()) {
+      throw Status.UNAVAILABLE.withDescription("this manager cannot store the Raft term").asException();
     }
     if (now != null && !now.comparison().accepts(peer)) {
       throw Status.FAILED_PRECONDITION.withDescription("the states of these managers differ").asException();

@@ -138,6 +138,8 @@ class DamageTest {
         mended("nothing", disk -> { }),
         mended("an entry begun and not ended", disk -> append(disk.open(), new byte[] {0x60, 1, 2, 3, 4, 5})),
         mended("the members gone, which the log names", disk -> Files.delete(disk.current("raft-meta.conf"))),
+        mended("the members emptied by a full disk", disk -> Files.write(disk.current("raft-meta.conf"), new byte[0])),
+        mended("term and vote emptied by a full disk", disk -> Files.write(disk.current("raft-meta"), new byte[0])),
         mended("the state gone", disk -> FileTrees.delete(disk.root.resolve("state"))),
         mended("the state's list of tables changed", disk -> flip(disk.state("MANIFEST"), 30)),
         mended("the state's list of tables gone", disk -> Files.delete(disk.state("MANIFEST"))),

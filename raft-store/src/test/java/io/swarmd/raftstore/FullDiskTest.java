@@ -7,16 +7,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.swarmd.raftstore.recovery.GroupRecord;
+import io.swarmd.raftstore.recovery.GroupRecordGuard;
+import io.swarmd.raftstore.transport.PeerId;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.util.AtomicFileOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +41,7 @@ class FullDiskTest {
   @BeforeEach
   void mount() throws Exception {
     Tools.need(Tools.ROOT);
-    assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk.toString()) == 0);
+    assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk.toString()) == 0);
   }
 
   @AfterEach
@@ -82,6 +88,84 @@ class FullDiskTest {
       cluster.restartBase();
       cluster.put("after", "1");
     }
+  }
+
+  @Test
+  void anElectionOnFullDisksKeepsTheTermFiles() throws Exception {
+    try (TestCluster cluster = new TestCluster(disk.resolve("managers"), TestNode.QUICK_ELECTIONS).start(3)) {
+      cluster.put("before", "1");
+      cluster.awaitEqual();
+      TestNode leader = cluster.leader();
+      List<TestNode> followers = cluster.followers();
+      leader.disconnect();
+      fill(disk.resolve("fill"));
+      leader.close();
+      // A follower may have won before the disk was full.
+      await().atMost(WAIT_TIMEOUT).until(() -> {
+        followers.stream().filter(node -> node.store.leadsIn != 0).forEach(node -> node.raft.stepDown());
+        return followers.stream().anyMatch(node -> node.store.failure != null);
+      });
+      TestNode.closeAll(followers);
+
+      for (TestNode follower : followers) {
+        assertThat(current(follower).resolve("raft-meta")).content().contains("term=");
+      }
+      Files.delete(disk.resolve("fill"));
+      restart(cluster, followers);
+      assertThat(cluster.leader().store.values()).containsEntry("before", "1");
+    }
+  }
+
+  /** Releases before 0.7 left this behind. */
+  @Test
+  void aMajorityWithEmptyTermFilesContinuesInALaterTerm() throws Exception {
+    try (TestCluster cluster = new TestCluster(disk.resolve("managers")).start(3)) {
+      cluster.put("before", "1");
+      cluster.awaitEqual();
+      long term = cluster.leader().store.leadsIn;
+      List<TestNode> followers = cluster.followers();
+      TestNode.closeAll(cluster.nodes);
+      for (TestNode follower : followers) {
+        Files.write(current(follower).resolve("raft-meta"), new byte[0]);
+      }
+
+      restart(cluster, cluster.nodes);
+
+      assertThat(cluster.leader().store.leadsIn).isGreaterThan(term + 1000);
+      assertThat(cluster.leader().store.values()).containsEntry("before", "1");
+    }
+  }
+
+  @Test
+  void aFailedWriteOfTheMembersIsUndoneAndReported() throws Exception {
+    GroupRecord members = new GroupRecord(Files.createDirectories(disk.resolve("current")));
+    members.found(new PeerId(1, "node"), "192.0.2.1:2377", 1, 1);
+    LogEntryProto before = members.readIfIntact().orElseThrow();
+    LogEntryProto next = before.toBuilder().setIndex(2).build();
+    GroupRecordGuard guard = new GroupRecordGuard(disk.resolve("current"));
+    fill(disk.resolve("fill"));
+    assertThatThrownBy(() -> {
+      try (OutputStream asRatisDoes = new AtomicFileOutputStream(disk.resolve("current/raft-meta.conf").toFile())) {
+        next.writeTo(asRatisDoes);
+      }
+    }).isInstanceOf(IOException.class);
+
+    assertThatThrownBy(() -> guard.confirm(next)).hasMessageContaining("no space left on device");
+
+    assertThat(members.readIfIntact()).contains(before);
+  }
+
+  private static Path current(TestNode node) {
+    return RaftNode.snapshotDirectory(node.directory, TestNode.CLUSTER).resolveSibling("current");
+  }
+
+  private static void restart(TestCluster cluster, List<TestNode> nodes) throws Exception {
+    for (TestNode node : nodes) {
+      node.start();
+    }
+    cluster.restartBase();
+    cluster.put("after", "1");
+    cluster.awaitEqual();
   }
 
   /** The write that met the full disk. It completes when the log is closed, which the daemon does at once. */

@@ -50,7 +50,7 @@ class LogStateMachineTest {
     DurableMark.create(root.resolve("durable"));
     mark = DurableMark.open(root.resolve("durable"));
     machine = new LogStateMachine(CLUSTER, sealer, keeper, snapshots, new LockedListener(store),
-        mark, () -> { });
+        mark, new RatisTermFile(root, _ -> { }), () -> { });
     machine.setDivision(inTerm(7));
   }
 

@@ -36,8 +36,9 @@ public final class RegistryNames {
   }
 
   public void remember(String id, List<String> names) throws IOException {
-    if (!names.isEmpty() && !names.equals(byId.put(id, List.copyOf(names)))) {
-      Files.write(directory.resolve(Blob.hex(id)), names);
+    if (!names.isEmpty() && !names.equals(byId.get(id))) {
+      RecordFile.replace(directory.resolve(Blob.hex(id)), String.join("\n", names) + "\n");
+      byId.put(id, List.copyOf(names));
     }
   }
 

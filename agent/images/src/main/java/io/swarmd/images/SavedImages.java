@@ -89,7 +89,9 @@ public final class SavedImages {
       for (Path file : files.toList()) {
         try {
           String[] parts = Files.readString(file).split("\n", 2);
-          known.put(Blob.ofHex(file.getFileName().toString()), new Manifest(parts[0], parts[parts.length - 1]));
+          if (parts.length == 2) { // before 0.7, a full disk left empty files
+            known.put(Blob.ofHex(file.getFileName().toString()), new Manifest(parts[0], parts[1]));
+          }
         } catch (CharacterCodingException damaged) {
           delete(file); // it is derived from the image again when needed
         }
@@ -156,8 +158,9 @@ public final class SavedImages {
 
   /** Stores the manifest of an image that came from another node. */
   public void remember(String id, Manifest manifest) throws IOException {
-    if (!manifest.equals(known.put(id, manifest))) {
-      Files.writeString(manifests.resolve(Blob.hex(id)), manifest.mediaType() + "\n" + manifest.text());
+    if (!manifest.equals(known.get(id))) {
+      RecordFile.replace(manifests.resolve(Blob.hex(id)), manifest.mediaType() + "\n" + manifest.text());
+      known.put(id, manifest);
     }
   }
 

@@ -2,6 +2,7 @@ package io.swarmd.raftstore.inspection;
 
 import io.swarmd.raftstore.inspection.DurableMark.Mark;
 import io.swarmd.raftstore.inspection.LogInspection.Contents;
+import io.swarmd.raftstore.recovery.TermFile;
 import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.raftstore.transport.PeerId;
 import java.io.IOException;
@@ -12,6 +13,8 @@ import java.util.Properties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks two small files before Ratis reads them. One has term and vote: a forgotten vote could be given twice. The other has the
@@ -19,20 +22,25 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
  */
 public final class MetadataInspection {
 
+  /** Far more terms than a manager can pass through without recording one in its mark or its log. */
+  private static final long SKIPPED_TERMS = 1000;
+
+  private static final Logger log = LoggerFactory.getLogger(MetadataInspection.class);
+
   private final Path metadata;
   private final Path members;
   private final Mark mark;
-  private final Contents log;
+  private final Contents contents;
 
   /**
    * @param directory the group's {@code current} directory
-   * @param log the content of the log beside them
+   * @param contents the content of the log beside them
    */
-  public MetadataInspection(Path directory, Mark mark, Contents log) {
+  public MetadataInspection(Path directory, Mark mark, Contents contents) {
     this.metadata = directory.resolve("raft-meta");
     this.members = directory.resolve("raft-meta.conf");
     this.mark = mark;
-    this.log = log;
+    this.contents = contents;
   }
 
   /**
@@ -42,7 +50,8 @@ public final class MetadataInspection {
    * @throws IOException a {@link DamagedState} naming the file
    */
   public boolean inspect() throws IOException {
-    boolean used = !log.isEmpty() || !mark.equals(Mark.START);
+    boolean used = !contents.isEmpty() || !mark.equals(Mark.START);
+    replaceEmptyFiles(used);
     if (Files.exists(metadata)) {
       checkTerm(read());
     } else if (used || Files.exists(members)) {
@@ -52,10 +61,30 @@ public final class MetadataInspection {
       checkMembers();
       return true;
     }
-    if (used && log.members().isEmpty() && log.last() >= 0) {
+    if (used && contents.members().isEmpty() && contents.last() >= 0) {
       throw new DamagedState(members, "it is missing, and the log does not name the group's members");
     }
     return used;
+  }
+
+  /**
+   * Before 0.7, a write on a full disk left these files empty, often on a majority at once. The lost vote cannot be given twice
+   * if this manager never votes in that term again, so it continues in a much later one.
+   */
+  private void replaceEmptyFiles(boolean used) throws IOException {
+    if (isEmpty(metadata)) {
+      long term = used ? Math.max(mark.term(), contents.lastTerm()) + SKIPPED_TERMS : 0;
+      new TermFile(metadata.getParent()).write(term);
+      log.warn("{} was left empty by a full disk: continuing in term {}; no write is lost", metadata, term);
+    }
+    if (isEmpty(members) && contents.members().isPresent()) {
+      Files.delete(members);
+      log.warn("{} was left empty by a full disk: the members are taken from the Raft log", members);
+    }
+  }
+
+  private static boolean isEmpty(Path file) throws IOException {
+    return Files.exists(file) && Files.size(file) == 0;
   }
 
   private Properties read() throws IOException {
@@ -79,7 +108,7 @@ public final class MetadataInspection {
     } catch (IllegalArgumentException unreadable) {
       throw new DamagedState(metadata, "it lacks term and vote", unreadable);
     }
-    long reached = Math.max(mark.term(), log.lastTerm());
+    long reached = Math.max(mark.term(), contents.lastTerm());
     if (term < reached) {
       throw new DamagedState(metadata, "it says term " + term + ", but this manager has been in term " + reached);
     }
@@ -97,7 +126,7 @@ public final class MetadataInspection {
       if (entry.getConfigurationEntry().getPeersCount() == 0) {
         throw new DamagedState(members, "it names no members");
       }
-      if (log.members().filter(known -> contradicts(entry, known)).isPresent()) {
+      if (contents.members().filter(known -> contradicts(entry, known)).isPresent()) {
         throw new DamagedState(members, "it does not agree with the Raft log");
       }
       for (RaftPeerProto peer : entry.getConfigurationEntry().getPeersList()) {

@@ -57,7 +57,11 @@ public final class GroupRecord {
     write(entry(self, address, term, index));
   }
 
-  private void write(LogEntryProto entry) throws IOException {
+  Path file() {
+    return file;
+  }
+
+  void write(LogEntryProto entry) throws IOException {
     FileTrees.replace(file, entry.toByteArray());
   }
 

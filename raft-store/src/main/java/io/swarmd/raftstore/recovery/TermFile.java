@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Ratis' file with the term and the vote, while Ratis does not run.
+ * Ratis' file with the term and the vote.
  *
  * @param current the group's {@code current} directory
  */
@@ -24,7 +24,12 @@ public record TermFile(Path current) {
 
   /** Starts a term in which this manager has not voted. */
   public void write(long term) throws IOException {
-    FileTrees.replace(file(), ("term=" + term + "\nvotedFor=\n").getBytes(StandardCharsets.UTF_8));
+    write(term, "");
+  }
+
+  /** A failure leaves the file as it was. */
+  public void write(long term, String votedFor) throws IOException {
+    FileTrees.replace(file(), ("term=" + term + "\nvotedFor=" + votedFor + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   private Path file() {

@@ -1,6 +1,7 @@
 package io.swarmd.raftstore.state;
 
 import com.google.protobuf.Message;
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.raftstore.sealing.SealException;
 import io.swarmd.raftstore.sealing.Sealer;
 import io.swarmd.store.Change;
@@ -141,14 +142,21 @@ final class StateDatabase implements AutoCloseable {
   /** Replaces the database in a directory by a copy of a snapshot. */
   static void restore(Path snapshot, Path directory) throws IOException {
     FileTrees.sync(snapshot);
-    FileTrees.delete(directory);
-    Files.createDirectories(directory);
+    // A part of a database would look like damage at the next start, whereas a missing one is just restored again.
+    Path unfinished = directory.resolveSibling(directory.getFileName() + "-unfinished");
+    FileTrees.delete(unfinished);
+    if (Files.exists(directory)) {
+      Files.move(directory, unfinished);
+      FileTrees.delete(unfinished);
+    }
+    Files.createDirectories(unfinished);
     try (Stream<Path> files = Files.list(snapshot)) {
       for (Path file : files.filter(path -> !path.toString().endsWith(".md5")).toList()) {
-        SnapshotFiles.copy(file, directory.resolve(file.getFileName()));
+        SnapshotFiles.copy(file, unfinished.resolve(file.getFileName()));
       }
     }
-    FileTrees.sync(directory);
+    FileTrees.sync(unfinished);
+    DurableFile.rename(unfinished, directory);
   }
 
   /**

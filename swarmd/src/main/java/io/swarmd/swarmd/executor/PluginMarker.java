@@ -3,13 +3,14 @@ package io.swarmd.swarmd.executor;
 import io.swarmd.agent.docker.EngineCleanup;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
 import io.swarmd.agent.docker.plugin.StandbyDriver;
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.network.ContainerRules;
 import io.swarmd.network.kernel.linux.LinuxKernel;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +35,7 @@ public final class PluginMarker {
   void write(String engineAddress) {
     try {
       if (!read().equals(Optional.of(engineAddress))) {
-        Files.writeString(file, engineAddress, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.SYNC);
+        DurableFile.write(file, engineAddress.getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
       }
     } catch (IOException failure) {
       log.warn("leaving the swarm will not clean up the Engine: {}", failure.toString());

@@ -16,9 +16,13 @@ import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.ConnectionFailure;
 import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.Timer;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmd.failure.FailureMessage;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -29,8 +33,10 @@ import org.slf4j.LoggerFactory;
 final class AgentEventHandler implements AgentListener {
 
   private static final Logger log = LoggerFactory.getLogger(AgentEventHandler.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
   private final Environment environment;
+  private final EventLoop loop;
   private final TrustedRoots roots;
   private final KnownManagers managers;
   private final Consumer<Optional<Role>> renewal;
@@ -39,6 +45,7 @@ final class AgentEventHandler implements AgentListener {
   private final PolicyMarker policy;
   private Role wanted;
   private Role reconciled;
+  private Optional<Timer> rootsRetry = Optional.empty();
   private volatile boolean removed;
   private volatile Optional<String> clockProblem = Optional.empty();
 
@@ -46,10 +53,11 @@ final class AgentEventHandler implements AgentListener {
    * @param renewal requests a new certificate for a role
    * @param fatal called with the reason when the agent has ended by itself
    */
-  AgentEventHandler(Environment environment, NodeIdentity identity, TrustedRoots roots, KnownManagers managers,
+  AgentEventHandler(Environment environment, EventLoop loop, NodeIdentity identity, TrustedRoots roots, KnownManagers managers,
       Consumer<Optional<Role>> renewal, Consumer<String> fatal, PolicyMarker policy) {
     this.policy = policy;
     this.environment = environment;
+    this.loop = loop;
     this.identity = identity;
     this.roots = roots;
     this.managers = managers;
@@ -76,11 +84,18 @@ final class AgentEventHandler implements AgentListener {
     policy.set(exists);
   }
 
-  private void trust(ByteString bundle) {
+  /** The managers send each bundle once, so one that a full disk refuses is tried again. */
+  private synchronized void trust(ByteString bundle) {
+    rootsRetry.ifPresent(Timer::cancel);
     try {
       roots.adopt(bundle.toByteArray(), environment.now());
     } catch (IdentityException refused) {
-      log.warn("the managers' root certificates were rejected: {}", refused.getMessage());
+      if (refused.getCause() instanceof IOException) {
+        log.warn("the managers' root certificates are not saved yet: {}", refused.getMessage());
+        rootsRetry = Optional.of(loop.schedule(RETRY_DELAY, () -> trust(bundle)));
+      } else {
+        log.warn("the managers' root certificates were rejected: {}", refused.getMessage());
+      }
     }
   }
 

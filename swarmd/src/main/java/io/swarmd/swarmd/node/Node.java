@@ -164,8 +164,8 @@ public final class Node implements AutoCloseable {
     executor = resources.keep(options.ownExecutor.isPresent() ? options.ownExecutor.get()
         : choice.open(directory.path(), engine, identity.current().nodeId(), networks, features));
     storage = resources.keep(CsiPlugins.find(environment, options, choice));
-    agentEvents = new AgentEventHandler(environment, identity, new TrustedRoots(identity, directory.certificates()), managers,
-        renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
+    agentEvents = new AgentEventHandler(environment, loop, identity, new TrustedRoots(identity, directory.certificates()),
+        managers, renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
     agent = newAgent(options, wasMember);
     measuring.exportUsage(agent::usage, environment::now, directory.path());
     try {

@@ -169,7 +169,7 @@ public record StoreRepairs(Environment environment, RaftDirectories directories,
 
   @Override
   public void save(String result) throws IOException {
-    Files.writeString(directories.lastRepair(), result);
+    DurableFile.write(directories.lastRepair(), result.getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
   }
 
   @Override

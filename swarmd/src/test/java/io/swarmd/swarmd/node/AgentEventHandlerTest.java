@@ -2,6 +2,7 @@ package io.swarmd.swarmd.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.swarmd.api.Certificate;
 import io.swarmd.api.IssuanceStatus;
 import io.swarmd.api.Node;
@@ -17,6 +18,8 @@ import io.swarmd.identity.join.TrustedRoots;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.SimulatedEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class AgentEventHandlerTest {
 
@@ -32,10 +36,14 @@ class AgentEventHandlerTest {
   private final List<Optional<Role>> renewals = new ArrayList<>();
 
   private AgentEventHandler reader(Role certificate) {
+    return reader(certificate, Path.of("unused"));
+  }
+
+  private AgentEventHandler reader(Role certificate, Path certificates) {
     NodeIdentity identity = new NodeIdentity(NodeCredentials.issue(authority,
         new NodeSubject("node", certificate, "cluster"), Duration.ofHours(2), environment.now()));
-    return new AgentEventHandler(environment, identity,
-        new TrustedRoots(identity, new CertificateFiles(Path.of("unused"))),
+    return new AgentEventHandler(environment, environment.newLoop("node"), identity,
+        new TrustedRoots(identity, new CertificateFiles(certificates)),
         new KnownManagers(environment.random(), List.of(), managers -> { }), renewals::add, failure -> { },
         new PolicyMarker(Path.of("unused")));
   }
@@ -52,6 +60,20 @@ class AgentEventHandlerTest {
     reader.changed(node(NodeRole.MANAGER, NodeRole.MANAGER), Optional.empty());
     reader.changed(node(NodeRole.WORKER, NodeRole.MANAGER), Optional.empty());
     assertThat(renewals).isEmpty();
+  }
+
+  @Test
+  void rootsThatCannotBeSavedAreTriedAgain(@TempDir Path directory) throws IOException {
+    Path certificates = Files.createFile(directory.resolve("certificates"));
+    ByteString both = ByteString.copyFrom(authority.roots().bundle())
+        .concat(ByteString.copyFrom(CertificateAuthority.create(environment.now()).roots().bundle()));
+    reader(Role.WORKER, certificates).changed(Optional.empty(), Optional.of(both));
+    environment.runFor(Duration.ofMinutes(1));
+
+    Files.delete(certificates);
+    environment.runFor(Duration.ofSeconds(11));
+
+    assertThat(certificates.resolve("swarm-root-ca.crt")).hasBinaryContent(both.toByteArray());
   }
 
   @Test

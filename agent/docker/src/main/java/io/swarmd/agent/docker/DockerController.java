@@ -30,11 +30,11 @@ import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.service.ServiceOption;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -640,8 +640,12 @@ final class DockerController implements TaskController {
         String text = Files.readString(Path.of(path));
         String mended = text.replaceAll(MAPPED, "");
         if (!mended.equals(text)) {
-          Files.write(Path.of(path), mended.getBytes(StandardCharsets.UTF_8), StandardOpenOption.WRITE,
-              StandardOpenOption.TRUNCATE_EXISTING);
+          // The text is shorter, so it needs no new block, which a full disk would refuse after a truncation.
+          byte[] bytes = mended.getBytes(StandardCharsets.UTF_8);
+          try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
+            file.write(bytes);
+            file.setLength(bytes.length);
+          }
         }
       } catch (IOException unwritten) {
         log.warn("container {} may not find its own address: {}", container.getId(), unwritten.getMessage());

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.PrivateKey;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
@@ -36,6 +37,8 @@ public final class CertificateFiles {
   private final Path key;
   private final Path founding;
   private Optional<UnlockKey> lock = Optional.empty();
+  /** The key of the last pending certificate that this process wrote. */
+  private Optional<PrivateKey> pendingKey = Optional.empty();
 
   public CertificateFiles(Path directory) {
     this.directory = directory;
@@ -204,8 +207,10 @@ public final class CertificateFiles {
         NodeCredentials pending = credentials(pendingCertificate, roots, now, expiry);
         DurableFile.rename(pendingCertificate, certificate);
         return pending;
-      } catch (IdentityException | IOException unusable) {
+      } catch (IdentityException unusable) {
         delete(pendingCertificate);
+      } catch (IOException failed) {
+        throw failure("write", certificate, failed);
       }
     }
     throw new IdentityException(
@@ -257,8 +262,18 @@ public final class CertificateFiles {
   }
 
   private void writeNode(NodeCredentials credentials, KeyFile keyFile) {
+    // After a failed write, the pending certificate may be the only one for the key on disk.
+    if (pendingKey.isPresent() && Files.exists(pendingCertificate) && Files.exists(key)
+        && Arrays.equals(pendingKey.get().getEncoded(), readKey().key().getEncoded())) {
+      usePendingCertificate();
+    }
     write(pendingCertificate, credentials.chainPem(), DurableFile.PUBLIC);
+    pendingKey = Optional.of(keyFile.key());
     write(key, keyFile.encode(), DurableFile.PRIVATE);
+    usePendingCertificate();
+  }
+
+  private void usePendingCertificate() {
     try {
       DurableFile.rename(pendingCertificate, certificate);
     } catch (IOException failed) {

@@ -68,6 +68,23 @@ class CertificateFilesTest {
     assertThat(text("swarm-node.key")).startsWith("-----BEGIN PRIVATE KEY-----\nkek-version: 0\n\n");
   }
 
+  /** Nothing can be renamed over a directory, as if the disk had become read-only. */
+  @Test
+  void failedWritesNeverLoseTheOnlyCertificateOfTheKey() throws Exception {
+    writeAll();
+    Path certificate = directory.resolve("swarm-node.crt");
+    Files.delete(certificate);
+    Files.createDirectory(certificate);
+    NodeCredentials renewed = cluster.manager("m1");
+
+    assertThatThrownBy(() -> files.writeNode(renewed)).hasMessageStartingWith("cannot write " + certificate);
+    assertThatThrownBy(() -> files.writeNode(cluster.manager("m1"))).hasMessageStartingWith("cannot write " + certificate);
+    assertThatThrownBy(() -> files.readNode(manager.roots(), Cluster.NOW)).hasMessageStartingWith("cannot write " + certificate);
+
+    Files.delete(certificate);
+    assertThat(files.readNode(manager.roots(), Cluster.NOW).chain()).isEqualTo(renewed.chain());
+  }
+
   @Test
   void whatIsWrittenIsReadBack() {
     writeAll();

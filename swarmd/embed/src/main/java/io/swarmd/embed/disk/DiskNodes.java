@@ -10,6 +10,7 @@ import io.swarmd.embed.start.NodePlan;
 import io.swarmd.embed.start.NodeStarter;
 import io.swarmd.embed.start.StartedNode;
 import io.swarmd.embed.start.TemporaryDirectory;
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.transport.NettyThreads;
 import io.swarmd.swarmd.flags.DataPath;
@@ -17,6 +18,7 @@ import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.node.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -154,7 +156,7 @@ public final class DiskNodes implements NodeStarter {
           return Integer.parseInt(Files.readString(file).strip());
         }
         int port = ManagerPorts.choose();
-        Files.writeString(file, port + "\n");
+        DurableFile.write(file, (port + "\n").getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
         return port;
       } catch (NumberFormatException damaged) {
         throw new IllegalStateException(file
