@@ -2,6 +2,7 @@ package io.swarmd.raftstore;
 
 import io.swarmd.raftstore.inspection.LogEntries;
 import io.swarmd.raftstore.state.DamagedState;
+import io.swarmd.raftstore.state.StalledStoreException;
 import io.swarmd.raftstore.state.StateDirectory;
 import io.swarmd.raftstore.state.StateKeeper;
 import java.io.IOException;
@@ -24,15 +25,16 @@ final class FileChecks {
   private final Path current;
   private final StateKeeper keeper;
   private final Supplier<Optional<RunningNode>> running;
-  private final Consumer<IOException> onFailure;
+  private final Consumer<Throwable> onFailure;
   private final DiskWatch disk;
+  private final LogWriterWatch writer = new LogWriterWatch();
   private long ticks;
   private volatile boolean suspended;
   private volatile Optional<String> unrepairedDamage = Optional.empty();
 
   /** @param current the group's {@code current} directory */
   FileChecks(StateDirectory directory, Path current, StateKeeper keeper, Supplier<Optional<RunningNode>> running,
-      Consumer<IOException> onFailure) {
+      Consumer<Throwable> onFailure) {
     this.directory = directory;
     this.current = current;
     this.keeper = keeper;
@@ -62,6 +64,9 @@ final class FileChecks {
       disk.tick(keeper.applied().index(), now.lastLoggedIndex());
       suspended = disk.hangs() && (suspended || (now.info().isLeader() && members() > 2));
       now.outgoing().suspend(suspended);
+      if (writer.hasStopped(now.division().getRaftLog().getFlushIndex(), now.lastLoggedIndex(), disk.hangs())) {
+        onFailure.accept(new StalledStoreException("the Raft log has written no entry for a minute"));
+      }
       if (++ticks % TICKS_PER_FILE_CHECK == 0) {
         // Writes to open files succeed after these are deleted, so nothing else would notice before the next election.
         reportDeletionOr(() -> {});

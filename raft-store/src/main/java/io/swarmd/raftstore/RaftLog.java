@@ -188,8 +188,11 @@ public final class RaftLog implements AutoCloseable {
       closed = true;
       rotation.close();
       keys.close();
-      replicated.close();
-      directory.close();
+      try {
+        replicated.close();
+      } finally {
+        directory.close();
+      }
       log.debug("the replicated log in {} is closed", directory.root());
     }
   }

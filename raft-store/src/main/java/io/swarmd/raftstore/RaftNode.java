@@ -147,7 +147,8 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
     try {
       server = RaftServer.newBuilder().setServerId(member.peer().toRatis()).setGroup(group(member, !used))
           .setStateMachineRegistry(RatisSettings.ofMember(properties, settings, machine)).setProperties(properties)
-          .setParameters(parameters).setOption(RaftStorage.StartupOption.RECOVER).setThreadGroup(new RatisThreads()).build();
+          .setParameters(parameters).setOption(RaftStorage.StartupOption.RECOVER)
+          .setThreadGroup(new RatisThreads(receiver::failed)).build();
       RaftServer.Division division = server.getDivision(groupId(settings.clusterId()));
       machine.setDivision(division);
       server.start();
@@ -156,7 +157,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
     } catch (IOException | RuntimeException failure) {
       closeQuietly(server);
       mark.close();
-      throw WriteFailure.isNoSpace(failure) ? WriteFailure.of(directory.log(), "the Raft log", failure)
+      throw WriteFailure.isRefusedByDisk(failure) ? WriteFailure.of(directory.log(), "the Raft log", failure)
           : new IOException("the Raft log in " + directory.log() + " cannot be used: " + WriteFailure.rootText(failure), failure);
     }
     outgoing.addRaftPeers(running.division().getRaftConf().getAllPeers().stream()
@@ -250,9 +251,12 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
 
   private void stopServer() throws IOException {
     if (running != null) {
-      running.server().close();
-      running = null;
-      mark.close();
+      try {
+        running.server().close();
+      } finally {
+        running = null;
+        mark.close();
+      }
     }
   }
 
@@ -294,15 +298,22 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   @Override
   public InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException {
     synchronized (snapshots) {
-      if (chunk.getSnapshotChunk().getRequestIndex() == 0) {
-        snapshots.beginTransfer();
-      }
       try {
+        if (chunk.getSnapshotChunk().getRequestIndex() == 0) {
+          snapshots.beginTransfer();
+        }
         return server.installSnapshot(chunk);
       } catch (UncheckedIOException rejected) {
         log.warn("the snapshot of manager {} is rejected: check the disks of both managers: {}",
             PeerId.parse(chunk.getServerRequest().getRequestorId().toStringUtf8()).nodeId(), WriteFailure.rootText(rejected));
         throw rejected.getCause();
+      } catch (IOException failure) {
+        if (WriteFailure.isRefusedByDisk(failure)) {
+          receiver.failed(WriteFailure.of(directory.log(), "the leader's snapshot", failure));
+          // What has arrived would keep the disk too full for a restart.
+          snapshots.beginTransfer();
+        }
+        throw failure;
       }
     }
   }

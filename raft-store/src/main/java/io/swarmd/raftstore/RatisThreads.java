@@ -1,5 +1,6 @@
 package io.swarmd.raftstore;
 
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,12 +12,19 @@ final class RatisThreads extends ThreadGroup {
 
   private static final Logger log = LoggerFactory.getLogger(RatisThreads.class);
 
-  RatisThreads() {
+  private final Consumer<Throwable> onError;
+
+  /** @param onError receives an {@link Error} that ends a thread, whose work nobody continues */
+  RatisThreads(Consumer<Throwable> onError) {
     super("ratis");
+    this.onError = onError;
   }
 
   @Override
   public void uncaughtException(Thread thread, Throwable failure) {
+    if (failure instanceof Error) {
+      onError.accept(failure);
+    }
     String message = String.valueOf(failure.getMessage());
     if (message.contains("SegmentedRaftLog") && message.endsWith(" is CLOSED")) {
       log.debug("{} has found the Raft log closed", thread.getName(), failure);

@@ -77,7 +77,7 @@ class FullDiskTest {
       Map<String, String> acknowledged = new TreeMap<>();
       CompletableFuture<Void> refused = writeUntilRefused(cluster, manager.store, acknowledged);
       assertThat(manager.store.failure).hasMessage("the Raft log in " + manager.directory + " cannot be written: no space left "
-          + "on device: free disk space for this node to continue; acknowledged writes are kept");
+          + "on device: free disk space or inodes for this node to continue; acknowledged writes are kept");
       manager.close();
       assertThatThrownBy(() -> refused.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
 

@@ -51,6 +51,22 @@ class RatisThreadsTest {
     }
   }
 
+  @Test
+  void anErrorThatEndsAThreadFailsTheLog() throws Exception {
+    try (TestCluster cluster = new TestCluster(root)) {
+      FutureTask<TestCluster> start = new FutureTask<>(() -> cluster.start(1));
+      Thread.ofPlatform().group(program).start(start);
+      TestNode node = start.get().leader();
+      Error exhausted = new OutOfMemoryError("Java heap space");
+
+      Thread.ofPlatform().group(groupOfLeadersThread()).start(() -> {
+        throw exhausted;
+      }).join();
+
+      assertThat(node.store.failure).isSameAs(exhausted);
+    }
+  }
+
   private ThreadGroup groupOfLeadersThread() {
     Thread[] threads = new Thread[1000];
     program.enumerate(threads);

@@ -168,7 +168,7 @@ public final class Main {
   private static int serve(Options options) {
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
     try (WebUiLauncher page = WebUiLauncher.of(options); Node node = Node.start(options)) {
-      page.show(node::ownManager);
+      page.show(node::ownManager, node::managerFailure);
       StartUpMemory.releaseAfter(node.ready());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stopWhenAsked(node), "stop"));
       return node.awaitEnd().map(Main::failed).orElse(0);
@@ -187,7 +187,7 @@ public final class Main {
         EngineApi api = EngineApi.start(options.engineApi.listeners(), RunningProgram.describe(ProgramVersion.TEXT, options),
         swarm, LocalEngine.at(options::engineAddress)
             .redirectingSocketTo(options.engineApi.socket().filter(DockerSocket::persistent).map(DockerSocket::path)))) {
-      page.show(() -> swarm.standing().managers());
+      page.show(() -> swarm.standing().managers(), swarm::managerFailure);
       Thread stop = new Thread(() -> {
         api.close();
         swarm.close();

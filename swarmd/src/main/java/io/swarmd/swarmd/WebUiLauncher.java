@@ -2,6 +2,7 @@ package io.swarmd.swarmd;
 
 import io.grpc.Channel;
 import io.swarmd.agent.exec.MachineDescription;
+import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.web.WebPage;
@@ -40,8 +41,13 @@ final class WebUiLauncher implements AutoCloseable {
   }
 
   /** Shows the swarm of this node from now on. */
-  void show(Supplier<Optional<Channel>> own) {
-    manager = own;
+  void show(Supplier<Optional<Channel>> own, Supplier<Optional<String>> managerFailure) {
+    manager = () -> own.get().or(() -> {
+      managerFailure.get().ifPresent(reason -> {
+        throw new Failure(503, reason);
+      });
+      return Optional.empty();
+    });
   }
 
   @Override

@@ -130,7 +130,7 @@ class WebPageOfManagerTest {
       swarm.start("m1");
       await().atMost(WAIT_TIMEOUT).ignoreExceptions().until(() -> !swarm.cluster("m1").getId().isEmpty());
       var follower = swarm.join("m2", "m1", swarm.cluster("m1").getRootCa().getJoinTokens().getManager());
-      page.show(follower::ownManager);
+      page.show(follower::ownManager, Optional::empty);
       await().atMost(WAIT_TIMEOUT).until(() -> readyNodes(swarm).size() == 2);
       swarm.control("m1").createService(CreateServiceRequest.newBuilder().setSpec(twoTasks()).build());
 
@@ -267,7 +267,7 @@ class WebPageOfManagerTest {
       HttpClient alice = browser();
       HttpClient bob = browser();
       try (WebUiLauncher page = WebUiLauncher.of(options("--web-login", "--web-changes", "--web-manage"))) {
-        page.show(manager::ownManager);
+        page.show(manager::ownManager, Optional::empty);
         logInsAreChecked(provider, alice, bob);
         for (String query : List.of("", "?key=", "?key=" + keys.get(bob))) {
           assertThat(alice.send(request("/api/admitted" + query).build(), BodyHandlers.discarding()).statusCode())
@@ -382,7 +382,7 @@ class WebPageOfManagerTest {
     try (WebUiLauncher page =
         WebUiLauncher.of(options("--web-changes", "--web-tlscacert", viewers.file("ca.pem").toString(), "--tlsverify",
         "--tlscacert", authority.file("ca.pem").toString()))) {
-      page.show(manager);
+      page.show(manager, Optional::empty);
       // The status of a service, which has its name too, may arrive before the service.
       String firstService = "\"services\":{\"";
       assertThat(live(admin).until(firstService)).contains("\"admin\":true").doesNotContain("foreign");

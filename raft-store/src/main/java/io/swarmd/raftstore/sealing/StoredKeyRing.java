@@ -6,6 +6,7 @@ import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.file.CertificateFiles;
 import io.swarmd.identity.file.KeyFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
@@ -31,6 +32,11 @@ public final class StoredKeyRing implements RingStorage {
    */
   public Optional<KeyRing> load() {
     return Optional.ofNullable(files.readKey().secrets().get(KeyFile.DATA_KEYS)).map(StoredKeyRing::decode);
+  }
+
+  /** The node's key or certificate, if that file is missing. */
+  public Optional<Path> missingFile() {
+    return files.missingNodeFile();
   }
 
   private static KeyRing decode(byte[] secret) {

@@ -135,7 +135,7 @@ final class StateDatabase implements AutoCloseable {
   }
 
   private static IOException unreadable(Path directory, RocksDBException cause) {
-    return WriteFailure.isNoSpace(cause) ? WriteFailure.of(directory, "the state", cause)
+    return WriteFailure.isRefusedByDisk(cause) ? WriteFailure.of(directory, "the state", cause)
         : new DamagedState(directory, "the state cannot be read: " + oneLine(cause), cause);
   }
 

@@ -250,7 +250,7 @@ public final class StateKeeper implements AutoCloseable {
           LockSupport.parkNanos(GATHERING.toNanos());
         }
       }
-    } catch (IOException | RuntimeException failure) {
+    } catch (IOException | RuntimeException | Error failure) {
       synchronized (this) {
         closed = true;
         writing = false;

@@ -1,5 +1,6 @@
 package io.swarmd.raftstore.state;
 
+import static io.swarmd.testtools.Waits.WAIT_TIMEOUT;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +66,22 @@ class StateKeeperTest {
       values.put(secret.getId(), secret.getSpec().getData().toStringUtf8());
     }));
     return values;
+  }
+
+  @Test
+  void anErrorOfTheWritingThreadIsReported() throws IOException {
+    CompletableFuture<Throwable> reported = new CompletableFuture<>();
+    Error exhausted = new OutOfMemoryError("Java heap space");
+    try (StateKeeper keeper =
+        new StateKeeper(root.resolve("state"), new Sealer(keys), new Snapshots(root.resolve("sm")), NEVER, reported::complete)) {
+      keeper.beforeWriting(() -> {
+        throw exhausted;
+      });
+      keeper.start();
+      keeper.skip(1, 0);
+
+      assertThat(reported).succeedsWithin(WAIT_TIMEOUT).isSameAs(exhausted);
+    }
   }
 
   private static Path copy(Path from, Path to) throws IOException {

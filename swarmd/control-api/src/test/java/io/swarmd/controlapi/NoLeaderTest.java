@@ -107,7 +107,8 @@ class NoLeaderTest {
     control.environment.runFor(Duration.ofMillis(1101));
 
     control.refused(Status.Code.UNKNOWN, TEXT + " Of 3 managers 2 must answer, and these do not: 10.0.0.2:4242 (node node2), "
-        + "10.0.0.3:4242 (node node3). Start them; if they are permanently lost, stop a remaining manager and start it once "
+        + "10.0.0.3:4242 (node node3). Start them, or run 'swarmctl status' on those that run; "
+        + "if they are permanently lost, stop a remaining manager and start it once "
         + "with --force-new-cluster (docs/operate/recovery.md).",
         stub -> stub.listNodes(ListNodesRequest.getDefaultInstance()));
   }

@@ -32,6 +32,7 @@ public final class FailureMessage {
           status.getStatus().getDescription();
       case AccessDeniedException denied -> FileFailure.of(denied);
       case NoSuchFileException missing -> FileFailure.of(missing);
+      case OutOfMemoryError exhausted -> "out of memory: " + exhausted.getMessage();
       case TimeoutException late when late.getMessage() == null -> "no answer in time";
       default -> failure.getMessage() != null ? failure.getMessage() : failure.toString();
     };

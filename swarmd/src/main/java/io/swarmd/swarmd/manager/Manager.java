@@ -54,6 +54,7 @@ import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.raftstore.RaftLog;
 import io.swarmd.raftstore.RaftSettings;
+import io.swarmd.raftstore.state.StalledStoreException;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
@@ -78,7 +79,9 @@ import io.swarmd.swarmd.remote.ManagerNodeService;
 import io.swarmd.swarmd.repair.StoreRecovery;
 import io.swarmd.swarmd.replica.ReplicaService;
 import io.swarmd.swarmd.stuck.ProgressWatch;
+import io.swarmd.swarmd.stuck.StuckStoreGate;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -90,6 +93,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -127,6 +131,8 @@ public final class Manager implements AutoCloseable {
   private final ControlSocket control;
   private final ProgressWatch progress;
   private final SwarmTally tally;
+  private final ServerInterceptor stuckGate = new StuckStoreGate(this::stuckReason);
+  private volatile boolean stuck;
   private final HealthService remoteHealth = new HealthService(HealthService.RAFT);
   private final HealthService localHealth = new HealthService(HealthService.CONTROL_API);
 
@@ -139,12 +145,13 @@ public final class Manager implements AutoCloseable {
       loops = undo.keep(new OwnedLoops(environment));
       links = undo.keep(new ManagerChannels(identity, environment.newLoop("manager-links")));
       audit = undo.keep(new AuditLog(environment, metrics, settings.directory().path().resolve("audit"), settings.syslog()));
+      Environment storeLoops = new StoreLoops(environment, settings.failed());
       raft = undo.keep(RaftLog.open(raftSettings(settings, self), ManagerData.in(settings.directory()).raft(),
           (nodeId, address) -> NodeChannels.withPings(NodeChannels.toNode(identity, nodeId, address)).build(),
-          settings.keys(), environment));
+          settings.keys(), storeLoops));
       raft.beforeStoring(audit::sync);
       store = undo.keep(
-          LocalStore.start(environment, new WatchedLog(raft.log(), settings.failed()), metrics, StoreLimits.DEFAULT, audit));
+          LocalStore.start(storeLoops, new WatchedLog(raft.log(), settings.failed()), metrics, StoreLimits.DEFAULT, audit));
       // A manager that missed a new key fetches it for the first entry that is encrypted with it.
       settings.keys().onNewKey(store::appendEmptyEntry);
       raft.timeSnapshots(took -> metrics.time("swarm_raft_snapshot_latency_seconds", took));
@@ -183,7 +190,7 @@ public final class Manager implements AutoCloseable {
       control = undo.keep(ControlSocket.open(settings.controlSocket(), identity,
           Authorization.controlSocket(() -> identity.current().asLocalCaller()), localServices(settings)));
       localHealth.set(HealthService.CONTROL_API, true);
-      progress = undo.keep(new ProgressWatch(environment, store, new StuckStoreHandler()));
+      progress = undo.keep(new ProgressWatch(environment, store, new StuckStoreHandler(settings.failed())));
       parts.startQuorumAlert(settings.directory().path().resolve("quorum-alert"));
     } catch (IOException | RuntimeException | Error failed) {
       undo.all();
@@ -217,7 +224,7 @@ public final class Manager implements AutoCloseable {
     Stream.of(parts.services(), parts.remoteServices(), connections.services(), auditServices, volumeServices,
             List.of(remoteHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
         .forEach(service -> builder.addService(
-            ReadableRequests.of(ServerInterceptors.intercept(service, parts.accessWithAuthors(), proxy, audited))));
+            ReadableRequests.of(ServerInterceptors.intercept(service, parts.accessWithAuthors(), proxy, audited, stuckGate))));
     raft.services().forEach(service -> builder.addService(ServerInterceptors.intercept(service, parts.access())));
     try {
       return builder.build().start();
@@ -239,7 +246,8 @@ public final class Manager implements AutoCloseable {
   }
 
   private BindableService intercepted(ServerInterceptor proxy, BindableService service) {
-    ServerServiceDefinition intercepted = ServerInterceptors.intercept(service, parts.accessWithAuthors(), proxy, audited);
+    ServerServiceDefinition intercepted =
+        ServerInterceptors.intercept(service, parts.accessWithAuthors(), proxy, audited, stuckGate);
     return () -> intercepted;
   }
 
@@ -276,12 +284,20 @@ public final class Manager implements AutoCloseable {
       return Optional.of(new ManagerCondition(ManagerCondition.Kind.DISK_FAILURE,
           "the disk of the manager's state directory does not complete writes"));
     }
+    if (stuck) {
+      return Optional.of(new ManagerCondition(ManagerCondition.Kind.FAILED,
+          "the manager's store has made no progress for " + ProgressWatch.STUCK_AFTER.toSeconds() + " s"));
+    }
     if (raft.unrepairedDamage().isPresent()) {
       return raft.unrepairedDamage().map(cause -> new ManagerCondition(ManagerCondition.Kind.DAMAGED,
           "the manager may not restart, so run 'swarmctl cluster backup' now: " + cause));
     }
     return raft.lastRepair().filter(repair -> repair.age().compareTo(StoreRecovery.REPORT_PERIOD) < 0)
         .map(repair -> new ManagerCondition(ManagerCondition.Kind.REPAIRED, repair.description()));
+  }
+
+  private Optional<String> stuckReason() {
+    return stuck ? condition().map(ManagerCondition::reason) : Optional.empty();
   }
 
   /** Its current view of the cluster. */
@@ -324,8 +340,23 @@ public final class Manager implements AutoCloseable {
   /** How this manager reacts when its store makes no progress. */
   private final class StuckStoreHandler implements ProgressWatch.Watched {
 
+    private final Consumer<Throwable> failed;
+
+    StuckStoreHandler(Consumer<Throwable> failed) {
+      this.failed = failed;
+    }
+
+    /** A manager whose disk hangs could not even stop, and continues when the disk does. */
+    @Override
+    public void restart() {
+      if (!raft.diskHangs()) {
+        failed.accept(new StalledStoreException("it has made no progress for minutes"));
+      }
+    }
+
     @Override
     public void serving(boolean serving) {
+      stuck = !serving;
       remoteHealth.set(HealthService.RAFT, serving);
       localHealth.set(HealthService.CONTROL_API, serving);
     }
@@ -377,7 +408,7 @@ public final class Manager implements AutoCloseable {
     links.close();
     try {
       raft.close();
-    } catch (IOException failed) {
+    } catch (IOException | UncheckedIOException failed) {
       log.warn("cannot close the replicated log: {}", failed.getMessage());
     }
     store.close();

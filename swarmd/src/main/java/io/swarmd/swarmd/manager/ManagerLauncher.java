@@ -15,6 +15,7 @@ import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.remote.ManagerListFile;
 import io.swarmd.identity.tls.NodeIdentity;
+import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.loop.Environment;
@@ -22,6 +23,7 @@ import io.swarmd.loop.Metrics;
 import io.swarmd.membership.join.ChannelJoinCall;
 import io.swarmd.membership.join.ManagerJoin;
 import io.swarmd.model.node.ManagerCondition;
+import io.swarmd.raftstore.state.DamagedState;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.KnownAddress;
@@ -45,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +64,9 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
 
   @Override
   public RunningManager launch(Consumer<Throwable> failed) {
+    if (!directory.certificates().hasNode()) {
+      throw new UncheckedIOException(new DamagedState(directory.path(), "the node's key or certificate is missing"));
+    }
     finishRebuild();
     HostAndPort advertised = advertised();
     ClusterSettings cluster = new ClusterSettings(options.heartbeatTick, options.electionTick,
@@ -77,6 +83,16 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
     forceNew.set(false);
     AdvertisedAddress address = AdvertisedAddress.keep(environment, identity, manager.group(), advertised.toString());
     return new Launched(manager, start.joinGroup(manager.group(), advertised.toString(), environment), address);
+  }
+
+  @Override
+  public Optional<Runnable> refuseCalls(Supplier<String> reason) {
+    try {
+      return Optional.of(ControlSocket.refusing(Path.of(options.listenControlApi), identity, reason)::close);
+    } catch (IdentityException unusable) {
+      // The socket may be on the disk that has failed.
+      return Optional.empty();
+    }
   }
 
   public Repairs repairs() {

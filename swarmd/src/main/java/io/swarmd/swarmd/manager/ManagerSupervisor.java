@@ -2,6 +2,7 @@ package io.swarmd.swarmd.manager;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
@@ -73,6 +74,8 @@ public final class ManagerSupervisor implements AutoCloseable {
   private final Callbacks callbacks;
   private final BooleanSupplier hasRoom;
   private final StoreRecovery recovery;
+  /** Answers on the control socket while the manager is stopped for a reason. Used on the loop only. */
+  private Optional<Runnable> closeRefusingSocket = Optional.empty();
   private volatile Optional<Running> running = Optional.empty();
   /** The certificate of a manager that was removed. */
   private volatile Optional<X509Certificate> removedCertificate = Optional.empty();
@@ -83,7 +86,7 @@ public final class ManagerSupervisor implements AutoCloseable {
   private boolean vital;
   private boolean nodeIsStarting;
 
-  /** @param hasRoom whether the disk has enough space to open a failed store again */
+  /** @param hasRoom whether the disk takes enough writes to open a failed store again */
   public ManagerSupervisor(Environment environment, NodeIdentity identity, ManagerData data, RunningManager.Launch launch,
       Callbacks callbacks, BooleanSupplier hasRoom, Repairs repairs) {
     this.loop = environment.newLoop("manager-supervisor");
@@ -171,6 +174,7 @@ public final class ManagerSupervisor implements AutoCloseable {
     if (identity.current().role() == Role.WORKER) {
       recovery.clear();
       stop();
+      releaseSocket();
       data.erase();
     } else if (running.isEmpty() && isWanted()) {
       start();
@@ -185,10 +189,16 @@ public final class ManagerSupervisor implements AutoCloseable {
     cancelRetry();
     int number = ++launches;
     boolean endsNode = vital;
+    releaseSocket();
     try {
       RunningManager manager = launch.launch(cause -> loop.execute(() -> logFailed(number, cause)));
       running = Optional.of(new Running(manager, ControlSocket.ownChannel(manager.controlSocket()).build()));
       manager.joined().whenComplete((done, failure) -> loop.execute(() -> joined(number, endsNode, failure)));
+    } catch (OutOfMemoryError failure) {
+      if (endsNode) {
+        throw failure;
+      }
+      stopUntilItWorks(failure);
     } catch (RuntimeException failure) {
       if (recover(failure)) {
         return;
@@ -196,7 +206,7 @@ public final class ManagerSupervisor implements AutoCloseable {
       if (endsNode) {
         throw failure;
       }
-      startLater(failure);
+      startFailed(failure);
     }
   }
 
@@ -213,12 +223,17 @@ public final class ManagerSupervisor implements AutoCloseable {
     } else if (endsNode) {
       callbacks.failed().accept("can't initialize raft node: " + FailureMessage.of(failure));
     } else {
-      stop();
-      startLater(failure);
+      startFailed(failure);
     }
   }
 
-  private void startLater(Throwable failure) {
+  /** After a failure of the store, users see the latest reason. Other starts, as of a promotion, often succeed at once. */
+  private void startFailed(Throwable failure) {
+    if (recovery.isPending() || WriteFailure.isRefusedByDisk(failure)) {
+      stopUntilItWorks(failure);
+      return;
+    }
+    stop();
     log.warn("the manager of this node failed to start, retrying in {} ms: {}", pause.toMillis(),
         FailureMessage.of(failure));
     retry = Optional.of(loop.schedule(pause, this::follow));
@@ -237,7 +252,7 @@ public final class ManagerSupervisor implements AutoCloseable {
     if (cause instanceof MemberRemovedException) {
       memberRemoved();
     } else if (!recover(cause)) {
-      diskFailed(cause);
+      storeFailed(cause);
     }
   }
 
@@ -256,23 +271,48 @@ public final class ManagerSupervisor implements AutoCloseable {
     callbacks.removed().run();
   }
 
-  private void diskFailed(Throwable cause) {
-    if (nodeIsStarting && !WriteFailure.isNoSpace(cause)) {
+  private void storeFailed(Throwable cause) {
+    if (nodeIsStarting && isOfFile(cause) && !WriteFailure.isRefusedByDisk(cause)) {
       callbacks.failed().accept("the replicated log failed: " + FailureMessage.of(cause));
     } else {
-      recovery.stopped(Kind.DISK_FAILURE, "the manager is stopped until its store works again: " + FailureMessage.of(cause));
-      stop();
-      restartWhenDiskHasRoom();
+      stopUntilItWorks(cause);
     }
+  }
+
+  private void stopUntilItWorks(Throwable cause) {
+    stopped(isOfFile(cause) ? Kind.DISK_FAILURE : Kind.FAILED,
+        "the manager is stopped until its store works again: " + FailureMessage.of(cause));
+    whenDiskHasRoom(this::follow);
+  }
+
+  /** An unreachable manager also fails a start with an {@link IOException}, but inside the status of a call. */
+  private static boolean isOfFile(Throwable failure) {
+    return FailureCause.chain(failure).takeWhile(cause -> !(cause instanceof StatusRuntimeException))
+        .anyMatch(IOException.class::isInstance);
+  }
+
+  /** The reason is set first, because a manager whose threads are stuck may take long to stop. */
+  private void stopped(Kind kind, String reason) {
+    recovery.stopped(kind, reason);
+    stop();
+    refuseCalls();
+  }
+
+  private void refuseCalls() {
+    if (closeRefusingSocket.isEmpty()) {
+      closeRefusingSocket = launch.refuseCalls(() -> storeFailure().orElse("the manager is starting"));
+    }
+  }
+
+  private void releaseSocket() {
+    closeRefusingSocket.ifPresent(Runnable::run);
+    closeRefusingSocket = Optional.empty();
   }
 
   /** Handles a failure that a restart with the same store would not fix. Returns false for any other. */
   private boolean recover(Throwable failure) {
     Optional<Throwable> superseded = FailureCause.chain(failure).filter(SupersededException.class::isInstance).findFirst();
-    superseded.ifPresent(cause -> {
-      recovery.stopped(Kind.SUPERSEDED, cause.getMessage());
-      stop();
-    });
+    superseded.ifPresent(cause -> stopped(Kind.SUPERSEDED, cause.getMessage()));
     Optional<IOException> fault = Repairs.faultOf(failure);
     fault.ifPresent(cause -> {
       stop();
@@ -283,30 +323,36 @@ public final class ManagerSupervisor implements AutoCloseable {
 
   /** The first attempt calls no other manager, so it does not delay the start of the agent's session. */
   private void repair(IOException fault, int attempt) {
+    boolean mayStart;
     try {
-      if (attempt == MAX_REPAIR_ATTEMPTS || (attempt == 0 ? recovery.rebuild(fault) : recovery.rejoin(fault))) {
-        follow();
-        return;
-      }
+      mayStart = attempt == MAX_REPAIR_ATTEMPTS || (attempt == 0 ? recovery.rebuild(fault) : recovery.rejoin(fault));
     } catch (UnrepairableStoreException unrepairable) {
       if (vital) {
         throw new IdentityException("can't initialize raft node: " + unrepairable.getMessage(), unrepairable);
       }
-      recovery.stopped(Kind.DAMAGED, "the manager is stopped: " + unrepairable.getMessage());
+      stopped(Kind.DAMAGED, "the manager is stopped: " + unrepairable.getMessage());
       retry = Optional.of(loop.schedule(BACKOFF.max(), this::follow));
       return;
-    } catch (IOException failure) {
-      recovery.stopped(Kind.DISK_FAILURE, "the manager is stopped, as its repair failed: " + FailureMessage.of(failure));
+    } catch (IOException | RuntimeException failure) {
+      stopped(isOfFile(failure) ? Kind.DISK_FAILURE : Kind.FAILED,
+          "the manager is stopped, as its repair failed: " + FailureMessage.of(failure));
+      whenDiskHasRoom(() -> repair(fault, 0));
+      return;
     }
-    retry = Optional.of(loop.schedule(REPAIR_RETRY_DELAY, () -> repair(fault, attempt + 1)));
+    if (mayStart) {
+      follow();
+    } else {
+      refuseCalls();
+      retry = Optional.of(loop.schedule(REPAIR_RETRY_DELAY, () -> repair(fault, attempt + 1)));
+    }
   }
 
-  private void restartWhenDiskHasRoom() {
+  private void whenDiskHasRoom(Runnable next) {
     retry = Optional.of(loop.schedule(STORE_RETRY_DELAY, () -> {
       if (hasRoom.getAsBoolean()) {
-        follow();
+        next.run();
       } else {
-        restartWhenDiskHasRoom();
+        whenDiskHasRoom(next);
       }
     }));
   }
@@ -319,7 +365,11 @@ public final class ManagerSupervisor implements AutoCloseable {
     ended.ifPresent(now -> {
       log.info("the manager of this node stops");
       now.channel().shutdownNow();
-      now.manager().close();
+      try {
+        now.manager().close();
+      } catch (RuntimeException failure) {
+        log.warn("the manager did not stop cleanly", failure);
+      }
     });
   }
 
@@ -332,6 +382,7 @@ public final class ManagerSupervisor implements AutoCloseable {
     CompletableFuture.runAsync(() -> {
       loop.close();
       stop();
+      releaseSocket();
     }, loop).orTimeout(CLOSE_SECONDS, TimeUnit.SECONDS)
         .exceptionally(failure -> {
           log.warn("the manager failed to stop: {}", FailureMessage.of(failure));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A manager as seen by its node. */
 interface RunningManager extends AutoCloseable {
@@ -22,6 +23,11 @@ interface RunningManager extends AutoCloseable {
      * @throws RuntimeException with one line when it cannot be started; nothing is left of it then
      */
     RunningManager launch(Consumer<Throwable> failed);
+
+    /** Answers each call on the manager's socket with the reason. Returns how to close the socket, if it could be opened. */
+    default Optional<Runnable> refuseCalls(Supplier<String> reason) {
+      return Optional.empty();
+    }
   }
 
   /** Completes once it is a member; fails with one line when it is not admitted. */

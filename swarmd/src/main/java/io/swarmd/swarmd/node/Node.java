@@ -207,8 +207,8 @@ public final class Node implements AutoCloseable {
       started = true;
       return node;
     } catch (IOException unwritten) {
-      throw new UncheckedIOException(
-          WriteFailure.isNoSpace(unwritten) ? WriteFailure.of(directory.path(), "the node's state", unwritten) : unwritten);
+      throw new UncheckedIOException(WriteFailure.isRefusedByDisk(unwritten)
+          ? WriteFailure.of(directory.path(), "the node's state", unwritten) : unwritten);
     } finally {
       if (!started) {
         resources.all();

@@ -1,10 +1,14 @@
 package io.swarmd.swarmd.node;
 
+import com.sun.security.auth.module.UnixSystem;
 import io.swarmd.agent.exec.FreeSpace;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.identity.file.DamagedFiles;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.status.DamagedFileRules;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -26,9 +30,21 @@ final class StateDisk {
     this.directory = directory;
   }
 
-  /** Whether it is worth opening a failed database again. */
+  /** Whether it is worth opening a failed database again. Root can also use the blocks that the file system reserves. */
   boolean hasRoom() {
-    return directory.toFile().getUsableSpace() >= MIN_REOPEN_BYTES;
+    File disk = directory.toFile();
+    long free = new UnixSystem().getUid() == 0 ? disk.getFreeSpace() : disk.getUsableSpace();
+    return free >= MIN_REOPEN_BYTES && canCreateFile();
+  }
+
+  /** A disk with free space may have no inodes left, or be read-only. */
+  private boolean canCreateFile() {
+    try {
+      Files.delete(Files.createTempFile(directory, ".probe", ""));
+      return true;
+    } catch (IOException refused) {
+      return false;
+    }
   }
 
   /** The engine labels that report a filling or full disk, and damaged files. */

@@ -24,6 +24,7 @@ public final class StoreRecovery {
   private volatile Runnable listener = () -> { };
   private String result = "";
   private int recentRepairs;
+  private boolean isRepairing;
 
   public StoreRecovery(EventLoop loop, Repairs repairs) {
     this.loop = loop;
@@ -43,6 +44,11 @@ public final class StoreRecovery {
       log.error("{}; tasks keep running", reason);
     }
     set(next);
+  }
+
+  /** Whether the manager has not been a member since its store failed. */
+  public boolean isPending() {
+    return condition.isPresent() && !is(Kind.REPAIRED);
   }
 
   /** Returns whether the manager can start again, with a store from its own files. */
@@ -69,7 +75,8 @@ public final class StoreRecovery {
 
   private boolean begin(Optional<String> action, IOException fault) {
     if (action.isEmpty()) {
-      stopped(Kind.DAMAGED, "the manager is stopped until a majority of managers can repair its store: " + fault.getMessage());
+      stopped(Kind.DAMAGED, "the manager is stopped until a majority of managers can repair its store: " + fault.getMessage()
+          + "; if too few are intact, start an intact one once with --force-new-cluster (docs/operate/recovery.md)");
       return false;
     }
     report(action.get() + ": " + fault.getMessage(), REPORT_PERIOD);
@@ -78,6 +85,7 @@ public final class StoreRecovery {
     } catch (IOException failure) {
       log.info("the repair will not be reported after a restart: {}", failure.toString());
     }
+    isRepairing = true;
     set(Optional.of(new ManagerCondition(Kind.REPAIRING, "the manager's store is being " + result)));
     return true;
   }
@@ -97,7 +105,8 @@ public final class StoreRecovery {
 
   /** The manager is a member. */
   public void joined() {
-    if (is(Kind.REPAIRING)) {
+    if (isRepairing) {
+      isRepairing = false;
       log.warn("the manager's store was {}", result);
     }
     set(Optional.of(new ManagerCondition(Kind.REPAIRED, "the manager's store was " + result)).filter(_ -> recentRepairs > 0));

@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -55,6 +56,11 @@ public record StoreRepairs(Environment environment, RaftDirectories directories,
 
   @Override
   public Optional<String> rebuild(IOException fault) throws IOException {
+    Optional<Path> missing = keys.missingFile();
+    if (missing.isPresent()) {
+      throw new UnrepairableStoreException(missing.get() + " is missing, so its store cannot be repaired: restore that file. Or "
+          + "stop swarmd, empty its state directory and join again; then demote and remove node " + nodeId());
+    }
     if (fault instanceof DivergedStateException) {
       return Optional.empty();
     }

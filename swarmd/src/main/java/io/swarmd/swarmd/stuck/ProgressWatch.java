@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Regularly sends the leader's store a request that writes nothing, but is answered only if the store's loop, the entries in
  * flight and their application make progress. If there is no answer for half a minute, for whatever reason, the manager logs
- * that, stops serving until an answer arrives, and transfers leadership; at most once a minute.
+ * that, stops serving until an answer arrives, and transfers leadership; at most once a minute. After two more
+ * minutes it is restarted.
  */
 public final class ProgressWatch implements AutoCloseable {
 
@@ -29,6 +30,8 @@ public final class ProgressWatch implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ProgressWatch.class);
   private static final Duration LOOK = Duration.ofSeconds(5);
+  /** Counted, because a paused process would look stuck by the clock. */
+  private static final int LOOKS_UNTIL_RESTART = 25;
 
   /** The manager that is watched. */
   public interface Watched {
@@ -38,6 +41,9 @@ public final class ProgressWatch implements AutoCloseable {
 
     /** Transfers leadership to another manager; fails with a text when that is not possible. */
     CompletableFuture<Void> giveUpLeadership();
+
+    /** Stops the manager, and starts it again from its files. */
+    void restart();
   }
 
   private final Environment environment;
@@ -49,6 +55,7 @@ public final class ProgressWatch implements AutoCloseable {
   private Optional<Long> gaveUpAt = Optional.empty();
   private boolean asking;
   private boolean stuck;
+  private int stuckLooks;
 
   /** Starts to watch. */
   public ProgressWatch(Environment environment, Store store, Watched manager) {
@@ -91,6 +98,7 @@ public final class ProgressWatch implements AutoCloseable {
     missingSince = Optional.empty();
     if (stuck) {
       stuck = false;
+      stuckLooks = 0;
       log.info("the store makes progress: this manager serves again");
       manager.serving(true);
     }
@@ -103,6 +111,10 @@ public final class ProgressWatch implements AutoCloseable {
       log.error("the store has made no progress for {} s: this manager serves nothing until it does",
           STUCK_AFTER.toSeconds());
       ThreadStacks.lines().forEach(line -> log.error("while the store is stuck: {}", line));
+    }
+    if (++stuckLooks % LOOKS_UNTIL_RESTART == 0) {
+      manager.restart();
+      return;
     }
     if (leads && gaveUpAt.filter(at -> now - at < BETWEEN.toNanos()).isEmpty()) {
       gaveUpAt = Optional.of(now);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeStart<T> {
 
-  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
 
   /** One try to start the node. */
   interface Attempt<T> {

@@ -123,6 +123,11 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     return state.isManagerStarting();
   }
 
+  @Override
+  public Optional<String> managerFailure() {
+    return state instanceof Running running ? running.node().managerFailure() : Optional.empty();
+  }
+
   /** One try to start the node, with these additional flags. */
   private final class Attempt implements NodeStart.Attempt<Running> {
 

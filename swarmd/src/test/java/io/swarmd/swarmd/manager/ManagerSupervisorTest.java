@@ -63,6 +63,7 @@ class ManagerSupervisorTest {
   private boolean hasRoom;
 
   private boolean hasMajority;
+  private boolean isSole;
   private Optional<IOException> interrupted = Optional.empty();
   private final Repairs repairs = new Repairs() {
     private Optional<Saved> saved = Optional.empty();
@@ -83,8 +84,11 @@ class ManagerSupervisorTest {
     }
 
     @Override
-    public Optional<String> rebuild(IOException fault) {
-      return Optional.empty();
+    public Optional<String> rebuild(IOException fault) throws IOException {
+      if (isSole && !hasRoom) {
+        throw new IOException("No space left on device");
+      }
+      return isSole ? Optional.of("rebuilt") : Optional.empty();
     }
 
     @Override
@@ -245,6 +249,54 @@ class ManagerSupervisorTest {
     environment.runDue();
     assertThat(seen).containsExactly("start", "stop", "start");
     assertThat(supervisor.storeFailure()).isEmpty();
+  }
+
+  /** An embedded node cannot exit instead. */
+  @Test
+  void aStoreWithoutHeapIsReportedAndRestarted() {
+    hasRoom = true;
+    renewed(Role.MANAGER);
+    begun(true);
+    launched.getFirst().failed.accept(new OutOfMemoryError("Java heap space"));
+    environment.runDue();
+    assertThat(supervisor.condition()).contains(new ManagerCondition(ManagerCondition.Kind.FAILED,
+        "the manager is stopped until its store works again: out of memory: Java heap space"));
+
+    environment.runFor(Duration.ofSeconds(6));
+    assertThat(seen).containsExactly("start", "stop", "start");
+  }
+
+  @Test
+  void aRepairThatCannotFinishReportsTheLatestReasonAndContinuesSoon() {
+    hasMajority = true;
+    hasRoom = true;
+    renewed(Role.MANAGER);
+    begun(true);
+    refusal = Optional.of("cannot write swarm-node.key");
+    damageStore();
+    environment.runFor(Duration.ofMinutes(10));
+    assertThat(supervisor.storeFailure().orElseThrow()).endsWith("cannot write swarm-node.key");
+
+    refusal = Optional.empty();
+    environment.runFor(Duration.ofSeconds(5));
+    assertThat(launched).hasSize(2);
+    launched.getLast().joined.complete(null);
+    environment.runDue();
+    assertThat(condition()).contains(ManagerCondition.Kind.REPAIRED);
+  }
+
+  @Test
+  void aRebuildThatMeetsAFullDiskIsRepeatedOnceThereIsRoom() {
+    isSole = true;
+    renewed(Role.MANAGER);
+    begun(true);
+    damageStore();
+    assertThat(supervisor.storeFailure()).contains("the manager is stopped, as its repair failed: No space left on device");
+
+    hasRoom = true;
+    environment.runFor(Duration.ofSeconds(5));
+    assertThat(condition()).contains(ManagerCondition.Kind.REPAIRING);
+    assertThat(launched).hasSize(2);
   }
 
   private void damageStore() {

@@ -45,6 +45,11 @@ class ProgressWatchTest {
       }
 
       @Override
+      public void restart() {
+        seen.add(member + " restarts");
+      }
+
+      @Override
       public CompletableFuture<Void> giveUpLeadership() {
         seen.add(member + " gives up");
         if (refuses) {
@@ -104,6 +109,16 @@ class ProgressWatchTest {
     environment.runFor(Duration.ofSeconds(5));
     assertThat(seen).endsWith("0 gives up", "0 serves");
     assertThat(stores.getFirst().leading()).isPresent();
+  }
+
+  @Test
+  void aStoreThatStaysStuckIsRestarted() {
+    refuses = true;
+    wedge();
+    environment.runFor(Duration.ofSeconds(150));
+    assertThat(seen).doesNotContain("0 restarts");
+    environment.runFor(Duration.ofSeconds(10));
+    assertThat(seen).containsOnlyOnce("0 restarts");
   }
 
   @Test

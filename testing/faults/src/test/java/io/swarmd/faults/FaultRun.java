@@ -101,6 +101,20 @@ final class FaultRun implements AutoCloseable {
     return outages.add(fault.name(), workload.acceptedAt(), from, System.nanoTime());
   }
 
+  /** Waits until all managers accept writes. */
+  void awaitWrites() {
+    awaitWrites(() -> { });
+  }
+
+  /** @param meanwhile runs repeatedly during the wait */
+  void awaitWrites(Runnable meanwhile) {
+    try {
+      workload.awaitWritesAccepted(managers.all(), meanwhile);
+    } catch (AssertionError failed) {
+      throw new AssertionError(failed.getMessage() + "; " + explained(), failed);
+    }
+  }
+
   private String explained() {
     String copies = managers.all().stream().map(manager -> manager.name() + " " + manager.describe(false)
         .map(copy -> "version " + copy.getVersion() + (copy.getLeadingTerm() == 0 ? "" : ", leads in term "

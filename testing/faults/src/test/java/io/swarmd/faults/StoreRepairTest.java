@@ -14,7 +14,7 @@ import io.swarmd.api.RemoveNodeRequest;
 import io.swarmd.api.v1.ListStatusesRequest;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.StatusesGrpc;
-import io.swarmd.faults.cluster.FreezableDisk;
+import io.swarmd.faults.cluster.Ext4Disk;
 import io.swarmd.faults.cluster.ManagerProcess;
 import io.swarmd.faults.cluster.Managers;
 import io.swarmd.faults.cluster.Polling;
@@ -165,7 +165,7 @@ class StoreRepairTest {
   void aLeaderWhoseDiskHangsIsReplaced() throws IOException {
     List<ManagerProcess> all = start("frozen", 3);
     all.forEach(ManagerProcess::kill);
-    List<FreezableDisk> disks = all.stream().map(FreezableDisk::mount).toList();
+    List<Ext4Disk> disks = all.stream().map(Ext4Disk::mount).toList();
     try {
       all.forEach(ManagerProcess::launch);
       managers.awaitMembers();
@@ -184,7 +184,7 @@ class StoreRepairTest {
       managers.awaitMembers();
       assertThat(configs(leader)).containsExactlyInAnyOrder("before", "during");
     } finally {
-      disks.forEach(FreezableDisk::close);
+      disks.forEach(Ext4Disk::close);
     }
   }
 

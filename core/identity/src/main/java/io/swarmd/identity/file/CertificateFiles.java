@@ -145,6 +145,11 @@ public final class CertificateFiles {
     return (Files.exists(certificate) || Files.exists(pendingCertificate)) && Files.exists(key);
   }
 
+  /** The node's key or certificate, if that file is missing. */
+  public synchronized Optional<Path> missingNodeFile() {
+    return hasNode() ? Optional.empty() : Optional.of(Files.exists(key) ? certificate : key);
+  }
+
   Path stateDirectory() {
     return directory.toAbsolutePath().getParent();
   }

@@ -39,6 +39,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The unix socket for controlling a node from its own machine. It uses TLS as SwarmKit's does, but requests no certificate:
@@ -46,6 +49,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ControlSocket implements AutoCloseable {
 
+  private static final Logger log = LoggerFactory.getLogger(ControlSocket.class);
   private static final int STOP_SECONDS = 8;
 
   private final Path path;
@@ -65,6 +69,23 @@ public final class ControlSocket implements AutoCloseable {
    */
   public static ControlSocket open(
       Path path, NodeIdentity identity, Authorization authorization, List<? extends BindableService> services) {
+    NettyServerBuilder builder = builder(path, identity);
+    authorization.addTo(builder);
+    builder.intercept(new ShortStatusText());
+    services.forEach(service -> builder.addService(ReadableRequests.of(service.bindService())));
+    return start(path, builder);
+  }
+
+  /**
+   * Like {@link #open}, for a manager that is stopped: every call fails as unavailable, with the reason.
+   *
+   * @throws IdentityException as {@link #open}
+   */
+  public static ControlSocket refusing(Path path, NodeIdentity identity, Supplier<String> reason) {
+    return start(path, builder(path, identity).fallbackHandlerRegistry(new RefusedMethods(reason)));
+  }
+
+  private static NettyServerBuilder builder(Path path, NodeIdentity identity) {
     prepare(path);
     NettyServerBuilder builder = NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(path),
             TlsOrClear.credentials(identity.serverContext()))
@@ -73,9 +94,10 @@ public final class ControlSocket implements AutoCloseable {
         .workerEventLoopGroup(NettyThreads.transport())
         .maxInboundMessageSize(RemoteApi.MAX_MESSAGE_BYTES);
     CallThreads.choose(builder);
-    authorization.addTo(builder);
-    builder.intercept(new ShortStatusText());
-    services.forEach(service -> builder.addService(ReadableRequests.of(service.bindService())));
+    return builder;
+  }
+
+  private static ControlSocket start(Path path, NettyServerBuilder builder) {
     try {
       Server server = builder.build().start();
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
@@ -171,7 +193,8 @@ public final class ControlSocket implements AutoCloseable {
       server.shutdownNow();
       Thread.currentThread().interrupt();
     } catch (IOException left) {
-      throw new IdentityException("cannot remove control socket " + path + ": " + left.getMessage(), left);
+      // On a disk that has become read-only, the rest of the manager must still stop. The next start replaces the file.
+      log.warn("cannot remove control socket {}: {}", path, FileFailure.of(left));
     }
   }
 

@@ -14,6 +14,8 @@ public record ManagerCondition(Kind kind, String reason) {
   public enum Kind {
     /** The disk is full, fails or hangs. */
     DISK_FAILURE,
+    /** A thread of the store has failed or is stuck. */
+    FAILED,
     /** The store waits for a repair. */
     DAMAGED,
     REPAIRING,

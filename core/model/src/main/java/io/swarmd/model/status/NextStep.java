@@ -55,7 +55,9 @@ public enum NextStep {
   // Managers.
   START_MANAGER("start the manager, or demote it and promote another node"),
   ADVERTISE_ADDRESS("%s advertises %s, but its machine is at %s: restart swarmd there with --advertise-remote-api %3$s"),
-  RESTORE_QUORUM("start the other managers; if they are permanently lost, see docs/operate/recovery.md"),
+  RESTORE_QUORUM("start the other managers, or run 'swarmctl status' on those that run; if they are permanently lost, "
+      + "see docs/operate/recovery.md"),
+  READ_MANAGER_LOG("the manager restarts by itself; if this lasts, read the log of swarmd on %s"),
   CHECK_DISK("check the disk of %s"),
   RECOVER_STORE("see docs/operate/recovery.md#corrupt-manager-data"),
   AWAIT_REPAIR("wait, and keep the other managers running"),

@@ -53,7 +53,8 @@ public final class LeaderAbsence {
     String missing = members.stream().filter(member -> !member.reachable())
         .map(member -> member.address() + " (node " + member.nodeId() + ")").collect(Collectors.joining(", "));
     return missing.isEmpty() ? refusal() : Refusal.of(Status.UNKNOWN, TEXT + " Of " + members.size() + " managers "
-        + (members.size() / 2 + 1) + " must answer, and these do not: " + missing + ". Start them; if they are permanently "
-        + "lost, stop a remaining manager and start it once with --force-new-cluster (docs/operate/recovery.md).");
+        + (members.size() / 2 + 1) + " must answer, and these do not: " + missing + ". Start them, or run "
+        + "'swarmctl status' on those that run; if they are permanently lost, stop a remaining manager and start it once with "
+        + "--force-new-cluster (docs/operate/recovery.md).");
   }
 }

@@ -27,6 +27,7 @@ public final class ManagerStatuses {
         .setGrave(condition.kind() != ManagerCondition.Kind.REPAIRED).build();
     return switch (condition.kind()) {
       case DISK_FAILURE -> StateName.DISK_FAILURE.of(problem, NextStep.CHECK_DISK.text(NodeName.of(node)));
+      case FAILED -> StateName.FAILED.of(problem, NextStep.READ_MANAGER_LOG.text(NodeName.of(node)));
       case DAMAGED -> StateName.DAMAGED.of(problem, NextStep.RECOVER_STORE.text());
       case REPAIRING -> StateName.REPAIRING.of(problem, NextStep.AWAIT_REPAIR.text());
       case REPAIRED -> StateName.REPAIRED.of(problem, NextStep.CHECK_REPAIRED_DISK.text(NodeName.of(node)));

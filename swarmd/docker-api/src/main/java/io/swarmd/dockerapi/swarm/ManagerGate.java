@@ -16,6 +16,11 @@ public final class ManagerGate {
         throw SwarmRefusal.IS_WORKER.failure();
       }
       NodeLife.Standing standing = node.standing();
+      if (standing.managers().isEmpty()) {
+        node.managerFailure().ifPresent(reason -> {
+          throw new Failure(503, reason);
+        });
+      }
       NodeGate.require(standing, NodeStateRules::checkManagerCommand);
       return standing.managers().orElseThrow();
     });

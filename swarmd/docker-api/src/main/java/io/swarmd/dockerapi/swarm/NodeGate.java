@@ -54,6 +54,11 @@ public final class NodeGate implements NodeLife {
   }
 
   @Override
+  public Optional<String> managerFailure() {
+    return node.managerFailure();
+  }
+
+  @Override
   public synchronized String found(Founding founding) {
     require(answers -> answers.checkInit(founding.forceNewCluster()));
     return node.found(founding);

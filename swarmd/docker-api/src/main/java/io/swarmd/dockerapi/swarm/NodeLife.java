@@ -83,6 +83,11 @@ public interface NodeLife {
     return false;
   }
 
+  /** Why this node's manager is stopped, after its store has failed. */
+  default Optional<String> managerFailure() {
+    return Optional.empty();
+  }
+
   /** Creates a cluster, and returns the id of this node. */
   String found(Founding founding);
 

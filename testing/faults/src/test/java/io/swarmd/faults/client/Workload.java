@@ -90,10 +90,17 @@ public final class Workload implements AutoCloseable {
 
   /** Waits until each of these managers has acknowledged a write that was sent after this call. */
   public void awaitWritesAccepted(List<ManagerProcess> through) {
+    awaitWritesAccepted(through, () -> { });
+  }
+
+  /** @param meanwhile runs repeatedly during the wait */
+  public void awaitWritesAccepted(List<ManagerProcess> through, Runnable meanwhile) {
     long now = System.nanoTime();
     for (ManagerProcess manager : through) {
-      Polling.until("a write accepted through " + manager.name(),
-          () -> accepted.getOrDefault(manager.name(), now) > now);
+      Polling.until("a write accepted through " + manager.name(), () -> {
+        meanwhile.run();
+        return accepted.getOrDefault(manager.name(), now) > now;
+      });
     }
   }
 

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /** A swarmd process on loopback with its own clock, driven by the docker client. Not thread-safe. */
 public final class Daemon implements AutoCloseable {
@@ -34,8 +36,13 @@ public final class Daemon implements AutoCloseable {
 
   /** Starts it again, with its clock this far ahead. */
   public void start(Duration offset) throws IOException {
+    start(offset, "");
+  }
+
+  /** @param jvmOption such as a smaller heap */
+  public void start(Duration offset, String jvmOption) throws IOException {
     clock.set(offset);
-    List<String> command = new ArrayList<>(new BuiltProgram("swarmd").command());
+    List<String> command = new ArrayList<>(new BuiltProgram("swarmd").with(jvmOption).command());
     command.addAll(List.of("--state-dir", state().toString(), "--listen-control-api", base.resolve("control").toString(),
         "--listen-engine-api", host(), "--engine-addr", "unix://" + base.resolve("no-engine"), "--data-path-addr", "none",
         "--hostname", base.getFileName().toString(), "--executor", executor, "--election-tick", "50"));
@@ -53,7 +60,7 @@ public final class Daemon implements AutoCloseable {
     return clock;
   }
 
-  private String host() {
+  public String host() {
     return "unix://" + base.resolve("docker");
   }
 
@@ -63,10 +70,21 @@ public final class Daemon implements AutoCloseable {
   }
 
   public String docker(String words, String input) {
+    return output(List.of(("docker -H " + host() + " " + words).split(" ", -1)), input);
+  }
+
+  /** Returns output and errors of swarmctl. */
+  public String swarmctl(String... words) {
+    return output(Stream.concat(new BuiltProgram("swarmctl").command().stream(), Stream.of(words)).toList(), "");
+  }
+
+  private static String output(List<String> command, String input) {
     try {
-      Process client = new ProcessBuilder(("docker -H " + host() + " " + words).split(" ", -1)).redirectErrorStream(true).start();
+      Process client = new ProcessBuilder(command).redirectErrorStream(true).start();
       try (OutputStream keyboard = client.getOutputStream()) {
         keyboard.write(input.getBytes(StandardCharsets.UTF_8));
+      } catch (IOException refusedEarly) {
+        // Its output says why.
       }
       return new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     } catch (IOException failed) {
@@ -98,6 +116,11 @@ public final class Daemon implements AutoCloseable {
 
   public void join(Daemon manager, String role) {
     enter("join --token " + manager.docker("swarm join-token -q " + role) + " " + manager.address);
+  }
+
+  /** Empty while it runs. */
+  public OptionalInt exitCode() {
+    return process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
   }
 
   /** Sends SIGKILL. Tasks keep running. */

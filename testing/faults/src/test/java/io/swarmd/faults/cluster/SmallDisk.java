@@ -17,7 +17,7 @@ public final class SmallDisk implements AutoCloseable {
     this.path = path;
   }
 
-  static SmallDisk mount(Path path, int mebibytes) {
+  public static SmallDisk mount(Path path, int mebibytes) {
     try {
       Files.createDirectories(path);
     } catch (IOException failed) {
