@@ -99,6 +99,9 @@ public record Ext4Disk(Path path) implements AutoCloseable {
   /** As a reboot does after {@link #abort}. No file may be open. */
   public void checkAndMountAgain() {
     Commands.run("umount", path.toString());
+    // The mount namespaces of other managers still hold the aborted file system, and a mount of the same file would return it.
+    Commands.run("cp", "--sparse=always", image(), image() + ".copy");
+    Commands.run("mv", image() + ".copy", image());
     // Its exit code is 1 if it has corrected something.
     Commands.succeeds("e2fsck", "-p", image());
     attach();
