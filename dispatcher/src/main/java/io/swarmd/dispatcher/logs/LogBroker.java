@@ -156,17 +156,15 @@ public final class LogBroker implements AutoCloseable {
 
   private void silent(String nodeId, Listener listener) {
     if (listeners.remove(nodeId, listener)) {
-      for (LogSubscription subscription : interests.in(nodeId)) {
-        subscription.lost(nodeId, "disconnected unexpectedly");
-        completion.check(subscription, store.view());
-      }
+      interests.in(nodeId).forEach(subscription -> completion.awaitReconnect(subscription, nodeId));
     }
   }
 
   /** Opens a stream of log lines from a node. */
   Publishing publish(String nodeId, Publisher publisher) {
     Publication publication = new Publication(nodeId, publisher, interests::find,
-        subscription -> completion.check(subscription, store.view()), publications::remove);
+        subscription -> completion.check(subscription, store.view()),
+        subscription -> completion.awaitReconnect(subscription, nodeId), publications::remove);
     loop.execute(() -> publications.add(publication));
     if (!running) {
       publisher.fail(new Refusal(Refusal.Reason.NO_BROKER));
@@ -310,6 +308,20 @@ public final class LogBroker implements AutoCloseable {
           check(subscription, store.view());
         });
       }
+    }
+
+    /** A node replaces its session whenever its description changes, and is asked again when it is back. */
+    void awaitReconnect(LogSubscription subscription, String nodeId) {
+      if (subscription.follows() || !subscription.awaits(nodeId)) {
+        return;
+      }
+      int contacts = subscription.contacts(nodeId);
+      loop.schedule(limits.connecting(), () -> {
+        if (subscription.contacts(nodeId) == contacts) {
+          subscription.lost(nodeId, LogSubscription.DISCONNECTED);
+          check(subscription, store.view());
+        }
+      });
     }
 
     /** A reader of a search shows nothing until it ends, so one node must not delay it for long. */

@@ -40,6 +40,8 @@ final class LogSubscription {
   /** The parts of the broker that a subscription uses. */
   record BrokerContext(Environment environment, EventLoop loop, LogLimits limits, UnaryOperator<String> nodeName) {}
 
+  static final String DISCONNECTED = "disconnected unexpectedly";
+
   private final BrokerContext context;
   private final String id;
   private final LogSelector selector;
@@ -120,6 +122,7 @@ final class LogSubscription {
 
   /** The message that asks a node for its lines. Options are always set, because SwarmKit's agents crash without them (3.8.5). */
   SubscriptionMessage opening(String nodeId) {
+    supersedeStreams(nodeId);
     LogSubscriptionOptions asked = nodes.get(nodeId).ask(options, begun, context.environment.now());
     SubscriptionMessage.Builder opening = SubscriptionMessage.newBuilder().setId(id).setSelector(selector).setOptions(asked);
     return (selection.past() ? opening.setPast(past) : opening).build();
@@ -142,7 +145,23 @@ final class LogSubscription {
   }
 
   void attach(Publication publication) {
+    if (!follows()) {
+      supersedeStreams(publication.nodeId());
+      nodes.get(publication.nodeId()).beginsToSend();
+    }
     publications.add(publication);
+  }
+
+  /** The broker may learn of a node's new connection before the end of its old one. */
+  private void supersedeStreams(String nodeId) {
+    if (!follows()) {
+      publications.stream().filter(old -> old.nodeId().equals(nodeId)).toList().forEach(Publication::supersede);
+    }
+  }
+
+  /** How often the node was asked or began to send. It has reconnected if this grows. */
+  int contacts(String nodeId) {
+    return nodes.get(nodeId).contacts;
   }
 
   void detach(Publication publication) {
@@ -168,9 +187,14 @@ final class LogSubscription {
 
   /** The node has sent all its lines. */
   void done(String nodeId) {
-    if (!follows()) {
-      nodes.get(nodeId).finish();
+    if (follows()) {
+      return;
     }
+    SourceNode node = nodes.get(nodeId);
+    if (!node.heard.hasNoGap()) {
+      lost(nodeId, DISCONNECTED);
+    }
+    node.finish();
   }
 
   /**
@@ -358,14 +382,24 @@ final class LogSubscription {
   private static final class SourceNode {
 
     private final HeardLines heard = new HeardLines();
+    private int contacts;
     private boolean asked;
     private boolean done;
 
-    /** The options for the next request. After the first one, only lines that the node may not have sent yet are requested. */
+    /**
+     * The options for the next request. A follower resumes from shortly before the interruption. Other requests are repeated
+     * unchanged, because the node may not have begun to send some of its tasks.
+     */
     LogSubscriptionOptions ask(LogSubscriptionOptions wanted, Instant begun, Instant now) {
-      LogSubscriptionOptions options = asked ? heard.resume(wanted, begun, now) : wanted;
+      LogSubscriptionOptions options = asked && wanted.getFollow() ? heard.resume(wanted, begun, now) : wanted;
       asked = true;
+      contacts++;
       return options;
+    }
+
+    void beginsToSend() {
+      contacts++;
+      heard.expectRepeats();
     }
 
     boolean received(LogMessage line, Instant now) {

@@ -12,12 +12,11 @@ import java.util.function.Function;
  */
 final class Publication {
 
-  private static final String BROKEN = "disconnected unexpectedly";
-
   private final String nodeId;
   private final Publisher publisher;
   private final Function<String, Optional<LogSubscription>> subscriptions;
   private final Consumer<LogSubscription> settled;
+  private final Consumer<LogSubscription> interrupted;
   private final Consumer<Publication> forget;
   private Optional<LogSubscription> bound = Optional.empty();
   private boolean over;
@@ -25,14 +24,16 @@ final class Publication {
   /**
    * @param subscriptions finds an open subscription by id
    * @param settled called when the node has finished sending for the subscription
+   * @param interrupted called when the connection broke before that
    * @param forget called when this stream has ended
    */
   Publication(String nodeId, Publisher publisher, Function<String, Optional<LogSubscription>> subscriptions,
-      Consumer<LogSubscription> settled, Consumer<Publication> forget) {
+      Consumer<LogSubscription> settled, Consumer<LogSubscription> interrupted, Consumer<Publication> forget) {
     this.nodeId = nodeId;
     this.publisher = publisher;
     this.subscriptions = subscriptions;
     this.settled = settled;
+    this.interrupted = interrupted;
     this.forget = forget;
   }
 
@@ -64,7 +65,11 @@ final class Publication {
   void refuse(Refusal why) {
     if (!over) {
       publisher.fail(why);
-      broken();
+      over();
+      bound.ifPresent(subscription -> {
+        subscription.lost(nodeId, LogSubscription.DISCONNECTED);
+        settled.accept(subscription);
+      });
     }
   }
 
@@ -109,11 +114,14 @@ final class Publication {
   void broken() {
     if (!over) {
       over();
-      bound.ifPresent(subscription -> {
-        subscription.lost(nodeId, BROKEN);
-        settled.accept(subscription);
-      });
+      bound.ifPresent(interrupted);
     }
+  }
+
+  /** The node sends its lines again on another stream, so the rest of this one and its end mean nothing. */
+  void supersede() {
+    over();
+    publisher.complete();
   }
 
   private void over() {

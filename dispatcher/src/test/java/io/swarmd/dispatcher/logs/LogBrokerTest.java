@@ -123,7 +123,7 @@ class LogBrokerTest {
     Reader reader = fixture.readService(false);
     fixture.publish(one).line("t1", "a").breakOff();
     two.stream().cancel();
-    fixture.environment.runDue();
+    fixture.pass(LogLimits.standard().connecting());
     assertThat(reader.lines()).containsExactly("a");
     assertThat(reader.outlet().text().orElseThrow())
         .endsWith("reasons: node n1 disconnected unexpectedly, node n2 disconnected unexpectedly");
@@ -228,7 +228,7 @@ class LogBrokerTest {
     assertThat(before.outlet().ended()).isEmpty();
     assertThat(fixture.readService(false).outlet().ended()).isEmpty();
     fresh.stream().cancel();
-    fixture.environment.runDue();
+    fixture.pass(LogLimits.standard().connecting());
     assertThat(before.outlet().text().orElseThrow()).endsWith("node n1 disconnected unexpectedly");
   }
 

@@ -25,8 +25,17 @@ public final class HeardLines {
    */
   static final Duration OVERLAP = Duration.ofMinutes(1);
 
-  /** The time of the last line, and the time at which it arrived. */
-  private record Last(Instant line, Instant arrived) {}
+  /**
+   * The last line of a task. A process's lines often share a time, so the time alone does not identify it.
+   *
+   * @param position its number among the lines with that time, from 1
+   */
+  private record Last(Instant line, int dataHash, int position, Instant arrived) {
+
+    Last withPosition(int other) {
+      return new Last(line, dataHash, other, arrived);
+    }
+  }
 
   /** By task: the lines of both its streams are in one order. */
   private final Map<String, Last> tasks = new LinkedHashMap<>(16, 0.75f, true) {
@@ -35,8 +44,9 @@ public final class HeardLines {
       return size() > TASKS_MAX;
     }
   };
-  /** For each task, the time of its last line at the interruption; removed once later lines arrive. */
-  private final Map<String, Instant> repeated = new HashMap<>();
+  /** For each task, its last line at the interruption; removed once that line or a later one arrives. */
+  private final Map<String, Last> repeated = new HashMap<>();
+  private boolean skippedPastLast;
 
   /** Records a received line; returns false when it had already been received before the interruption and must be skipped. */
   public boolean hear(LogMessage line, Instant now) {
@@ -45,13 +55,44 @@ public final class HeardLines {
     }
     String task = line.getContext().getTaskId();
     Instant written = WireTime.instant(line.getTimestamp());
-    Instant had = repeated.get(task);
-    if (had != null && !written.isAfter(had)) {
+    int dataHash = line.getData().hashCode();
+    if (isRepeat(task, written, dataHash)) {
       return false;
     }
-    repeated.remove(task);
-    tasks.put(task, new Last(written, now));
+    Last before = tasks.get(task);
+    int position = before != null && before.line.equals(written) ? before.position + 1 : 1;
+    tasks.put(task, new Last(written, dataHash, position, now));
     return true;
+  }
+
+  private boolean isRepeat(String task, Instant written, int dataHash) {
+    Last had = repeated.get(task);
+    if (had == null) {
+      return false;
+    }
+    if (written.isAfter(had.line)) {
+      repeated.remove(task);
+      skippedPastLast = true;
+      return false;
+    }
+    if (written.equals(had.line)) {
+      if (had.position <= 1 && had.dataHash == dataHash) {
+        repeated.remove(task);
+      } else {
+        repeated.put(task, had.withPosition(had.position - 1));
+      }
+    }
+    return true;
+  }
+
+  /** Called after an interruption, if the original request is repeated unchanged. */
+  public void expectRepeats() {
+    repeated.putAll(tasks);
+  }
+
+  /** Whether the last line of every task has arrived again after each interruption, so that none can be missing. */
+  public boolean hasNoGap() {
+    return repeated.isEmpty() && !skippedPastLast;
   }
 
   /**
@@ -60,7 +101,7 @@ public final class HeardLines {
    * @param begun when the original request was made
    */
   public LogSubscriptionOptions resume(LogSubscriptionOptions original, Instant begun, Instant now) {
-    tasks.forEach((task, last) -> repeated.put(task, last.line));
+    expectRepeats();
     if (tasks.isEmpty() && original.getTail() == 0) {
       return original;
     }

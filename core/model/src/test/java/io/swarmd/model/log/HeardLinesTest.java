@@ -9,6 +9,7 @@ import io.swarmd.api.LogStream;
 import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HeardLinesTest {
@@ -49,6 +50,24 @@ class HeardLinesTest {
     assertThat(heard.hear(out("b", 1), NOON)).isTrue();
     assertThat(heard.hear(out("a", 3), NOON)).isTrue();
     assertThat(heard.hear(out("a", 2), NOON)).as("a clock set back after the gap").isTrue();
+  }
+
+  private static LogMessage atNoon(String text) {
+    return out("a", 0).toBuilder().setData(ByteString.copyFromUtf8(text)).build();
+  }
+
+  @Test
+  void anInterruptionAmongLinesOfOneTimeLosesNone() {
+    Stream.of("x", "y", "x").forEach(text -> heard.hear(atNoon(text), NOON));
+    heard.resume(ALL, NOON, NOON);
+    assertThat(Stream.of("x", "y", "x", "x", "z").filter(text -> heard.hear(atNoon(text), NOON))).containsExactly("x", "z");
+  }
+
+  @Test
+  void linesOfTheSameTimeBeforeATailStayOut() {
+    heard.hear(atNoon("last"), NOON);
+    heard.resume(ALL, NOON, NOON);
+    assertThat(Stream.of("old", "last", "new").filter(text -> heard.hear(atNoon(text), NOON))).containsExactly("new");
   }
 
   /** If only the last line was requested, a task that ended with output on one stream is not read on the other. */

@@ -57,7 +57,7 @@ class SitesTest {
 
       for (String reader : all) {
         await(reader + " hears all").atMost(Swarm.PATIENCE).untilAsserted(() ->
-            assertThat(manager.docker("service", "logs", "--tail", "200", "reader").text().lines()
+            assertThat(manager.docker("service", "logs", "--tail", "200", "reader").orFail().lines()
                 .filter(line -> line.contains("@" + reader + " "))).satisfies(lines -> assertThat(all)
                 .allSatisfy(host -> assertThat(lines).anyMatch(line -> line.endsWith("heard " + host)))));
       }
