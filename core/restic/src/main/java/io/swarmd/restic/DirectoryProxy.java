@@ -36,6 +36,7 @@ final class DirectoryProxy implements AutoCloseable {
   private static final String LOOPBACK = "127.0.0.1";
   private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,18})-(\\d{0,18})");
   private static final int NO_BODY = -1;
+  private static final int INSUFFICIENT_STORAGE = 507;
 
   private final Restic restic;
   private final String login = "swarmd:" + UUID.randomUUID();
@@ -75,7 +76,8 @@ final class DirectoryProxy implements AutoCloseable {
         // Once headers are sent, a truncated body signals the failure.
         if (exchange.getResponseCode() < 0) {
           exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
-          exchange.sendResponseHeaders(HttpURLConnection.HTTP_INTERNAL_ERROR, NO_BODY);
+          boolean isFull = FullTarget.isReportedBy(failure.getMessage());
+          exchange.sendResponseHeaders(isFull ? INSUFFICIENT_STORAGE : HttpURLConnection.HTTP_INTERNAL_ERROR, NO_BODY);
         }
       }
     }

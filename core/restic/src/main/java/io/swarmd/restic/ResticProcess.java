@@ -182,7 +182,7 @@ final class ResticProcess {
     }
   }
 
-  /** A full target receives each upload and then rejects it. restic retries for many minutes, which looks like progress. */
+  /** A broken target receives each upload and then rejects it. restic retries for many minutes, which looks like progress. */
   static final class RetryTracker {
 
     private static final Pattern RETRY = Pattern.compile("(\\w+\\(<.*?>).* returned error, retrying after \\S+: (.*)");
@@ -195,6 +195,12 @@ final class ResticProcess {
 
     RetryTracker(Duration timeout) {
       this.timeout = timeout;
+    }
+
+    /** The target's error, if it says that the target is full. */
+    static Optional<String> lackOfSpace(String line) {
+      Matcher retry = RETRY.matcher(line);
+      return retry.find() && FullTarget.isReportedBy(retry.group(2)) ? Optional.of(retry.group(2)) : Optional.empty();
     }
 
     /**
@@ -227,9 +233,12 @@ final class ResticProcess {
         readErrors.add(line);
         String shown = restic.withoutKeys(line);
         errors.append(shown).append('\n').delete(0, Math.max(0, errors.length() - MAX_STDERR_LENGTH));
-        refusals.persistentError(shown, Duration.ofNanos(System.nanoTime())).filter(_ -> abortReason.isEmpty())
-            .ifPresent(answer ->
-            abort(process, "target " + restic.target().getName() + " keeps failing: " + shortened(answer)));
+        if (abortReason.isEmpty()) {
+          RetryTracker.lackOfSpace(line).map(error -> " is full: " + shortened(restic.withoutKeys(error)))
+              .or(() -> refusals.persistentError(shown, Duration.ofNanos(System.nanoTime()))
+                  .map(error -> " keeps failing: " + shortened(error)))
+              .ifPresent(problem -> abort(process, "target " + restic.target().getName() + problem));
+        }
       }
     } catch (IOException closed) {
       // The process was stopped.

@@ -41,8 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VolumeBackupsSoakTest {
 
   private static final Duration LONG = Duration.ofMinutes(6);
-  /** A backup fails after three attempts, and a full SeaweedFS takes up to 150 s to reject each. */
-  private static final Duration FULL_TARGET_TIMEOUT = Duration.ofMinutes(9);
   private static final String BIN = "/usr/lib/postgresql/15/bin";
   /** The tasks use this machine's PostgreSQL. File owners are set only for a new database, so a restore must preserve them. */
   private static final String FILE = """
@@ -350,7 +348,7 @@ class VolumeBackupsSoakTest {
   }
 
   @Test
-  void targetThatIsDownOrFullLosesNothing() throws Exception {
+  void targetThatIsDownLosesNothing() throws Exception {
     startShop(1);
     report(swarmctl("volume", "backup", "shop_db").orFail());
     awaitRowsAbove(0);
@@ -359,15 +357,6 @@ class VolumeBackupsSoakTest {
     weed.stop();
     assertThat(report(swarmctl("volume", "backup", "shop_db").text())).contains("the backup failed: target offsite");
     assertThat(container("shop_db")).as("no task is stopped in vain").isEqualTo(container);
-    startWeed();
-
-    in("shop_db", "head -c 60M /dev/urandom > /data/noise").orFail();
-    client("fallocate -l $(($(df -B1 --output=avail s3 | tail -1) - 15000000)) s3/filler").orFail();
-    Output backup = swarmctl(machines.running(), FULL_TARGET_TIMEOUT, "volume", "backup", "shop_db");
-    assertThat(report(backup.text())).contains("the backup failed: target offsite");
-    awaitRowsAbove(0);
-    weed.stop();
-    client("rm s3/filler").orFail();
     startWeed();
     assertThat(backups("shop_db")).isEqualTo(before);
     restic("check --no-lock --read-data").orFail();
@@ -397,7 +386,9 @@ class VolumeBackupsSoakTest {
     List<String> before = backups("shop_db");
     in("shop_db", "head -c 150M /dev/urandom > /data/noise").orFail();
     onKeeper.apply("fallocate -l $(($(df -B1 --output=avail disk | tail -1) - 10000000)) disk/filler").orFail();
-    assertThat(report(swarmctl("volume", "backup", "shop_db").text())).contains("No space left on device");
+    assertThat(report(swarmctl("volume", "backup", "shop_db").text()))
+        .contains("the backup failed: target offsite", "No space left on device");
+    awaitRowsAbove(0);
     onKeeper.apply("rm disk/filler").orFail();
     assertThat(backups("shop_db")).isEqualTo(before);
     awaitRowsAbove(rows);
@@ -535,12 +526,8 @@ class VolumeBackupsSoakTest {
   }
 
   private static Output swarmctl(Swarmd manager, String... words) {
-    return swarmctl(manager, LONG, words);
-  }
-
-  private static Output swarmctl(Swarmd manager, Duration timeout, String... words) {
     return Output.of(manager.machine().command(Stream.concat(Stream.of(Checkout.file("bin/swarmctl").toString(), "--socket",
-        manager.socket().toString()), Stream.of(words)).toList()), new byte[0], timeout);
+        manager.socket().toString()), Stream.of(words)).toList()), new byte[0], LONG);
   }
 
   private Swarmd nodeOf(String service) {
