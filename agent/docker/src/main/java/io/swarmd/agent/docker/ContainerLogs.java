@@ -3,6 +3,7 @@ package io.swarmd.agent.docker;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.google.protobuf.ByteString;
 import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.agent.docker.engine.LeakedLogFiles;
 import io.swarmd.agent.exec.LogLine;
 import io.swarmd.agent.exec.LogOptions;
 import io.swarmd.agent.exec.LogReading;
@@ -75,11 +76,13 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
       if (end.isDone()) {
         return;
       }
+      Optional<Container> found = Optional.empty();
       try {
         if (failure != null) {
           throw new IllegalStateException(failure.getMessage(), failure);
         }
-        Container.find(context.engine(), container).ifPresent(this::forward);
+        found = Container.find(context.engine(), container);
+        found.ifPresent(this::forward);
         if (end.complete(null)) {
           sink.ended();
         }
@@ -87,6 +90,9 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
         if (end.completeExceptionally(wrong)) {
           sink.failed(wrong);
         }
+      }
+      if (found.filter(Reading::isRotated).isPresent()) {
+        LeakedLogFiles.close(context.engine());
       }
     }
 

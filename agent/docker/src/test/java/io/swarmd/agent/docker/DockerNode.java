@@ -155,10 +155,10 @@ final class DockerNode implements AutoCloseable {
   }
 
   /** Accepts every other line only after it made the reader wait. */
-  private static final class Taken implements LogSink {
+  static final class Taken implements LogSink {
 
+    final CompletableFuture<List<LogLine>> all = new CompletableFuture<>();
     private final List<LogLine> lines = new ArrayList<>();
-    private final CompletableFuture<List<LogLine>> all = new CompletableFuture<>();
 
     @Override
     public boolean ready() {

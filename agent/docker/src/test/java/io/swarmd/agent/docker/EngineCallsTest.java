@@ -10,12 +10,16 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.TaskLabels;
+import io.swarmd.agent.exec.LogOptions;
+import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.Task;
 import io.swarmd.model.network.EngineCopy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Counts the calls that a task costs a fake Engine, which has its container and its network already. */
 @Timeout(TEST_SECONDS)
@@ -32,6 +39,9 @@ class EngineCallsTest {
   /** The last part of each path: {@code json} inspects the container. */
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private volatile String state = "created";
+  private volatile String api = "1.41";
+  @TempDir
+  private Path logs;
   private HttpServer server;
   private Engine engine;
   private DockerController controller;
@@ -58,10 +68,11 @@ class EngineCallsTest {
     state = call.equals("start") ? "running" : call.equals("stop") ? "exited" : state;
     String json = call.equals("net") ? "{\"Labels\": {\"%s\": \"n1\"}}".formatted(EngineCopy.LABEL) : """
         {"Id": "c1", "OfNewerEngines": 1, "State": {"Status": "%s", "ExitCode": 3}, "Config": {"Labels": {"%s": "t1"}},
-         "NetworkSettings": {"Networks": {"net": {}}}}""".formatted(state, TaskLabels.TASK_ID);
+         "NetworkSettings": {"Networks": {"net": {}}}, "LogPath": "%s/log"}""".formatted(state, TaskLabels.TASK_ID, logs);
     try (exchange) {
+      exchange.getResponseHeaders().set("Api-Version", api);
       exchange.sendResponseHeaders(200, 0);
-      exchange.getResponseBody().write(json.getBytes(StandardCharsets.UTF_8));
+      exchange.getResponseBody().write((call.equals("logs") ? "" : json).getBytes(StandardCharsets.UTF_8));
     }
   }
 
@@ -84,6 +95,19 @@ class EngineCallsTest {
     controller.shutdown().join();
 
     assertThat(calls).containsExactly("json", "start", "json", "json", "stop", "json");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1.51, log.1, json logs _ping heap", "1.41, log.1, json logs _ping", "1.51, log, json logs"})
+  void aNewerEngineIsMadeToCloseRotatedLogFiles(String version, String file, String expected) throws IOException {
+    api = version;
+    Files.createFile(logs.resolve(file));
+    DockerNode.Taken lines = new DockerNode.Taken();
+
+    controller.logs().orElseThrow().read(LogOptions.of(LogSubscriptionOptions.newBuilder().setTail(-2).build()), lines);
+
+    assertThat(lines.all).isCompletedWithValue(List.of());
+    assertThat(calls).containsExactly(expected.split(" "));
   }
 
   @Test

@@ -84,7 +84,7 @@ class NoisyNeighborsSoakTest implements MachineSwarm.Executors {
   private List<String> smallEngine(Machine machine, Path own) {
     brokenRuntime = own.resolve("broken");
     machine.run("bash", "-e", "-c", """
-        mkdir -p $0/root; truncate -s 900M $0/disk; mkfs.ext4 -q -m 0 $0/disk; mount -o loop $0/disk $0/root
+        mkdir -p $0/root; truncate -s 600M $0/disk; mkfs.ext4 -q -m 0 $0/disk; mount -o loop $0/disk $0/root
         printf '#!/bin/sh\\ncase "$*" in *" create "*) [ ! -e %s ] || exit 1;; esac\\nexec runc "$@"\\n' $0/broken > $0/runtime
         chmod +x $0/runtime
         cd /sys/fs/cgroup
@@ -109,12 +109,6 @@ class NoisyNeighborsSoakTest implements MachineSwarm.Executors {
     Files.deleteIfExists(brokenRuntime);
     swarmctl("service", "ls", "-q").lines().forEach(service -> swarmctl("service", "rm", service));
     await().atMost(TIMEOUT).until(() -> engines.get(WORKER).docker("ps", "-aq").orFail().isEmpty());
-    awaitDeletedLogsClosed();
-  }
-
-  private void awaitDeletedLogsClosed() {
-    await().atMost(TIMEOUT).until(() -> !engines.get(WORKER).machine()
-        .run("bash", "-c", "ls -l /proc/$(pidof dockerd)/fd | grep 'json.log.*deleted'").succeeded());
   }
 
   @AfterAll
@@ -133,27 +127,23 @@ class NoisyNeighborsSoakTest implements MachineSwarm.Executors {
     await().atMost(TIMEOUT).ignoreExceptions().until(() -> answers() > 1);
     List<String> database = engines.get(WORKER).containers("db");
 
-    createOnWorker("flood", flood(900));
+    createOnWorker("flood", flood(700));
     createOnWorker("leak", "exec " + LEAK);
     awaitStatus(WORKER, "ran out of memory; leak uses \\d+ MiB, unreserved.*");
     ObjectStatus leak = awaitStatus("leak", "killed because node m2 ran out of memory");
     assertThat(leak.getCause()).isEqualTo(StatusRules.causedByNode(status(WORKER).getId()));
     assertThat(leak.getNextStep()).isEqualTo(NextStep.FREE_MEMORY.text(WORKER));
-    // Polling the log would fill the disk: after each --tail, Engine 28 keeps rotated files open until its next GC.
-    await().atMost(TIMEOUT).until(() -> engines.get(WORKER).container("flood")
-        .filter(flood -> engines.get(WORKER).in(flood, "cat /proc/1/comm").text().contains("sleep")).isPresent());
-    awaitLastLine("flood", "wrote 900");
+    awaitLastLine("flood", "wrote 700");
     assertThat(swarmctl("service", "logs", "--raw", "--tail", "2500", "flood").lines().filter(line -> line.startsWith("line"))
         .map(line -> Integer.parseInt(line.substring(5, 10)))).as("25 MB, from two files")
-        .isEqualTo(IntStream.rangeClosed(87_502, 90_000).boxed().toList());
+        .isEqualTo(IntStream.rangeClosed(67_502, 70_000).boxed().toList());
     follow(NextStep.LIMIT_MEMORY.text("leak"), WORKER, "40m");
     awaitStatus("leak", ".*out of memory: limit 40 MiB");
     awaitStatus(WORKER, "");
     swarmctl("service", "rm", "leak", "flood");
     await().atMost(TIMEOUT).until(() -> engines.get(WORKER).docker("ps", "-aq").orFail().lines().count() == 1);
-    awaitLastLine("flood", "wrote 900");
+    awaitLastLine("flood", "wrote 700");
 
-    awaitDeletedLogsClosed();
     createOnWorker("unrotated", flood(megabytesUntil(90)), "--log-driver", "json-file");
     awaitStatus(WORKER, "the disk of its Engine is \\d+% full; .*unrotated uses \\d+ MiB, mostly logs.*");
     follow(NextStep.ROTATE_LOG.text("unrotated"), WORKER, "");
