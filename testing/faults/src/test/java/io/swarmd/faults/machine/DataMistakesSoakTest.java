@@ -166,24 +166,47 @@ class DataMistakesSoakTest {
     stack.awaitRows(3);
   }
 
-  /**
-   * The journal is written to the spare volume before the exchange, and is in the volume itself after it. On a busy machine the
-   * early case can miss that moment, and then repeats the late one.
-   */
-  @ParameterizedTest
-  @CsvSource({"early, .before-*", "late, ''"})
-  void swapIsFinishedAfterAPowerLoss(String name, String suffix) {
-    PostgresStack stack = start(name, NAMED);
-    backUp(stack, 3);
-    stack.insert(2);
+  /** The moment is too short to poll for, so the kernel kills the daemon when it calls {@code renameat2} for the exchange. */
+  @Test
+  void swapIsFinishedAfterAPowerLossBeforeTheExchange() {
+    PostgresStack stack = startWithRowsAfterBackup("early");
+    Machine home = home(stack);
+    home.run("""
+        mkdir -p /run/systemd/system/swarmd.service.d
+        printf '%s\\n' '[Service]' 'SystemCallFilter=~renameat2' Restart=no LimitCORE=0 \\
+          > /run/systemd/system/swarmd.service.d/crash.conf
+        systemctl daemon-reload
+        systemctl restart swarmd""");
+    awaitNodes();
+
+    MANAGER.run("systemd-run swarmctl volume restore --force " + stack.volume());
+    home.awaitSuccess("systemctl show -P ExecMainStatus swarmd | grep -x $(kill -l SYS)");
+    assertThat(home.run("cd /var/lib/docker/volumes; ls " + stack.volume() + "*/swarmd-restores"))
+        .as("the journal is in the spare volume alone").hasLineCount(1).startsWith(stack.volume() + ".before-");
+    requireRestoreOutlivesPowerLoss(stack, home);
+  }
+
+  @Test
+  void swapIsFinishedAfterAPowerLossAfterTheExchange() {
+    PostgresStack stack = startWithRowsAfterBackup("late");
     Machine home = home(stack);
 
     MANAGER.run("systemd-run swarmctl volume restore --force " + stack.volume());
     home.run("""
         pid=$(systemctl show -P MainPID swarmd); chrt -fp 1 $$
-        cd /var/lib/docker/volumes
-        until [ -e %s/swarmd-restores ] || [ -e %s/swarmd-restores ]; do [ $SECONDS -lt 120 ]; done
-        kill -STOP $pid""".formatted(stack.volume() + suffix, stack.volume()));
+        until [ -e /var/lib/docker/volumes/%s/swarmd-restores ]; do [ $SECONDS -lt 120 ]; done
+        kill -STOP $pid""".formatted(stack.volume()));
+    requireRestoreOutlivesPowerLoss(stack, home);
+  }
+
+  private static PostgresStack startWithRowsAfterBackup(String name) {
+    PostgresStack stack = start(name, NAMED);
+    backUp(stack, 3);
+    stack.insert(2);
+    return stack;
+  }
+
+  private static void requireRestoreOutlivesPowerLoss(PostgresStack stack, Machine home) {
     home.cutPower();
     MANAGER.awaitSuccess("swarmctl volume ls --local | grep ^" + stack.volume() + " | tee /dev/stderr | grep unknown");
     home.switchOn();
