@@ -9,9 +9,12 @@ import io.swarmd.interop.stack.Load;
 import io.swarmd.interop.stack.Load.Request;
 import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
+import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,8 +41,12 @@ class ShopOnEnginesTest {
   }
 
   private Load load() {
+    return load(machines.nodes().stream());
+  }
+
+  private Load load(Stream<Swarmd> entries) {
     return new Load(machines.client(), machines.directory(), PER_SECOND,
-        machines.nodes().stream().map(entry -> machines.ipv4(entry.machine())).toList());
+        entries.map(entry -> machines.ipv4(entry.machine())).toList());
   }
 
   @Test
@@ -96,6 +103,29 @@ class ShopOnEnginesTest {
       assertThat(load.end()).filteredOn(Request::failed).isEmpty();
     } finally {
       machines.heartbeat("5s");
+    }
+  }
+
+  @Test
+  void requestsFailOnlyUntilALostMachineIsDetected() {
+    List<Swarmd> needed = Stream.of("store", "visits").map(service -> shop.node(shop.task(service))).toList();
+    Swarmd dying = machines.nodes().stream().filter(node -> !needed.contains(node)).findFirst().orElseThrow();
+    try (Load load = load(machines.nodes().stream().filter(node -> node != dying))) {
+      load.listen();
+      Instant death = Instant.now();
+      MachineSwarm.cutPower(dying);
+      machines.awaitDown(dying);
+      load.listen();
+      Instant noticed = Instant.now();
+      shop.awaitOpen();
+      load.listen();
+      assertThat(load.end()).filteredOn(Request::failed).allSatisfy(request -> {
+        assertThat(request.due().plusMillis(request.millis())).isAfter(death);
+        assertThat(request.due()).isBefore(noticed);
+      });
+    } finally {
+      machines.restorePower(dying);
+      machines.awaitReady();
     }
   }
 

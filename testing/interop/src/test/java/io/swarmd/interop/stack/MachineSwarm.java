@@ -166,7 +166,7 @@ public final class MachineSwarm implements AutoCloseable {
   }
 
   /** Waits until the managers consider a node down. Its last heartbeat may have had the 60 s period of an earlier test. */
-  void awaitDown(Swarmd node) {
+  public void awaitDown(Swarmd node) {
     String name = node.machine().name();
     await(name + " is missed").atMost(Swarm.PATIENCE.plusMinutes(3)).ignoreExceptions().until(() -> swarm().nodes(name).stream()
         .allMatch(known -> known.getStatus().getState() == NodeStatus.State.DOWN));
