@@ -142,9 +142,9 @@ abstract class TunnelMachines {
     return namespace[0];
   }
 
-  /** Whether a delay fails a test. A busy machine delays packets too, so only {@link TunnelTimesSoakTest} checks that. */
-  boolean checksTimes() {
-    return false;
+  /** Whether a delay fails a test. A busy machine delays packets too, so only {@code testing/bench/tunnel-times} checks that. */
+  private static boolean checksTimes() {
+    return Boolean.getBoolean("tunnel.check-times");
   }
 
   /** Ends the pings, and checks that they were not lost for this long. */

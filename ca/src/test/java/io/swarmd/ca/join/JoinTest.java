@@ -27,9 +27,11 @@ import io.swarmd.testtools.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +65,18 @@ class JoinTest {
 
   private Node node(String id) {
     return authority.store.view().get(Table.NODE, id).orElseThrow();
+  }
+
+  @Test
+  void severalNodesJoinAtOnce() {
+    int before = authority.store.view().all(Table.NODE).size();
+    String token = authority.cluster.getRootCa().getJoinTokens().getWorker();
+
+    List<CompletableFuture<NodeCredentials>> joins = IntStream.range(0, 8).mapToObj(number -> authority
+        .client(loop, directory.resolve("node" + number)).join(Optional.empty(), token, NodeSpec.Availability.ACTIVE)).toList();
+
+    assertThat(joins).allSatisfy(join -> assertThat(join).succeedsWithin(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    assertThat(authority.store.view().all(Table.NODE)).hasSizeGreaterThanOrEqualTo(before + joins.size());
   }
 
   @Test
