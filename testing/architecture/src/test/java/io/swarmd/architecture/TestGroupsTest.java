@@ -78,8 +78,10 @@ class TestGroupsTest {
 
   @Test
   void everyClassWithOmittedTestsIsInOneGroup() throws IOException {
-    assertThat(classesInGroups(false)).as("the classes in .ci/groups").isNotEmpty()
-        .containsExactlyInAnyOrderElementsOf(classesMatching(OMITTED));
+    List<String> withNewerEngine = classesInGroups(true);
+    assertThat(classesInGroups(false)).as("the classes in .ci/groups").isNotEmpty().doesNotHaveDuplicates()
+        .isSubsetOf(classesMatching(OMITTED))
+        .containsAll(classesMatching(OMITTED).stream().filter(name -> !withNewerEngine.contains(name)).toList());
   }
 
   @Test
