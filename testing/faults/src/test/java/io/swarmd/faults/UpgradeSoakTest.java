@@ -10,7 +10,7 @@ import io.swarmd.faults.fault.NetworkFaults;
 import io.swarmd.faults.fault.ProcessFaults;
 import io.swarmd.faults.history.History;
 import io.swarmd.model.release.Release;
-import io.swarmd.testtools.Released;
+import io.swarmd.testtools.UpgradeSources;
 import io.swarmd.testtools.program.BuiltProgram;
 import io.swarmd.testtools.program.ReleasedBuild;
 import java.io.IOException;
@@ -20,14 +20,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades managers from each release to the current version one by one, the leader last, as described in
- * docs/operate/upgrade.md.
+ * Upgrades managers from a release to the current version one by one, the leader last, as described in docs/operate/upgrade.md.
  * Between the steps the leadership is transferred and connections are cut, so that both versions lead, follow and elect.
  */
 @Tag("soak")
@@ -38,8 +36,12 @@ class UpgradeSoakTest {
       ProcessFaults.LEADER_PAUSED, NetworkFaults.LEADER_DEAF, ProcessFaults.LEADER_KILLED, NetworkFaults.LINK_CUT,
       ProcessFaults.FOLLOWER_KILLED, ProcessFaults.LEADER_KILLED);
 
+  static List<Release> releases() {
+    return UpgradeSources.among(Release.released());
+  }
+
   @ParameterizedTest
-  @MethodSource(Released.EACH)
+  @MethodSource("releases")
   void allGuaranteesHoldWhileVersionsWorkTogether(Release release) throws IOException, InterruptedException {
     BuiltProgram released = ReleasedBuild.program(release.commit(), "swarmd");
     try (FaultRun run = FaultRun.start("upgrade", MANAGERS, Long.getLong("faults.seed"), released)) {
@@ -49,7 +51,7 @@ class UpgradeSoakTest {
       List<ManagerProcess> old = new ArrayList<>(run.managers().all());
       while (!old.isEmpty()) {
         injectFault(run, upgradeOf(next(run, old)), old, excused);
-        for (Fault fault : old.isEmpty() ? List.<Fault>of() : faults(2 * release.number() + old.size())) {
+        for (Fault fault : old.isEmpty() ? List.<Fault>of() : BETWEEN) {
           injectFault(run, fault, old, excused);
         }
       }
@@ -57,12 +59,6 @@ class UpgradeSoakTest {
       assertThat(run.managers().all()).as("no false alarm of divergence").allMatch(manager -> manager.damagedStores().isEmpty());
       System.out.println(run.summary(history));
     }
-  }
-
-  /** A short run has other faults in each round, so that all releases together still get each. */
-  private static List<Fault> faults(int round) {
-    int count = Integer.getInteger("upgrade.faults", BETWEEN.size());
-    return IntStream.range(0, count).mapToObj(at -> BETWEEN.get((round * count + at) % BETWEEN.size())).toList();
   }
 
   /** A leader of an earlier release that was replaced, and does not know it yet, says that new objects are not found. */

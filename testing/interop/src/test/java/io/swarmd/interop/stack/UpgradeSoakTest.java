@@ -7,7 +7,7 @@ import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.model.release.Release;
-import io.swarmd.testtools.Released;
+import io.swarmd.testtools.UpgradeSources;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Folder;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades a swarm from each release to the current version node by node, as described in docs/operate/upgrade.md. A Docker
+ * Upgrades a swarm from a release to the current version node by node, as described in docs/operate/upgrade.md. A Docker
  * Engine is among its workers. No task ends because of that, and meanwhile nodes of both versions join and work together.
  */
 @Tag("soak")
@@ -112,8 +112,12 @@ class UpgradeSoakTest {
     return name.equals(leader) ? 1 : name.startsWith("m") ? 0 : 2;
   }
 
+  static List<Release> releases() {
+    return UpgradeSources.among(Release.released());
+  }
+
   @ParameterizedTest
-  @MethodSource(Released.EACH)
+  @MethodSource("releases")
   void tasksKeepRunningDuringTheUpgrade(Release release) throws IOException, InterruptedException {
     BuiltProgram released = ReleasedBuild.program(release.commit(), "swarmd");
     Swarmd first = node(released, "m1", "--autolock");

@@ -14,6 +14,7 @@ import io.swarmd.interop.stack.Load;
 import io.swarmd.interop.stack.Restarts;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.UpgradeSources;
 import io.swarmd.testtools.engine.Folder;
 import io.swarmd.testtools.engine.Lan;
 import io.swarmd.testtools.engine.Machine;
@@ -100,7 +101,7 @@ class UpgradeTest {
   }
 
   static List<Release> olderReleases() {
-    return Release.released().subList(0, Release.released().size() - 1);
+    return UpgradeSources.among(Release.released()).stream().filter(from -> from.isBefore(Release.released().getLast())).toList();
   }
 
   @Tag("soak")
