@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 public record Release(int number) implements Comparable<Release> {
 
   /**
-   * The one list of releases, the oldest first. All tests of upgrades run for each; CONTRIBUTING.md says how to add one. Scripts
+   * The one list of releases, the oldest first. Tests of upgrades start from them; CONTRIBUTING.md says how to add one. Scripts
    * read the quoted hashes of this file, so it must contain no others.
    */
   private static final List<String> COMMITS = List.of(
