@@ -24,6 +24,7 @@ import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.host.RecentFailures;
 import io.swarmd.scheduler.placement.Group;
+import io.swarmd.scheduler.placement.GroupKey;
 import io.swarmd.scheduler.placement.WaitingTasks;
 import io.swarmd.scheduler.sticky.StickyTasks;
 import io.swarmd.scheduler.volume.VolumeChoice;
@@ -169,8 +170,13 @@ public final class Scheduler implements ControlLoop {
 
   private void forgetTeams() {
     quotas = new Quotas(current);
-    waiting = new WaitingTasks(hosts, volumes, quotas::teamOf);
+    waiting = new WaitingTasks(hosts, volumes, quotas::teamOf, this::isCurrent);
     preassigned = new PreassignedTasks(hosts, volumes, quotas::teamOf);
+  }
+
+  private boolean isCurrent(GroupKey group) {
+    return current.get(Table.SERVICE, group.serviceId())
+        .filter(service -> service.getSpecVersion().getIndex() == group.specVersion()).isPresent();
   }
 
   /** The policy or the owner of a service has changed. Tasks that are being placed keep counting. */

@@ -13,10 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * The tasks that wait for a node, in groups of equal tasks. Empty groups that have checked all hosts are kept for a while, as
- * more tasks of a service often follow.
+ * The tasks that wait for a node, in groups of equal tasks. More tasks of a service often follow, so one empty group that has
+ * checked all hosts is kept for each service, until its version is replaced or removed.
  */
 public final class WaitingTasks {
 
@@ -29,10 +30,12 @@ public final class WaitingTasks {
   private final Hosts hosts;
   private final Volumes volumes;
   private final Function<Task, Optional<Team>> teams;
+  private final Predicate<GroupKey> isCurrent;
   private final LinkedHashMap<HostsByLoad.Key, HostsByLoad> orders = new LinkedHashMap<>(16, 0.75f, true);
   private final Map<String, Group> byTask = new HashMap<>();
   private final Map<GroupKey, Group> busy = new LinkedHashMap<>();
-  private final LinkedHashMap<GroupKey, Group> idle = new LinkedHashMap<>();
+  /** By service id. */
+  private final LinkedHashMap<String, Group> idle = new LinkedHashMap<>();
   /** Groups to check although no host has changed. */
   private final Set<Group> changed = new LinkedHashSet<>();
   private long position = -1;
@@ -44,12 +47,18 @@ public final class WaitingTasks {
 
   /** For tasks of no team. */
   public WaitingTasks(Hosts hosts, Volumes volumes) {
-    this(hosts, volumes, task -> Optional.empty());
+    this(hosts, volumes, task -> Optional.empty(), _ -> true);
   }
 
-  /** @param teams finds a task's team; the answer must stay the same for each service */
-  public WaitingTasks(Hosts hosts, Volumes volumes, Function<Task, Optional<Team>> teams) {
+  /**
+   * For all tasks.
+   *
+   * @param teams finds a task's team; the answer must stay the same for each service
+   * @param isCurrent whether the service exists and has the group's version
+   */
+  public WaitingTasks(Hosts hosts, Volumes volumes, Function<Task, Optional<Team>> teams, Predicate<GroupKey> isCurrent) {
     this.teams = teams;
+    this.isCurrent = isCurrent;
     this.hosts = hosts;
     this.volumes = volumes;
   }
@@ -60,8 +69,8 @@ public final class WaitingTasks {
     GroupKey key = GroupKey.of(task);
     Group group = busy.get(key);
     if (group == null) {
-      group = idle.remove(key);
-      if (group == null) {
+      group = idle.remove(key.serviceId());
+      if (group == null || !group.key().equals(key)) {
         group = new Group(key, hosts, PlacementRequest.of(task, volumes, teams.apply(task)), this::hostsByLoad);
       }
       busy.put(key, group);
@@ -89,11 +98,12 @@ public final class WaitingTasks {
 
   /** Call this when labels of the service ask for other nodes, and its tasks are removed. */
   public void forgetGroups(String serviceId) {
-    idle.keySet().removeIf(key -> key.serviceId().equals(serviceId));
+    idle.remove(serviceId);
   }
 
-  /** Call this when the service changed: the reasons that its tasks have may be outdated. */
+  /** Call this when the service was changed or removed: the reasons that its tasks have may be outdated. */
   public void stir(String serviceId) {
+    idle.computeIfPresent(serviceId, (_, group) -> isCurrent.test(group.key()) ? group : null);
     for (Group group : busy.values()) {
       if (group.key().serviceId().equals(serviceId)) {
         group.explainAgain();
@@ -124,10 +134,10 @@ public final class WaitingTasks {
   public void retireIfEmpty(Group group) {
     if (group.isEmpty() && busy.remove(group.key(), group)) {
       changed.remove(group);
-      if (!group.hasCheckedHosts()) {
+      if (!group.hasCheckedHosts() || !isCurrent.test(group.key())) {
         return;
       }
-      idle.put(group.key(), group);
+      idle.putLast(group.key().serviceId(), group);
       int most = Math.max(1, MAX_IDLE_HOSTS / Math.max(1, hosts.all().size()));
       while (idle.size() > most) {
         idle.remove(idle.firstEntry().getKey());
