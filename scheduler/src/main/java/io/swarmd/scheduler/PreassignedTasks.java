@@ -22,15 +22,13 @@ import java.util.stream.Stream;
 /** Tasks created for a certain node, until they fit there. They are checked when they are added and when their node changes. */
 final class PreassignedTasks {
 
-  /** Size of the cache of filters. */
-  private static final int MAX_FILTERS = 64;
-
   private final Hosts hosts;
   private final Volumes volumes;
   private final Function<Task, Optional<Team>> teams;
   private final Map<String, Task> byId = new HashMap<>();
   private final Map<String, Map<String, Task>> byNode = new HashMap<>();
   private final Set<String> changedNodes = new LinkedHashSet<>();
+  /** Shared by the tasks of one round of decisions. */
   private final Map<GroupKey, Filters> filters = new HashMap<>();
   private long position;
   private long volumePosition;
@@ -94,10 +92,12 @@ final class PreassignedTasks {
     return Optional.of(new TaskReason(rules.code(List.of(reason)), text));
   }
 
+  /** Call this after each round of decisions, as the filters hold the specs of tasks. */
+  void forgetFilters() {
+    filters.clear();
+  }
+
   private Filters filtersOf(Task task) {
-    if (filters.size() >= MAX_FILTERS) {
-      filters.clear();
-    }
     return filters.computeIfAbsent(GroupKey.of(task), key -> Filters.of(task, volumes, teams.apply(task)));
   }
 }

@@ -356,6 +356,7 @@ public final class Scheduler implements ControlLoop {
       released.forEach(id -> view.get(Table.TASK, id).ifPresent(task -> observe(task, now)));
       decideWaiting(view, now);
     }
+    preassigned.forgetFilters();
     List<Unit> decided = units;
     units = new ArrayList<>();
     return decided;

@@ -59,4 +59,10 @@ class SchedulerMemoryTest {
     placeAndDelete(task());
     assertThat(memory.pathsTo(VARIABLE)).isEmpty();
   }
+
+  @Test
+  void forgetsAPreassignedTask() {
+    placeAndDelete(task().toBuilder().setNodeId("n1").build());
+    assertThat(memory.pathsTo(VARIABLE)).isEmpty();
+  }
 }
