@@ -41,6 +41,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.control.ObjectFailures;
+import io.swarmd.store.state.StoreState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ public final class Scheduler implements ControlLoop {
   private Successors successors;
   private OutgoingTasks outgoing;
   private RoomForServices room;
-  /** The state of the present call. */
+  /** The state of the present call. Between calls it would keep removed secrets and configs in memory. */
   private StoreView current;
   /** The tasks that are being written, with the version that was decided on. */
   private final Map<String, Long> inFlight = new HashMap<>();
@@ -357,6 +358,7 @@ public final class Scheduler implements ControlLoop {
       decideWaiting(view, now);
     }
     preassigned.forgetFilters();
+    moveTo(StoreState.EMPTY);
     List<Unit> decided = units;
     units = new ArrayList<>();
     return decided;
@@ -422,7 +424,7 @@ public final class Scheduler implements ControlLoop {
   private void decideSticky(StickyTasks.Decided decided, StoreView view, Instant now) {
     Task task = decided.task();
     waiting.remove(task.getId());
-    switch (sticky.next(decided, quotas.teamOf(task))) {
+    switch (sticky.next(decided, quotas.teamOf(task), view)) {
       case StickyTasks.Next.AnyNode any -> waiting.add(task);
       case StickyTasks.Next.Wait(Optional<TaskReason> error) -> error.ifPresent(reason -> setError(task, reason, now));
       case StickyTasks.Next.On(Host host) -> {

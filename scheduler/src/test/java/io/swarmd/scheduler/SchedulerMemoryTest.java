@@ -5,6 +5,7 @@ import static io.swarmd.scheduler.Samples.pending;
 import static io.swarmd.scheduler.Samples.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Config;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.scheduler.placement.Group;
@@ -64,5 +65,14 @@ class SchedulerMemoryTest {
   void forgetsAPreassignedTask() {
     placeAndDelete(task().toBuilder().setNodeId("n1").build());
     assertThat(memory.pathsTo(VARIABLE)).isEmpty();
+  }
+
+  /** No change of a config wakes the scheduler. */
+  @Test
+  void forgetsARemovedConfig() {
+    cluster.put(Table.CONFIG, Config.newBuilder().setId("removed-config").build());
+    placeAndDelete(task());
+    cluster.delete(Table.CONFIG, "removed-config");
+    assertThat(memory.pathsTo("removed-config")).isEmpty();
   }
 }

@@ -132,7 +132,7 @@ public final class NetworkFeed {
   public void dataAddresses(String networkId, Map<IpAddress, IpAddress> places) {
     loop.execute(() -> {
       if (!ended) {
-        topicUpdater().dataAddresses(networkId, places);
+        topicUpdater().dataAddresses(networkId, places, changes.orElseThrow().view());
         scheduleFlush();
       }
     });

@@ -55,7 +55,7 @@ final class TopicUpdater {
   /** By service id; only of services with blue-green updates. */
   private final Map<String, TaskSets> taskSets = new HashMap<>();
   private int dataPort = DEFAULT_DATA_PORT;
-  private StoreView view;
+  private long version;
 
   TopicUpdater(StoreView start) {
     replace(start);
@@ -67,75 +67,76 @@ final class TopicUpdater {
 
   /** The version of the store that the topics reflect. */
   long version() {
-    return view.version();
+    return version;
   }
 
   /** The topics reflect this later state, too, as nothing in between concerns them. */
   void advance(StoreView later) {
-    view = later;
+    version = later.version();
   }
 
   void apply(ChangeSet changes) {
-    view = changes.after();
+    StoreView view = changes.after();
+    advance(view);
     for (Change<?> change : changes.changes()) {
       if (change instanceof Change.Deleted<?>) {
-        remove(change.table(), change.id());
+        remove(change.table(), change.id(), view);
       } else {
-        update(change.object());
+        update(change.object(), view);
       }
     }
     proxyItems.apply(changes.changes(), view);
-    publishRest();
+    publishRest(view);
   }
 
   /** Publishes what depends on several objects. */
-  private void publishRest() {
-    tunnelRelays.choose().forEach(id -> view.get(Table.NODE, id).ifPresent(this::update));
+  private void publishRest(StoreView view) {
+    tunnelRelays.choose().forEach(id -> view.get(Table.NODE, id).ifPresent(node -> update(node, view)));
     boolean toPorts = topics.ingressId().map(networks::get).filter(NetworkTraits::tunnelled).isPresent();
     members.publishTunnels(toPorts || tunnelRelays.areNeeded());
     publishedPorts.publishChanges(topics);
   }
 
   /** Sets the data addresses that Docker Engines announce, by their addresses in a network. */
-  void dataAddresses(String networkId, Map<IpAddress, IpAddress> places) {
-    balancers.dataAddresses(networkId, places).forEach(id -> view.get(Table.NODE, id).ifPresent(this::update));
+  void dataAddresses(String networkId, Map<IpAddress, IpAddress> places, StoreView view) {
+    balancers.dataAddresses(networkId, places).forEach(id -> view.get(Table.NODE, id).ifPresent(node -> update(node, view)));
   }
 
   /** Replaces the state after changes were missed. Items that are the same are not sent again. */
-  void replace(StoreView now) {
-    view = now;
-    removeMissing(Table.TASK, members.taskIds());
-    removeMissing(Table.SERVICE, publishedServices.serviceIds());
-    removeMissing(Table.NODE, members.nodeIds());
-    removeMissing(Table.NETWORK, List.copyOf(networks.keySet()));
-    now.all(Table.NETWORK).stream().filter(NetworkKind::isOverlay).forEach(this::open);
-    findIngress();
+  void replace(StoreView view) {
+    advance(view);
+    removeMissing(Table.TASK, members.taskIds(), view);
+    removeMissing(Table.SERVICE, publishedServices.serviceIds(), view);
+    removeMissing(Table.NODE, members.nodeIds(), view);
+    removeMissing(Table.NETWORK, List.copyOf(networks.keySet()), view);
+    view.all(Table.NETWORK).stream().filter(NetworkKind::isOverlay).forEach(this::open);
+    findIngress(view);
     Stream.of(Table.CLUSTER, Table.NODE, Table.SERVICE, Table.TASK)
-        .forEach(table -> now.all(table).forEach(this::update));
-    proxyItems.replace(now);
-    publishRest();
+        .forEach(table -> view.all(table).forEach(object -> update(object, view)));
+    proxyItems.replace(view);
+    publishRest(view);
   }
 
-  private void removeMissing(Table<?> table, Collection<String> known) {
+  private void removeMissing(Table<?> table, Collection<String> known, StoreView view) {
     // The order of these sets changes with each start of the JVM, and a simulation must run alike every time.
-    known.stream().filter(id -> view.get(table, id).isEmpty()).sorted().forEach(id -> remove(table, id));
+    known.stream().filter(id -> view.get(table, id).isEmpty()).sorted().forEach(id -> remove(table, id, view));
   }
 
-  private void update(Message object) {
+  private void update(Message object, StoreView view) {
     switch (object) {
       case Task task -> members.task(task.getId(),
-          AttachedTask.of(task, description(task.getNodeId()), taskSets.getOrDefault(task.getServiceId(), TaskSets.ONE)));
+          AttachedTask.of(task, description(task.getNodeId(), view), taskSets.getOrDefault(task.getServiceId(), TaskSets.ONE)));
       case Service service -> {
         publishedServices.put(service);
-        taskSets(service.getId(), TaskSets.of(service));
+        taskSets(service.getId(), TaskSets.of(service), view);
       }
       case Node node -> {
         NetworkNode item = balancers.withDataAddress(NodeItem.of(node, topics.ingressId()));
         tunnelRelays.put(node, item);
-        node(node.getId(), Optional.of(tunnelRelays.marked(item)), EngineItems.balancers(node));
+        node(node.getId(), Optional.of(tunnelRelays.marked(item)), EngineItems.balancers(node), view);
         gossipRelays.put(node.getId(), GossipRelays.isSuitable(node, item));
       }
-      case Network network when NetworkKind.isOverlay(network) -> put(network);
+      case Network network when NetworkKind.isOverlay(network) -> put(network, view);
       case Cluster cluster -> {
         dataPort(cluster.getVXLANUDPPort());
         topics.keys(cluster.getNetworkBootstrapKeysList());
@@ -148,46 +149,48 @@ final class TopicUpdater {
    * Updates a node. Its tasks are updated, too, if it has become a Docker Engine or no longer is one. Tasks that have not been
    * added yet are skipped, because their networks may not exist yet.
    */
-  private void node(String id, Optional<NetworkNode> item, List<NetworkEndpoint> sendingFrom) {
+  private void node(String id, Optional<NetworkNode> item, List<NetworkEndpoint> sendingFrom, StoreView view) {
     boolean engine = members.isEngine(id);
     members.node(id, item);
     balancers.put(id, sendingFrom);
     if (engine != members.isEngine(id)) {
-      view.find(Index.TASK_BY_NODE, id).stream().filter(task -> members.knows(task.getId())).forEach(this::update);
+      view.find(Index.TASK_BY_NODE, id).stream().filter(task -> members.knows(task.getId()))
+          .forEach(task -> update(task, view));
     }
   }
 
   /** A promotion changes all tasks of the service before any stream is flushed, so each node gets it as one change. */
-  private void taskSets(String serviceId, TaskSets now) {
+  private void taskSets(String serviceId, TaskSets now, StoreView view) {
     TaskSets before = now.equals(TaskSets.ONE) ? taskSets.remove(serviceId) : taskSets.put(serviceId, now);
     if (!now.equals(Objects.requireNonNullElse(before, TaskSets.ONE))) {
-      view.find(Index.TASK_BY_SERVICE, serviceId).stream().filter(task -> members.knows(task.getId())).forEach(this::update);
+      view.find(Index.TASK_BY_SERVICE, serviceId).stream().filter(task -> members.knows(task.getId()))
+          .forEach(task -> update(task, view));
     }
   }
 
-  private NodeDescription description(String nodeId) {
+  private NodeDescription description(String nodeId, StoreView view) {
     return view.get(Table.NODE, nodeId).map(Node::getDescription).orElse(NodeDescription.getDefaultInstance());
   }
 
-  private void remove(Table<?> table, String id) {
+  private void remove(Table<?> table, String id, StoreView view) {
     if (table == Table.TASK) {
       members.task(id, Optional.empty());
     } else if (table == Table.SERVICE) {
       publishedServices.remove(id);
       taskSets.remove(id);
     } else if (table == Table.NODE) {
-      node(id, Optional.empty(), List.of());
+      node(id, Optional.empty(), List.of(), view);
       gossipRelays.put(id, false);
       tunnelRelays.remove(id);
     } else if (table == Table.NETWORK && networks.remove(id) != null) {
       topics.close(id);
-      findIngress();
+      findIngress(view);
     }
   }
 
-  private void put(Network network) {
+  private void put(Network network, StoreView view) {
     open(network);
-    findIngress();
+    findIngress(view);
   }
 
   private void open(Network network) {
@@ -201,12 +204,12 @@ final class TopicUpdater {
   }
 
   /** Finds the ingress network. When it changes, all nodes are updated, because their items contain their addresses in it. */
-  private void findIngress() {
+  private void findIngress(StoreView view) {
     Optional<String> found =
         networks.values().stream().filter(NetworkTraits::ingress).map(Network::getId).sorted().findFirst();
     if (!found.equals(topics.ingressId())) {
       topics.ingress(found);
-      view.all(Table.NODE).forEach(this::update);
+      view.all(Table.NODE).forEach(node -> update(node, view));
     }
   }
 

@@ -7,6 +7,7 @@ import static io.swarmd.dispatcher.network.NetworkSamples.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.swarmd.api.Config;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
@@ -25,6 +26,7 @@ import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
+import io.swarmd.testtools.ObjectGraph;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -467,5 +469,12 @@ class NetworkFeedTest {
 
     store.commit(in("second", "b", TaskState.RUNNING).toBuilder().setServiceId("single").build());
     assertThat(outlet.take()).isEmpty();
+  }
+
+  @Test
+  void keepsNoConfigsInMemoryAsTheirRemovalWouldNotWakeIt() {
+    store.commit(Config.newBuilder().setId("some-config").build());
+    TopicUpdater updater = new TopicUpdater(store.view());
+    assertThat(ObjectGraph.of(updater).pathsTo("some-config")).isEmpty();
   }
 }

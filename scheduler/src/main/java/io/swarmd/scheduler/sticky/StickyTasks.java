@@ -86,8 +86,6 @@ public final class StickyTasks {
   private final Map<String, Set<String>> dependents = new HashMap<>();
   private final Set<String> changed = new LinkedHashSet<>();
   private long position;
-  /** The state of the last decisions. */
-  private StoreView decidedOn;
   private long volumePosition;
 
   public StickyTasks(Hosts hosts, Volumes volumes) {
@@ -192,7 +190,6 @@ public final class StickyTasks {
           some -> some.forEach(one -> touch(one.host().id())),
           () -> changed.addAll(tasks.keySet()));
     }
-    decidedOn = view;
     position = hosts.position();
     volumePosition = volumes.position();
     List<Decided> all = new ArrayList<>(changed.size());
@@ -217,10 +214,10 @@ public final class StickyTasks {
   }
 
   /** Call right before placing the task: other tasks may have filled its node since the decision. */
-  public Next next(Decided decision, Optional<Team> team) {
+  public Next next(Decided decision, Optional<Team> team, StoreView view) {
     return switch (decision.destination()) {
-      case Destination.Anywhere _ -> nodeForGroup(decision.task(), team).<Next>map(Next.On::new)
-          .or(() -> withUnpinnedData(decision.task(), team)).orElseGet(Next.AnyNode::new);
+      case Destination.Anywhere _ -> nodeForGroup(decision.task(), team, view).<Next>map(Next.On::new)
+          .or(() -> withUnpinnedData(decision.task(), team, view)).orElseGet(Next.AnyNode::new);
       case Destination.Away _ -> new Next.AnyNode();
       case Destination.Absent absent -> new Next.Wait(Optional.of(absent.error()));
       // Every update passes through this, and clients would show an error as a failure.
@@ -233,16 +230,16 @@ public final class StickyTasks {
   }
 
   /** If several members choose at once, the guard lets only the first write pass. */
-  private Optional<Host> nodeForGroup(Task task, Optional<Team> team) {
+  private Optional<Host> nodeForGroup(Task task, Optional<Team> team, StoreView view) {
     return PlacementGroup.key(task).flatMap(key -> {
       Filters filters = Filters.of(task, volumes, team);
-      return new GroupNodes(key, decidedOn)
+      return new GroupNodes(key, view)
           .choose(node -> hosts.find(node.getId()).filter(host -> host.present() && filters.firstFailed(host) < 0).isPresent());
     }).flatMap(node -> hosts.find(node.getId()));
   }
 
-  private Optional<Next> withUnpinnedData(Task task, Optional<Team> team) {
-    return UnpinnedData.of(task, decidedOn).flatMap(data -> hosts.find(data.writer().getNodeId()).filter(Host::present)
+  private Optional<Next> withUnpinnedData(Task task, Optional<Team> team, StoreView view) {
+    return UnpinnedData.of(task, view).flatMap(data -> hosts.find(data.writer().getNodeId()).filter(Host::present)
         .flatMap(host -> data.next(task, host, Filters.of(task, volumes, team))));
   }
 
