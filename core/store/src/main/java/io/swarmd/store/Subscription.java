@@ -33,7 +33,10 @@ public interface Subscription extends AutoCloseable {
     void onResync(StoreView view);
   }
 
-  /** The state before the first change. */
+  /**
+   * The state before the first change. Call this before the watcher gets changes: once watches can no longer be resumed from that
+   * state, this returns {@link #view}.
+   */
   StoreView start();
 
   /**

@@ -64,6 +64,7 @@ public final class Feed {
     StoreView before = view;
     view = now;
     changes.forEach(history::add);
+    forgetOldStarts();
     List<Published> published = changes.stream().map(set -> new Published(set, Kinds.in(set))).toList();
     return subscriptions.stream().filter(subscription -> subscription.offer(before, published)).toList();
   }
@@ -73,7 +74,12 @@ public final class Feed {
     StoreView before = view;
     view = now;
     history.reset(now);
+    forgetOldStarts();
     subscriptions.stream().filter(subscription -> subscription.resync(before)).forEach(FeedSubscription::wake);
+  }
+
+  private void forgetOldStarts() {
+    subscriptions.forEach(subscription -> subscription.forgetStartBefore(history.start.version()));
   }
 
   public synchronized Subscription watch(EventLoop loop, Subscription.Watcher watcher) {

@@ -17,11 +17,12 @@ final class FeedSubscription implements Subscription {
   private static final Logger log = LoggerFactory.getLogger(FeedSubscription.class);
 
   private final Feed feed;
-  private final StoreView start;
   private final EventLoop loop;
   private final Watcher watcher;
   private final int bound;
   private final Kinds kinds;
+  /** Kept only while the feed's history has it too: a watch may last for months, and the state holds every object of its time. */
+  private Optional<StoreView> start;
   private List<ChangeSet> queue = new ArrayList<>();
   private int queuedChanges;
   private boolean resync;
@@ -32,7 +33,7 @@ final class FeedSubscription implements Subscription {
 
   FeedSubscription(Feed feed, StoreView start, EventLoop loop, Watcher watcher, int bound) {
     this.feed = feed;
-    this.start = start;
+    this.start = Optional.of(start);
     this.loop = loop;
     this.watcher = watcher;
     this.bound = bound;
@@ -41,7 +42,16 @@ final class FeedSubscription implements Subscription {
 
   @Override
   public StoreView start() {
-    return start;
+    synchronized (feed) {
+      return start.orElseGet(this::view);
+    }
+  }
+
+  /** Called with the feed's lock. */
+  void forgetStartBefore(long version) {
+    if (start.isPresent() && start.get().version() < version) {
+      start = Optional.empty();
+    }
   }
 
   @Override
@@ -104,7 +114,7 @@ final class FeedSubscription implements Subscription {
   /** Queues past changes, whatever their size, as the history holds them anyway. Returns the same as {@link #offer}. */
   boolean replay(List<ChangeSet> past) {
     past.stream().filter(set -> Kinds.in(set).intersects(kinds) && wakes(set)).forEach(queue::add);
-    return !queue.isEmpty() && schedule(start);
+    return !queue.isEmpty() && schedule(start());
   }
 
   /** Makes the watcher take a new view. Returns the same as {@link #offer}. */

@@ -13,6 +13,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.state.Samples;
 import io.swarmd.store.state.StateTransaction;
 import io.swarmd.store.state.StoreState;
+import io.swarmd.testtools.ObjectGraph;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -248,5 +249,24 @@ class FeedTest {
     assertThat(feed.watchFrom(1000, loop, watcher)).isPresent();
     assertThat(feed.watchFrom(980, loop, watcher)).isPresent();
     assertThat(feed.watchFrom(900, loop, watcher)).isEmpty();
+  }
+
+  @Test
+  void aWatchKeepsNoStateThatHasLeftTheHistory() {
+    publish(1);
+    StoreView first = state;
+    Subscription watch = feed.watch(loop, watcher);
+    publish(100);
+    environment.runDue();
+    assertThat(feed.watchFrom(1, loop, watcher)).isEmpty();
+    assertThat(ObjectGraph.of(watch).pathsTo(object -> object == first)).isEmpty();
+  }
+
+  @Test
+  void aWatchStartsBeforeItsFirstChangeEvenIfThatHasLeftTheHistory() {
+    Subscription watch = feed.watch(loop, watcher);
+    publish(100);
+    assertThat(feed.watchFrom(0, loop, watcher)).isEmpty();
+    assertThat(watch.start().version()).isZero();
   }
 }
