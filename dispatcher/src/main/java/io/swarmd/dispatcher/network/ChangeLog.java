@@ -14,12 +14,12 @@ import java.util.stream.Stream;
  * from there. However long it was away, it finds at most one change for each item. For a reader, only its number has to be
  * stored.
  *
- * <p>Old removals are forgotten when there are many more of them than items. A reader that has missed a forgotten removal must
- * start again.
+ * <p>Removals are forgotten when all readers have them, or when there are many more of them than items. A reader that has missed
+ * a forgotten removal must start again.
  */
 final class ChangeLog {
 
-  /** At least this many removals are kept. */
+  /** At least this many removals are kept for a slow reader. */
   static final int MIN_RETAINED_REMOVALS = 1_000;
 
   private final LongSupplier numbers;
@@ -57,11 +57,17 @@ final class ChangeLog {
     }
     removed.put(next(removal), removal);
     if (removed.size() > Math.max(MIN_RETAINED_REMOVALS, present.size())) {
+      forgetRemovalsUpTo(removed.firstKey());
+    }
+    return true;
+  }
+
+  void forgetRemovalsUpTo(long number) {
+    while (!removed.isEmpty() && removed.firstKey() <= number) {
       Map.Entry<Long, NetworkChange> oldest = removed.pollFirstEntry();
       last.remove(oldest.getValue());
       forgotten = oldest.getKey();
     }
-    return true;
   }
 
   private long next(NetworkChange key) {

@@ -51,6 +51,11 @@ final class NodeStream {
     return nodeId;
   }
 
+  /** The last change that it has read from its topics. */
+  long number() {
+    return number;
+  }
+
   /** Sends the complete state, and its first part at once. */
   void begin() {
     read();

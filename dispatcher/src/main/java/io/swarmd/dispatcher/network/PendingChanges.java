@@ -41,6 +41,7 @@ final class PendingChanges {
       stream.markBehind(urgent);
       concerned.add(stream);
     }));
+    changed.keySet().forEach(Topic::forgetReadRemovals);
     changed.clear();
     nodes.clear();
     return concerned;

@@ -56,4 +56,11 @@ final class Topic {
   boolean canResumeAfter(long number) {
     return items.canResumeAfter(number) && nodes.canResumeAfter(number);
   }
+
+  /** A stream that follows later gets only the existing items. */
+  void forgetReadRemovals() {
+    long read = followers.stream().mapToLong(NodeStream::number).min().orElse(Long.MAX_VALUE);
+    items.forgetRemovalsUpTo(read);
+    nodes.forgetRemovalsUpTo(read);
+  }
 }

@@ -24,6 +24,8 @@ import io.swarmd.dispatcher.assignment.PaceLimits;
 import io.swarmd.dispatcher.stream.OpenStream;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.store.Store;
+import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import io.swarmd.testtools.ObjectGraph;
@@ -476,5 +478,17 @@ class NetworkFeedTest {
     store.commit(Config.newBuilder().setId("some-config").build());
     TopicUpdater updater = new TopicUpdater(store.view());
     assertThat(ObjectGraph.of(updater).pathsTo("some-config")).isEmpty();
+  }
+
+  @Test
+  void forgetsRemovalsThatAllNodesHave() {
+    RecordingOutlet<NetworksMessage> outlet = quiet("a");
+    store.commit(in("removed-task", "b", TaskState.RUNNING));
+    store.delete(Table.TASK, "removed-task");
+    environment.runFor(Duration.ofSeconds(1));
+    store.commit(in("b2", "b", TaskState.RUNNING));
+    outlet.take();
+    assertThat(ObjectGraph.of(feed).without(object -> object instanceof Store || object instanceof Subscription
+        || object instanceof SimulatedEnvironment).pathsTo("removed-task")).isEmpty();
   }
 }
