@@ -19,8 +19,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.Executor;
 
 /**
@@ -64,12 +65,8 @@ public final class NetworksService implements BindableService, NetworksGrpc.Asyn
     /** Smaller messages are encoded faster than they are found in the cache. */
     private static final int MIN_CACHED_BYTES = 4 << 10;
 
-    private final Map<NetworksMessage, byte[]> latest = new LinkedHashMap<>(CACHE_SIZE, 0.75f, true) {
-      @Override
-      protected boolean removeEldestEntry(Map.Entry<NetworksMessage, byte[]> eldest) {
-        return size() > CACHE_SIZE;
-      }
-    };
+    /** Weak, as it only helps during a burst, and would then keep megabytes of outdated items. */
+    private WeakReference<SequencedMap<NetworksMessage, byte[]>> cache = new WeakReference<>(null);
 
     /** Encoded bytes of a known length, which the transport can ask for. */
     private static final class Encoded extends ByteArrayInputStream implements KnownLength {
@@ -85,7 +82,16 @@ public final class NetworksService implements BindableService, NetworksGrpc.Asyn
 
     /** Synchronized, so that concurrent callers wait for the first one instead of encoding the same message again. */
     private synchronized byte[] shared(NetworksMessage message) {
-      return latest.computeIfAbsent(message, NetworksMessage::toByteArray);
+      SequencedMap<NetworksMessage, byte[]> latest = cache.get();
+      if (latest == null) {
+        latest = new LinkedHashMap<>(CACHE_SIZE, 0.75f, true);
+        cache = new WeakReference<>(latest);
+      }
+      byte[] bytes = latest.computeIfAbsent(message, NetworksMessage::toByteArray);
+      if (latest.size() > CACHE_SIZE) {
+        latest.pollFirstEntry();
+      }
+      return bytes;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -21,6 +22,7 @@ import io.swarmd.dispatcher.service.Answers;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.store.simulated.StoreFixture;
+import io.swarmd.testtools.ObjectGraph;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,5 +91,17 @@ class NetworksServiceTest {
     feed.endStreams();
     environment.runDue();
     assertThat(answers.completed).isTrue();
+  }
+
+  @Test
+  void encodedMessagesDoNotStayInMemory() {
+    @SuppressWarnings("unchecked")
+    var marshaller = (Marshaller<NetworksMessage>) new NetworksService(feed, Runnable::run).bindService()
+        .getMethod(NetworksGrpc.getWatchNetworksMethod().getFullMethodName()).getMethodDescriptor().getResponseMarshaller();
+    NetworksMessage.Builder large = NetworksMessage.newBuilder();
+    large.addChangesBuilder().getRouteBuilder().setName("a.test/".repeat(10_000));
+
+    assertThat(marshaller.parse(marshaller.stream(large.build()))).isEqualTo(large.build());
+    assertThat(ObjectGraph.of(marshaller).pathsTo("a.test")).isEmpty();
   }
 }
