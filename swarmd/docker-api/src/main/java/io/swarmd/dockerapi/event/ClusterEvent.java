@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A change of one object, as {@code docker events} shows it.
@@ -18,6 +19,7 @@ record ClusterEvent(String type, String action, String id, Map<String, String> a
     long nanos) {
 
   private static final long NANOS = 1_000_000_000L;
+  private static final int ENTRY_OVERHEAD_BYTES = 100;
 
   static long nanos(Instant moment) {
     return moment.getEpochSecond() * NANOS + moment.getNano();
@@ -25,6 +27,12 @@ record ClusterEvent(String type, String action, String id, Map<String, String> a
 
   String name() {
     return attributes.getOrDefault("name", "");
+  }
+
+  /** Estimates the memory of its attributes and labels. */
+  long bytes() {
+    return Stream.concat(attributes.entrySet().stream(), labels.entrySet().stream())
+        .mapToLong(entry -> (long) ENTRY_OVERHEAD_BYTES + entry.getKey().length() + entry.getValue().length()).sum();
   }
 
   ObjectNode toJson() {

@@ -40,6 +40,8 @@ public final class EventLog implements AutoCloseable {
 
   /** Limit of kept events; a listener that falls further behind misses some. */
   private static final int MAX = 1024;
+  /** The labels of one object may have hundreds of kilobytes. */
+  private static final long MAX_BYTES = 4 << 20;
   private static final long AGAIN_MILLIS = 1000;
   /** How often the manager is asked who the leader is, while somebody listens or after a node has changed. */
   private static final long POLL_MILLIS = 2000;
@@ -56,6 +58,7 @@ public final class EventLog implements AutoCloseable {
   private final long patienceMillis;
   private final Context.CancellableContext watching = Context.ROOT.withCancellation();
   private final Deque<ClusterEvent> events = new ArrayDeque<>();
+  private long bytes;
   /** How many events were dropped. */
   private long dropped;
   private Version last = Version.getDefaultInstance();
@@ -179,8 +182,9 @@ public final class EventLog implements AutoCloseable {
 
   private synchronized void add(List<ClusterEvent> more) {
     events.addAll(more);
-    while (events.size() > MAX) {
-      events.remove();
+    bytes += more.stream().mapToLong(ClusterEvent::bytes).sum();
+    while (events.size() > MAX || (bytes > MAX_BYTES && events.size() > 1)) {
+      bytes -= events.remove().bytes();
       dropped++;
     }
     notifyAll();

@@ -25,6 +25,7 @@ import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Failure;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -43,12 +44,16 @@ class EventLogTest {
   private record Watch(WatchRequest request, StreamObserver<WatchMessage> client) {
 
     void sendChange(long version, String name) {
+      sendChange(version, name, Map.of());
+    }
+
+    void sendChange(long version, String name, Map<String, String> labels) {
       // The first message may still be on its way.
       synchronized (client) {
         client.onNext(WatchMessage.newBuilder().setVersion(Version.newBuilder().setIndex(version))
             .addEvents(WatchMessage.Event.newBuilder().setAction(WatchActionKind.WATCH_ACTION_CREATE).setObject(
                 Object.newBuilder().setService(Service.newBuilder().setId(name).setSpec(ServiceSpec.newBuilder()
-                    .setAnnotations(Annotations.newBuilder().setName(name)))))).build());
+                    .setAnnotations(Annotations.newBuilder().setName(name).putAllLabels(labels)))))).build());
       }
     }
 
@@ -136,5 +141,17 @@ class EventLogTest {
     first.breaks(Status.UNAVAILABLE);
     watch().breaks(Status.UNKNOWN.withDescription("requested index is unavailable due to compaction"));
     assertThat(watch().request().hasResumeFrom()).isFalse();
+  }
+
+  @Test
+  void keepsFewerEventsIfTheirLabelsAreLarge() throws InterruptedException {
+    managing = true;
+    log.catchUp();
+    Watch watch = watch();
+    for (int number = 1; number <= 12; number++) {
+      watch.sendChange(number, "web" + number, Map.of("notes", "x".repeat(400_000)));
+    }
+    await().until(() -> log.next() == 12);
+    assertThat(names()).hasSize(10).endsWith("web12");
   }
 }
