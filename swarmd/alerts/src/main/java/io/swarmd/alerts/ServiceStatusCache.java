@@ -32,6 +32,16 @@ final class ServiceStatusCache {
   private NodeFacts nodes = NodeFacts.of(List.of());
   /** The view of the last call of {@link #all}. */
   private Optional<StoreView> listed = Optional.empty();
+  private Instant listedAt = Instant.EPOCH;
+
+  /** Only the leader lists all the time. Other managers would keep the state of their last listing. */
+  void forgetOutdated(Instant now) {
+    if (Duration.between(listedAt, now).abs().compareTo(MAX_GAP) >= 0) {
+      byService.clear();
+      nodes = NodeFacts.of(List.of());
+      listed = Optional.empty();
+    }
+  }
 
   void readNodes(StoreView view) {
     NodeFacts current = NodeFacts.of(view.all(Table.NODE));
@@ -46,6 +56,7 @@ final class ServiceStatusCache {
     List<ObjectStatus> all = view.all(Table.SERVICE).stream()
         .map(service -> evaluate(service, () -> tasks(service.getId(), changed, view), view, now).status()).toList();
     listed = Optional.of(view);
+    listedAt = now;
     if (byService.size() > all.size()) {
       byService.keySet().removeIf(id -> view.get(Table.SERVICE, id).isEmpty());
     }

@@ -19,6 +19,7 @@ import io.swarmd.store.image.ImageCopies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** A manager's statuses. They are computed on request, so they cost nothing while nobody asks. Thread-safe. */
@@ -27,15 +28,22 @@ public final class StatusBoard {
   /** The statuses of features also depend on the time and on reports of proxies, which do not change the store. */
   private static final Duration MAX_FEATURE_AGE = Duration.ofSeconds(2);
 
-  private record FeatureStatuses(long version, Instant at, List<ObjectStatus> statuses) {}
+  private record FeatureStatuses(long version, Instant at, List<ObjectStatus> statuses) {
+
+    static final FeatureStatuses NONE = new FeatureStatuses(-1, Instant.EPOCH, List.of());
+
+    boolean isUsableFor(StoreView view, Instant now) {
+      return version == view.version() && Duration.between(at, now).abs().compareTo(MAX_FEATURE_AGE) < 0;
+    }
+  }
 
   private final List<ManagerFeature> features;
   private final ServiceStatusCache services = new ServiceStatusCache();
   private final ImageCopies images;
   /** A forecast takes longer than statuses, and must not hold them up. */
   private final Object forecastLock = new Object();
-  private NodeFailures failures;
-  private FeatureStatuses forAdmins = new FeatureStatuses(-1, Instant.EPOCH, List.of());
+  private final AtomicReference<NodeFailures> lastFailures = new AtomicReference<>();
+  private FeatureStatuses forAdmins = FeatureStatuses.NONE;
 
   public StatusBoard(List<ManagerFeature> features) {
     this(features, new ImageCopies());
@@ -51,7 +59,26 @@ public final class StatusBoard {
   }
 
   public StatusSource source(Environment environment, Store store, ManagerGroup managers) {
-    return () -> list(store.view(), Rights.EVERYTHING, managers.members(), environment.now());
+    return new StatusSource() {
+      @Override
+      public List<ObjectStatus> current() {
+        return list(store.view(), Rights.EVERYTHING, managers.members(), environment.now());
+      }
+
+      @Override
+      public void forgetOutdated() {
+        StatusBoard.this.forgetOutdated(store.view(), environment.now());
+      }
+    };
+  }
+
+  /** The cached results refer to a whole state of the store, with all objects that were removed since. */
+  synchronized void forgetOutdated(StoreView view, Instant now) {
+    services.forgetOutdated(now);
+    if (!forAdmins.isUsableFor(view, now)) {
+      forAdmins = FeatureStatuses.NONE;
+    }
+    lastFailures.updateAndGet(last -> last != null && last.isUsableFor(view, now) ? last : null);
   }
 
   /** Objects are filtered before they are related, so that no stack or cause reveals a hidden one. */
@@ -73,9 +100,8 @@ public final class StatusBoard {
    */
   public LossForecast forecast(StoreView view, Rights rights, List<ManagerGroup.Member> managers, String stack, Instant now) {
     synchronized (forecastLock) {
-      if (failures == null || !failures.isUsableFor(view, now)) {
-        failures = new NodeFailures(view, now);
-      }
+      NodeFailures failures =
+          lastFailures.updateAndGet(last -> last != null && last.isUsableFor(view, now) ? last : new NodeFailures(view, now));
       return UnreadableRecordException.skipping(() -> new LossForecaster(failures, images, managers, rights, stack).forecast())
           .orElse(LossForecast.newBuilder().setNote("unknown, as a record is unreadable").build());
     }
@@ -88,7 +114,7 @@ public final class StatusBoard {
   }
 
   private List<ObjectStatus> ofFeatures(StoreView view, Instant now) {
-    if (forAdmins.version() != view.version() || Duration.between(forAdmins.at(), now).abs().compareTo(MAX_FEATURE_AGE) >= 0) {
+    if (!forAdmins.isUsableFor(view, now)) {
       forAdmins = new FeatureStatuses(view.version(), now, SwarmStatuses.ofFeatures(features, view, view, now).toList());
     }
     return forAdmins.statuses();

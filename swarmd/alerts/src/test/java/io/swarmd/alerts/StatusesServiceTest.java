@@ -27,7 +27,9 @@ import io.swarmd.controlapi.ControlFixture;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.service.Stack;
+import io.swarmd.store.Table;
 import io.swarmd.store.state.StoreState;
+import io.swarmd.testtools.ObjectGraph;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -134,5 +136,19 @@ class StatusesServiceTest {
 
     assertThat(board.forecast(single, Rights.EVERYTHING, List.of(), "", Instant.EPOCH).getNodes(0).getEffectsList())
         .map(LossEffect::getCode).containsExactly(LossEffect.Code.ONLY_NODE);
+  }
+
+  @Test
+  void forgetsRemovedServicesIfNobodyAsksAgain() {
+    addUnhealthy("removed");
+    Instant asked = control.environment.now();
+    board.list(control.store.view(), Rights.EVERYTHING, List.of(), asked);
+    board.forecast(control.store.view(), Rights.EVERYTHING, List.of(), "", asked);
+    board.forgetOutdated(control.store.view(), asked);
+    assertThat(ObjectGraph.of(board).pathsTo("removed_web")).isNotEmpty();
+
+    control.store.delete(Table.SERVICE, "removed");
+    board.forgetOutdated(control.store.view(), asked.plus(Duration.ofMinutes(2)));
+    assertThat(ObjectGraph.of(board).pathsTo("removed_web")).isEmpty();
   }
 }

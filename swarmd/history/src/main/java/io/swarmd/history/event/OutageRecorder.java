@@ -86,6 +86,7 @@ public final class OutageRecorder {
   /** A service that changes is evaluated with all its tasks, which takes seconds if it has a million. */
   public void checkPeriodically() {
     periodic.runOrSkip(this::check);
+    statuses.forgetOutdated();
   }
 
   private void check() {
