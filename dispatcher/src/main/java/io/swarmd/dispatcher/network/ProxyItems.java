@@ -1,5 +1,6 @@
 package io.swarmd.dispatcher.network;
 
+import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.DoorCertificate;
 import io.swarmd.api.v1.DoorConfig;
@@ -43,13 +44,13 @@ final class ProxyItems {
   private final Map<String, List<RouteItem>> routesByService = new HashMap<>();
 
   /** A published route, which changes with the tasks of other versions. */
-  private record RouteItem(DoorRoute.Builder item, RouteTargets targets) {
+  private record RouteItem(Route route, DoorRoute.Builder item, RouteTargets targets) {
 
     /** Returns whether the item has changed. */
     boolean update(String taskId, StoreView view) {
-      RouteTarget usual = targets.usual();
+      RouteTarget usual = targets.usual(route);
       RouteTarget target =
-          view.get(Table.TASK, taskId).filter(TaskStates::onAgent).map(task -> targets.of(task, view)).orElse(usual);
+          view.get(Table.TASK, taskId).filter(TaskStates::onAgent).map(task -> targets.of(route, task, view)).orElse(usual);
       if (target.equals(item.getTaskTargetsOrDefault(taskId, usual))) {
         return false;
       }
@@ -108,8 +109,11 @@ final class ProxyItems {
     hosts = table.hosts();
     routesByService.clear();
     List<NetworkChange> items = new ArrayList<>(List.of(config(table.settings(), view)));
+    Map<Service, RouteTargets> targets = new HashMap<>();
     for (RouteHost host : hosts.values()) {
-      host.paths().forEach(path -> items.add(addRoute(path, host, view)));
+      for (RouteTable.Entry path : host.paths()) {
+        items.add(addRoute(path, host, targets.computeIfAbsent(path.service(), RouteTargets::new), view));
+      }
       certificate(host, view).ifPresent(items::add);
     }
     Set<NetworkChange> kept = items.stream().map(Removals::of).collect(Collectors.toSet());
@@ -127,8 +131,8 @@ final class ProxyItems {
         .addAllProxyProtocolFrom(settings.getProxyProtocolFromList())).build();
   }
 
-  private NetworkChange addRoute(RouteTable.Entry entry, RouteHost host, StoreView view) {
-    RouteItem route = new RouteItem(route(entry, host), new RouteTargets(entry));
+  private NetworkChange addRoute(RouteTable.Entry entry, RouteHost host, RouteTargets targets, StoreView view) {
+    RouteItem route = new RouteItem(entry.route(), route(entry, host), targets);
     view.find(Index.TASK_BY_SERVICE, entry.service().getId()).forEach(task -> route.update(task.getId(), view));
     routesByService.computeIfAbsent(entry.service().getId(), _ -> new ArrayList<>()).add(route);
     return route.toChange();

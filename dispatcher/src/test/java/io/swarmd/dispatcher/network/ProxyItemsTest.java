@@ -19,8 +19,11 @@ import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.store.route.RouteTable;
 import io.swarmd.store.state.StoreState;
+import io.swarmd.testtools.Allocation;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +117,14 @@ class ProxyItemsTest {
     Service.Builder service = updated("a.test:81/docs", "a.test:82/docs");
     service.getSpecBuilder().setTask(service.getPreviousSpec().getTask());
     assertThat(docs(service).getTaskTargetsMap()).isEmpty();
+  }
+
+  @Test
+  void anOldTaskAddsLittleToTheCostOfManyRoutes() {
+    String routes = IntStream.range(0, 100).mapToObj(number -> number + ".test/docs").collect(Collectors.joining(","));
+    Service.Builder old = updated(routes, routes);
+    Service.Builder current = old.clone().clearSpecVersion();
+    assertThat(Allocation.bytesOf(() -> docs(old))).isLessThan(2 * Allocation.bytesOf(() -> docs(current)));
   }
 
   private static Service.Builder updated(String oldRoutes, String newRoutes) {

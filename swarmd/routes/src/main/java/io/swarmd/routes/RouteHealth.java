@@ -46,6 +46,7 @@ public final class RouteHealth {
   private final ProxyHealth proxies;
   private final Map<List<Integer>, RouteCheck> portChecks = new HashMap<>();
   private final Map<String, List<Task>> tasksByService = new HashMap<>();
+  private final Map<Service, RouteTargets> targetsByService = new HashMap<>();
 
   /** Without reports, so no route passes all checks. */
   public RouteHealth(StoreView view, Instant now) {
@@ -159,8 +160,9 @@ public final class RouteHealth {
 
   /** While versions with different ports serve, the route's own port is the one in question. */
   private TaskPortCheck portCheck(RouteTable.Entry entry, List<Task> tasks) {
-    RouteTargets targets = new RouteTargets(entry);
-    Map<Integer, List<Task>> byPort = tasks.stream().collect(Collectors.groupingBy(task -> targets.of(task, view).getPort()));
+    RouteTargets targets = targetsByService.computeIfAbsent(entry.service(), RouteTargets::new);
+    Map<Integer, List<Task>> byPort =
+        tasks.stream().collect(Collectors.groupingBy(task -> targets.of(entry.route(), task, view).getPort()));
     int port = byPort.containsKey(entry.port()) ? entry.port() : Collections.min(byPort.keySet());
     return new TaskPortCheck(byPort.get(port), port, proxies.reports(), now);
   }

@@ -13,36 +13,41 @@ import io.swarmd.model.route.Route;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
- * Where a route reaches each task: at the port of the task's own version (docs/reference/routes.md, 3). A changed label replaces
- * no task, so that version is the newest that the task matches, not the one that created it. Not thread-safe.
+ * Where the routes of one service reach each task: at the port of the task's own version (docs/reference/routes.md, 3). A changed
+ * label replaces no task, so that version is the newest that the task matches, not the one that created it. All routes of the
+ * service share an instance, which reads each version once. Not thread-safe.
  */
 public final class RouteTargets {
 
-  private final RouteTable.Entry entry;
-  private final Service service;
-  private final Map<Version, RouteTarget> bySpecVersion = new HashMap<>();
+  /** Another version of the service, with its routes by name. */
+  private record OtherVersion(ServiceSpec spec, Map<String, Route> routes) {}
 
-  public RouteTargets(RouteTable.Entry entry) {
-    this.entry = entry;
-    this.service = entry.service();
+  private final Service service;
+  /** Empty for tasks that match the service's spec. */
+  private final Map<Version, Optional<OtherVersion>> bySpecVersion = new HashMap<>();
+
+  /** @param service as in its {@link RouteTable.Entry} */
+  public RouteTargets(Service service) {
+    this.service = service;
   }
 
   /** For the tasks of the serving version. */
-  public RouteTarget usual() {
-    return target(entry.route(), service.getSpec());
+  public RouteTarget usual(Route route) {
+    return target(route, service.getSpec());
   }
 
-  public RouteTarget of(Task task, StoreView view) {
+  public RouteTarget of(Route route, Task task, StoreView view) {
     if (isReleased() || task.getSpecVersion().equals(service.getSpecVersion())) {
-      return usual();
+      return usual(route);
     }
     return bySpecVersion.computeIfAbsent(task.getSpecVersion(),
-        _ -> UnreadableRecordException.skipping(() -> in(specOf(task, view), view)).orElseGet(this::usual));
+            _ -> UnreadableRecordException.skipping(() -> otherVersion(task, view)).orElse(Optional.empty()))
+        .map(version -> target(version.routes().getOrDefault(route.name(), route), version.spec())).orElseGet(() -> usual(route));
   }
 
   /** The entry of a released route has only a part of its service. */
@@ -50,19 +55,19 @@ public final class RouteTargets {
     return !service.getSpec().getTask().hasContainer();
   }
 
-  private RouteTarget in(ServiceSpec spec, StoreView view) {
-    List<Route> routes = RouteTable.requestedBy(service.toBuilder().setSpec(spec).build(), view).stream()
-        .filter(route -> route.redirect().isEmpty()).toList();
-    return target(routes.stream().filter(route -> route.name().equals(entry.route().name())).findFirst()
-        .orElse(entry.route()), spec);
+  private Optional<OtherVersion> otherVersion(Task task, StoreView view) {
+    if (matches(task, service.getSpec())) {
+      return Optional.empty();
+    }
+    ServiceSpec spec = earlierSpec(task, view);
+    Map<String, Route> routes = RouteTable.requestedBy(service.toBuilder().setSpec(spec).build(), view).stream()
+        .filter(route -> route.redirect().isEmpty()).collect(Collectors.toMap(Route::name, route -> route, (first, _) -> first));
+    return Optional.of(new OtherVersion(spec, routes));
   }
 
-  private ServiceSpec specOf(Task task, StoreView view) {
+  private ServiceSpec earlierSpec(Task task, StoreView view) {
     ServiceSpec original = service.getSpec().toBuilder().setAnnotations(task.getServiceAnnotations()).setTask(task.getSpec())
         .setEndpoint(task.getEndpoint().getSpec()).build();
-    if (matches(task, service.getSpec())) {
-      return service.getSpec();
-    }
     if (task.getSpecVersion().equals(service.getPreviousSpecVersion()) || matches(task, service.getPreviousSpec())) {
       return service.getPreviousSpec();
     }
