@@ -8,12 +8,14 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.route.Route;
+import io.swarmd.store.route.RouteTable;
 import io.swarmd.store.state.StoreState;
 import io.swarmd.testtools.Allocation;
 import java.time.Instant;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,5 +61,25 @@ class RouteCostTest {
 
     assertThat(costOfListing(swarm().with(second.build(), task.build())))
         .isLessThan(2 * costOfListing(swarm().with(first, task.build())));
+  }
+
+  @Test
+  void aRouteCostsTheSameInALongLabel() {
+    String few = label(10, number -> number + ".a.test");
+    String many = label(100, number -> number + ".a.test");
+    assertThat(Allocation.bytesOf(() -> Route.parseAll(many))).isLessThan(12 * Allocation.bytesOf(() -> Route.parseAll(few)));
+  }
+
+  @Test
+  void pathsOfOneHostCostNoMoreThanHosts() {
+    assertThat(costOfTable(number -> "a.test/" + number)).isLessThan(2 * costOfTable(number -> number + ".test/a"));
+  }
+
+  private static long costOfTable(IntFunction<String> name) {
+    Service[] services = IntStream.range(0, 10)
+        .mapToObj(owner -> service("web" + owner, label(100, number -> name.apply(100 * owner + number))))
+        .toArray(Service[]::new);
+    StoreState state = swarm().with(services);
+    return Allocation.bytesOf(() -> assertThat(RouteTable.of(state).served()).hasSize(1000));
   }
 }

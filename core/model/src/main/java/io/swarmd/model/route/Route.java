@@ -9,6 +9,7 @@ import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.text.VisibleText;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,12 +115,13 @@ public record Route(String host, int port, String path, boolean strip, boolean p
     require(texts.size() <= MAX_ROUTES_PER_SERVICE, "a service may have at most " + MAX_ROUTES_PER_SERVICE + " routes, not "
         + texts.size());
     List<Route> routes = new ArrayList<>();
+    Set<String> names = new HashSet<>();
     for (List<String> words : texts) {
       require(routes.isEmpty() || routes.getLast().options().allowed().isEmpty()
           || IpAddress.parse(words.getFirst().split("/", 2)[0]).isEmpty(),
           "a comma starts another route: repeat allow= for " + VisibleText.value(words.getFirst()));
       Route route = parse(words);
-      require(routes.stream().noneMatch(other -> other.name().equals(route.name())), route.name() + " is listed twice");
+      require(names.add(route.name()), route.name() + " is listed twice");
       routes.add(route);
     }
     return List.copyOf(routes);

@@ -63,6 +63,9 @@ public final class RouteTable {
   /** Decides which conflicts count between the services of one stack, which a deploy writes one by one. */
   private enum Purpose { SERVE, CHECK_WRITE, CHECK_DEPLOY }
 
+  /** A served route, with the team of its service. */
+  private record Claim(Route route, Service service, Optional<String> team) {}
+
   private final StoreView view;
   private final Purpose purpose;
   private final Set<String> released = new HashSet<>();
@@ -71,7 +74,7 @@ public final class RouteTable {
   private final List<Entry> rejectedRoots = new ArrayList<>();
   private final Map<Service, String> unreadable = new HashMap<>();
   private final Map<String, List<String>> warningsByServiceId = new HashMap<>();
-  private final Map<String, List<Entry>> servedByHost = new HashMap<>();
+  private final Map<String, List<Claim>> servedByHost = new HashMap<>();
   private final Map<String, Integer> servedByTeam = new HashMap<>();
   private final SortedMap<String, RouteHost> hosts;
   private int served;
@@ -222,40 +225,42 @@ public final class RouteTable {
     // During an update that changes its networks, the service has tasks in both.
     List<String> networkIds = !route.redirect().isEmpty() ? List.of()
         : Stream.concat(network.stream(), network(service.getPreviousSpec()).stream()).distinct().toList();
-    Entry entry = new Entry(route, service, networkIds, problem.orElse(""));
-    entries.add(entry);
+    entries.add(new Entry(route, service, networkIds, problem.orElse("")));
     if (problem.isEmpty()) {
       served++;
-      servedByHost.computeIfAbsent(route.host(), _ -> new ArrayList<>()).add(entry);
+      servedByHost.computeIfAbsent(route.host(), _ -> new ArrayList<>()).add(new Claim(route, service, team));
       team.ifPresent(name -> servedByTeam.merge(name, 1, Integer::sum));
     }
   }
 
-  /** Members do not get the names of other teams' services. */
+  /** A host may have a thousand paths, so a pair without a conflict must cost little. */
   private Optional<String> conflict(Route route, Service service, Optional<String> team) {
-    for (Entry other : servedByHost.getOrDefault(route.host(), List.of())) {
-      Optional<String> its = Teams.of(other.service(), view).map(Team::getName);
-      String owner = team.isEmpty() || team.equals(its) ? "service " + labels(other.service()).getName() : "another service";
-      boolean isSibling = RouteHandover.areSiblings(service, other.service(), view);
-      if (other.route().path().equals(route.path()) && !(isSibling && purpose == Purpose.CHECK_WRITE)) {
-        return Optional.of(owner + " has " + route.name() + " already: remove it there first");
+    for (Claim other : servedByHost.getOrDefault(route.host(), List.of())) {
+      if (other.route().path().equals(route.path())
+          && !(purpose == Purpose.CHECK_WRITE && RouteHandover.areSiblings(service, other.service(), view))) {
+        return Optional.of(nameFor(team, other) + " has " + route.name() + " already: remove it there first");
       }
-      if (team.isPresent() && its.isPresent() && !team.equals(its)) {
+      if (team.isPresent() && other.team().isPresent() && !team.equals(other.team())) {
         return Optional.of("another team has routes for " + route.host() + ": a host belongs to one team");
       }
       if (!route.cert().isEmpty() && !other.route().cert().isEmpty() && !route.cert().equals(other.route().cert())
-          && (!isSibling || purpose == Purpose.CHECK_DEPLOY)) {
-        return Optional.of(owner + " has another cert= for " + route.host() + ": a host has one certificate");
+          && (purpose == Purpose.CHECK_DEPLOY || !RouteHandover.areSiblings(service, other.service(), view))) {
+        return Optional.of(nameFor(team, other) + " has another cert= for " + route.host() + ": a host has one certificate");
       }
     }
     return Optional.empty();
+  }
+
+  /** Members do not get the names of other teams' services. */
+  private static String nameFor(Optional<String> team, Claim other) {
+    return team.isEmpty() || team.equals(other.team()) ? "service " + labels(other.service()).getName() : "another service";
   }
 
   /** Served routes have no loop, so following them ends. A plain redirect to its own host leads to HTTPS. */
   private Optional<String> redirectLoop(Route route) {
     Optional<String> target = redirectTarget(route);
     while (target.isPresent() && !target.get().equals(route.host())) {
-      target = servedByHost.getOrDefault(target.get(), List.of()).stream().map(Entry::route)
+      target = servedByHost.getOrDefault(target.get(), List.of()).stream().map(Claim::route)
           .filter(other -> other.path().equals(route.path())).findFirst().flatMap(RouteTable::redirectTarget);
     }
     return target.map(_ -> route.redirect() + " redirects back to " + route.host() + ": remove one redirect=");
@@ -313,7 +318,7 @@ public final class RouteTable {
 
   private Optional<Service> owner(Route route) {
     return servedByHost.getOrDefault(route.host(), List.of()).stream()
-        .filter(entry -> entry.route().path().equals(route.path()) && !isReleased(route)).map(Entry::service).findFirst();
+        .filter(claim -> claim.route().path().equals(route.path()) && !isReleased(route)).map(Claim::service).findFirst();
   }
 
   /** The hosts that have a served route, by name. */
