@@ -172,6 +172,9 @@ final class ChangeRouter {
     rebalancer.nodeChanged(node.getId(), now);
     rebalancer.followEvacuation(node.getId(), view, now);
     boolean gone = change instanceof Change.Deleted<?>;
+    if (gone) {
+      state.histories().forgetNode(node.getId());
+    }
     if (gone || NodeFitness.down(node)) {
       state.starts().nodeLost(node.getId());
     }

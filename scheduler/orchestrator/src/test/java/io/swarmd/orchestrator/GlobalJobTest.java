@@ -16,8 +16,10 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Table;
+import io.swarmd.testtools.ObjectGraph;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class GlobalJobTest {
 
-  final LoopRig rig = new LoopRig(new TaskOrchestrator(new SimulatedEnvironment(1)));
+  final TaskOrchestrator orchestrator = new TaskOrchestrator(new SimulatedEnvironment(1));
+  final LoopRig rig = new LoopRig(orchestrator);
   final Service job = globalJob("j");
 
   void set(String nodeId, State state, Availability availability) {
@@ -126,6 +129,16 @@ class GlobalJobTest {
     assertThat(live()).as("both attempts are used").isEmpty();
     rig.start().pass(Duration.ofMinutes(1));
     assertThat(rig.tasks("j")).as("the next leader counts the same").hasSize(2);
+  }
+
+  @Test
+  void theAttemptsOnARemovedNodeAreForgotten() {
+    rig.given(withRestart(job, restart(RestartCondition.ON_FAILURE, Duration.ZERO).setMaxAttempts(3)), node("n1")).start()
+        .settle();
+    report("n1", TaskState.FAILED);
+    rig.pass(Duration.ofMinutes(1));
+    rig.write(tx -> tx.delete(Table.NODE, "n1")).settle();
+    assertThat(ObjectGraph.of(orchestrator).pathsTo(Slot.onNode("j", "n1")::equals)).isEmpty();
   }
 
   @Test

@@ -50,6 +50,11 @@ public final class RestartHistories {
     services.remove(serviceId);
   }
 
+  /** The slots of global services end with their node. */
+  public void forgetNode(String nodeId) {
+    services.forEach((serviceId, slots) -> slots.remove(Slot.onNode(serviceId, nodeId)));
+  }
+
   /** Returns the replacement with the slot's restart history, from which the next leader reads it. */
   public Task telling(Task replacement, Slot slot, Instant at) {
     return RestartRecord.write(replacement, of(slot).restarted(replacement, at));
