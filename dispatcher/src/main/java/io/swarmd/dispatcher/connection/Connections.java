@@ -5,6 +5,7 @@ import io.swarmd.api.v1.FromTask;
 import io.swarmd.api.v1.ToTask;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.Timer;
 import io.swarmd.model.access.Share;
 import io.swarmd.model.id.ObjectId;
 import java.time.Duration;
@@ -35,6 +36,8 @@ final class Connections {
   private final Map<String, Connection> open = new ConcurrentHashMap<>();
   /** The number of open connections of each share; guarded by this. */
   private final Map<String, Integer> held = new HashMap<>();
+  /** Cancelled at the end of their connection: most are calls that last a moment, and a timer waits for a day. */
+  private final Map<String, Timer> idleChecks = new HashMap<>();
 
   Connections(Environment environment, EventLoop loop, ConnectionLimits limits) {
     this.environment = environment;
@@ -49,8 +52,14 @@ final class Connections {
       client.end(share.equals(NODE_CALLS) ? TOO_MANY_CALLS : TOO_MANY);
       return Optional.empty();
     }
-    loop.schedule(limits.idle(), () -> endIfIdle(id));
+    checkIdleLater(id);
     return Optional.of(id);
+  }
+
+  private synchronized void checkIdleLater(String id) {
+    if (open.containsKey(id)) {
+      idleChecks.put(id, loop.schedule(limits.idle(), () -> endIfIdle(id)));
+    }
   }
 
   private synchronized boolean add(String id, Connection connection) {
@@ -69,6 +78,7 @@ final class Connections {
   private synchronized Optional<Connection> remove(String id) {
     Optional<Connection> removed = Optional.ofNullable(open.remove(id));
     removed.ifPresent(connection -> held.computeIfPresent(connection.share(), (_, count) -> count == 1 ? null : count - 1));
+    Optional.ofNullable(idleChecks.remove(id)).ifPresent(Timer::cancel);
     return removed;
   }
 
@@ -112,7 +122,7 @@ final class Connections {
         end(id, IDLE);
       } else {
         // An idle connection may last up to twice the limit, because only the checks measure the time.
-        loop.schedule(limits.idle(), () -> endIfIdle(id));
+        checkIdleLater(id);
       }
     });
   }
