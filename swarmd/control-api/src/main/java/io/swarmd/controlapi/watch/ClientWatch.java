@@ -34,6 +34,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.access.AuditNote;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.access.VisibleObjects;
+import io.swarmd.store.local.StoreLimits;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
@@ -52,6 +53,8 @@ final class ClientWatch implements Subscription.Watcher {
    * version that is too old.
    */
   static final int MAX_UNSENT = 10_000;
+  /** The limit for their size, as a spec may have hundreds of kilobytes. The replay of the store's whole history must fit. */
+  private static final long MAX_UNSENT_BYTES = 2 * StoreLimits.DEFAULT.historyBytes();
 
   private final WatchRequest request;
   private final ServerCallStreamObserver<WatchMessage> client;
@@ -60,6 +63,7 @@ final class ClientWatch implements Subscription.Watcher {
   private final Optional<User> user = CallingUser.current();
   private final StoredPolicy policy = new StoredPolicy();
   private final Queue<WatchMessage> unsent = new ArrayDeque<>();
+  private long unsentBytes;
   private Store store;
   private Subscription subscription;
   private long liveAfter;
@@ -120,8 +124,11 @@ final class ClientWatch implements Subscription.Watcher {
     boolean withOldObjects = request.getIncludeOldObject() && changes.version() > liveAfter;
     // Replayed events, too, are shown by today's policy.
     Rights rights = user.isEmpty() ? Rights.EVERYTHING : policy.rightsOf(user, store.view());
-    Events.message(request.getEntriesList(), changes, withOldObjects, rights).ifPresent(unsent::add);
-    if (unsent.size() > MAX_UNSENT) {
+    Events.message(request.getEntriesList(), changes, withOldObjects, rights).ifPresent(message -> {
+      unsent.add(message);
+      unsentBytes += bytesOf(message);
+    });
+    if (unsent.size() > MAX_UNSENT || unsentBytes > MAX_UNSENT_BYTES) {
       onResync(changes.after());
     } else {
       send();
@@ -138,8 +145,16 @@ final class ClientWatch implements Subscription.Watcher {
 
   private void send() {
     while (!ended && client.isReady() && !unsent.isEmpty()) {
-      client.onNext(unsent.remove());
+      WatchMessage next = unsent.remove();
+      unsentBytes -= bytesOf(next);
+      client.onNext(next);
     }
+  }
+
+  /** Tasks do not count: thousands of them may change at once, and they share their spec in memory. */
+  private static long bytesOf(WatchMessage message) {
+    return message.getEventsList().stream().filter(event -> !event.getObject().hasTask())
+        .mapToLong(WatchMessage.Event::getSerializedSize).sum();
   }
 
   /** Ends the watch because this manager stops; the client can continue with another one. */

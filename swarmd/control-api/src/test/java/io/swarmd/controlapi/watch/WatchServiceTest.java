@@ -2,13 +2,18 @@ package io.swarmd.controlapi.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Annotations;
+import io.swarmd.api.Config;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
@@ -274,5 +279,32 @@ class WatchServiceTest {
     assertThat(bySlot.events()).extracting(event -> event.getObject().getTask().getId()).containsExactly("t2");
     assertThat(byState.events()).isEmpty();
     assertThat(byPrefix.events()).extracting(event -> event.getObject().getTask().getId()).containsExactly("t3");
+  }
+
+  @Test
+  void aClientThatDoesNotReadLargeObjectsIsDisconnected() {
+    int actions = WatchActionKind.WATCH_ACTION_CREATE_VALUE | WatchActionKind.WATCH_ACTION_REMOVE_VALUE;
+    Seen reading = watch(on("config", actions));
+    Seen stalled = new Seen();
+    ClientCall<WatchRequest, WatchMessage> call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+    call.start(new ClientCall.Listener<>() {
+      @Override
+      public void onClose(Status status, Metadata trailers) {
+        stalled.end = status;
+      }
+    }, new Metadata());
+    call.sendMessage(on("config", actions).build());
+    call.halfClose();
+    environment.runDue();
+
+    Config.Builder large = Config.newBuilder().setId("large");
+    large.getSpecBuilder().setData(ByteString.copyFrom(new byte[1_000_000]));
+    for (int round = 0; round < 35; round++) {
+      store.commit(large.build());
+      store.delete(Table.CONFIG, "large");
+    }
+
+    assertThat(stalled.end.getDescription()).isEqualTo("requested index is unavailable due to compaction");
+    assertThat(reading.end).isNull();
   }
 }
