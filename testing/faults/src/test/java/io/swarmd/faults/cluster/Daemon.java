@@ -43,7 +43,7 @@ public final class Daemon implements AutoCloseable {
   public void start(Duration offset, String jvmOption) throws IOException {
     clock.set(offset);
     List<String> command = new ArrayList<>(new BuiltProgram("swarmd").with(jvmOption).command());
-    command.addAll(List.of("--state-dir", state().toString(), "--listen-control-api", base.resolve("control").toString(),
+    command.addAll(List.of("--state-dir", state().toString(), "--listen-control-api", controlSocket().toString(),
         "--listen-engine-api", host(), "--engine-addr", "unix://" + base.resolve("no-engine"), "--data-path-addr", "none",
         "--hostname", base.getFileName().toString(), "--executor", executor, "--election-tick", "50"));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
@@ -54,6 +54,14 @@ public final class Daemon implements AutoCloseable {
 
   public Path state() {
     return base.resolve("state");
+  }
+
+  public Path controlSocket() {
+    return base.resolve("control");
+  }
+
+  public long pid() {
+    return process.pid();
   }
 
   public ProcessClock clock() {
