@@ -21,6 +21,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.move.TaskMoves;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +38,8 @@ public final class SlotUpdate {
   private final Worklist work;
   private final DelayedStarts starts;
   private final TaskMaker maker;
-  private Optional<Comparison> last = Optional.empty();
+  /** Weak, so that it does not keep a removed service in memory. */
+  private WeakReference<Comparison> last = new WeakReference<>(null);
 
   /** Compares tasks with their service. It is kept because preparing the comparison takes longer than comparing one task. */
   private static final class Comparison {
@@ -89,8 +91,11 @@ public final class SlotUpdate {
 
   private void begin(RollingUpdate update, Service service, Slot slot, List<Task> updatable, StoreView view,
       Instant now) {
-    Comparison comparison = last.filter(known -> known.service == service).orElseGet(() -> new Comparison(service));
-    last = Optional.of(comparison);
+    Comparison comparison = last.get();
+    if (comparison == null || comparison.service != service) {
+      comparison = new Comparison(service);
+      last = new WeakReference<>(comparison);
+    }
     switch (comparison.step(updatable, view)) {
       case UpdateStep.Nothing nothing -> supervisor.finish(update, slot);
       case UpdateStep.Keep keep when isPreparing(update, slot, keep, view) || isStartingFirst(update, slot, keep, view) ->
