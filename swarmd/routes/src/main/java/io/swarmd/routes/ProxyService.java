@@ -77,8 +77,9 @@ public final class ProxyService extends Reconciler<String> {
     held.stream().map(RouteHandover::holdEnd).filter(now::isBefore).min(Comparator.naturalOrder())
         .ifPresent(end -> enqueueAt(key, end));
     if (held.size() < released.size()) {
-      write(key, new Unit(key, held.isEmpty() ? Records.deleting(view, Table.SECRET, ProxySecrets.RELEASED)
-          : Records.putting(view, Table.SECRET, RouteHandover.toRecord(held, view))));
+      write(key, Unit.of(key, RouteHandover.ending(released.stream().filter(release -> !held.contains(release)).toList())));
+    } else if (RouteHandover.hasEmptyRecord(view)) {
+      write(key, new Unit(key, Records.deleting(view, Table.SECRET, ProxySecrets.RELEASED)));
     } else if (table.served().isEmpty()) {
       stored.ifPresent(proxy -> write(key, new Unit(key, removal(proxy, settings, view))));
     } else if (stored.isEmpty()) {

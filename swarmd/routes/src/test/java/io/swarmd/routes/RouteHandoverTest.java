@@ -8,15 +8,22 @@ import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.ReleasedService;
 import io.swarmd.controlapi.ControlFixture;
+import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.fixture.LoopOnState;
 import io.swarmd.store.route.RouteHandover;
 import io.swarmd.store.route.RouteTable;
+import io.swarmd.store.state.StoreState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,5 +119,21 @@ class RouteHandoverTest {
     assertThat(control.call(stub -> stub.removeService(RemoveServiceRequest.newBuilder().setServiceId(web.getId()).build()))
         .getWarningsList()).singleElement().asString().contains("shop_web gives up end at once");
     assertThat(served()).isEmpty();
+  }
+
+  @Test
+  void aHandoverEndsEvenIfAnotherBeginsMeanwhile() {
+    deploy("shop_web", "a.test");
+    deploy("shop_web", "");
+    Instant later = control.environment.now().plusSeconds(10);
+    LoopOnState leader = new LoopOnState(new ProxyService(new Random(1)), (StoreState) view(), later).start();
+    ReleasedService first = RouteHandover.released(view()).getFirst();
+    ReleasedService second = first.toBuilder().setServiceId("other").setReleasedAt(WireTime.timestamp(later)).build();
+
+    leader.put(Table.SECRET, RouteHandover.toRecord(List.of(second, first), leader.state())).writeNext();
+    assertThat(RouteHandover.released(leader.state())).containsExactly(second);
+
+    leader.settle().pass(Duration.ofSeconds(10)).settle();
+    assertThat(leader.state().get(Table.SECRET, ProxySecrets.RELEASED)).isEmpty();
   }
 }

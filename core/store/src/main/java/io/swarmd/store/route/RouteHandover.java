@@ -18,6 +18,7 @@ import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
@@ -47,6 +48,19 @@ public final class RouteHandover {
   public static List<ReleasedService> released(StoreView view) {
     return UnreadableRecordException.skipping(() -> InternalSecrets.read(stored(view), ReleasedRoutes.getDefaultInstance()))
         .map(ReleasedRoutes::getServicesList).orElse(List.of());
+  }
+
+  /** Edits the latest record. While stacks are deployed one after another, an update of one version would always conflict. */
+  public static Unit.Write ending(List<ReleasedService> ended) {
+    return new Unit.Edit<>(Table.SECRET, ProxySecrets.RELEASED, record -> UnreadableRecordException.skipping(() -> {
+      List<ReleasedService> rest = InternalSecrets.read(Optional.of(record), ReleasedRoutes.getDefaultInstance())
+          .getServicesList().stream().filter(release -> !ended.contains(release)).toList();
+      return InternalSecrets.with(record.getId(), ReleasedRoutes.newBuilder().addAllServices(rest).build(), Optional.of(record));
+    }));
+  }
+
+  public static boolean hasEmptyRecord(StoreView view) {
+    return stored(view).filter(record -> record.getSpec().getData().isEmpty()).isPresent();
   }
 
   private static Optional<Secret> stored(StoreView view) {
