@@ -199,6 +199,14 @@ class LayeringTest {
           .orShould().callMethod(java.time.Instant.class, "now")
           .orShould().dependOnClassesThat().haveFullyQualifiedName("java.util.concurrent.ThreadLocalRandom");
 
+  /** An embedded swarm shares its JVM with the program that uses it. */
+  @ArchTest static final ArchRule onlyProgramsEndTheJvm =
+      noClasses().that().resideOutsideOfPackages("io.swarmd.swarmctl..", "io.swarmd.bench..", "io.swarmd.testtools..")
+          .and().doNotHaveFullyQualifiedName("io.swarmd.swarmd.Main")
+          .should().callMethod(System.class, "exit", int.class)
+          .orShould().callMethod(Runtime.class, "exit", int.class)
+          .orShould().callMethod(Runtime.class, "halt", int.class);
+
   @ArchTest static final ArchRule packagesAreFreeOfCycles =
       slices().matching("io.swarmd.(*)..").should().beFreeOfCycles();
 
