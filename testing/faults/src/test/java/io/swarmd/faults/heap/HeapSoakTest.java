@@ -52,6 +52,8 @@ class HeapSoakTest {
   private static final int CLIENTS = 30;
   private static final int APPLICATIONS_PER_LISTING = 20;
   private static final int MAX_GROWTH_MIB = 5;
+  /** Ratis caches the open segment of its log and up to six closed ones, of 8 MiB each. */
+  private static final int RAFT_CACHE_MIB = 56;
   private static final long HISTORY_BYTES = StoreLimits.DEFAULT.historyBytes();
   private static final int FILLER_BYTES = 100_000;
 
@@ -88,9 +90,9 @@ class HeapSoakTest {
     Map<String, LiveHeap> before = measure("and with a history of configs");
 
     churn("app", STACKS);
-    awaitGrowthBelow(MAX_GROWTH_MIB + (HISTORY_BYTES >> 20), warm, "after " + STACKS + " stacks");
+    awaitNoGrowth(warm, HISTORY_BYTES >> 20, "after " + STACKS + " stacks");
     replaceHistory();
-    awaitGrowthBelow(MAX_GROWTH_MIB, before, "and with a history of configs");
+    awaitNoGrowth(before, 0, "and with a history of configs");
     nodes.get("leader").await("node inspect self --format {{.ManagerStatus.Leader}}", "true");
   }
 
@@ -135,15 +137,26 @@ class HeapSoakTest {
   private Map<String, LiveHeap> measure(String moment) {
     Map<String, LiveHeap> heaps = new LinkedHashMap<>();
     nodes.forEach((name, node) -> heaps.put(name, LiveHeap.of(node.pid())));
-    heaps.forEach((name, heap) -> System.out.printf(Locale.ROOT, "%s, %s: %.1f MiB%n", moment, name, heap.mebibytes()));
+    heaps.forEach((name, heap) -> System.out.printf(Locale.ROOT, "%s, %s: %.1f MiB, %.1f without byte arrays%n", moment, name,
+        heap.mebibytes(), heap.mebibytesWithoutByteArrays()));
     return heaps;
   }
 
-  /** Some results are cached for a few seconds. */
-  private void awaitGrowthBelow(long mebibytes, Map<String, LiveHeap> before, String moment) {
-    Waits.await().pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(10)).untilAsserted(() -> measure(moment).forEach(
-        (name, heap) -> assertThat(heap.mebibytes() - before.get(name).mebibytes())
-            .as(() -> "growth of the " + name + " in MiB, by class:\n" + heap.growthSince(before.get(name)))
-            .isLessThan(mebibytes)));
+  /**
+   * Waits, as some results are cached for a few seconds.
+   *
+   * @param historyMebibytes by how much the managers' recent changes may have grown
+   */
+  private void awaitNoGrowth(Map<String, LiveHeap> before, long historyMebibytes, String moment) {
+    Waits.await().pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(10))
+        .untilAsserted(() -> measure(moment).forEach((name, heap) -> {
+          LiveHeap earlier = before.get(name);
+          boolean isManager = !name.equals("worker");
+          long limit = MAX_GROWTH_MIB + (isManager ? historyMebibytes : 0);
+          String growth = "growth of the " + name + " in MiB, by class:\n" + heap.growthSince(earlier);
+          assertThat(heap.mebibytesWithoutByteArrays() - earlier.mebibytesWithoutByteArrays()).as("%s", growth).isLessThan(limit);
+          assertThat(heap.mebibytes() - earlier.mebibytes()).as("%s", growth)
+              .isLessThan(limit + (isManager ? RAFT_CACHE_MIB : 0));
+        }));
   }
 }

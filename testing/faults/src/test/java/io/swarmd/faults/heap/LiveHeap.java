@@ -36,6 +36,11 @@ record LiveHeap(Map<String, Long> bytesByClass) {
     return bytesByClass.values().stream().mapToLong(Long::longValue).sum() / MIB;
   }
 
+  /** The entries of the Raft log are byte arrays. Specs that stay in memory also have objects of other classes. */
+  double mebibytesWithoutByteArrays() {
+    return mebibytes() - bytesByClass.get("[B") / MIB;
+  }
+
   /** A table of the classes that have grown most. */
   String growthSince(LiveHeap earlier) {
     return bytesByClass.entrySet().stream()
