@@ -22,7 +22,8 @@ final class RatisSettings {
   /** The largest batch, and so the largest entry; including frame and chunk it stays below gRPC's default limit of 4 MiB. */
   private static final SizeInBytes BATCH = SizeInBytes.valueOf("2MB");
   private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("4MB");
-  private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("8MB");
+  /** Ratis keeps the open segment in the heap, and often the one before it. */
+  private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("2MB");
   private static final SizeInBytes SNAPSHOT_CHUNK = SizeInBytes.valueOf("1MB");
   /** A paused process or suspended machine must neither close the server (E4) nor make a leader resign. */
   private static final Duration HEEDED_PAUSE = Duration.ofDays(1);
@@ -80,6 +81,8 @@ final class RatisSettings {
     // Ratis' own entry after each of ours would double the syncs; followers learn the commit index from heartbeats.
     Log.setLogMetadataEnabled(properties, false);
     Log.setSegmentSizeMax(properties, SEGMENT);
+    // A segment stays in the heap while a follower or the state machine is at it. By default, six more would.
+    Log.setSegmentCacheNumMax(properties, 0);
     Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
     Log.setWriteBufferSize(properties, WRITE_BUFFER);
     Log.Appender.setBufferByteLimit(properties, BATCH);

@@ -261,6 +261,7 @@ class ManagerSupervisorTest {
     environment.runDue();
     assertThat(supervisor.condition()).contains(new ManagerCondition(ManagerCondition.Kind.FAILED,
         "the manager is stopped until its store works again: out of memory: Java heap space"));
+    assertThat(nextStep()).contains(NextStep.READ_MANAGER_LOG.text(""));
 
     environment.runFor(Duration.ofSeconds(6));
     assertThat(seen).containsExactly("start", "stop", "start");

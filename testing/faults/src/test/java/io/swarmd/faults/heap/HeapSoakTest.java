@@ -52,8 +52,6 @@ class HeapSoakTest {
   private static final int CLIENTS = 30;
   private static final int APPLICATIONS_PER_LISTING = 20;
   private static final int MAX_GROWTH_MIB = 5;
-  /** Ratis caches the open segment of its log and up to six closed ones, of 8 MiB each. */
-  private static final int RAFT_CACHE_MIB = 56;
   private static final long HISTORY_BYTES = StoreLimits.DEFAULT.historyBytes();
   private static final int FILLER_BYTES = 100_000;
 
@@ -154,9 +152,7 @@ class HeapSoakTest {
           boolean isManager = !name.equals("worker");
           long limit = MAX_GROWTH_MIB + (isManager ? historyMebibytes : 0);
           String growth = "growth of the " + name + " in MiB, by class:\n" + heap.growthSince(earlier);
-          assertThat(heap.mebibytesWithoutByteArrays() - earlier.mebibytesWithoutByteArrays()).as("%s", growth).isLessThan(limit);
-          assertThat(heap.mebibytes() - earlier.mebibytes()).as("%s", growth)
-              .isLessThan(limit + (isManager ? RAFT_CACHE_MIB : 0));
+          assertThat(heap.mebibytes() - earlier.mebibytes()).as("%s", growth).isLessThan(limit);
         }));
   }
 }
