@@ -145,7 +145,7 @@ class LogStateMachineTest {
   void aFailedLogAndARemovalAreReported() {
     machine.notifyLogFailed(new IOException("No space left on device"), null);
     assertThat(store.failure).hasMessage("the Raft log in " + root + " cannot be written: no space left on device: free disk "
-        + "space for this node to continue; acknowledged writes are kept");
+        + "space or inodes for this node to continue; acknowledged writes are kept");
     machine.notifyServerShutdown(RoleInfoProto.getDefaultInstance(), false);
     assertThat(store.failure).as("only the first is reported").hasMessageStartingWith("the Raft log");
   }
