@@ -24,12 +24,13 @@ class PolicyConfirmationsTest {
   private static final AccessPolicy POLICY = AccessPolicy.newBuilder().addAdmins("erin").build();
 
   private final ControlFixture control = new ControlFixture();
+  private final EnforcementService other = new EnforcementService(control.store.store(), Runnable::run);
   private PolicyConfirmations confirmations;
 
   @BeforeEach
   void twoManagers() {
     control.managers.put(GivenGroup.member(1, "m1")).put(GivenGroup.member(2, "m2"));
-    control.serving(context -> List.of(new EnforcementService(context.store(), Runnable::run)));
+    control.serving(_ -> List.of(other));
     confirmations = new PolicyConfirmations(
         new ManagerContext(control.environment, control.store.store(), control.managers, Runnable::run),
         new EnforcementService(control.store.store(), Runnable::run), _ -> control.channel);
@@ -63,6 +64,18 @@ class PolicyConfirmationsTest {
     CompletableFuture<List<String>> unconfirmed = confirmations.unconfirmed();
     pass(1);
     report(ReportEnforcementRequest.newBuilder().setPolicy(POLICY.toBuilder().addAdmins("mallory")));
+    pass(1);
+    assertThat(unconfirmed).isNotDone();
+
+    report(ReportEnforcementRequest.newBuilder().setPolicy(POLICY));
+    pass(1);
+    assertThat(unconfirmed).isCompletedWithValue(List.of());
+  }
+
+  @Test
+  void theChangeWaitsForADockerApiThatHasNotReportedYet() {
+    other.expectDockerApi();
+    CompletableFuture<List<String>> unconfirmed = confirmations.unconfirmed();
     pass(1);
     assertThat(unconfirmed).isNotDone();
 

@@ -15,6 +15,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.backups.BackupsFeature;
 import io.swarmd.ca.issuance.SelfIssuance;
+import io.swarmd.controlapi.access.EnforcementService;
 import io.swarmd.controlapi.call.LeaderAbsence;
 import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.forward.LeaderProxy;
@@ -263,6 +264,11 @@ public final class Manager implements AutoCloseable {
   private boolean isRemoved(String nodeId) {
     return store.view().all(Table.CLUSTER).stream()
         .anyMatch(cluster -> cluster.containsBlacklistedCertificates(nodeId));
+  }
+
+  /** See {@link EnforcementService#expectDockerApi}. */
+  void expectDockerApi() {
+    parts.enforcement().expectDockerApi();
   }
 
   ManagerGroup group() {

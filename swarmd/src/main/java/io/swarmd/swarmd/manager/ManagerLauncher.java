@@ -81,6 +81,9 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
         options.audit.syslog(options.hostname.isEmpty() ? MachineDescription.hostname() : options.hostname),
         new SecretDrivers(options.secretDriverDirectory, options::engineAddress), LocalEngine.at(options::engineAddress)));
     forceNew.set(false);
+    if (options.engineApi.isEnabled()) {
+      manager.expectDockerApi();
+    }
     AdvertisedAddress address = AdvertisedAddress.keep(environment, identity, manager.group(), advertised.toString());
     return new Launched(manager, start.joinGroup(manager.group(), advertised.toString(), environment), address);
   }

@@ -206,6 +206,10 @@ final class ManagerParts implements AutoCloseable {
     }
   }
 
+  EnforcementService enforcement() {
+    return enforcement;
+  }
+
   StatusSource statuses() {
     return statuses;
   }

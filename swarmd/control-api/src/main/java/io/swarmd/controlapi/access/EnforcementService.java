@@ -27,12 +27,18 @@ public final class EnforcementService extends PolicyEnforcementGrpc.PolicyEnforc
   private final StoredPolicy policy = new StoredPolicy();
   /** The calls that wait only for the Docker API. */
   private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
-  /** Empty while no Docker API relies on a copy. */
+  private volatile boolean hasDockerApi;
+  /** Empty until the Docker API has read the policy. */
   private volatile Optional<ReportEnforcementRequest> reported = Optional.empty();
 
   public EnforcementService(Store store, Executor workers) {
     this.store = store;
     this.workers = workers;
+  }
+
+  /** The node's Docker API starts to watch up to a second after its manager, and a change in between must wait for it too. */
+  public void expectDockerApi() {
+    hasDockerApi = true;
   }
 
   @Override
@@ -68,7 +74,7 @@ public final class EnforcementService extends PolicyEnforcementGrpc.PolicyEnforc
     Set<CompletableFuture<Void>> calls = Set.copyOf(waiting);
     ReportEnforcementRequest.Builder stored = ReportEnforcementRequest.newBuilder();
     policy.in(store.view()).ifPresent(current -> stored.setPolicy(current.message()));
-    if (reported.map(stored.build()::equals).orElse(true)) {
+    if (reported.map(stored.build()::equals).orElse(!hasDockerApi)) {
       calls.forEach(call -> call.complete(null));
     }
   }
