@@ -100,8 +100,9 @@ final class AgentEventHandler implements AgentListener {
   }
 
   /**
-   * Requests a new certificate when the desired role changes or the managers ask for it (identity sheet, 9.5 and 9.6). A
-   * certificate requested before the managers applied the new role still has the old one; then another is requested at once.
+   * Requests a new certificate when the desired role changes or the managers ask for it
+   * (docs/reference/identity/certificates.md, 9.5 and 9.6). A certificate requested before the managers applied the new role
+   * still has the old one; then another is requested at once.
    */
   private void renewWhenAsked(Node node) {
     Role desired = roleOf(node.getSpec().getDesiredRole());
@@ -120,8 +121,8 @@ final class AgentEventHandler implements AgentListener {
   }
 
   /**
-   * A removed node is never admitted again; this is logged once. Its tasks continue until the node is stopped (identity sheet,
-   * 8.3).
+   * A removed node is never admitted again; this is logged once. Its tasks continue until the node is stopped
+   * (docs/reference/identity/certificates.md, 8.3).
    */
   @Override
   public void sessionLost(Status failure) {
