@@ -25,8 +25,8 @@ public final class EnforcementService extends PolicyEnforcementGrpc.PolicyEnforc
   private final Store store;
   private final Executor workers;
   private final StoredPolicy policy = new StoredPolicy();
-  /** The calls that wait only for the Docker API. */
-  private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
+  /** Each releases a call that waits only for the Docker API. */
+  private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
   private volatile boolean hasDockerApi;
   /** Empty until the Docker API has read the policy. */
   private volatile Optional<ReportEnforcementRequest> reported = Optional.empty();
@@ -55,8 +55,9 @@ public final class EnforcementService extends PolicyEnforcementGrpc.PolicyEnforc
         enforced.completeExceptionally(failure);
         return;
       }
-      waiting.add(enforced);
-      enforced.whenComplete((_, _) -> waiting.remove(enforced));
+      Runnable release = () -> enforced.complete(null);
+      waiting.add(release);
+      enforced.whenComplete((_, _) -> waiting.remove(release));
       releaseIfCurrent();
     }, workers);
     return enforced;
@@ -71,11 +72,11 @@ public final class EnforcementService extends PolicyEnforcementGrpc.PolicyEnforc
 
   private void releaseIfCurrent() {
     // In this order: a call that is added later may need a newer state than the one that is read here.
-    Set<CompletableFuture<Void>> calls = Set.copyOf(waiting);
+    Set<Runnable> calls = Set.copyOf(waiting);
     ReportEnforcementRequest.Builder stored = ReportEnforcementRequest.newBuilder();
     policy.in(store.view()).ifPresent(current -> stored.setPolicy(current.message()));
     if (reported.map(stored.build()::equals).orElse(!hasDockerApi)) {
-      calls.forEach(call -> call.complete(null));
+      calls.forEach(Runnable::run);
     }
   }
 }
