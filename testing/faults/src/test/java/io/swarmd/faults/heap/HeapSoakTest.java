@@ -88,7 +88,7 @@ class HeapSoakTest {
     Map<String, LiveHeap> before = measure("and with a history of configs");
 
     churn("app", STACKS);
-    awaitNoGrowth(warm, HISTORY_BYTES >> 20, "after " + STACKS + " stacks");
+    awaitNoGrowth(warm, (double) (HISTORY_BYTES >> 20), "after " + STACKS + " stacks");
     replaceHistory();
     awaitNoGrowth(before, 0, "and with a history of configs");
     nodes.get("leader").await("node inspect self --format {{.ManagerStatus.Leader}}", "true");
@@ -145,12 +145,12 @@ class HeapSoakTest {
    *
    * @param historyMebibytes by how much the managers' recent changes may have grown
    */
-  private void awaitNoGrowth(Map<String, LiveHeap> before, long historyMebibytes, String moment) {
+  private void awaitNoGrowth(Map<String, LiveHeap> before, double historyMebibytes, String moment) {
     Waits.await().pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(10))
         .untilAsserted(() -> measure(moment).forEach((name, heap) -> {
           LiveHeap earlier = before.get(name);
           boolean isManager = !name.equals("worker");
-          long limit = MAX_GROWTH_MIB + (isManager ? historyMebibytes : 0);
+          double limit = MAX_GROWTH_MIB + (isManager ? historyMebibytes : 0);
           String growth = "growth of the " + name + " in MiB, by class:\n" + heap.growthSince(earlier);
           assertThat(heap.mebibytes() - earlier.mebibytes()).as("%s", growth).isLessThan(limit);
         }));

@@ -40,7 +40,8 @@ class OlderManagerTest {
 
   /** From 0.3 to the one before the newest. {@code OlderManagersCallsTest} covers the features of 0.3. */
   static List<Release> releases() {
-    return UpgradeTest.olderReleases().stream().filter(release -> !release.isBefore(Release.THIRD)).toList();
+    return Release.released().stream()
+        .filter(release -> !release.isBefore(Release.THIRD) && release.isBefore(Release.released().getLast())).toList();
   }
 
   @ParameterizedTest
