@@ -177,7 +177,7 @@ public final class AccessCheck extends Handler.Abstract {
 
   private void track(Caller caller, Request request, Response response) {
     EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
-    // An admin whose new policy takes away their own role must still get its response. Their next request is checked anew.
+    // An admin whose new policy takes away their own role must still get its response. Their next request is checked again.
     if (!caller.rights().admin() || !CallGateway.isCallWithoutStream(request)) {
       running.put(client, caller);
     }
