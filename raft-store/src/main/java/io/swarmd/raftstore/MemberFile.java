@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.raftstore.state.DamagedState;
-import io.swarmd.raftstore.state.FileTrees;
 import io.swarmd.raftstore.transport.PeerId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -62,6 +62,6 @@ record MemberFile(String clusterId, PeerId peer, boolean founder) {
     values.setProperty("checksum", checksum());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     values.store(out, null);
-    FileTrees.replace(file, out.toByteArray());
+    DurableFile.write(file, out.toByteArray(), DurableFile.PRIVATE);
   }
 }

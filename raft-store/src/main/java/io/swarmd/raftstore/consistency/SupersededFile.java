@@ -1,6 +1,6 @@
 package io.swarmd.raftstore.consistency;
 
-import io.swarmd.raftstore.state.FileTrees;
+import io.swarmd.identity.file.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +21,8 @@ public record SupersededFile(Path directory) {
   }
 
   public void write(SupersededException cause) throws IOException {
-    FileTrees.replace(file(), (cause.term() + " " + cause.getMessage()).getBytes(StandardCharsets.ISO_8859_1));
+    String text = cause.term() + " " + cause.getMessage();
+    DurableFile.write(file(), text.getBytes(StandardCharsets.ISO_8859_1), DurableFile.PRIVATE);
   }
 
   public void throwIfPresent() throws IOException {

@@ -1,7 +1,7 @@
 package io.swarmd.raftstore.inspection;
 
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.raftstore.state.DamagedState;
-import io.swarmd.raftstore.state.FileTrees;
 import io.swarmd.raftstore.state.WriteFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ public final class DurableMark implements AutoCloseable {
   /** Creates the file for a manager that has acknowledged nothing yet; keeps an existing one. */
   public static void create(Path file) throws IOException {
     if (!Files.exists(file)) {
-      FileTrees.replace(file, encode(ByteBuffer.allocate(LENGTH), Mark.START).array());
+      DurableFile.write(file, encode(ByteBuffer.allocate(LENGTH), Mark.START).array(), DurableFile.PRIVATE);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.swarmd.raftstore.recovery;
 
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.raftstore.inspection.LogInspection.Contents;
 import io.swarmd.raftstore.state.DamagedState;
-import io.swarmd.raftstore.state.FileTrees;
 import io.swarmd.raftstore.transport.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ public final class GroupRecord {
   }
 
   void write(LogEntryProto entry) throws IOException {
-    FileTrees.replace(file, entry.toByteArray());
+    DurableFile.write(file, entry.toByteArray(), DurableFile.PRIVATE);
   }
 
   /** Empty if the file is missing or cannot be parsed. */

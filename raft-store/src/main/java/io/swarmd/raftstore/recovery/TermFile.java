@@ -1,6 +1,6 @@
 package io.swarmd.raftstore.recovery;
 
-import io.swarmd.raftstore.state.FileTrees;
+import io.swarmd.identity.file.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +29,8 @@ public record TermFile(Path current) {
 
   /** A failure leaves the file as it was. */
   public void write(long term, String votedFor) throws IOException {
-    FileTrees.replace(file(), ("term=" + term + "\nvotedFor=" + votedFor + "\n").getBytes(StandardCharsets.UTF_8));
+    String text = "term=" + term + "\nvotedFor=" + votedFor + "\n";
+    DurableFile.write(file(), text.getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
   }
 
   private Path file() {

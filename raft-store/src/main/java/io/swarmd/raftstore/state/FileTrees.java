@@ -5,13 +5,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Directory operations: delete, sync to disk, replace atomically. */
+/** Directory operations: delete, list, sync to disk. */
 public final class FileTrees {
 
   private FileTrees() {}
@@ -53,14 +52,5 @@ public final class FileTrees {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
-  }
-
-  /** Writes a small file atomically: temporary file, fsync, rename. */
-  public static void replace(Path file, byte[] bytes) throws IOException {
-    Path temporary = file.resolveSibling(".tmp-" + file.getFileName());
-    Files.write(temporary, bytes);
-    syncOne(temporary);
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    syncOne(file.getParent());
   }
 }

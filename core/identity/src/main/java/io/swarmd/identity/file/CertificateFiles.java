@@ -168,7 +168,7 @@ public final class CertificateFiles {
     if (hasNode()) {
       return Files.exists(root) ? Optional.empty() : Optional.of(root + " is missing (all nodes have the same file)");
     }
-    return Optional.of((!Files.exists(directory) ? directory : Files.exists(key) ? certificate : key) + " is missing");
+    return missingNodeFile().map(file -> (Files.exists(directory) ? file : directory) + " is missing");
   }
 
   /** The end of a message about a missing or damaged file. */
